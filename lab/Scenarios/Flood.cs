@@ -60,7 +60,7 @@ internal static class Flood
         reporter.Await(WaitTimeout, "the kernel drops the flooding client's packets", () =>
             Shell.Try(
                 "ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "nft", "list", "set", "inet", "haactors_bans",
-                "clients4").Output.Contains($"{FlooderAddress} "));
+                "ha_clients4").Output.Contains($"{FlooderAddress} "));
         reporter.Await(WaitTimeout, "every node has banned that client, and no other", () =>
             site.Nodes.All(each =>
                 each.Pbm("ban", "show", "-o", "json").Output is var bans

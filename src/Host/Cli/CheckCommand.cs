@@ -4,6 +4,7 @@ using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
+using HaActors.Net.Model;
 using HaActors.Proxy.Tls;
 
 namespace HaActors.Host.Cli;
@@ -14,7 +15,7 @@ internal static class CheckCommand
     private static readonly string[] MachineChecks =
     [
         "the host name, the interfaces, and whether addresses are in their subnets",
-        "programs, accounts, file permissions, log targets, provider tokens and the firewall",
+        "programs, accounts, file permissions, log targets, provider tokens, kernel rules and the firewall",
         "cluster authentication, stored revisions, and the expiry of site certificates",
     ];
 
@@ -23,7 +24,10 @@ internal static class CheckCommand
     /// starts.
     /// </param>
     /// <param name="stateFolder">Holds the revisions of <c>config apply</c>. Null to validate the file alone.</param>
-    public static int Run(string file, Interfaces interfaces, TextWriter output, TextWriter errors, string? stateFolder = null)
+    /// <param name="checkKernel">Null to leave the kernel and the firewall out.</param>
+    public static int Run(
+        string file, Interfaces interfaces, TextWriter output, TextWriter errors, string? stateFolder = null,
+        Func<ServiceSettings, KernelCheck>? checkKernel = null)
     {
         using var loader = NodeLoader.CreateReadOnly(file, stateFolder);
         var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
@@ -44,13 +48,19 @@ internal static class CheckCommand
             errors.WriteLine($"note: {ignored}");
         if (settings.AllowsUnauthenticatedPeers)
             errors.WriteLine($"note: {ConfigWarnings.FormatNoAuthWarning(settings)}");
-        foreach (var note in ConfigWarnings.Find(settings, interfaces, DateTime.UtcNow)
+        // Without the node's interface, the file is meant for another machine.
+        var kernel = checkKernel is not null && interfaces.Has(settings.Services.Node.Interface)
+            ? checkKernel(settings.Services)
+            : KernelCheck.Skipped;
+        foreach (var note in ConfigWarnings.Find(settings, interfaces, DateTime.UtcNow).Concat(kernel.Warnings)
             .Concat(ExposedFiles.FindWarnings(settings, result.Written)).Concat(result.Warnings))
         {
             errors.WriteLine($"note: {note}");
         }
 
-        return ReportSuccess(file, settings, output);
+        foreach (var error in kernel.Errors)
+            errors.WriteLine(error);
+        return kernel.Errors.Count > 0 ? ExitStatus.BadConfiguration : ReportSuccess(file, settings, output);
     }
 
     /// <summary>Validates a configuration for another machine, and lists the checks that only that machine can make.</summary>

@@ -6,6 +6,7 @@ using HaActors.Host.Cli.Setup;
 using HaActors.Host.Common;
 using HaActors.Host.Lifecycle;
 using HaActors.Host.Manual;
+using HaActors.Host.Preflight;
 using HaActors.Import;
 
 namespace HaActors.Host.Cli;
@@ -110,7 +111,8 @@ internal static class HostCommands
         var file = new Argument<string?>("FILE") { Description = "The same as --config FILE.", Arity = ArgumentArity.ZeroOrOne };
         var check = CreateCommand("check", "Validates a configuration and reports all errors.", (config, parsed) => parsed.GetValue(offline)
             ? CheckCommand.RunOffline(parsed.GetValue(file) ?? config, output, errors)
-            : CheckCommand.Run(parsed.GetValue(file) ?? config, Interfaces.ReadLocal(), output, errors, parsed.GetValue(state)));
+            : CheckCommand.Run(
+                parsed.GetValue(file) ?? config, Interfaces.ReadLocal(), output, errors, parsed.GetValue(state), KernelCheck.Run));
         check.Add(state);
         check.Add(offline);
         check.Add(file);

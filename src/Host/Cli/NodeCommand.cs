@@ -124,6 +124,7 @@ internal static partial class NodeCommand
         var driftEvents = new KernelDriftEvents();
         driftEvents.Lost += loss => LogKernelDrift(
             logs.CreateLogger("system"), loss.Error is null ? LogLevel.Information : LogLevel.Warning, loss.Description, loss.Text);
+        driftEvents.FeatureChecked += (feature, error) => ReportFeature(problems, feature, error);
         ICheckScheduler? checks = null;
         KernelBans? bans = null;
         var notify = new NotifyQueues(new ProgramRunner());
@@ -187,6 +188,7 @@ internal static partial class NodeCommand
                 .RunAsync(signals.StopRequested);
             _ = new FolderMonitor(problems, () => reloader.Current.Services.Backends, logs.CreateLogger("folders"))
                 .RunAsync(signals.StopRequested);
+            _ = SavedRuleset.OfThisMachine().MonitorAsync(problems, signals.StopRequested);
             var rejectedPeers = new RejectedPeerLog(logs.CreateLogger("cluster"), TimeProvider.System);
             rejectedPeers.Rejected += cause => services.Tally.Increment("connections", "refused", CountersActor.KindOf(cause));
             Task.WaitAny(firstLookups, signals.StopRequested);
@@ -209,6 +211,14 @@ internal static partial class NodeCommand
             takeover?.Abandon();
             DisposeInOrder(logger, redundancy, handover, bans, dataPlane ?? proxy, tracks, checks, notify, state);
         }
+    }
+
+    private static void ReportFeature(NodeProblems problems, KernelFeature feature, string? error)
+    {
+        if (error is null)
+            problems.Clear("kernel", feature.Name);
+        else
+            problems.Raise("kernel", feature.Name, feature.Describe(error));
     }
 
     private static bool TryOpenLog(WorkerProxy proxy, Reloader reloader, StopSignals signals, ILogger logger, TextWriter errors)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
+using HaActors.Host.Preflight;
 using HaActors.Host.Report;
 using HaActors.Host.Revisions;
 using HaActors.Net.Native;
@@ -73,7 +74,7 @@ internal sealed class ReportCommand(
         // A file with an error elsewhere still tells where the running node listens.
         var machine = read.Settings ?? reader.ReadMachine(read.Own);
         using var check = new StringWriter();
-        CheckCommand.Run(config, interfaces(), check, check, state);
+        CheckCommand.Run(config, interfaces(), check, check, state, KernelCheck.Run);
 
         var report = new ReportCollector(new ReportRedactor(read.Written, machine?.Cluster.Key is { } key ? [key.File] : []), run);
         report.AddConfiguration(read, check.ToString());

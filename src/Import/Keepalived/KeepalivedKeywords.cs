@@ -26,7 +26,7 @@ internal static class KeepalivedKeywords
         NoEffect(Global + "|vrrp_instance", "*check_unicast_src", "The source of a unicast advert is always checked."),
         NoEffect("vrrp_instance", "preempt, accept, debug ..., kernel_rx_buf_size *", "This is the default, or is internal to keepalived."),
         NoEffect("use_vmac", "netlink_notify_msg", "Works around a kernel problem that only keepalived has."),
-        NoEffect(AddressOptions, "scope global", "The default. The scope of VIPs is reported as a built-in difference."),
+        NoEffect(AddressOptions, "scope global", "The default."),
         NoEffect(Service, "sorry_server_inhibit", "Connections to a backup server are always kept."),
         NoEffect(Service, "warmup *", "The first checks are always staggered."),
         NoEffect("virtual_server", "ip_family *, nat_mask *, quorum 0|1, hysteresis 0, persistence_granularity 255.255.255.255|128",

@@ -50,6 +50,8 @@ internal sealed partial class InterfaceForwarding(Nft nft)
         return wasOurs;
     }
 
+    public void ForgetEarlierBoot() => BootMark.DeleteIfStale(nft, "inet", Table);
+
     /// <summary>Takes over the duty to restore the interfaces that an earlier run has changed.</summary>
     public void Inherit()
     {
@@ -104,7 +106,7 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     private string? SaveChangedInterfaces()
     {
         var chains = _changed.Select(name => $"add chain inet {Table} if_{Convert.ToHexString(Encoding.UTF8.GetBytes(name))}\n");
-        var script = $"add table inet {Table}\ndelete table inet {Table}\nadd table inet {Table}\n{string.Concat(chains)}";
+        var script = $"add table inet {Table}\ndelete table inet {Table}\n{BootMark.AddTable("inet", Table)}{string.Concat(chains)}";
         return nft.Run(script);
     }
 

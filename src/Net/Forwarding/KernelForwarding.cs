@@ -180,8 +180,10 @@ public sealed partial class KernelForwarding : IDisposable
 
     private void RemoveLeftovers()
     {
-        if (!_nft.OwnsTables)
-            DeleteTables();
+        // A saved rule set may have brought tables without an owner back.
+        DeleteTables();
+        _forwarding.ForgetEarlierBoot();
+        _liberal.ForgetEarlierBoot();
         _forwarding.Restore();
         _liberal.Restore();
     }
@@ -350,12 +352,15 @@ public sealed partial class KernelForwarding : IDisposable
 
     private string? Load(ForwardScript script, ImmutableArray<DirectScript> direct)
     {
-        var text = script + PathCounters.BuildScript(_state.All) + string.Concat(direct);
+        var text = script + string.Concat(direct);
         var update = TableUpdate.Rewrite(_loaded, text);
         // An update fails if another program has removed the table.
         if (!_nft.TryRun(update, out var output) && (update == text || !_nft.TryRun(text, out output)))
-            return Nft.FirstLine(output);
-        _loaded = text;
+            return _nft.AddVersions(Nft.FirstLine(output));
+        var counters = PathCounters.BuildScript(_state.All);
+        var error = _nft.Run(counters);
+        _states.ReportFeature(KernelFeature.PathCounters, error is null ? null : _nft.AddVersions(error));
+        _loaded = error is null ? text + counters : text;
         _direct.OnLoaded(direct);
         _paths.OnLoaded(_state.All);
         _counts.OnTableReplaced();
@@ -437,6 +442,7 @@ public sealed partial class KernelForwarding : IDisposable
         if (_script is not null)
             ReadPathCounters();
         _monitor.Clear();
+        _states.ReportFeature(KernelFeature.PathCounters, null);
         DeleteTables();
         _direct.OnLoaded([]);
         _states.Remove(_forwarding.State.Description);

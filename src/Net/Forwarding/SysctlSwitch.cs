@@ -36,7 +36,7 @@ internal sealed class SysctlSwitch(Nft nft, string name, string table)
             var isOn = SystemSettings.Read(_path) != 0;
             if (isOn && !_isOurs)
                 return null;
-            if (!nft.TryRun($"add table inet {table}\n", out var output))
+            if (!nft.TryRun(BootMark.AddTable("inet", table), out var output))
                 return Nft.FirstLine(output);
             _isOurs = true;
             if (!isOn)
@@ -48,6 +48,8 @@ internal sealed class SysctlSwitch(Nft nft, string name, string table)
             return $"{name}: {e.Message}";
         }
     }
+
+    public void ForgetEarlierBoot() => BootMark.DeleteIfStale(nft, "inet", table);
 
     /// <summary>Takes over the duty to restore the setting from the program before an upgrade.</summary>
     public void Inherit() => _isOurs = nft.HasTable("inet", table);

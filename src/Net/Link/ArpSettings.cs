@@ -3,18 +3,32 @@ using System.Globalization;
 
 namespace HaActors.Net.Link;
 
+/// <summary>The local addresses for which an interface replies to ARP. The numbers are values of arp_ignore.</summary>
+internal enum ArpReplies
+{
+    /// <summary>Only its own addresses. Those of other interfaces get no reply.</summary>
+    OwnInterface = 1,
+
+    /// <summary>The addresses of all interfaces, except those with host scope. A mere local route gets no reply.</summary>
+    AllButHostScope = 3,
+}
+
 /// <summary>
-/// Manages two sysctls that stop an interface from announcing addresses of other links with its own MAC address: arp_ignore = 1 (reply only
-/// for its own addresses) and arp_announce = 2 (send requests only from them). See networking/ip-sysctl in the kernel documentation. One
-/// instance is shared by the process, and the last user to release the settings restores the original values. Thread-safe; uses the calling
-/// thread's network namespace.
+/// Manages two sysctls that stop an interface from announcing a VIP that the node accepts without owning it: arp_ignore
+/// (<see cref="ArpReplies"/>) and arp_announce = 2 (send requests only from its own addresses). See networking/ip-sysctl in the kernel
+/// documentation. One instance is shared by the process, and the last user to release the settings restores the original values.
+/// Thread-safe; uses the calling thread's network namespace.
 /// </summary>
 public sealed class ArpSettings
 {
-    private static readonly (string Name, int Wanted)[] Settings = [("arp_ignore", 1), ("arp_announce", 2)];
+    private const string Ignore = "arp_ignore";
+
+    // With the lowest values that suffice. A value that the operator has raised is left alone.
+    private static readonly (string Name, int Wanted)[] Settings = [(Ignore, 1), ("arp_announce", 2)];
 
     private readonly Dictionary<(string Namespace, string Interface), SharedSettings> _known = [];
     private readonly Lock _gate = new();
+    private bool _isRestricted;
 
     /// <summary>
     /// Returns the values from before this process changed them. Persist them before acquiring the settings, so that a later run can
@@ -35,15 +49,17 @@ public sealed class ArpSettings
         select $"{path}={setting.Wanted}";
 
     /// <summary>Applies the required values. Dispose the result to release them.</summary>
+    /// <param name="replies">The narrowest choice of any user stays until the last user has released the settings.</param>
     /// <exception cref="IOException">The interface does not exist, or the settings cannot be changed.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission was denied.</exception>
-    internal Lease Acquire(string interfaceName)
+    internal Lease Acquire(string interfaceName, ArpReplies replies = ArpReplies.OwnInterface)
     {
         lock (_gate)
         {
             var (key, current) = (KeyOf(interfaceName), Read(interfaceName));
             var shared = _known.TryGetValue(key, out var known) ? known : new SharedSettings { Original = current };
-            ApplyRequiredValues(interfaceName, current);
+            shared.IsRestricted |= replies == ArpReplies.OwnInterface || _isRestricted;
+            ApplyChanges(interfaceName, shared);
             shared.Users++;
             _known[key] = shared;
             return new Lease(this, key, shared.Original);
@@ -58,20 +74,55 @@ public sealed class ArpSettings
         () =>
         {
             lock (_gate)
-                return !_known.ContainsKey(KeyOf(interfaceName)) || Read(interfaceName).All(one => one.Value >= RequiredValue(one.Name));
+                return !_known.TryGetValue(KeyOf(interfaceName), out var shared) || !FindChanges(interfaceName, shared).Any();
         },
         () =>
         {
-            ApplyRequiredValues(interfaceName, Read(interfaceName));
-            return null;
+            lock (_gate)
+            {
+                if (_known.TryGetValue(KeyOf(interfaceName), out var shared))
+                    ApplyChanges(interfaceName, shared);
+                return null;
+            }
         });
+
+    /// <summary>
+    /// Changes all interfaces to <see cref="ArpReplies.OwnInterface"/> before another program replaces this one. That may be release 0.3,
+    /// whose VIPs have host scope and would get no replies.
+    /// </summary>
+    internal void RestrictAll()
+    {
+        lock (_gate)
+        {
+            _isRestricted = true;
+            foreach (var (key, shared) in _known)
+            {
+                shared.IsRestricted = true;
+                try
+                {
+                    ApplyChanges(key.Interface, shared);
+                }
+                catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+                {
+                    // The interface no longer exists.
+                }
+            }
+        }
+    }
+
+    /// <summary>Reverts <see cref="RestrictAll"/> for the settings that are acquired from now on.</summary>
+    internal void StopRestricting()
+    {
+        lock (_gate)
+            _isRestricted = false;
+    }
 
     /// <summary>Takes the original values from the program before an upgrade, whose settings are still in effect.</summary>
     internal void Inherit(string interfaceName, IEnumerable<(string Name, int Value)> original)
     {
         lock (_gate)
         {
-            _known.TryAdd(KeyOf(interfaceName), new SharedSettings());
+            _known.TryAdd(KeyOf(interfaceName), new SharedSettings { IsRestricted = true });
             RestoreLeftovers(interfaceName, original);
         }
     }
@@ -104,13 +155,30 @@ public sealed class ArpSettings
     private static void Restore(string interfaceName, IEnumerable<(string Name, int Value)> original)
     {
         foreach (var (name, value) in original.Where(one => one.Value < RequiredValue(one.Name)))
+        {
             SystemSettings.Revert(PathOf(interfaceName, name), RequiredValue(name), value);
+            if (name == Ignore)
+                SystemSettings.Revert(PathOf(interfaceName, name), (int)ArpReplies.AllButHostScope, value);
+        }
     }
 
-    private static void ApplyRequiredValues(string interfaceName, IEnumerable<(string Name, int Value)> current)
+    private static void ApplyChanges(string interfaceName, SharedSettings shared)
     {
-        foreach (var (name, _) in current.Where(one => one.Value < RequiredValue(one.Name)))
-            SystemSettings.Write(PathOf(interfaceName, name), RequiredValue(name));
+        foreach (var (name, value) in FindChanges(interfaceName, shared))
+            SystemSettings.Write(PathOf(interfaceName, name), value);
+    }
+
+    private static IEnumerable<(string Name, int Value)> FindChanges(string interfaceName, SharedSettings shared)
+    {
+        // The kernel uses the higher of the two values, so 3 would override the operator's stricter setting for all interfaces.
+        var isRestricted = shared.IsRestricted || SystemSettings.Read(PathOf("all", Ignore)) != 0;
+        foreach (var (name, value) in Read(interfaceName))
+        {
+            if (value < RequiredValue(name))
+                yield return (name, name == Ignore && !isRestricted ? (int)ArpReplies.AllButHostScope : RequiredValue(name));
+            else if (name == Ignore && isRestricted && value == (int)ArpReplies.AllButHostScope && shared.Original.Contains((Ignore, 0)))
+                yield return (name, (int)ArpReplies.OwnInterface);
+        }
     }
 
     private static ImmutableArray<(string Name, int Value)> Read(string interfaceName) =>
@@ -144,8 +212,10 @@ public sealed class ArpSettings
 
     private sealed class SharedSettings
     {
-        public ImmutableArray<(string Name, int Value)> Original { get; set; }
+        public ImmutableArray<(string Name, int Value)> Original { get; set; } = [];
 
         public int Users { get; set; }
+
+        public bool IsRestricted { get; set; }
     }
 }

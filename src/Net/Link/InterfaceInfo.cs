@@ -24,9 +24,12 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
     private const byte NotOwn = 0x69;           // TentativeOrFailed plus IFA_F_TEMPORARY and IFA_F_DEPRECATED (set on our VIPs)
 
     /// <summary>
-    /// The subset of <see cref="Addresses"/> that are the node's own. Our VIPs have a different scope (<see cref="NetlinkAddressTable"/>).
+    /// The subset of <see cref="Addresses"/> that are the node's own. Our VIPs are marked (<see cref="NetlinkAddressTable"/>).
     /// </summary>
     public ImmutableArray<WireAddress> OwnV4 { get; init; } = [];
+
+    /// <summary>True if one of the <see cref="Addresses"/> has host scope.</summary>
+    public bool HasHostScopeV4 { get; init; }
 
     /// <summary>
     /// The IPv6 link-local address; default if there is none or it has not yet passed duplicate address detection (RFC 4862).
@@ -102,6 +105,7 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
         var globals = ImmutableArray.CreateBuilder<WireAddress>();
         WireAddress linkLocal = default;
         var isSettled = true;
+        var hasHostScope = false;
         for (var length = socket.Receive(buffer); length > 0; length = socket.Receive(buffer))
         {
             ReadOnlySpan<byte> datagram = buffer.AsSpan(0, length);
@@ -114,7 +118,8 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
                     && NetlinkMessage.FindAttribute(attributes, NetlinkMessage.IfaLocal) is { Length: WireAddress.V4Size } local)
                 {
                     addresses.Add(WireAddress.Read(local));
-                    if (body[3] != NetlinkMessage.HostScope)
+                    hasHostScope |= body[3] == NetlinkMessage.HostScope;
+                    if (NetlinkAddressTable.IsOwnV4(body))
                         own.Add(WireAddress.Read(local));
                 }
 
@@ -136,6 +141,7 @@ public sealed record InterfaceInfo(string Name, int Index, bool HasCarrier, MacA
         {
             Addresses = addresses.ToImmutable(),
             OwnV4 = own.ToImmutable(),
+            HasHostScopeV4 = hasHostScope,
             LinkLocal = linkLocal,
             GlobalsV6 = globals.ToImmutable(),
             IsDuplicateDetectionDone = isSettled,

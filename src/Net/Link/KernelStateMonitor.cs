@@ -33,6 +33,9 @@ internal sealed class KernelStateMonitor(KernelDriftEvents events)
         _failed.Remove(description);
     }
 
+    /// <param name="error">Why the feature's rules were rejected; null if they have loaded or are no longer needed.</param>
+    public void ReportFeature(KernelFeature feature, string? error) => events.Report(feature, error);
+
     public void Check()
     {
         foreach (var state in _states.Values)

@@ -91,7 +91,7 @@ internal static class PeerFailureDetector
     }
 
     private static long HeartbeatDeadline(in PeerState s, long heartbeatAt) =>
-        heartbeatAt + (heartbeatAt < s.ClosedAt ? SuspectTimeout(s) * 4 / 5 : SuspectTimeout(s));
+        heartbeatAt + (heartbeatAt < s.ClosedAt ? SuspectTimeout(s) * 4 / 5 : SuspectTimeout(s) + s.FailoverTime);
 
     private static PeerState OnHeartbeat(in PeerState s, in PeerEvent e, ref PeerEffect effect)
     {
@@ -134,7 +134,7 @@ internal static class PeerFailureDetector
         switch (s.Phase)
         {
             case PeerPhase.Unproven:
-                return s with { Phase = PeerPhase.Alive, Due = s.LastHeartbeatAt + SuspectTimeout(s) };
+                return s with { Phase = PeerPhase.Alive, Due = s.LastHeartbeatAt + SuspectTimeout(s) + s.FailoverTime };
             case PeerPhase.Probing or PeerPhase.Dead:
                 effect = s.IsStalled ? PeerEffect.None : s.HasClosed ? PeerEffect.End : PeerEffect.MarkStalled;
                 var isLateReply = s is { Phase: PeerPhase.Dead, ProbesSent: <= MaxProbes };

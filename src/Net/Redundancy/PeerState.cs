@@ -86,6 +86,9 @@ public readonly record struct PeerState(
     double Loss,
     long ClosedAt = 0)
 {
+    /// <summary>The further silence that is tolerated because a bond may be changing its port.</summary>
+    public long FailoverTime { get; init; }
+
     /// <summary>True if connections to the process have closed since the last heartbeat.</summary>
     public bool HasClosed => ClosedAt > LastHeartbeatAt;
 }

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model.Vips;
+using HaActors.Net.Wire;
 
 namespace HaActors.Net.Steering;
 
@@ -9,22 +10,33 @@ namespace HaActors.Net.Steering;
 internal sealed class ArpSuppression(Nft nft, ArpSettings arp, KernelStateMonitor states)
 {
     private readonly Dictionary<string, SavedArpSettings> _settings = [];       // by interface
+    private readonly HashSet<(string Interface, string Vip)> _examined = [];
 
     public IEnumerable<string> GuardItems => _settings.Values.SelectMany(settings => settings.GuardItems);
 
     /// <returns>Null on success, otherwise the error.</returns>
     public string? Require(VipSettings vip, int interfaceIndex)
     {
-        if (_settings.ContainsKey(vip.Interface) || !HasV4(vip))
+        if (!HasV4(vip) || _examined.Contains((vip.Interface, vip.Name)))
             return null;
-        var settings = new SavedArpSettings(nft, arp, interfaceIndex, vip.Interface);
-        if (settings.Apply() is { } error)
+        var error = Apply(vip.Interface, interfaceIndex, ChooseReplies(vip));
+        if (error is null)
+            _examined.Add((vip.Interface, vip.Name));
+        return error;
+    }
+
+    private string? Apply(string interfaceName, int interfaceIndex, ArpReplies replies)
+    {
+        if (_settings.TryGetValue(interfaceName, out var applied))
+            return replies == ArpReplies.OwnInterface ? applied.Apply(replies) : null;
+        var settings = new SavedArpSettings(nft, arp, interfaceIndex, interfaceName);
+        if (settings.Apply(replies) is { } error)
         {
             settings.Restore();
             return Nft.FirstLine(error);
         }
 
-        _settings.Add(vip.Interface, settings);
+        _settings.Add(interfaceName, settings);
         foreach (var state in settings.States)
             states.Add(state);
         return null;
@@ -39,7 +51,19 @@ internal sealed class ArpSuppression(Nft nft, ArpSettings arp, KernelStateMonito
                 states.Remove(state.Description);
             _settings[name].Restore();
             _settings.Remove(name);
+            _examined.RemoveWhere(each => each.Interface == name);
         }
+    }
+
+    // The wider choice would silence an address with host scope, such as a VIP from before an upgrade. It would also reply for a copy of
+    // the VIP that the operator has put on lo.
+    private static ArpReplies ChooseReplies(VipSettings vip)
+    {
+        var onLoopback = InterfaceInfo.Find("lo")?.OwnV4 ?? [];
+        return InterfaceInfo.Find(vip.Interface) is { HasHostScopeV4: true }
+            || vip.Addresses.Any(prefix => onLoopback.Contains(WireAddress.From(prefix.Address)))
+                ? ArpReplies.OwnInterface
+                : ArpReplies.AllButHostScope;
     }
 
     private static bool HasV4(VipSettings vip) => vip.Addresses.Any(prefix => prefix.Address.AddressFamily == AddressFamily.InterNetwork);

@@ -33,7 +33,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     private readonly ConnectionCounts _connections = new(TcpSockets.CountByLocalAddress);
     private readonly Thread _thread;
     private CrashGuard? _guard;
-    private bool _isUnsupported;
+    private string? _relayError;        // why the kernel cannot relay at all
 
     /// <summary>Starts the worker thread, which first removes leftovers of a previous run.</summary>
     /// <param name="interfaceName">The node's interface.</param>
@@ -197,8 +197,8 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
         if (_relay.Initialize() is { } error)
         {
-            _isUnsupported = true;
-            LogUnsupported(_logger, error);
+            _relayError = _nft.AddVersions(error);
+            LogUnsupported(_logger, _relayError);
         }
 
         return true;
@@ -208,11 +208,18 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
     private Neighbour? KeepAddresses(VipSettings vip, TimeSpan lifetime)
     {
-        if (_nft.Descriptor < 0 || InterfaceInfo.Find(vip.Interface) is not { } info)
+        if (_nft.FindObstacle() is { } obstacle)
+        {
+            _states.ReportFeature(KernelFeature.Spread(vip.Name), obstacle);
+            return null;
+        }
+
+        if (InterfaceInfo.Find(vip.Interface) is not { } info)
             return null;
         if (_suppression.Require(vip, info.Index) is { } error)
         {
             LogKeepFailed(_logger, vip.Name, error);
+            _states.ReportFeature(KernelFeature.Spread(vip.Name), error);
             return null;
         }
 
@@ -265,8 +272,12 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
 
     private RelayResult Relay(RelayPlan plan)
     {
-        if (_isUnsupported)
+        if (_relayError is not null)
+        {
+            _states.ReportFeature(KernelFeature.Relay, plan.Links.Any(link => !link.Peers.IsEmpty) ? _relayError : null);
             return RelayResult.Unsupported;
+        }
+
         var result = _relay.Apply(plan);
         RestoreUnusedArpSettings();
         UpdateCrashGuard();
@@ -279,13 +290,16 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
             return $"there is no interface {vip.Interface}";
         if (_slots.Vips.Length == 0)
             _slots.WarmUp(vip);
-        _slots.Register(vip, info.Index);
+        _slots.Register(vip, new SlotLink(info.Name, info.Index, info.Mac));
         UpdateCrashGuard();
-        return _slots.SetRouting(vip, vip.MovableAddresses(), routing);
+        var error = _slots.SetRouting(vip, vip.MovableAddresses(), routing);
+        _states.ReportFeature(KernelFeature.Spread(vip.Name), error is null ? null : _nft.AddVersions(error));
+        return error;
     }
 
     private void StopSpread(string name)
     {
+        _states.ReportFeature(KernelFeature.Spread(name), null);
         if (_slots.Remove(name) is { } error)
             LogUpdateFailed(_logger, name, error);
         UpdateCrashGuard();

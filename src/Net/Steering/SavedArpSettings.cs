@@ -35,17 +35,19 @@ internal sealed class SavedArpSettings(Nft nft, ArpSettings shared, int interfac
             () => nft.TryRun(_recordScript, out var output) ? null : output.Trim()),
     ];
 
-    /// <summary>Records the original settings and applies the required ones.</summary>
+    /// <summary>Records the original settings and applies the required ones. It may be called again to narrow the replies.</summary>
     /// <returns>Null on success, otherwise the error.</returns>
-    public string? Apply()
+    public string? Apply(ArpReplies replies)
     {
         try
         {
             var chains = shared.ReadOriginal(interfaceName).Select(former => $"add chain netdev {Table} {former.Name}_{former.Value}\n");
-            _recordScript = $"add table netdev {Table}\n{string.Concat(chains)}";
+            _recordScript = BootMark.AddTable("netdev", Table) + string.Concat(chains);
             if (!nft.TryRun(_recordScript, out var output))
                 return output;
-            _lease = shared.Acquire(interfaceName);
+            var previous = _lease;
+            _lease = shared.Acquire(interfaceName, replies);
+            previous?.Dispose();
             return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -65,6 +67,7 @@ internal sealed class SavedArpSettings(Nft nft, ArpSettings shared, int interfac
     /// <summary>Restores the settings that a previous run recorded in a table.</summary>
     public static void RestoreFrom(Nft nft, ArpSettings shared, string table)
     {
+        BootMark.DeleteIfStale(nft, "netdev", table);
         var index = table[(table.LastIndexOf('_') + 1)..];
         var name = Directory.EnumerateDirectories("/proc/sys/net/ipv4/conf").Select(Path.GetFileName)
             .FirstOrDefault(name => InterfaceInfo.Find(name!)?.Index.ToString(CultureInfo.InvariantCulture) == index);

@@ -5,8 +5,12 @@ using System.Text;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
+using HaActors.Net.Wire;
 
 namespace HaActors.Net.Steering;
+
+/// <summary>The interface of a spread VIP.</summary>
+internal sealed record SlotLink(string Name, int Index, MacAddress Mac);
 
 /// <summary>
 /// The nft script that distributes the packets of a spread VIP. Its rules run at the interface's ingress hook, before those of
@@ -14,11 +18,10 @@ namespace HaActors.Net.Steering;
 /// the tables may briefly differ.
 /// </summary>
 /// <param name="table">The table name.</param>
-/// <param name="device">The interface name.</param>
 /// <param name="activeSet">
 /// Which of the two connection sets is active, 0 or 1. The other is for the next generation (<see cref="SlotRouting.Generation"/>).
 /// </param>
-internal sealed class SlotScript(string table, string device, VipSpread spread, SlotRouting routing, int activeSet)
+internal sealed class SlotScript(string table, SlotLink link, VipSpread spread, SlotRouting routing, int activeSet)
 {
     // The seed is arbitrary, but must be the same on all nodes.
     private static readonly string Hash = string.Create(CultureInfo.InvariantCulture, $"mod {SlotRouting.Count} seed 0x48415350");
@@ -36,7 +39,13 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
     private const string Holders = "holders";
     private const string PreviousHolders = "formers";
 
+    // A lookup passes the slot through meta priority, because nftables 1.0.2 and older mishandle verdict maps with a key of type integer.
+    // Every path clears it again, since RelayTags uses it too.
+    private const string ClearSlot = "meta priority set none";
+
     private readonly StringBuilder _text = new();
+
+    private IEnumerable<MacAddress> NodeMacs => routing.Nodes.Select(node => node.Mac).Where(mac => mac != default).Distinct();
 
     /// <summary>
     /// Returns the script that creates a VIP's table or replaces its rules in one transaction. Known connections are kept while slots are
@@ -47,18 +56,18 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
     {
         _text.Append($"add table netdev {table}{flags}\nadd set netdev {table} nodes {{ type ether_addr; }}\n");
         foreach (var map in (string[])[Holders, PreviousHolders])
+            _text.Append($"add map netdev {table} {map} {{ type classid : verdict; }}\n");
+        _text.Append(
+            $"add chain netdev {table} ingress {{ type filter hook ingress device \"{link.Name}\" priority {Priority}; "
+            + $"policy accept; }}\nflush chain netdev {table} ingress\n");
+        AddEmptyChain("here");
+        foreach (var chain in (string[])["learn", .. routing.Nodes.SelectMany((_, i) => (string[])[$"to{i}", $"ask{i}"])])
         {
-            _text.Append(
-                CultureInfo.InvariantCulture, $"add map netdev {table} {map} {{ typeof numgen inc mod {SlotRouting.Count} : verdict; }}\n");
+            AddEmptyChain(chain);
+            AddRule(chain, ClearSlot);
         }
 
-        _text.Append(
-            $"add chain netdev {table} ingress {{ type filter hook ingress device \"{device}\" priority {Priority}; "
-            + $"policy accept; }}\nflush chain netdev {table} ingress\n");
-        foreach (var chain in (string[])["here", "learn", .. routing.Nodes.SelectMany((_, i) => (string[])[$"to{i}", $"ask{i}"])])
-            _text.Append($"add chain netdev {table} {chain}\nflush chain netdev {table} {chain}\n");
-        ReplaceElements(
-            "set", "nodes", routing.Nodes.Select(node => node.Mac).Where(mac => mac != default).Distinct().Select(mac => mac.ToString()));
+        ReplaceElements("set", "nodes", NodeMacs.Select(mac => mac.ToString()));
         ReplaceElements("map", Holders, FormatSlotElements(routing.Holders, HolderChain));
         ReplaceElements("map", PreviousHolders, FormatSlotElements(routing.PreviousHolders, PreviousHolderChain));
         foreach (var family in addresses.GroupBy(address => address.Address.AddressFamily))
@@ -66,6 +75,8 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
             WriteFamilyRules(
                 new Family(family.Key == AddressFamily.InterNetwork), string.Join(", ", family.Select(address => address.Address)));
         }
+
+        AddRule("here", ClearSlot);
         return _text.ToString();
     }
 
@@ -85,7 +96,6 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
         {
             var known = new Family(group.Key == AddressFamily.InterNetwork).KnownFlowsSetName(activeSet);
             WriteElements("add", known, group.Select(flow => $"{flow.Client} . {flow.ClientPort} . {flow.Local} . {flow.LocalPort}"));
-            WriteElements("add", HashesSetName(known), group.Select(flow => $"{FlowHash.Compute(flow)}").Distinct());
         }
 
         return _text.ToString();
@@ -93,50 +103,61 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
 
     private void WriteFamilyRules(Family family, string addresses)
     {
-        var (ip, known, next, hash) =
-            (family.Ip, family.KnownFlowsSetName(activeSet), family.KnownFlowsSetName(1 - activeSet), new FlowHash(family.IsV4));
+        var ip = family.Ip;
+        var known = family.KnownFlowsSetName(activeSet);
+        var next = family.KnownFlowsSetName(1 - activeSet);
         foreach (var set in (string[])[known, next])
-        {
             AddSet(set, $"type {family.Type} . inet_service . {family.Type} . inet_service", isEmptied: routing.IsStable || set == next);
-            AddSet(HashesSetName(set), FlowHash.SetType, isEmptied: routing.IsStable || set == next);
-        }
 
-        // nftables stops evaluating a rule if it updates a set that is full, so hashes are updated in separate rules that have no verdict.
-        string[] learning = routing.EndsGeneration ? [known, next] : [known];
-        var begin = string.Join(' ', learning.Select(Remember));
-        var beginHash = string.Join(' ', learning.Select(RememberHash));
+        var begin = routing.EndsGeneration ? $"{Remember(known)} {Remember(next)}" : Remember(known);
         for (var i = 0; i < routing.Nodes.Length; i++)
         {
-            AddRule($"ask{i}", $"meta protocol {ip} {TcpSyn} {beginHash}");
             AddRule($"ask{i}", $"meta protocol {ip} {TcpSyn} {begin} accept");
-            AddRule($"ask{i}", $"{family.Flow} @{known} {RememberHash(known)}");
             AddRule($"ask{i}", $"{family.Flow} @{known} {Remember(known)} accept");
-            AddRule($"ask{i}", $"{hash.IsError} {hash.OfError} @{HashesSetName(known)} accept");
             AddRule($"ask{i}", $"meta protocol {ip} goto to{i}");
             if (routing.Nodes[i].NextHop(family.IsV4) is { } gateway)
-                AddRule($"to{i}", $"meta protocol {ip} fwd {ip} to {gateway} device \"{device}\"");
+                AddRule($"to{i}", $"meta protocol {ip} fwd {ip} to {gateway} device {link.Index}");
         }
 
-        AddRule("learn", $"meta protocol {ip} {TcpSyn} {begin} {beginHash}");
-        AddRule("here", $"meta l4proto tcp {FormatSlotLookup($"{ip} saddr", "tcp sport", PreviousHolders)}");
-        AddRule("here", $"{hash.IsTcpError} {FormatSlotLookup(hash.QuotedClient, hash.QuotedClientPort, PreviousHolders)}");
-        foreach (var chain in (string[])[family.Client, family.Error])
-            _text.Append($"add chain netdev {table} {chain}\nflush chain netdev {table} {chain}\n");
-        WriteDispatch(family.Client, "", $"{ip} saddr", "tcp sport");
+        // UDP is always hashed by client address alone, because only a datagram's first fragment has a port.
+        var client = $"{ip} saddr";
+        var connection = spread == VipSpread.Connections ? $"{client} . tcp sport" : client;
+        AddRule("learn", $"meta protocol {ip} {TcpSyn} {begin}");
+        AddRule("here", $"meta protocol {ip} meta l4proto tcp {FormatSlotLookup(connection, PreviousHolders)}");
+        AddEmptyChain(family.Client);
+        AddRule(family.Client, $"meta l4proto tcp {FormatSlotLookup(connection, Holders)}");
+        AddRule(family.Client, $"meta l4proto udp {FormatSlotLookup(client, Holders)}");
         AddRule(family.Client, "goto here");
-        WriteDispatch(family.Error, hash.QuotedProtocol, hash.QuotedClient, hash.QuotedClientPort);
-        AddRule(family.Error, "goto here");
 
         var to = $"{ip} daddr {{ {addresses} }}";
-        AddRule("ingress", $"{(family.IsV4 ? "ip ttl" : "ip6 hoplimit")} {RelayTags.Ttls} accept");
+        AddRule("ingress", $"{family.Ttl} {RelayTags.Ttls} accept");
         AddRule("ingress", $"{to} meta l4proto {{ tcp, udp }} ether saddr @nodes goto here");
         AddRule("ingress", $"{to} meta l4proto {{ tcp, udp }} goto {family.Client}");
-        AddRule("ingress", $"{to} {hash.IsError} ether saddr @nodes goto here");
-        AddRule("ingress", $"{to} {hash.IsError} goto {family.Error}");
+        WriteErrorRules(family, to);
 
         string Remember(string set) => $"update @{set} {{ {family.Flow} }}";
+    }
 
-        string RememberHash(string set) => $"update @{HashesSetName(set)} {{ {hash.OfPacket} }}";
+    /// <summary>
+    /// Every node gets an ICMP error about a TCP connection, and those without the connection ignore it. Finding the one node would need a
+    /// concatenation of raw fields, which nftables 1.0.2 rejects. A copy has TTL 1, so it is never passed on. Other errors, and those of
+    /// a flood, go to the holder of the client's address.
+    /// </summary>
+    private void WriteErrorRules(Family family, string to)
+    {
+        var errors = new FlowHash(family.IsV4);
+        AddEmptyChain(family.Copies);
+        AddRule(family.Copies, $"{family.Ttl} set 1 @ll,48,48 set {link.Mac.Value} meta pkttype set host");
+        foreach (var mac in NodeMacs)
+            AddRule(family.Copies, $"@ll,0,48 set {mac.Value} dup to {link.Index}");
+        AddRule(family.Copies, $"@ll,0,48 set {link.Mac.Value}");
+
+        AddEmptyChain(family.Error);
+        AddRule(family.Error, $"{errors.IsTcpError} limit rate 1000/second burst 1000 packets goto {family.Copies}");
+        AddRule(family.Error, "ether saddr @nodes accept");
+        AddRule(family.Error, FormatSlotLookup(errors.QuotedClient, Holders));
+        AddRule(family.Error, ClearSlot);
+        AddRule("ingress", $"{to} {errors.IsError} {family.Ttl} > 1 goto {family.Error}");
     }
 
     private void AddSet(string name, string type, bool isEmptied)
@@ -147,19 +168,9 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
             _text.Append($"flush set netdev {table} {name}\n");
     }
 
-    private static string HashesSetName(string set) => $"{set}_hashes";
+    private static string FormatSlotLookup(string key, string map) => $"meta priority set jhash {key} {Hash} meta priority vmap @{map}";
 
-    // UDP is always hashed by client address alone, because only a datagram's first fragment has a port.
-    private void WriteDispatch(string chain, string protocol, string address, string port)
-    {
-        if (spread == VipSpread.Connections)
-            AddRule(chain, $"{(protocol.Length > 0 ? $"{protocol} 6" : "meta l4proto tcp")} {FormatSlotLookup(address, port, Holders)}");
-        var rest = spread != VipSpread.Connections ? "" : protocol.Length > 0 ? $"{protocol} 17 " : "meta l4proto udp ";
-        AddRule(chain, $"{rest}jhash {address} {Hash} vmap @{Holders}");
-    }
-
-    private string FormatSlotLookup(string address, string port, string map) =>
-        $"jhash {(spread == VipSpread.Connections ? $"{address} . {port}" : address)} {Hash} vmap @{map}";
+    private void AddEmptyChain(string chain) => _text.Append($"add chain netdev {table} {chain}\nflush chain netdev {table} {chain}\n");
 
     private void AddRule(string chain, string rule) => _text.Append($"add rule netdev {table} {chain} {rule}\n");
 
@@ -207,6 +218,10 @@ internal sealed class SlotScript(string table, string device, VipSpread spread, 
         public string Client => $"client{Version}";
 
         public string Error => $"error{Version}";
+
+        public string Copies => $"copies{Version}";
+
+        public string Ttl => IsV4 ? "ip ttl" : "ip6 hoplimit";
 
         public string Flow => $"{Ip} saddr . tcp sport . {Ip} daddr . tcp dport";
     }

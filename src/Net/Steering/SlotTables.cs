@@ -25,13 +25,13 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
             (IEnumerable<string>)[.. CrashGuard.AddressItems(table.Vip), .. nft.OwnsTables ? [] : (string[])[$"nft:{table.Name}"]]);
 
     /// <summary>Registers the name of a VIP's table, so the crash guard knows it before the table exists.</summary>
-    public void Register(VipSettings vip, int interfaceIndex)
+    public void Register(VipSettings vip, SlotLink link)
     {
         var name =
-            string.Create(CultureInfo.InvariantCulture, $"{Nft.TablePrefix}slots_{interfaceIndex}_ip{(vip.IsV6 ? 6 : 4)}_{vip.Id}");
+            string.Create(CultureInfo.InvariantCulture, $"{Nft.TablePrefix}slots_{link.Index}_ip{(vip.IsV6 ? 6 : 4)}_{vip.Id}");
         _tables[vip.Name] = _tables.GetValueOrDefault(vip.Name) is { } table && table.Name == name
-            ? table with { Vip = vip }
-            : new Entry(vip, name, null);
+            ? table with { Vip = vip, Link = link }
+            : new Entry(vip, link, name, null);
     }
 
     /// <summary>Simulates a node failure on a temporary table, so the failover path is JIT-compiled before clients depend on it.</summary>
@@ -43,7 +43,7 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
         var stable = new SlotRouting(
             All(0), All(SlotRouting.NoNode), [new Neighbour(address.Address, null)], TimeSpan.FromSeconds(1))
         { IsStable = true };
-        Register(dummy, 1);
+        Register(dummy, new SlotLink(dummy.Interface, 1, default));
         _ = SetRouting(dummy, dummy.Addresses, stable with { Successors = All(SlotRouting.Here) });
         FailOverSlots([address.Address]);
         _ = SetRouting(dummy, dummy.Addresses, stable with { Holders = All(SlotRouting.Here), PreviousHolders = All(0), IsStable = false });
@@ -122,8 +122,8 @@ internal sealed class SlotTables(Nft nft, KernelStateMonitor states)
 
     /// <param name="Routing">The active routing; null if the table does not exist yet.</param>
     /// <param name="ActiveSet">See <see cref="SlotScript"/>.</param>
-    private sealed record Entry(VipSettings Vip, string Name, SlotRouting? Routing, int ActiveSet = 0)
+    private sealed record Entry(VipSettings Vip, SlotLink Link, string Name, SlotRouting? Routing, int ActiveSet = 0)
     {
-        public SlotScript CreateScript(SlotRouting routing, int activeSet) => new(Name, Vip.Interface, Vip.Spread, routing, activeSet);
+        public SlotScript CreateScript(SlotRouting routing, int activeSet) => new(Name, Link, Vip.Spread, routing, activeSet);
     }
 }

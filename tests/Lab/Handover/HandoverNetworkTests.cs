@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Redundancy;
+using HaActors.Net.Model.Vips;
 using HaActors.Net.Steering;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -134,8 +135,23 @@ public sealed class HandoverNetworkTests
         EngineUnderTest.Await(
             () => site.Losses.Count(loss => loss.Error is null) == (ownsTables ? 3 : 4), () => string.Join('\n', site.Losses));
         Assert.Equal(3, HandoverSite.Run("h1", "nft", "list", "tables").Split("haactors_").Length - 1);
-        Assert.EndsWith("1\n2\n", LabNetwork.DumpHandoverState("h1"), StringComparison.Ordinal);
+        Assert.EndsWith("3\n2\n", LabNetwork.DumpHandoverState("h1"), StringComparison.Ordinal);
         Assert.Equal("h1", site.QueryServerName(client));
+    }
+
+    [SkippableFact]
+    public void Rejected_spread_is_reported_with_the_versions_until_it_is_stopped()
+    {
+        using var site = new HandoverSite("10.77.0.101/24");
+        var vip = site.Vip with { Spread = VipSpread.Clients };
+        // The kernel has no chain for the fifth node of a list without nodes.
+        var routing = new SlotRouting([4], [SlotRouting.NoNode], [], HandoverSite.Lifetime);
+
+        Assert.NotNull(site.On("h1").SpreadAsync(vip, routing).Result);
+
+        Assert.Matches(@"\(nftables \d.*, Linux \d", site.Rejections["spread of VIP web"]);
+        site.On("h1").StopSpreadAsync(vip).Wait();
+        Assert.Null(site.Rejections["spread of VIP web"]);
     }
 
     [SkippableFact]

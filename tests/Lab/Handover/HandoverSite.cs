@@ -35,6 +35,7 @@ internal sealed class HandoverSite : IDisposable
     public HandoverSite(string address, bool ownsTables = true)
     {
         _driftEvents.Lost += Losses.Enqueue;
+        _driftEvents.FeatureChecked += (feature, error) => Rejections[feature.Name] = error;
         LabFixture.Require();
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
         _address = address;
@@ -71,6 +72,9 @@ internal sealed class HandoverSite : IDisposable
     public List<string> Notices { get; } = [];
 
     public ConcurrentQueue<KernelDriftEvents.Drift> Losses { get; } = [];
+
+    /// <summary>The latest error of each feature that was checked, or null.</summary>
+    public ConcurrentDictionary<string, string?> Rejections { get; } = [];
 
     /// <summary>The rules, routes, loopback addresses and settings of all three machines before any move.</summary>
     public string InitialKernelState { get; }

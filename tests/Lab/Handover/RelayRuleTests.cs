@@ -139,11 +139,12 @@ public sealed class RelayRuleTests
     /// <summary>Operators save the output of <c>nft list ruleset</c>. One invalid line would leave them without a firewall.</summary>
     [SkippableTheory]
     [MemberData(nameof(Families))]
-    public void Listed_rules_can_be_loaded_again(string vip)
+    public void Listed_rules_can_be_loaded_before_the_interface_exists(string vip)
     {
         using var site = new HandoverSite(vip);
         site.Relay("h1");
 
+        Ip("far", "link", "delete", "eth0");
         Run("far", "nft", Run("h1", "nft", "list", "ruleset"));
 
         Assert.DoesNotContain("haactors_relay", Run("far", "nft", "list", "tables"), StringComparison.Ordinal);

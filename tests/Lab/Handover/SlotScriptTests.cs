@@ -38,7 +38,7 @@ public sealed class SlotScriptTests
 
             string Run(string script) => nft.TryRun(script, out var output) ? output : throw new InvalidOperationException(output);
         }).Join();
-        Assert.Contains("1 : goto ask0", listings[0], StringComparison.Ordinal);
+        Assert.Contains("0:1 : goto ha_ask0", listings[0], StringComparison.Ordinal);
         Assert.Equal(listings[1], listings[0]);
     }
 
@@ -49,5 +49,6 @@ public sealed class SlotScriptTests
             Others,
             TimeSpan.FromMinutes(1));
 
-    private static SlotScript Script(SlotRouting rules) => new(Table, "eth0", VipSpread.Connections, rules, activeSet: 0);
+    private static SlotScript Script(SlotRouting rules) =>
+        new(Table, new SlotLink("lo", 1, default), VipSpread.Connections, rules, activeSet: 0);
 }

@@ -46,6 +46,7 @@ public sealed class OwnAddressTests
         Ip("-batch", replaced);
         Thread.Sleep(500);
         Assert.Equal(transitionCount, a.Transitions.Count);      // replacing the address causes no transition
+        Await(() => Ip("-4", "-br", "addr", "show", "dev", "eth0").Contains($"{Own}/24 {Vip}/32"), () => "the VIP after the own address");
 
         Ip("addr", "del", $"{Own}/24", "dev", "eth0");
         b.AwaitState(VipState.Master);

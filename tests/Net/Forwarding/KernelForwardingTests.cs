@@ -135,6 +135,19 @@ public sealed class KernelForwardingTests
         Assert.Equal("", tables);
     });
 
+    [SkippableFact]
+    public Task Tables_of_a_rule_set_from_an_earlier_boot_neither_revert_settings_nor_block_the_start() => Run(nft =>
+    {
+        SystemSettings.Write(Forwarding, 1);
+        var saved = $"table inet {InterfaceForwarding.Table} {{\nchain boot_0 {{\n}}\nchain if_65746830 {{\n}}\n}}\n";
+        Assert.True(nft.TryRun($"{saved}add table inet {ForwardScript.Table}", out var output), output);
+
+        using var forwarding = new KernelForwarding(new KernelDriftEvents(), NullLogger.Instance);
+
+        Assert.Equal(1, SystemSettings.Read(Forwarding));
+        forwarding.Open(Frontend("10.0.0.1:80"));
+    });
+
     /// <summary>Docker and libvirt turn forwarding on only if they find it off.</summary>
     [SkippableFact]
     public Task Shutdown_leaves_ip_forwarding_on_if_another_program_enabled_it_after_startup() => Run(nft =>

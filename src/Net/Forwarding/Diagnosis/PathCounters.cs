@@ -39,11 +39,11 @@ internal sealed class PathCounters
     /// </summary>
     public bool HasOtherTraffic { get; private set; }
 
-    /// <summary>The rules, to be run in one transaction with the <see cref="ForwardScript"/>.</summary>
+    /// <summary>The rules for the table of <see cref="ForwardScript"/>. They only count, so they get their own transaction.</summary>
     /// <param name="frontends">The open frontends, and closed ones that may still have connections.</param>
     public static string BuildScript(ImmutableArray<FrontendSettings> frontends)
     {
-        var text = new StringBuilder($"add counter {Table} other\n");
+        var text = new StringBuilder($"add counter {Table} other_traffic\n");
         var matches = frontends.Index()
             .SelectMany(entry => ForwardMatch.ForFrontend(entry.Item).Select(match => (entry.Index, Match: match)))
             .OrderBy(entry => entry.Match.Address is null).ToArray();
@@ -69,8 +69,14 @@ internal sealed class PathCounters
             Hook(hook, 2_000_000_000, "passed");
         }
 
-        // Ignore packets that leave through their input interface, such as those for a VIP that has just moved.
-        text.Append($"add rule {Table} passed_forward ct state new meta nfproto ipv4 fib daddr . iif oif missing counter name other\n");
+        // Ignore packets that leave through their input interface, such as those for a VIP that has just moved. A set compares the two
+        // interfaces, because Linux before 5.19 allows no route lookup at this hook.
+        text.Append($$"""
+            add set {{Table}} same_interface { type ifname . ifname; flags dynamic,timeout; timeout 1m; size 65535; }
+            add rule {{Table}} passed_forward ct state new meta nfproto ipv4 update @same_interface { iifname . iifname }
+            add rule {{Table}} passed_forward ct state new meta nfproto ipv4 iifname . oifname != @same_interface counter name other_traffic
+
+            """);
         return text.ToString();
 
         void Hook(string hook, int priority, string stage) => text.Append(CultureInfo.InvariantCulture, $$"""
@@ -90,7 +96,7 @@ internal sealed class PathCounters
     {
         if (nft.ReadCounters("inet", ForwardScript.Table) is not { } packets)
             return;
-        HasOtherTraffic = Of("other") > 0;
+        HasOtherTraffic = Of("other_traffic") > 0;
         Totals = _frontends.Index().ToImmutableDictionary(
             entry => entry.Item,
             entry => _beforeLoad.GetValueOrDefault(entry.Item) + new PathTotals(

@@ -64,7 +64,7 @@ internal sealed class InterfaceChanges : IDisposable
             while (NetlinkMessage.TryReadNext(ref datagram, out var type, out var body))
             {
                 // struct ifaddrmsg: family, prefix length, flags, scope, index.
-                if (type == NetlinkMessage.NewAddress && body[3] != NetlinkMessage.HostScope
+                if (type == NetlinkMessage.NewAddress && NetlinkAddressTable.IsOwnV4(body)
                     && NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], NetlinkMessage.IfaLocal) is { Length: 4 } address)
                 {
                     found.TryAdd(MemoryMarshal.Read<int>(body[4..]), new IPAddress(address));

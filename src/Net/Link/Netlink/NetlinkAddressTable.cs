@@ -8,10 +8,10 @@ namespace HaActors.Net.Link.Netlink;
 /// <summary>
 /// Implements <see cref="IAddressTable"/> with rtnetlink, one batch per write. Addresses have a lifetime, so the kernel removes them
 /// 1.0-1.25 s after the last renewal if the process stops for any reason (measured on Linux 6.18, HZ 250; a 2 s lifetime expired after
-/// 2.0-2.5 s). They are never chosen as the source of the node's own connections, even if the node's own address is lost. IPv4 addresses
-/// are added as /32 with host scope, which source selection skips (inet_select_addr in net/ipv4/devinet.c), and IPv6 addresses are never
-/// preferred. IPv6 addresses skip duplicate address detection, which would delay them by a second or more. They add no prefix route,
-/// because when that route expired, the kernel would also remove the identical route of the node's own address.
+/// 2.0-2.5 s). IPv4 addresses are added as /32 after the node's own address, so source selection and REDIRECT prefer that one
+/// (inet_select_addr in net/ipv4/devinet.c). A narrower scope than global would put them first. IPv6 addresses are never preferred, and
+/// skip duplicate address detection, which would delay them by a second or more. They add no prefix route, because when that route expired,
+/// the kernel would also remove the identical route of the node's own address.
 /// </summary>
 internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
 {
@@ -28,6 +28,10 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
     private const byte HostLength = 32;
     private const int LabelSize = 16;           // IFNAMSIZ, linux/if.h: includes the final NUL
 
+    // Marks an IPv4 address as a VIP, with VRRP's protocol number. A /32 has no prefix route, so its metric has no other effect.
+    private const uint VipMetric = 112;
+    private const ushort IfaMetric = 9;         // IFA_RT_PRIORITY
+
     private readonly NetlinkSocket _socket = new();
     private readonly byte[] _out = new byte[BatchSize * MaxMessageLength];
     private readonly byte[] _in = new byte[8192];
@@ -35,6 +39,15 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
 
     /// <summary>The lifetime that addresses get from now on, in seconds. It is longer only while an upgrade replaces the program.</summary>
     public uint Lifetime { get; set; } = LifetimeSeconds;
+
+    /// <summary>Whether an RTM_NEWADDR body is an IPv4 address that the node can send from. Release 0.3 gave VIPs host scope.</summary>
+    public static bool IsOwnV4(ReadOnlySpan<byte> body)
+    {
+        // struct ifaddrmsg: family, prefix length, flags, scope, index.
+        var metric = NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], IfaMetric);
+        var isVip = body[1] == HostLength && metric.Length == sizeof(uint) && MemoryMarshal.Read<uint>(metric) == VipMetric;
+        return !isVip && body[3] != NetlinkMessage.HostScope;
+    }
 
     public int Add(ReadOnlySpan<InterfaceAddress> addresses) =>
         Send(addresses, NetlinkMessage.NewAddress, NetlinkMessage.Create | NetlinkMessage.Replace | NetlinkMessage.Acknowledge);
@@ -124,8 +137,6 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
         if (v6 && !isNew)
             _ = TryFind(address, out prefixLength, out _);
         var end = BeginMessage(message, type, messageFlags, address, v6 ? prefixLength : HostLength);
-        if (!v6 && isNew)
-            message[NetlinkMessage.HeaderSize + 3] = NetlinkMessage.HostScope;
         end = NetlinkMessage.Append(message, end, NetlinkMessage.IfaLocal, address.Address);
         if (isNew)
         {
@@ -136,6 +147,9 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
             ReadOnlySpan<uint> flags = [FlagsOf(address)];
             if (flags[0] != 0)
                 end = NetlinkMessage.Append(message, end, NetlinkMessage.IfaFlags, MemoryMarshal.AsBytes(flags));
+            ReadOnlySpan<uint> metric = [VipMetric];
+            if (!v6)
+                end = NetlinkMessage.Append(message, end, IfaMetric, MemoryMarshal.AsBytes(metric));
             if (address.Label is { } label)
                 end = AppendLabel(message, end, label);
         }

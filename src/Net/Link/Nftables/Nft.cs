@@ -1,3 +1,4 @@
+using HaActors.Net.Link.Netlink;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Processes;
@@ -22,6 +23,7 @@ internal sealed class Nft(bool owns = true, int inherited = -1) : IDisposable
     private NftLibrary? _library;
     private NftObjects? _objects;
     private bool _owns;
+    private TrialTables? _trial;
 
     /// <summary>True if other programs cannot remove the tables.</summary>
     public bool OwnsTables => TryOpen(out _) && _owns;
@@ -35,10 +37,26 @@ internal sealed class Nft(bool owns = true, int inherited = -1) : IDisposable
     /// <summary>Reads the kernel's objects. Available once a script has been run.</summary>
     public NftObjects Objects => _objects ??= new NftObjects(_library!.QuerySocket);
 
-    /// <summary>Runs a script as one kernel transaction. May take a few milliseconds.</summary>
+    /// <summary>Creates an object whose tables see no packets and are removed with it; see <see cref="TrialTables"/>.</summary>
+    public static Nft ForTrial() => new() { _trial = new TrialTables() };
+
+    /// <summary>Why no script can run, or null.</summary>
+    public string? FindObstacle() => TryOpen(out var error) ? null : error;
+
+    /// <summary>Adds the versions of the library and the kernel to the message of a rejected script.</summary>
+    public string AddVersions(string error) =>
+        TryOpen(out _) ? $"{error} (nftables {_library!.ReadVersion()}, Linux {Environment.OSVersion.Version.ToString(2)})" : error;
+
+    /// <summary>Runs a script as one kernel transaction, after <see cref="NftNames.Apply"/>. May take a few milliseconds.</summary>
     /// <param name="output">The output of nft, including errors.</param>
     /// <returns>True if the transaction succeeded.</returns>
-    public bool TryRun(string script, out string output) => TryOpen(out output) && _library!.TryRun(script, out output);
+    public bool TryRun(string script, out string output)
+    {
+        if (!TryOpen(out output))
+            return false;
+        script = _trial?.Rewrite(script, _owns) ?? script;
+        return _library!.TryRun(NftNames.Apply(script, name => Macvlan.Find(name)?.Index), out output);
+    }
 
     /// <summary>Runs a script as one kernel transaction.</summary>
     /// <returns>The error message, or null on success.</returns>
@@ -58,7 +76,12 @@ internal sealed class Nft(bool owns = true, int inherited = -1) : IDisposable
     /// <summary>The first line of nft's output, for use in a message.</summary>
     public static string FirstLine(string output) => output.Trim().Split('\n')[0];
 
-    public void Dispose() => _library?.Dispose();
+    public void Dispose()
+    {
+        foreach (var table in _trial?.Added ?? [])
+            _ = _library!.TryRun($"delete table {table}", out _);
+        _library?.Dispose();
+    }
 
     private T? Query<T>(Func<NftObjects, T> query)
     {

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
 
 namespace HaActors.Net.Native.Network;
 
@@ -20,7 +21,12 @@ internal sealed unsafe partial class NftLibrary : IDisposable
     // Serializes all calls, because the library keeps some state, such as interface names, for the whole process.
     private static readonly Lock Gate = new();
 
+    // Closed contexts that cannot be freed yet. In version 0.9.8, freeing a context also frees a table that all contexts use, and only
+    // creating a context replaces that table. So each is freed just before another is created.
+    private static readonly Stack<nint> Retired = [];
+
     private nint _context;
+    private string? _version;
 
     /// <param name="inherited">The socket of this process's previous program, whose tables this object then owns; or negative.</param>
     /// <exception cref="LinuxException">No low descriptor is available, or the kernel lacks nftables.</exception>
@@ -38,6 +44,8 @@ internal sealed unsafe partial class NftLibrary : IDisposable
                 throw new LinuxException("nft_ctx_new", Errno.TooManyFiles);
             }
 
+            if (Retired.TryPop(out var retired))
+                nft_ctx_free(retired);
             var others = FindNetfilterSockets().ToHashSet();
             _context = nft_ctx_new(0);      // NFT_CTX_DEFAULT, nftables/libnftables.h
             Descriptor = FindNetfilterSockets().Except(others).DefaultIfEmpty(-1).First();
@@ -58,6 +66,10 @@ internal sealed unsafe partial class NftLibrary : IDisposable
 
     /// <summary>Whether the library is installed.</summary>
     public static bool IsInstalled { get; } = NativeLibrary.TryLoad(Library, out _);
+
+    // The function came with version 1.0.2, whose contexts share nothing.
+    private static bool CanFreeContexts { get; } =
+        NativeLibrary.TryLoad(Library, out var library) && NativeLibrary.TryGetExport(library, "nft_ctx_get_optimize", out _);
 
     /// <summary>Runs an action while no transaction is in progress, so that no socket has unread replies.</summary>
     public static void WhileIdle(Action action)
@@ -82,15 +94,42 @@ internal sealed unsafe partial class NftLibrary : IDisposable
         }
     }
 
+    /// <summary>The library's version, which it reveals only in JSON output.</summary>
+    public string ReadVersion()
+    {
+        const uint json = 1 << 4;       // NFT_CTX_OUTPUT_JSON
+        lock (Gate)
+        {
+            if (_version is null && _context != 0)
+            {
+                nft_ctx_output_set_flags(_context, json);
+                _ = TryRun("list tables arp", out var output);
+                nft_ctx_output_set_flags(_context, 0);
+                _version = VersionField().Match(output) is { Success: true } match ? match.Groups[1].Value : null;
+            }
+
+            return _version ?? "of unknown version";
+        }
+    }
+
     public void Dispose()
     {
         lock (Gate)
         {
-            if (_context != 0)
+            if (_context != 0 && CanFreeContexts)
                 nft_ctx_free(_context);
+            else if (_context != 0)
+                Retire();
             _context = 0;
             QuerySocket.Dispose();
         }
+    }
+
+    /// <summary>Closes the socket, but keeps its number in use, because the library closes that when the context is freed.</summary>
+    private void Retire()
+    {
+        _ = FileDescriptor.TryReplace(Descriptor, QuerySocket.Fd);
+        Retired.Push(_context);
     }
 
     /// <summary>Scans for netfilter sockets, because the library does not expose its own.</summary>
@@ -99,7 +138,13 @@ internal sealed unsafe partial class NftLibrary : IDisposable
 
     private static string ReadCString(nint buffer) => Marshal.PtrToStringUTF8(buffer) ?? "";
 
+    [GeneratedRegex("\"version\": *\"([^\"]+)")]
+    private static partial Regex VersionField();
+
     // As nftables/libnftables.h declares them.
+    [LibraryImport(Library)]
+    private static partial void nft_ctx_output_set_flags(nint context, uint flags);
+
     [LibraryImport(Library)]
     private static partial nint nft_ctx_new(uint flags);
 

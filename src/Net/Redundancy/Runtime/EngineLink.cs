@@ -262,6 +262,9 @@ internal sealed class EngineLink
             _notifier!.Log(RedundancyLog.AdvertDropped, Name, reason);
     }
 
+    /// <summary>How long a bond below the interface needs to change its port, in microseconds; 0 without a bond.</summary>
+    public long FailoverTime { get; set; }
+
     /// <summary>The state machine for an ID and family.</summary>
     public ref VipMachine? FindMachine(byte id, bool v6) => ref ByVrid[id + (v6 ? Ids : 0)];
 

@@ -82,6 +82,9 @@ internal sealed class LinkStateHandler(
     public void OnV4Restored(EngineLink link, InterfaceInfo info) =>
         OnV4Available(link, info.OwnV4.Contains(link.LostV4) ? link.LostV4 : info.OwnV4[0]);
 
+    /// <summary>The node's own address was removed and added again, so a VIP has become the interface's first address.</summary>
+    public void OnV4Replaced(EngineLink link) => renewal.MoveToEnd(link);
+
     /// <summary>The link has a source address for IPv4 adverts.</summary>
     public void OnV4Available(EngineLink link, WireAddress source)
     {

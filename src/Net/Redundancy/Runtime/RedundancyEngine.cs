@@ -169,13 +169,18 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     /// <exception cref="TimeoutException">A thread of the engine hangs.</exception>
     public RedundancyHandoff HoldAddresses(TimeSpan lifetime)
     {
+        _options.Arp.RestrictAll();
         var owned = SetLifetime((uint)lifetime.TotalSeconds);
         var links = _cleanup.OpenVips.Where(vip => owned.ContainsKey(vip.Name)).Select(vip => vip.VirtualMac?.Link).OfType<string>();
         return new RedundancyHandoff(Call(_notifier.Post, () => _nft.Descriptor), owned, [.. links]);
     }
 
     /// <summary>Reverts <see cref="HoldAddresses"/>.</summary>
-    public void StopHolding() => SetLifetime(NetlinkAddressTable.LifetimeSeconds);
+    public void StopHolding()
+    {
+        _options.Arp.StopRestricting();
+        SetLifetime(NetlinkAddressTable.LifetimeSeconds);
+    }
 
     /// <summary>
     /// Opens the VIPs of <see cref="RedundancyOptions.Inherited"/> as Master. Call it after setting the tracks and before subscribing. The

@@ -208,6 +208,8 @@ internal sealed class RedundancyLoop
             var machine = _vips.BySlot[slot]!;
             var now = _vips.Now;
             Stalls.RecordLateness(now - due, now);
+            if (timer == RedundancyTimer.MasterDown && BondGrace.TryDeferTakeover(machine, _vips.Timers, now))
+                continue;
             if (timer == RedundancyTimer.MasterDown && _syncGroups.TryDeferTakeover(machine, now))
                 continue;
             if (timer == RedundancyTimer.MasterDown && LossyLinkGrace.TryDeferTakeover(machine, _vips.Timers, now))

@@ -43,8 +43,8 @@ public sealed partial class KernelBans : IDisposable
         _nft = new Nft(inherited: inherited);
         (_guard, _logger, _states) = (guard, logger, new KernelStateMonitor(news));
         // Open nftables now, before clients connect: libnftables uses select(2), so it needs a descriptor number below 1024.
-        if (!_nft.OwnsTables)
-            _ = _nft.DeleteTable("inet", Table);       // left over from a previous run
+        if (!_nft.OwnsTables || inherited < 0)
+            _ = _nft.DeleteTable("inet", Table);       // left over from a previous run, or from a saved rule set
         guard.Bans.Changed += OnBanChanged;
         _thread = new Thread(Run) { Name = "ha-bans", IsBackground = true };
         _thread.Start();
@@ -142,6 +142,9 @@ public sealed partial class KernelBans : IDisposable
     {
         _isDisabled = true;
         LogUnavailable(_logger, error);
+        // A node without nftables or privileges is meant to do without.
+        if (_nft.FindObstacle() is null)
+            _states.ReportFeature(KernelFeature.Bans, _nft.AddVersions(error));
         return false;
     }
 

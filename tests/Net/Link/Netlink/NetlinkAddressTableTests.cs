@@ -38,37 +38,30 @@ public sealed class NetlinkAddressTableTests
         Assert.DoesNotContain("10.77.0.101", Ip("-o addr show"), StringComparison.Ordinal);
     });
 
-    /// <summary>As after <c>ip addr flush</c>: the VIP is back before the node's own address.</summary>
+    /// <summary>If the IPv4 address returns after the VIP, the engine restores this order; see OwnAddressTests in Lab.</summary>
     [SkippableTheory]
-    [InlineData("", "10.77.0.1", true)]                                      // in the subnet of both
-    [InlineData("default dev eth0", "192.0.2.1", true)]                      // no gateway to choose the address by
-    [InlineData("192.0.2.1 dev eth1", "192.0.2.1", true)]                    // an interface without an address of its own
-    [InlineData("default via 10.77.0.1 dev eth0 onlink", "192.0.2.1", false)]     // the node's own address is still missing
-    [InlineData("", "2001:db8:77::1", true)]
-    public Task Outgoing_connections_never_use_a_vip_as_source(string route, string destination, bool isBack) => Run(() =>
+    [InlineData("", "10.77.0.1")]                                           // in the subnet of both
+    [InlineData("default dev eth0", "192.0.2.1")]                           // no gateway to choose the address by
+    [InlineData("192.0.2.1 dev eth1", "192.0.2.1")]                         // an interface without an address of its own
+    [InlineData("default via 172.31.1.1 dev eth0 onlink", "192.0.2.1")]     // a gateway outside the subnet
+    [InlineData("", "2001:db8:77::1")]
+    public Task Outgoing_connections_use_the_own_address_and_not_a_vip_as_source(string route, string destination) => Run(() =>
     {
         Ip("link set lo up");
         Ip("link set eth0 up");
         Ip("link set eth1 up");
-        using var table = new NetlinkAddressTable();
+        Ip("addr add 10.77.0.11/24 dev eth0");
+        using var table = new NetlinkAddressTable { Lifetime = 600 };
         var index = InterfaceInfo.Find("eth0")!.Index;
         Assert.Equal(0, table.Add([
             new(index, WireAddress.From(IPAddress.Parse("10.77.0.101")), 24),
             new(index, WireAddress.From(IPAddress.Parse("2001:db8:77::101")), 64)]));
-        if (isBack)
-        {
-            Ip("addr add 10.77.0.11/24 dev eth0");
-            Ip("addr add 2001:db8:77::11/64 dev eth0 nodad");
-        }
+        Ip("addr add 2001:db8:77::11/64 dev eth0 nodad");
 
         if (route.Length > 0)
             Ip($"route add {route}");
-        var way = Ip($"route get {destination}");
-        Assert.DoesNotContain("::101", way, StringComparison.Ordinal);
-        Assert.DoesNotContain("10.77.0.101", way, StringComparison.Ordinal);
-        Assert.Equal(
-            isBack,
-            way.Contains("src 10.77.0.11 ", StringComparison.Ordinal) || way.Contains("src 2001:db8:77::11 ", StringComparison.Ordinal));
+
+        Assert.Matches(@"src (10\.77\.0\.11|2001:db8:77::11) ", Ip($"route get {destination}"));
     });
 
     [SkippableFact]

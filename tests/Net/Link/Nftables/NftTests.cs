@@ -33,6 +33,26 @@ public sealed class NftTests
         Assert.Null(nft.ReadCounters("inet", "missing"));
     });
 
+    [SkippableFact]
+    public Task Trial_reports_what_the_kernel_rejects_and_leaves_the_tables_of_a_node_alone() => Run(node =>
+    {
+        const string script = "add table ip haactors_a\nadd chain ip haactors_a in { type filter hook input priority 0; }\n";
+        Assert.Null(node.Run($"add table ip haactors_a{node.Flags}"));
+        using (var trial = Nft.ForTrial())
+        {
+            Assert.Null(trial.Run(script));
+            Assert.True(node.TryRun("list ruleset", out var during));
+            Assert.Contains("dormant", during, StringComparison.Ordinal);
+
+            // Only the kernel knows that the input hook cannot masquerade.
+            var error = trial.Run($"{script}add rule ip haactors_a in masquerade");
+            Assert.Matches(@"not supported \(nftables \d+\.\d+\.\d+, Linux \d+\.\d+\)$", trial.AddVersions(error!));
+        }
+
+        Assert.True(node.TryRun("list ruleset", out var ruleset));
+        Assert.DoesNotMatch("trial|chain", ruleset);
+    });
+
     private static Task Run(Action<Nft> test) => TestNetworkNamespace.Run(() =>
     {
         Skip.IfNot(NftLibrary.IsInstalled, "needs libnftables: Debian package libnftables1");

@@ -22,16 +22,22 @@ internal sealed class AcceptFilter(CrashCleanupList vips, Notifier notifier, Nft
         IPAddress[] denied =
             [.. vips.OpenVips.Where(CrashCleanupList.RejectsPackets).SelectMany(vip => vip.Addresses).Select(prefix => prefix.Address)];
         if (denied.SequenceEqual(_denied))
+        {
+            states.ReportFeature(KernelFeature.Accept, null);
             return true;
+        }
+
         _hasRules = true;
         if (AcceptScript.TryApply(nft, denied, out var failure))
         {
             _denied = denied;
             UpdateDriftMonitor();
+            states.ReportFeature(KernelFeature.Accept, null);
             return true;
         }
 
         notifier.Log(RedundancyLog.AcceptRulesRejected, failure.Trim());
+        states.ReportFeature(KernelFeature.Accept, nft.AddVersions(Nft.FirstLine(failure)));
         return false;
     }
 

@@ -47,6 +47,18 @@ internal sealed class AddressRenewal(VipTable vips, VipAddressManager addresses,
         Next = Math.Max(Next, now + CatchUpDelay);
     }
 
+    /// <summary>Adds the link's IPv4 VIPs anew, which puts them after the node's own addresses.</summary>
+    public void MoveToEnd(EngineLink link)
+    {
+        foreach (var machine in vips.All.Where(machine => machine.Link == link))
+        {
+            if (machine is { State.State: VipState.Master, HasAddresses: true, Vip: { IsV6: false, VirtualMac: null } })
+                addresses.RemoveUntilRenewal(machine);
+        }
+
+        Renew();
+    }
+
     /// <summary>Renews all addresses. If the batch fails, retries each VIP separately to find the failing one.</summary>
     public void Renew()
     {

@@ -62,7 +62,11 @@ internal sealed class ArpFilter(CrashCleanupList vips, Notifier notifier, Nft nf
     private void Apply(string script)
     {
         // Without nftables, Linux keeps its default ARP behaviour. The documentation describes what to configure by hand in that case.
-        if (script == _script || !nft.TryRun(script.Length > 0 ? script : ArpScript.Build([], [], nft.Flags), out _))
+        if (nft.FindObstacle() is not null)
+            return;
+        var error = script == _script ? null : nft.Run(script.Length > 0 ? script : ArpScript.Build([], [], nft.Flags));
+        states.ReportFeature(KernelFeature.Arp, error is null ? null : nft.AddVersions(error));
+        if (script == _script || error is not null)
             return;
         _script = script;
         if (script.Length == 0 || nft.OwnsTables)

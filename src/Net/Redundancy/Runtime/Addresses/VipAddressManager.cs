@@ -47,6 +47,13 @@ internal sealed class VipAddressManager(IAddressTable table, VipTable vips, IBac
         _ = table.Remove(obsolete);
     }
 
+    /// <summary>Removes the addresses without reporting them as lost.</summary>
+    public void RemoveUntilRenewal(VipMachine machine)
+    {
+        machine.RelabelledAddresses.AddRange(machine.Floating.Select(address => address.Address).Where(address => !address.IsV6));
+        _ = table.Remove([.. machine.Floating.Where(address => !address.Address.IsV6)]);
+    }
+
     /// <summary>Renews the lifetime of every address held as Master.</summary>
     /// <returns>False if any renewal failed.</returns>
     public bool TryRenew()

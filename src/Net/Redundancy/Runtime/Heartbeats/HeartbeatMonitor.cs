@@ -306,7 +306,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
 
     private void Step(EngineLink link, Peer peer, in PeerEvent e)
     {
-        var before = peer.State;
+        var before = peer.State with { FailoverTime = link.FailoverTime };
         peer.State = PeerFailureDetector.Step(before, e, out var effect);
         switch (effect)
         {

@@ -72,7 +72,8 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
         return unproven;
     }
 
-    private static bool IsSilent(Peer peer, long now) => (now / Ticks.PerMicrosecond) - peer.State.LastHeartbeatAt >= MinSilence;
+    private static bool IsSilent(Peer peer, long now) =>
+        (now / Ticks.PerMicrosecond) - peer.State.LastHeartbeatAt >= MinSilence + peer.State.FailoverTime;
 
     private static bool Contains(List<Peer> peers, MacAddress mac)
     {

@@ -53,6 +53,7 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
                 {
                     CapturePriority = options.RealtimePriority,
                     Heartbeats = OpenHeartbeatSocket(info),
+                    FailoverTime = ReadFailoverTime(info),
                 };
             _links.Add(settings.Interface, link);
             loop.Post(() => loop.AddLink(link));
@@ -82,10 +83,12 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
                 var port = options.OpenPort(info);
                 var hasEnded = StartCaptureOrClose(link, port);
                 var heartbeats = OpenHeartbeatSocket(info);
+                var failoverTime = ReadFailoverTime(info);
                 loop.Post(() =>
                 {
                     link.Heartbeats?.Dispose();
                     link.Heartbeats = heartbeats;
+                    link.FailoverTime = failoverTime;
                     loop.Links.Restore(link, info, port);
                     if (hasEnded())
                         loop.Links.OnCaptureStopped(link);     // the new port stopped before the link was restored
@@ -219,6 +222,8 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
         }
     }
 
+    private static long ReadFailoverTime(InterfaceInfo info) => (long)BondFailover.ReadTime(info.Index).TotalMicroseconds;
+
     /// <summary>Returns default if the interface does not have the address yet.</summary>
     private static WireAddress SourceOf(RedundancyLink settings, InterfaceInfo info) =>
         settings.Address is null ? info.OwnV4.FirstOrDefault()
@@ -263,6 +268,8 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
             _withoutV4.Remove(link);
             if (hasLost && info is not null)
                 loop.Post(() => loop.Links.OnV4Restored(link, info));
+            else if (info is { Addresses: [var first, ..] } && !info.OwnV4.Contains(first))
+                loop.Post(() => loop.Links.OnV4Replaced(link));
             return;
         }
 

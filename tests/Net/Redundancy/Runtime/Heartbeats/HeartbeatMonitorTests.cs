@@ -39,6 +39,20 @@ public sealed class HeartbeatMonitorTests : IDisposable
     }
 
     [Fact]
+    public void Backup_on_a_bond_waits_for_its_failover_beyond_both_timeouts()
+    {
+        _test.Link.FailoverTime = 900_000;
+        BecomeBackup(RedundancyProtocol.Vrrp3);
+        _test.ReceiveAdvert(200, interval: 5);
+        _test.RepliesToProbe = _ => false;
+        var lastHeartbeat = _test.Link.Peers[0].State.LastHeartbeatAt;
+
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+
+        Assert.InRange((_test.Link.ByVrid[51]!.Since / Ticks.PerMicrosecond) - lastHeartbeat, 900_000, long.MaxValue);
+    }
+
+    [Fact]
     public void Advert_used_to_probe_a_possibly_dead_master_is_sent_only_to_the_mac_of_that_master()
     {
         BecomeBackup(RedundancyProtocol.Carp);
