@@ -14,7 +14,8 @@ install_full() {
         '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' '/usr/lib/postgresql/*/bin/postgres=postgresql' \
         /usr/lib/python3/dist-packages/grpc/__init__.py=python3-grpcio hatop=hatop prometheus=prometheus \
         prometheus-haproxy-exporter=prometheus-haproxy-exporter script=bsdutils logrotate=logrotate systemd-analyze=systemd \
-        chromium=chromium || true
+        chromium=chromium /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
+    ! is_chosen Lab || "$root/tests/Lab/Platforms/oldest-nftables.sh" "$artifacts/oldest-nftables" </dev/null || true
 }
 
 # is_wanted TEXT: false if a filter was given that does not mention the text, so that one test does not need the whole tier's preparation.
@@ -29,6 +30,7 @@ prepare_release() {
         build_earlier "$previous_release"
         export HA_PREVIOUS_RELEASE=$earlier
     fi
+    ! is_wanted KernelMatrix || . "$root/tests/Lab/Platforms/install.sh"
     if is_wanted Install; then
         need_debian "the package tests" wget=wget debootstrap=debootstrap \
             /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
