@@ -160,7 +160,7 @@ internal sealed class RequestFailover(Exchange exchange)
         var action = OverdueAction.Wait;
         if (CanRepeat && Policy.MayMove(_attempt, IsSticky, Now) && HasAlternative() && TryBeginRepeat(server.Fault))
             action = OverdueAction.Repeat;
-        else if (server.Fault != ServerFault.Unresponsive && HasAlternative() && Policy.TryBeginProbe(_attempt, Now))
+        else if (Policy.TryBeginProbe(_attempt, Now))
             action = OverdueAction.Probe;
 
         // The interval grows with the wait, so that thousands of long polls cost little.

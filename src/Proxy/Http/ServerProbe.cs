@@ -50,7 +50,8 @@ internal sealed class ServerProbe : WheelTimer, IFaultScope
         Source = overdue.Client.Source;
         Destination = overdue.Client.Destination;
         Timeouts = overdue.Frontend.Settings.Timeouts;
-        Message = [.. "HEAD / HTTP/1.1\r\nHost: "u8, .. HostOf(overdue), .. "\r\nUser-Agent: haactors-probe\r\nConnection: close\r\n\r\n"u8];
+        Message =
+            [.. "HEAD / HTTP/1.1\r\nHost: "u8, .. HostOf(overdue), .. "\r\nUser-Agent: haactors-probe\r\nConnection: close\r\n\r\n"u8];
     }
 
     public byte[] Message { get; }

@@ -254,7 +254,7 @@ internal sealed class FailoverPolicy
             return false;
         lock (_lock)
         {
-            if (server.IsBeingProbed)
+            if (server.IsBeingProbed || !HasControlFor(server, now))
                 return false;
             server.ProbedAt = now;
             return server.IsBeingProbed = true;
@@ -367,6 +367,20 @@ internal sealed class FailoverPolicy
         foreach (var other in _active)
         {
             if (other != server && DoesWell(other, now))
+                return true;
+        }
+
+        return false;
+    }
+
+    // If the other servers are late too, a probe would show nothing and only add to their load.
+    private bool HasControlFor(ServerRecord server, long now)
+    {
+        foreach (var other in _active)
+        {
+            var isWaiting = other.Unanswered > 0 && now - other.WaitingSince > OverdueAfter / 2;
+            var isStruck = other.Score >= FailurePoints && now - other.StruckAt < MinProbeIntervalMilliseconds;
+            if (other != server && other.Fault == ServerFault.None && !isWaiting && !isStruck)
                 return true;
         }
 

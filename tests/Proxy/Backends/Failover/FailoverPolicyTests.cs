@@ -210,6 +210,19 @@ public sealed class FailoverPolicyTests
     }
 
     [Fact]
+    public void Overload_of_all_servers_causes_no_probes()
+    {
+        var attempts = Array.ConvertAll(All, server => Send(server, Page));
+        _now += 500;
+        foreach (var attempt in attempts)
+        {
+            _policy.OnOverdue(attempt, _now);
+            Assert.False(_policy.TryBeginProbe(attempt, _now));
+            _policy.OnSuccess(attempt, _now += 100);
+        }
+    }
+
+    [Fact]
     public void Long_poll_causes_ever_fewer_probes()
     {
         var poll = Send(_a, Other);

@@ -40,7 +40,8 @@ public sealed class HeldRequestTests
     [Fact]
     public void Request_waits_for_the_next_pool_and_never_uses_a_draining_server()
     {
-        using var site = new FailoverSite(configure: pool => pool with { Servers = [], BoundOnly = [pool.Servers[1]], AwaitsRestart = true });
+        using var site = new FailoverSite(configure: pool =>
+            pool with { Servers = [], BoundOnly = [pool.Servers[1]], AwaitsRestart = true });
         var client = site.Send("GET /");
         Assert.False(client.Poll(TimeSpan.FromMilliseconds(600), SelectMode.SelectRead));
         site.Use(site.Pool with { Servers = [new PoolServer("s1", site.S1.Endpoint, 100)] });
@@ -66,6 +67,18 @@ public sealed class HeldRequestTests
         using var site = new FailoverSite(1);
         site.S1.StopListening();
         site.Proxy.Plane.RunOnEveryLoop((loop, _) => loop.Backends.Get("app").FailoverPolicy!.Outage.Observe(loop.Now - 10_000));
+
+        Assert.StartsWith("503", site.Fetch("GET /"));
+        Assert.Equal(1, site.Counters.ConnectErrors);
+    }
+
+    [Fact]
+    public void Requests_are_not_held_while_memory_is_short()
+    {
+        using var site = new FailoverSite(1);
+        site.S1.StopListening();
+        var bytes = site.Proxy.Plane.ReadResources().MemoryBudget / 5 * 4;
+        site.Proxy.Plane.RunOnEveryLoop((loop, _) => loop.Memory.Budget.AddMemory(bytes));
 
         Assert.StartsWith("503", site.Fetch("GET /"));
         Assert.Equal(1, site.Counters.ConnectErrors);
