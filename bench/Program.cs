@@ -9,6 +9,7 @@ using HaActors.Bench.Placement;
 using HaActors.Bench.Pool;
 using HaActors.Bench.Proxy;
 using HaActors.Bench.Relay;
+using HaActors.Bench.Servers;
 using HaActors.Bench.Site;
 using HaActors.Bench.Soak;
 using HaActors.Lab.Network;
@@ -35,6 +36,8 @@ try
             return new SiteBench(programs).Run();
         case ["growth", .. string[] subjects]:
             return GrowthBench.Run(programs, subjects);
+        case ["servers"]:
+            return ServerFaultBench.Run(programs);
         case ["relay"]:
             return RelayBench.Run();
         case ["pool"]:
@@ -62,6 +65,8 @@ try
                   first-minute                       CPU time and latency of a node under load, from the moment that it serves
                   failover [--trials N] [--only TEXT]  the outage when an owner fails or returns, vs. keepalived and ucarp: ten
                                                      trials, or N; TEXT filters by fault or contender; status 1 if a target is missed
+                  servers                            the requests that fail while servers freeze, fail or restart, vs. HAProxy and nginx,
+                                                     default and tuned; status 1 if the target is missed
                   capacity                           the takeover of 250 VIPs at once; status 1 if a median misses its target
                   idle [--from COMMIT]               CPU time and memory of an idle node with each protocol, vs. the released version or COMMIT;
                                                      status 1 if the CPU time has grown by more than 0.3 % of a core
