@@ -16,7 +16,7 @@ internal static class Program
     private static readonly Dictionary<string, Scenario> Scenarios = new()
     {
         ["three-nodes"] =
-            new("VIP distribution, requests, a cut cable, SIGKILL, SIGTERM and recovery (the default)", 3, 6, false, ThreeNodes.Run),
+            new("VIP distribution, requests, a cut cable, SIGKILL, SIGTERM, a frozen server (the default)", 3, 6, false, ThreeNodes.Run),
         ["two-nodes"] = new("each node of a pair fails and returns, then the cluster port is blocked", TwoNodes.Nodes, TwoNodes.Addresses,
             false, TwoNodes.Run),
         ["host-loss"] = new("a cut cable, ten times", 3, 6, false, HostLoss.Run),

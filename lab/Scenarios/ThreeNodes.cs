@@ -36,6 +36,7 @@ internal static class ThreeNodes
         KillProcess(reporter, site, site.GetNode("h3"));
         StopGracefully(reporter, site, site.GetNode("h1"));
         PauseMachine(reporter, site, site.GetNode("h2"));
+        FrozenServer.Run(reporter, site, site.GetNode("h3"));
     }
 
     /// <returns>The time from the last node's start until the addresses were evenly distributed.</returns>

@@ -55,6 +55,7 @@ internal static class NodeActors
             .Receives<TrafficMessages.FrontendWarning>()
             .Receives<EventMessages.NotifyFailed>()
             .Receives<EventMessages.WarningRaised>()
+            .Receives<EventMessages.SuspicionChanged>()
             .Receives<EventMessages.CommandExecuted>();
 
         yield return new ChildSpec("notify", Lifetime.Node, _ => NotifyActor.Props(services.Notify, services.Problems));

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Event;
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
@@ -19,6 +20,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
 {
     private const string GatewayProblem = "silent-gateway";
 
+    private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<string, VipMessages.VipStateChanged> _vips = [];
     private readonly Dictionary<string, HealthMessages.BackendChanged> _backends = [];
     private readonly Dictionary<string, TrafficMessages.BackendTraffic> _traffic = [];
@@ -69,8 +71,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
 
         Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(BuildVipRows()) { Gaps = _gaps }));
         Receive<AdminMessages.GetNodes>(_ => Sender.Tell(ClusterTables.BuildNodeTable(_settings, _snapshot, time)));
-        Receive<AdminMessages.GetServers>(
-            _ => Sender.Tell(ClusterTables.BuildServerTable(_settings, _backends, _traffic, _clusterTraffic) with { CutOff = CutOff }));
+        Receive<AdminMessages.GetServers>(_ => Sender.Tell(BuildServerTable() with { CutOff = CutOff }));
         Receive<AdminMessages.GetTraffic>(get => Sender.Tell(new AdminMessages.TrafficTable(BuildTrafficRows(get.WithServers))));
         Receive<CacheMessages.GetCaches>(_ => Sender.Tell(new CacheMessages.CacheTable(CacheTables.BuildRows(_settings, _clusterTraffic))));
         Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.BuildHealthTable(_settings, _snapshot)));
@@ -79,7 +80,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         Receive<AdminMessages.GetOverview>(_ => Sender.Tell(new AdminMessages.Overview(
             BuildVipRows(),
             ClusterTables.BuildNodeTable(_settings, _snapshot, time).Rows,
-            ClusterTables.BuildServerTable(_settings, _backends, _traffic, _clusterTraffic).Rows,
+            BuildServerTable().Rows,
             ClusterTables.BuildHealthTable(_settings, _snapshot).Rows,
             BuildTrafficRows(withServers: true))
         {
@@ -129,9 +130,21 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     private void OnCountersRead(DataPlaneCounters counters)
     {
         _counters = counters;
+        foreach (var change in SuspectServers.Update(_settings, counters, _status.Problems))
+        {
+            if (change.IsSuspect)
+                _log.Warning("{0}", change.Text);
+            else
+                _log.Info("{0}", change.Text);
+            Context.Parent.Tell(change);
+        }
+
         var unreadable = _status.Problems.Current.Where(each => each.Kind == ServiceProblems.Folder).Select(each => each.Subject).ToList();
         _status.Requests.Update(_settings, counters, backend => HasNoServer(backend) || unreadable.Contains(backend), _status.Problems);
     }
+
+    private AdminMessages.ServerTable BuildServerTable() =>
+        ClusterTables.AddSuspects(ClusterTables.BuildServerTable(_settings, _backends, _traffic, _clusterTraffic), _counters.Servers);
 
     private bool HasNoServer(string backend) => _backends.GetValueOrDefault(backend)?.Failed == true;
 

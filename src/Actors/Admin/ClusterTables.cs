@@ -8,6 +8,7 @@ using HaActors.Actors.Placement;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Admin;
 
@@ -77,6 +78,17 @@ internal static class ClusterTables
         if (snapshot is not null)
             rows.AddRange(AbsentNodes.Find(settings, snapshot).Select(lost => BuildDownNodeRow(snapshot, lost)));
         return new AdminMessages.NodeTable([.. rows.OrderBy(row => row.Name, StringComparer.Ordinal)]);
+    }
+
+    /// <summary>Adds what this node's requests have shown about the servers.</summary>
+    public static AdminMessages.ServerTable AddSuspects(AdminMessages.ServerTable table, IEnumerable<ServerCounters> counters)
+    {
+        var failed = counters.Where(read => read.Suspicions > 0 || read.Saved > 0).ToDictionary(read => (read.Backend, read.Server));
+        return failed.Count == 0 ? table : table with { Rows = [.. table.Rows.Select(Complete)] };
+
+        AdminMessages.ServerRow Complete(AdminMessages.ServerRow row) => failed.TryGetValue((row.Backend, row.Server), out var read)
+            ? row with { Suspect = read.Suspicion?.GetName() ?? "", Suspicions = read.Suspicions, Saved = read.Saved }
+            : row;
     }
 
     /// <summary>Lists every server as this node sees it, with the sessions of all nodes. This node's session counts are current.</summary>

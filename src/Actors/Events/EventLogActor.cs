@@ -51,6 +51,8 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
         Receive<TrackMessages.TrackChanged>(OnTrackChanged);
         Receive<EventMessages.NotifyFailed>(failed => Record([new ChangeEvents.Change("notify", failed.Subject, failed.Text)]));
         Receive<EventMessages.WarningRaised>(warned => Record([new ChangeEvents.Change("warning", warned.Subject, warned.Text)]));
+        Receive<EventMessages.SuspicionChanged>(changed =>
+            Record([new ChangeEvents.Change(changed.IsSuspect ? "warning" : "server", changed.Address, changed.Text)]));
         Receive<EventMessages.KernelStateRemoved>(taken => Record([new ChangeEvents.Change("system", taken.Subject, taken.Text)]));
         Receive<EventMessages.CommandExecuted>(ordered => Record([new ChangeEvents.Change("order", ordered.Subject, ordered.Text)]));
         Receive<TrafficMessages.FrontendWarning>(warning => Record([new ChangeEvents.Change("frontend", warning.Frontend, warning.Text)]));

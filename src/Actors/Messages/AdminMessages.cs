@@ -233,6 +233,15 @@ public static partial class AdminMessages
 
         /// <summary>"usable" if it gets new clients; otherwise starting, down, standby, draining, no-weight or maintenance.</summary>
         public string Condition { get; init; } = "";
+
+        /// <summary>Why it is a suspect on this node: unreachable, unresponsive, errors or slow. Empty if it is not one.</summary>
+        public string Suspect { get; init; } = "";
+
+        /// <summary>How often the server has become a suspect on this node.</summary>
+        public long Suspicions { get; init; }
+
+        /// <summary>The requests through this node that the server failed or kept waiting, and that succeeded nevertheless.</summary>
+        public long Saved { get; init; }
     }
 
     /// <summary>Asks for <see cref="Overview"/>.</summary>

@@ -29,6 +29,9 @@ public static class EventMessages
     /// <param name="Subject">The name of the frontend, backend or node.</param>
     public sealed record WarningRaised(string Subject, string Text) : INodeMessage;
 
+    /// <summary>A server has become a suspect of <c>server-failover</c>, or has ceased to be one.</summary>
+    public sealed record SuspicionChanged(string Address, string Text, bool IsSuspect) : INodeMessage;
+
     /// <summary>Records an operator's command and the operator's identity.</summary>
     /// <param name="Subject">
     /// The name of the VIP, node or frontend; "BACKEND/SERVER"; BACKEND for all of its servers; "session ID"; or "ban".

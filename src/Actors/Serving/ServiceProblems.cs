@@ -32,6 +32,9 @@ public static class ServiceProblems
     /// <summary>A backend's folder cannot be read. Subject: the backend's name.</summary>
     public const string Folder = "folder";
 
+    /// <summary>Requests have shown that a server fails. Subject: its address. The node still serves.</summary>
+    public const string SuspectServer = "suspect-server";
+
     /// <summary>Subject: <c>frontend NAME</c> or <c>backend NAME</c>.</summary>
     public const string FailedRequests = "failed-requests";
 }

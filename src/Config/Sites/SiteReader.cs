@@ -14,6 +14,9 @@ internal static partial class SiteReader
         var defaults = ha.GetSection("site-defaults");
         foreach (var (key, _) in ((ConfigObject)ReferenceConf.Tree.Find(["ha", "site-defaults"])!).Fields)
             defaults.Find(key);
+        // The only key of this block that has a built-in value. The sites' backends validate it.
+        if (defaults.Find("backend") is ConfigObject)
+            defaults.GetSection("backend").Find("server-failover");
         defaults.RejectUnknownKeys();
 
         var sites = new List<Site>();

@@ -191,7 +191,8 @@ internal static class TrafficReader
         return rules.ToImmutable();
     }
 
-    private static BackendSettings ReadBackend(string name, Section section, Section defaults, Section serverDefaults, Section checkDefaults)
+    private static BackendSettings ReadBackend(
+        string name, Section section, Section defaults, Section serverDefaults, Section checkDefaults)
     {
         var discovery = DiscoveryReader.Read(section);
         if (section.GetBlock("server-defaults") is { } ownServerDefaults)

@@ -63,6 +63,6 @@ public sealed record PoolServer : ServerSettings
     /// <summary>True if the server gets new sessions only while the others are full or unavailable.</summary>
     public bool Overflow { get; init; }
 
-    /// <summary>True for a server of <see cref="ServerPool.BoundOnly"/> that may stand in for the pool's servers, such as a backup.</summary>
+    /// <summary>True for a server of <see cref="ServerPool.BoundOnly"/> that may stand in for the others, such as a backup.</summary>
     public bool IsSpare { get; init; }
 }

@@ -30,7 +30,8 @@ public static class ReserveServers
         var restarting = servers.FindAll(server => IsReady(server) && (server.State == HealthState.GoingUp || IsUnreachable(server)));
         if (pool.SelectsByRole)
             return pool with { AwaitsRestart = restarting.Count > 0 };
-        var spares = servers.Where(server => server is { IsUsable: true, AcceptsNewSessions: true, Settings.Health.ShutdownSessions: false })
+        var spares = servers
+            .Where(server => server is { IsUsable: true, AcceptsNewSessions: true, Settings.Health.ShutdownSessions: false })
             .Select(server => server.Settings.Name).ToHashSet();
         return pool with
         {

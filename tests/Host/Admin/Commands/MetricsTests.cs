@@ -98,6 +98,13 @@ public sealed partial class MetricsTests : IDisposable
             haactors_server_sessions_total{backend="app",server="s1"} 30
             haactors_server_sessions_total{backend="app",server="s2"} 0
             haactors_server_sessions_total{backend="app",server="s3"} 0
+            haactors_server_suspect{backend="app",server="s1",fault="slow"} 1
+            haactors_server_suspicions_total{backend="app",server="s1"} 2
+            haactors_server_suspicions_total{backend="app",server="s2"} 0
+            haactors_server_suspicions_total{backend="app",server="s3"} 0
+            haactors_server_saved_requests_total{backend="app",server="s1"} 7
+            haactors_server_saved_requests_total{backend="app",server="s2"} 0
+            haactors_server_saved_requests_total{backend="app",server="s3"} 0
             haactors_track_failed{track="uplink"} 0
             haactors_track_failed{track="disk"} 1
             haactors_certificate_end_timestamp_seconds{key="ha.frontends.www.tls.certificates",file="/etc/www.pem"} 1767323045
@@ -253,7 +260,7 @@ public sealed partial class MetricsTests : IDisposable
             ])));
             Receive<AdminMessages.GetServers>(_ => Sender.Tell(new AdminMessages.ServerTable(
             [
-                new("app", "s1", "", "up", "ready", "", 100, 3, 30),
+                new("app", "s1", "", "up", "ready", "", 100, 3, 30) { Suspect = "slow", Suspicions = 2, Saved = 7 },
                 new("app", "s2", "", "going-down", "maint", "", 100, 0, 0),
                 new("app", "s3", "", "down", "ready", "", 100, 0, 0),
             ])));

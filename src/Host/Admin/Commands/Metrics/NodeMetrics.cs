@@ -145,7 +145,17 @@ internal static class NodeMetrics
                 Each(row => row.Admin == "ready" ? 1 : 0))
             .AddGauge("haactors_server_standby", "1 if a healthy database has another role.", Each(row => row.State == "standby" ? 1 : 0))
             .AddGauge("haactors_server_sessions", "Open sessions, summed over all nodes.", Each(row => row.Sessions))
-            .AddCounter("haactors_server_sessions_total", "Total sessions, summed over all nodes.", Each(row => row.Total));
+            .AddCounter("haactors_server_sessions_total", "Total sessions, summed over all nodes.", Each(row => row.Total))
+            .AddGauge(
+                "haactors_server_suspect",
+                "1 while this node chooses the server last because of a fault; absent otherwise.",
+                servers.Where(row => row.Suspect.Length > 0)
+                    .Select(row => new Sample(1, ("backend", row.Backend), ("server", row.Server), ("fault", row.Suspect))))
+            .AddCounter("haactors_server_suspicions_total", "Times that it became a suspect on this node.", Each(row => row.Suspicions))
+            .AddCounter(
+                "haactors_server_saved_requests_total",
+                "Requests through this node that the server failed or kept waiting, and that succeeded nevertheless.",
+                Each(row => row.Saved));
 
         IEnumerable<Sample> Each(Func<AdminMessages.ServerRow, double> value) =>
             servers.Select((row, i) => new Sample(value(row), labels[i]));

@@ -109,7 +109,7 @@ const contents = {
     const { backend } = server;
     const verdicts = nodesOf(state.tables).map(node => [node, state.tables.health?.[`${name}@${node}`]]).filter(([, verdict]) => verdict);
     return [
-      facts([['Address', server.address], ['State', serverState(server)], ['Last check', server.check], ['Sessions', `${server.sessions ?? 0} open, ${server.total ?? 0} so far`], ['Weight', server.weight ?? 0]]),
+      facts([['Address', server.address], ['State', serverState(server)], ['Last check', server.check], ['Sessions', `${server.sessions ?? 0} open, ${server.total ?? 0} so far`], ['Requests saved', server.saved ?? 0], ['Weight', server.weight ?? 0]]),
       serverActions(backend, server.server),
       html`<h3>Seen by</h3><ul class="why">${verdicts.map(([node, verdict]) => html`<li><b>${node}</b> <span class="state ${serverLook(verdict)}">${verdict.state}</span> ${since(verdict.since, 'for ')} <small>${verdict.check} ${verdict.detail ?? ''}</small></li>`)}</ul>`,
     ];

@@ -12,9 +12,9 @@ const conditionLooks = { maintenance: 'maint', draining: 'drain', 'no-weight': '
 const conditionWords = { maintenance: 'maintenance', draining: 'drain', 'no-weight': 'weight 0' };
 const worstFirst = ['down', 'going-up', 'going-down', 'draining', 'starting', 'standby', 'up'];
 
-export const serverLook = server => conditionLooks[server.condition] ?? healthLooks[server.state] ?? 'unknown';
+export const serverLook = server => conditionLooks[server.condition] ?? (server.suspect ? 'going' : null) ?? healthLooks[server.state] ?? 'unknown';
 
-export const serverWord = server => conditionWords[server.condition] ?? server.state.replace('-', ' ');
+export const serverWord = server => conditionWords[server.condition] ?? (server.suspect ? `suspect: ${server.suspect}` : server.state.replace('-', ' '));
 
 export const serverState = server => html`<span class="state ${serverLook(server)}">${serverWord(server)}</span>`;
 
@@ -45,7 +45,7 @@ export function backendSummary(tables, backend, servers) {
 
 // Renders the state of an address, given its row of `server show` and its servers.
 export const addressState = (row, servers) =>
-  row.state === 'mixed' ? html`<span class="state going">${row.usable.replace('/', ' of ')} up</span>` : serverState(servers[0]);
+  row.state === 'mixed' ? html`<span class="state going">${row.usable.replace('/', ' of ')} up</span>` : serverState(servers.find(server => server.suspect) ?? servers[0]);
 
 function addressRows(tables) {
   const hosts = hostsByBackend(tables);

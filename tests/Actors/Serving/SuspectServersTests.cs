@@ -1,0 +1,59 @@
+using HaActors.Actors.Admin;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Serving;
+using HaActors.Net.Model;
+using HaActors.Net.Status;
+using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests.Serving;
+
+public sealed class SuspectServersTests
+{
+    private static readonly string[] Backends = ["blog", "shop"];
+
+    private static readonly ServiceSettings Settings = Samples.Settings("h1", []) with
+    {
+        Backends = [.. Backends.Select(name => Samples.Backend with { Name = name, Servers = [new("s1", "10.0.0.21", 80, 1, false)] })],
+    };
+
+    private readonly NodeProblems _problems = new(TimeProvider.System);
+
+    [Fact]
+    public void Address_that_two_backends_suspect_is_one_problem_with_one_event_at_each_end()
+    {
+        var begun = Assert.Single(SuspectServers.Update(Settings, Read(ServerFault.Errors, saved: 2), _problems));
+        Assert.Equal(("10.0.0.21:80", true), (begun.Address, begun.IsSuspect));
+        Assert.Empty(SuspectServers.Update(Settings, Read(ServerFault.Unresponsive, saved: 3), _problems));
+        var problem = Assert.Single(_problems.Current);
+        Assert.Equal(("suspect-server", ProblemSeverity.Warning), (problem.Kind, problem.Severity));
+        Assert.Equal(
+            "Server 10.0.0.21:80 (blog/s1, shop/s1) is a suspect and is chosen last: it responds neither to requests nor to probes. "
+            + "Requests saved so far: 6. Check the server.",
+            problem.Text);
+
+        var ended = Assert.Single(SuspectServers.Update(Settings, Read(null, saved: 4), _problems));
+        Assert.False(ended.IsSuspect);
+        Assert.EndsWith("so far: 8.", ended.Text);
+        Assert.Empty(_problems.Current);
+    }
+
+    [Fact]
+    public void Server_table_has_the_fault_and_the_counts()
+    {
+        AdminMessages.ServerRow row = new("shop", "s1", "10.0.0.21:80", "up", "ready", "L4OK", 1, 0, 0);
+        var table = ClusterTables.AddSuspects(new([row, row with { Server = "s2" }]), Read(ServerFault.Slow, saved: 5).Servers);
+
+        Assert.Equal([("slow", 1, 5), ("", 0, 0)], table.Rows.Select(each => (each.Suspect, each.Suspicions, each.Saved)));
+    }
+
+    private static DataPlaneCounters Read(ServerFault? fault, long saved) => new(
+        [],
+        [
+            .. Backends.Select(name => new BackendCounters(name, 0)
+            {
+                Servers = [new ServerCounters(name, "s1", 0, 0, 0, 0, 0) { Suspicion = fault, Suspicions = 1, Saved = saved }],
+            }),
+        ]);
+}
