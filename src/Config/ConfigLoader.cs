@@ -26,7 +26,9 @@ internal sealed class ConfigLoader
     {
         var loader = new ConfigLoader();
         var text = loader.LoadFile(file, file);
-        return text is not null && loader._errors.Count == 0 ? text : new ConfigText("", [file], loader._errors.ToImmutable());
+        return text is not null && loader._errors.Count == 0
+            ? PastedIncludes.JoinIfNeeded(text)
+            : new ConfigText("", [file], loader._errors.ToImmutable());
     }
 
     /// <summary>Loads a text that is not from a file, and therefore cannot include one.</summary>

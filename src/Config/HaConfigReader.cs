@@ -92,7 +92,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
         var own = new ConfigDocument(root, file.Length == 0 ? "" : Path.GetDirectoryName(Path.GetFullPath(file))!)
         {
-            Files = [.. text.Files.Select(each => each.FullPath).Where(path => path.Length > 0)],
+            Files = [.. text.Paths.Where(path => path.Length > 0)],
         };
         string? failure = null;
         var overlay = ApplyReader.FindCluster(root) is { } cluster ? _findOverlay?.Invoke(cluster, out failure) : null;

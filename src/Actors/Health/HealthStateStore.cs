@@ -7,8 +7,8 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Health;
 
 /// <summary>
-/// The last known state of each server. Survives reloads and restarts of the actor system, so a server that was up, down or disabled by its
-/// agent does not become unknown again, and a state change during the reload or restart is detected. Thread-safe.
+/// The last known state of each server. Survives reloads, upgrades and restarts of the actor system, so a server that was up, down or
+/// disabled by its agent does not become unknown again, and a state change in the meantime is detected. Thread-safe.
 /// </summary>
 public sealed class HealthStateStore
 {
@@ -62,6 +62,28 @@ public sealed class HealthStateStore
         foreach (var gone in Primaries.Keys.Except(settings.Backends.Select(backend => backend.Name)))
             Primaries.TryRemove(gone, out _);
     }
+
+    /// <summary>Returns the whole content for the next program.</summary>
+    public string Export() =>
+        new HealthHandoff(_results.Export(), Agents.Export(), LastStates.Export(), Times.Export(), new(Backends), new(Primaries)).ToJson();
+
+    /// <summary>Adds the result of <see cref="Export"/> in the previous program.</summary>
+    /// <exception cref="System.Text.Json.JsonException">It has another format. Nothing was added.</exception>
+    public void Import(string exported)
+    {
+        var handoff = HealthHandoff.Parse(exported);
+        _results.Import(handoff.Results);
+        Agents.Import(handoff.Agents);
+        LastStates.Import(handoff.LastStates);
+        Times.Import(handoff.Times);
+        foreach (var (backend, history) in handoff.Backends)
+            Backends[backend] = history;
+        foreach (var (backend, primary) in handoff.Primaries)
+            Primaries[backend] = primary;
+    }
+
+    /// <summary>Names the server that is chosen if the first checks find several equal primaries.</summary>
+    public void PreferPrimary(string backend, string server) => Primaries[backend] = PrimaryChoice.None with { Preferred = server };
 
     /// <summary>Returns the rise/fall counter to resume from. A transition in progress is counted again from zero.</summary>
     public HealthCounter CounterOf(string backend, ServerSettings server) => Get(backend, server)?.State switch

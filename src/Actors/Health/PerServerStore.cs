@@ -19,6 +19,18 @@ internal sealed class PerServerStore<T>
     public T? Get(string backend, string server) =>
         _entries.TryGetValue(new ServerName(backend, server), out var known) ? known.Value : null;
 
+    public StoredServer<T>[] Export() =>
+    [
+        .. from each in _entries
+           select new StoredServer<T>(each.Key.Backend, each.Key.Server, each.Value.Host, each.Value.Port, each.Value.Value),
+    ];
+
+    public void Import(IEnumerable<StoredServer<T>> servers)
+    {
+        foreach (var server in servers)
+            _entries[new ServerName(server.Backend, server.Server)] = new Entry(server.Host, server.Port, server.Value);
+    }
+
     /// <summary>Within the selected backends, removes the servers that are not listed or whose address has changed.</summary>
     public void Retain(Func<string, bool> backends, IEnumerable<(BackendSettings Backend, ServerSettings Server)> servers)
     {
@@ -32,3 +44,6 @@ internal sealed class PerServerStore<T>
 
     private sealed record Entry(string Host, int Port, T Value);
 }
+
+/// <summary>An entry of a <see cref="PerServerStore{T}"/> in a <see cref="HealthHandoff"/>.</summary>
+internal sealed record StoredServer<T>(string Backend, string Server, string Host, int Port, T Value);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
@@ -26,20 +27,29 @@ internal sealed record PrimaryChoice
 
     public ImmutableArray<PrimaryVote> PeerVotes { get; init; } = [];
 
+    /// <summary>The server that the previous program used last. It decides a tie in the first choice.</summary>
+    public string? Preferred { get; init; }
+
     /// <summary>The primary, which only the peers may be able to reach; null if there is none.</summary>
+    [JsonInclude]
     public string? Server { get; private init; }
 
     /// <summary>The other servers in service that report being the primary.</summary>
+    [JsonInclude]
     public ImmutableArray<string> Rivals { get; private init; } = [];
 
     // This node's latest choice, which remains after its server has failed.
+    [JsonInclude]
     private PrimaryVote? Own { get; init; }
 
+    [JsonInclude]
     private ImmutableDictionary<string, PrimaryClaim> Claims { get; init; } = [];
 
     // The replicas, and the servers that this node saw turn from a replica into a primary without choosing them.
+    [JsonInclude]
     private ImmutableHashSet<string> Promotable { get; init; } = [];
 
+    [JsonInclude]
     private bool AwaitsFirstChecks { get; init; }
 
     public PrimaryChoice Next(IReadOnlyList<PrimaryCandidate> servers, DateTimeOffset now)
@@ -50,6 +60,7 @@ internal sealed record PrimaryChoice
         var next = new PrimaryChoice
         {
             PeerVotes = PeerVotes,
+            Preferred = Own is null ? Preferred : null,
             Own = Own,
             Claims = claims,
             Promotable = [.. promotable.Select(each => each.Server.Name)],
@@ -68,7 +79,8 @@ internal sealed record PrimaryChoice
         if (elected is null && eligible.Exists(each => each.Check is null or { Last.Code: ProbeCode.Unknown }))
             return next with { AwaitsFirstChecks = true };
 
-        var chosen = elected ?? claimants.MinBy(each => (-claims[each.Name].Seniority, each.Backup, claims[each.Name].StartedAt))?.Name;
+        var chosen = elected ?? claimants
+            .MinBy(each => (-claims[each.Name].Seniority, each.Name != next.Preferred, each.Backup, claims[each.Name].StartedAt))?.Name;
         var own = Own;
         if (chosen is not null && chosen != current?.Server && claims.ContainsKey(chosen))
             own = new PrimaryVote(chosen, now.ToUnixTimeMilliseconds(), IsSuccessor: elected is null && (Own?.Server ?? chosen) != chosen);

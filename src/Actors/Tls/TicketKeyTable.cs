@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
@@ -20,7 +21,7 @@ public sealed class TicketKeyTable(TicketKeyRing ring, TimeProvider time)
     private const int LifetimePeriods = 4;
 
     private readonly long _start = time.GetTimestamp();
-    private readonly Dictionary<string, Entry> _keys = [];
+    private readonly ConcurrentDictionary<string, Entry> _keys = [];       // an upgrade exports them on another thread
     private TicketKey _current = ring.Current;
     private TicketKey? _next;
     private TimeSpan _period;
@@ -80,7 +81,7 @@ public sealed class TicketKeyTable(TicketKeyRing ring, TimeProvider time)
         var byPriority = _keys.Values.OrderByDescending(entry => entry.Key == _current || entry.Key == _next)
             .ThenByDescending(entry => entry.ExpiresAt);
         foreach (var entry in byPriority.Where((entry, rank) => entry.ExpiresAt <= now || rank >= MaxKeys).ToList())
-            _keys.Remove(entry.Key.Id);
+            _keys.TryRemove(entry.Key.Id, out _);
         ring.Replace(_current, _keys.Values.Select(entry => entry.Key));
     }
 

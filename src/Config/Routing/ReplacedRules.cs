@@ -27,7 +27,7 @@ internal static partial class ReplacedRules
             var isList = final is ConfigList || ConfigSchema.IsListWithoutDefault(path)
                 || ConfigDefaults.Find(root, path)?.Value is ConfigList || same.Any(each => each.ValueText.StartsWith('['));
             var kept = TextsOf(final).ToHashSet();
-            foreach (var earlier in same.TakeWhile(each => each != last).Where(each => isRules || (isList && each.File != last.File)))
+            foreach (var earlier in same.TakeWhile(each => each != last).Where(each => isRules || (isList && each.Origin != last.Origin)))
             {
                 var dropped = ParseItems(earlier, variables).Where(item => !kept.Contains(item)).ToArray();
                 if (dropped.Length == 0)

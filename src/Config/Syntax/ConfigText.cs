@@ -22,6 +22,12 @@ internal sealed class ConfigText(string text, ImmutableArray<string> lines, Immu
     /// <summary>The files that each include statement selects, by the position of the statement.</summary>
     internal Dictionary<int, ConfigText[]> Includes { get; init; } = [];
 
+    /// <summary>The full paths of the included files whose text is part of <see cref="Text"/>. See <see cref="PastedIncludes"/>.</summary>
+    internal ImmutableArray<string> PastedPaths { get; init; } = [];
+
+    /// <summary>The full paths of this file and of all that it includes.</summary>
+    internal IEnumerable<string> Paths => Files.Select(file => file.FullPath).Concat(PastedPaths);
+
     internal HoconScanner Scanned => _scanned ??= HoconScanner.Scan(text);
 
     /// <summary>This file and all files that it includes, directly or not.</summary>
@@ -59,6 +65,9 @@ internal sealed class ConfigText(string text, ImmutableArray<string> lines, Immu
 internal sealed record Assignment(ImmutableArray<string> Path, HoconStatement Statement, ConfigText File, string Source)
 {
     public string DottedPath => string.Join('.', Path);
+
+    /// <summary>Identifies the file in which the statement was written, also in a text that joins several.</summary>
+    public (ConfigText Text, string Name) Origin => (File, Source[..Math.Max(Source.LastIndexOf(':'), 0)]);
 
     /// <summary>The path of the block in which the file is included.</summary>
     public ImmutableArray<string> Prefix => Path[..^Statement.Path.Length];

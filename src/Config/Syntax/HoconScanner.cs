@@ -51,10 +51,14 @@ internal sealed class HoconScanner
     private readonly List<HoconStatement> _found = [];
     private readonly StringBuilder _word = new();
     private int _position;
+    private bool _hasExtraClosingBrace;
 
     private HoconScanner(string text) => _text = text;
 
     public IReadOnlyList<HoconStatement> Statements => _found;
+
+    /// <summary>True if the text closes exactly the blocks that it opens.</summary>
+    public bool IsBalanced => _objects.Count == 1 && !_hasExtraClosingBrace;
 
     /// <summary>Whether objects, lists or the elements of a key are nested deeper than <see cref="MaxDepth"/>.</summary>
     public bool NestsTooDeep { get; private set; }
@@ -90,6 +94,8 @@ internal sealed class HoconScanner
             case '}':
                 if (_objects.Count > 1)
                     _objects.Pop();
+                else
+                    _hasExtraClosingBrace = true;
                 _position++;
                 break;
             default:

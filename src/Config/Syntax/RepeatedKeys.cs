@@ -14,7 +14,7 @@ internal static class RepeatedKeys
     private static IEnumerable<ConfigError> Find(ConfigText text, bool isAllowed) =>
         from assignment in text.Assignments
         where assignment.Statement.IsPlain
-        group assignment by (assignment.File, assignment.DottedPath) into same
+        group assignment by (assignment.Origin, assignment.DottedPath) into same
         from repeated in same.Skip(1)
         where ConfigSchema.KindAround([.. repeated.Path])?.AllowsDuplicates == isAllowed
         where repeated.ValueText.Trim() != same.First().ValueText.Trim()

@@ -85,7 +85,7 @@ internal sealed class BackupCollector(string stateFolder, Action<string> note)
         var runtime = read.Written.Where(value => RuntimeFileKeys.Any(key => value.Path.EndsWith(key, StringComparison.Ordinal)));
         IEnumerable<string> files =
         [
-            .. ConfigLoader.Load(config).Files.Select(text => text.FullPath),
+            .. ConfigLoader.Load(config).Paths,
             .. Path.GetFileName(read.Own!.Folder) == DedicatedFolder ? ListFolder(read.Own.Folder) : [],
             .. read.Files.Concat(own.Files).Select(file => file.File),
             .. TlsCertificate.ListFileBased(read.Settings!.Services).SelectMany(each => new[] { each.ChainFile, each.KeyFile }),

@@ -31,6 +31,12 @@ internal static class CheckCommand
     {
         using var loader = NodeLoader.CreateReadOnly(file, stateFolder);
         var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
+        if (result.Own is { } own && ApplyReader.FindCluster(own.Root) is { } cluster && loader.StoreOf(cluster)?.IsPermitted() == false)
+        {
+            errors.WriteLine($"note: this account may not read the revisions in {stateFolder}, so only {file} was checked; run it as root");
+            return Run(file, interfaces, output, errors);
+        }
+
         if (Validate(result, errors) is not { } settings)
         {
             if (stateFolder is not null && result is { Overlay: null, Own.Root: var root } && ApplyReader.IsEnabledIn(root))

@@ -131,6 +131,7 @@ internal static partial class NodeCommand
         try
         {
             var names = new HostNames();
+            names.Import(inherited?.Retained?.Names ?? []);
             var hosts = reloader.Current.Services.Backends.SelectMany(backend => backend.Servers).Select(server => server.Lookup);
             var firstLookups = names.PrefetchAsync(hosts, FirstLookupTimeout);
             proxy = supervisor.CreateProxy(reloader.Current.Services, inherited is null ? null : ProxyHandoff.FromJson(inherited.Proxy));
@@ -174,7 +175,7 @@ internal static partial class NodeCommand
                 Logs = logs,
                 IsUpgraded = takeover is not null,
             };
-            var parts = new NodeParts(reloader, services, proxy, forwarding, bans, tracks, state);
+            var parts = new NodeParts(reloader, services, proxy, forwarding, bans, tracks, state, names);
             if (inherited is not null)
                 parts.Restore(inherited);
             services.Relay.NodeLeft += node => connections.OnNodeLeft(node.Name);

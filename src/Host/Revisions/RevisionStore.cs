@@ -55,6 +55,20 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     public string? FindStoreOfOtherCluster() => Try(() => Directory.GetDirectories(Path.GetDirectoryName(folder)!, $"{FolderPrefix}*"))
         ?.FirstOrDefault(other => other != folder && Try(() => Directory.GetFiles(Path.Combine(other, BundlesName))) is [_, ..]);
 
+    /// <summary>False if this account may not read the revisions, which are private to the node's account.</summary>
+    public bool IsPermitted()
+    {
+        try
+        {
+            Read(HistoryFile);
+            return true;
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            return e is not UnauthorizedAccessException;
+        }
+    }
+
     public void Save(RevisionHistory history)
     {
         if (!IsReadable)

@@ -61,6 +61,9 @@ internal sealed record NodeHandoff
     /// <summary>Bans in the format of their file.</summary>
     public required byte[] Bans { get; init; }
 
+    /// <summary>Null from release 0.3.</summary>
+    public RetainedState? Retained { get; init; }
+
     public InheritedChildren Children { get; init; } = new([], []);
 
     [JsonIgnore]

@@ -3,6 +3,7 @@ using HaActors.Host.Admin.Commands;
 using HaActors.Host.State;
 using HaActors.Host.Worker;
 using HaActors.Net.Forwarding;
+using HaActors.Net.Names;
 using HaActors.Net.Redundancy.Runtime;
 using HaActors.Net.Steering;
 using HaActors.Net.Tracking;
@@ -13,7 +14,7 @@ namespace HaActors.Host.Upgrade;
 /// <summary>The parts of a node whose state outlasts an upgrade.</summary>
 internal sealed record NodeParts(
     Reloader Reloader, NodeServices Services, WorkerProxy Proxy, KernelForwarding Forwarding, KernelBans Bans, TrackMonitor Tracks,
-    StoredState State)
+    StoredState State, HostNames Names)
 {
     /// <summary>
     /// How long the VIP addresses last without renewal during an upgrade. It covers the start of the new program and then of the previous
@@ -49,6 +50,7 @@ internal sealed record NodeParts(
             Notified = new(Services.VipPrograms.LastNotified),
             Intent = new IntentFormat(Reloader.Current.Cluster.Name).Encode(Services.Intent.Current),
             Bans = new BanFormat().Encode(Services.Bans.Copy()),
+            Retained = RetainedState.Capture(Services, Names),
         };
     }
 
@@ -68,5 +70,9 @@ internal sealed record NodeParts(
         Services.Intent.Current = Services.Intent.Current.Merge(intent.Entries.Values);
         foreach (var ban in new BanFormat().Decode(handoff.Bans))
             Services.Bans.TryMerge(ban, Services.DataPlane.Guard.Bans, DateTimeOffset.UtcNow);
+        if (handoff.Retained is { } retained)
+            retained.Restore(Services);
+        else
+            RetainedState.InferPrimaries(Services, Proxy.ReadCounters().Backends);
     }
 }

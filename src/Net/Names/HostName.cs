@@ -17,7 +17,7 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
     private readonly Lock _gate = new();
     private volatile HostAddress _current = HostAddress.Pending;
     private TaskCompletionSource<HostAddress>? _pending;
-    private long _endedAt;
+    private long? _endedAt;
     private ImmutableArray<IPAddress> _addresses = [];
 
     /// <summary>Raised on the lookup thread when the result changes.</summary>
@@ -34,6 +34,23 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
     {
         lock (_gate)
             return _addresses;
+    }
+
+    /// <summary>Returns null if no lookup has succeeded.</summary>
+    public ResolvedName? Export()
+    {
+        lock (_gate)
+            return _current.Address is { } address ? new ResolvedName(name, $"{address}", [.. _addresses.Select(each => $"{each}")]) : null;
+    }
+
+    /// <summary>Continues with the addresses that the previous program found. Call it before the first lookup.</summary>
+    public void Import(ResolvedName resolved)
+    {
+        lock (_gate)
+        {
+            _addresses = [.. resolved.Addresses.Select(IPAddress.Parse)];
+            _current = new HostAddress(IPAddress.Parse(resolved.Address), "");
+        }
     }
 
     /// <summary>Starts a lookup if one is due.</summary>
@@ -54,7 +71,7 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
     }
 
     private bool IsDue(TimeSpan maxAge) =>
-        _current.IsPending || time.GetElapsedTime(_endedAt) >= (_current.Address is null ? RetryInterval : maxAge);
+        _endedAt is not { } endedAt || time.GetElapsedTime(endedAt) >= (_current.Address is null ? RetryInterval : maxAge);
 
     private void LookUp()
     {

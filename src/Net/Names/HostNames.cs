@@ -48,6 +48,16 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
     public IDisposable Watch(IEnumerable<string> hosts, TimeSpan interval, Action changed) =>
         new Subscription(GetOrAddNames(hosts), interval, changed, Templates, _time);
 
+    /// <summary>Returns the resolved names for the next program.</summary>
+    public ResolvedName[] Export() => [.. _names.Values.Select(name => name.Export()).OfType<ResolvedName>()];
+
+    /// <summary>Uses the addresses of the previous program until a lookup succeeds. Call it before the first lookup.</summary>
+    public void Import(IEnumerable<ResolvedName> names)
+    {
+        foreach (var resolved in names)
+            GetOrAddName(resolved.Name).Import(resolved);
+    }
+
     private HostName[] GetOrAddNames(IEnumerable<string> hosts) =>
         [.. hosts.Where(host => ParseIpLiteral(host) is null).Select(GetOrAddName).Distinct()];
 

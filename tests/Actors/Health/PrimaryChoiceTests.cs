@@ -28,6 +28,31 @@ public sealed class PrimaryChoiceTests
         Assert.Equal(usable, steps.Select(Step).ToList()[^1]);
 
     [Fact]
+    public void Choice_after_a_failover_survives_an_upgrade()
+    {
+        Step("primary replica");
+        Step("down primary");
+        var (before, after) = (new HealthStateStore(), new HealthStateStore());
+        before.Primaries["db"] = _choice;
+
+        after.Import(before.Export());
+        _choice = after.Primaries["db"];
+
+        Assert.Equal("b", Step("primary primary"));
+    }
+
+    [Theory]
+    [InlineData("b", "b", "unchecked unchecked", "primary unchecked", "primary primary")]
+    [InlineData("a", "b", "primary senior")]
+    [InlineData("b", "a", "primary replica", "primary primary")]
+    public void Server_that_the_previous_program_used_last_decides_only_a_tie(string preferred, string usable, params string[] steps)
+    {
+        _choice = _choice with { Preferred = preferred };
+
+        Assert.Equal(usable, steps.Select(Step).ToList()[^1]);
+    }
+
+    [Fact]
     public void Restarted_node_follows_the_older_choice_of_its_peer()
     {
         Assert.Equal("a", Step("primary primary"));

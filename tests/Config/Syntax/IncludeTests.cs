@@ -28,12 +28,27 @@ public sealed class IncludeTests : IDisposable
     [Fact]
     public void Unused_variable_is_an_unknown_key() => Assert.Equal("site", Assert.Single(Read("site = 1 # ${site}").Errors).Path);
 
-    [Fact]
-    public void Included_file_cannot_close_a_block_of_the_including_file()
+    [Theory]
+    [InlineData("ha.node { include \"part*\"")]
+    [InlineData("ha.node { include \"part\" }")]
+    public void Extra_brace_in_an_included_file_is_an_error_at_its_line(string main)
     {
         _files.Write("part", "weight = 7\n}");
 
-        Assert.EndsWith("part:2", Assert.Single(Read("ha.node { include \"part\"").Errors).Source);
+        Assert.EndsWith("part:2", Assert.Single(Read(main).Errors).Source);
+    }
+
+    [Fact]
+    public void Braces_may_balance_only_across_files_as_in_release_0_2()
+    {
+        var header = _files.Write("header", "ha.backends.app {\nservers = [\"a:80\"]\nretries = 1");
+        _files.Write("footer", "}");
+
+        var result = Read("include \"header\", retries = 2\ninclude \"footer\"");
+
+        Assert.Equal(2, result.Settings!.Services.Backends.Single().Balancing.Retries);
+        Assert.Contains(header, result.Own!.Files);
+        Assert.EndsWith("header:2", result.Written.Single(value => value.Value == "a:80").Source);
     }
 
     [Theory]

@@ -32,6 +32,23 @@ public sealed class HostNamesTests
     }
 
     [Fact]
+    public async Task Addresses_of_the_previous_program_stay_in_use_while_the_name_does_not_resolve()
+    {
+        var previous = new HostNames(_ => [IPAddress.Parse("10.0.0.11"), IPAddress.Parse("10.0.0.2")], _clock);
+        await previous.FindAsync("app");
+        _resolve = () => [];
+
+        _names.Import(previous.Export());
+        var changed = new TaskCompletionSource();
+        using var watch = _names.Watch(["app"], Refresh, () => changed.TrySetResult());
+        await _names.FindAsync("app");
+        await changed.Task.WaitAsync(TestTimeout);
+
+        Assert.Equal(new HostAddress(IPAddress.Parse("10.0.0.11"), "app does not resolve: it has no address"), _names.Find("app"));
+        Assert.Equal(IPAddress.Parse("10.0.0.2"), _names.Find("app/1/2").Address);
+    }
+
+    [Fact]
     public async Task Servers_that_share_a_host_name_get_different_addresses()
     {
         _resolve = () => ["10.0.0.11", "10.0.0.2", "10.0.0.2"];

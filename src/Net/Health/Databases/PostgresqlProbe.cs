@@ -6,7 +6,8 @@ namespace HaActors.Net.Health.Databases;
 
 /// <summary>
 /// Checks PostgreSQL: SSLRequest if TLS is configured, then StartupMessage. Without a password, the server passes if it requests one,
-/// admits the user or rejects only this user. With a password, the login and a query must succeed (PostgreSQL manual, "Message Flow").
+/// admits the user or rejects only this user. With a password, the login must succeed, and a query too unless the account has no database
+/// and none is configured (PostgreSQL manual, "Message Flow").
 /// </summary>
 internal sealed class PostgresqlProbe(
     CheckSettings check, PostgresqlProbeSettings settings, ProbeTarget server, RoleCheck? role, TimeProvider time)
@@ -42,12 +43,12 @@ internal sealed class PostgresqlProbe(
         catch (ProbeFailure failure)
         {
             if (_mayTryUserDatabase && failure.ServerCode is InvalidAuthorization or NoSuchDatabase or NoPrivilege or PgBouncerError
-                && await TryUserDatabaseAsync(progress, cancel).ConfigureAwait(false) is { } result)
+                && await TryUserDatabaseAsync(IsHarmless(failure), progress, cancel).ConfigureAwait(false) is { } result)
             {
                 return result;
             }
 
-            if (!NeedsLogin && failure.ServerCode is InvalidAuthorization or InvalidPassword or NoSuchDatabase or NoPrivilege)
+            if (IsHarmless(failure))
                 return (ProbeCode.L7OK, failure.Message);
             throw;
         }
@@ -106,15 +107,29 @@ internal sealed class PostgresqlProbe(
         }
     }
 
+    /// <summary>The server rejects a database only after it has accepted the password and found a free slot.</summary>
+    private bool IsHarmless(ProbeFailure failure) => failure.ServerCode switch
+    {
+        NoSuchDatabase or NoPrivilege => !NeedsLogin || (role is null && settings.Database is null),
+        InvalidAuthorization or InvalidPassword => !NeedsLogin,
+        _ => false,
+    };
+
     /// <summary>Tries the database with the user's name, which some accounts are confined to, and keeps it if it works.</summary>
-    private async Task<(ProbeCode Code, string Detail)?> TryUserDatabaseAsync(ProbeProgress progress, CancellationToken cancel)
+    private async Task<(ProbeCode Code, string Detail)?> TryUserDatabaseAsync(
+        bool passesAnyway, ProbeProgress progress, CancellationToken cancel)
     {
         // A check that passes anyway tries only once, because the server logs each rejection.
-        _mayTryUserDatabase = NeedsLogin;
+        _mayTryUserDatabase = !passesAnyway && NeedsLogin;
         _database = settings.User;
         try
         {
             return await base.AttemptAsync(progress, cancel).ConfigureAwait(false);
+        }
+        catch (ProbeFailure failure) when (!passesAnyway && IsHarmless(failure))
+        {
+            _mayTryUserDatabase = false;
+            return (ProbeCode.L7OK, failure.Message);
         }
         catch (Exception)
         {

@@ -52,6 +52,20 @@ public sealed class StoredRevisionTests : IDisposable
     }
 
     [Fact]
+    public async Task Check_by_an_account_that_may_not_read_the_revisions_validates_the_file_alone()
+    {
+        await _cluster.ApplyAsync(2);
+        // Reading a folder is denied even to root.
+        File.Delete($"{H3.StoreFolder}/history.json");
+        Directory.CreateDirectory($"{H3.StoreFolder}/history.json");
+
+        Assert.Equal(0, Check(out var notes));
+        Assert.Contains("may not read the revisions", notes);
+        H3.WriteOwnFile("ha.backends.app.servers.s1.weight = 999");
+        Assert.Equal(1, Check(out _));
+    }
+
+    [Fact]
     public async Task Check_does_not_write_to_the_state_folder()
     {
         await _cluster.ApplyAsync(2, BanList("192.0.2.1"));

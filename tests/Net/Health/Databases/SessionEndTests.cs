@@ -47,6 +47,29 @@ public sealed class SessionEndTests
     }
 
     [Theory]
+    [InlineData("3D000", "3D000", ProbeCode.L7OK)]
+    [InlineData("42501", "3D000", ProbeCode.L7OK)]
+    [InlineData("28000", "3D000", ProbeCode.L7OK)]
+    [InlineData("28P01", "28P01", ProbeCode.L7STS)]
+    [InlineData("53300", "3D000", ProbeCode.L7STS)]
+    public async Task Postgresql_account_without_a_database_passes_unless_one_is_configured(string usual, string own, ProbeCode code)
+    {
+        using var server = new ScriptedServer(async stream =>
+        {
+            var startup = new byte[100];
+            var length = await stream.ReadAsync(startup);
+            var isOwn = Encoding.Latin1.GetString(startup, 0, length).Contains("database\0u\0", StringComparison.Ordinal);
+            var error = $"E\0\0\0\u0016SFATAL\0C{(isOwn ? own : usual)}\0Mno\0\0";
+            await stream.WriteAsync(Encoding.Latin1.GetBytes($"R\0\0\0\u0008\0\0\0\0{error}"));
+            await ScriptedServer.UntilClosedAsync(stream);
+        });
+        var login = new PostgresqlProbeSettings("u", null) { Password = "p" };
+
+        Assert.Equal(code, (await server.ProbeAsync(login)).Code);
+        Assert.Equal(ProbeCode.L7STS, (await server.ProbeAsync(login with { Database = "postgres" })).Code);
+    }
+
+    [Theory]
     [InlineData("\u00ff\u0015\u0004denied", ProbeCode.L7OK)]
     [InlineData("\u00ff\u0010\u0004too many connections", ProbeCode.L7STS)]
     public async Task Mysql_check_without_a_password_follows_a_switch_to_the_verdict(string verdict, ProbeCode code) => Assert.EndsWith(

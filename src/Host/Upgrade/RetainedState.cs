@@ -1,0 +1,52 @@
+using System.Text.Json;
+using HaActors.Actors;
+using HaActors.Actors.Model;
+using HaActors.Host.State;
+using HaActors.Net.Names;
+using HaActors.Net.Traffic.Stats;
+
+namespace HaActors.Host.Upgrade;
+
+/// <summary>
+/// What a node has learned about its servers and clients, and keeps across a reload. An upgrade passes it on, so that the new program, or
+/// the previous one after a rollback, continues as after a reload. Property names are JSON keys.
+/// </summary>
+/// <param name="Health">Check results, agents' states, slow starts and chosen primaries.</param>
+/// <param name="Templates">In the format of their file, which a node without a state folder does not have.</param>
+/// <param name="Discovered">Likewise.</param>
+internal sealed record RetainedState(string Health, ResolvedName[] Names, byte[] Templates, byte[] Discovered, SharedTicketKey[] TicketKeys)
+{
+    public static RetainedState Capture(NodeServices services, HostNames names) => new(
+        services.HealthStates.Export(),
+        names.Export(),
+        new TemplateFormat().Encode(names.Templates.GetUsedAssignments()),
+        new DiscoveryFormat().Encode([.. services.Discovered.All]),
+        [.. services.TicketKeys.Export()]);
+
+    /// <summary>
+    /// For release 0.3, which passes none of this on. Its worker's counters show which server of each backend was used last, and so which
+    /// of two database primaries it had chosen.
+    /// </summary>
+    public static void InferPrimaries(NodeServices services, IEnumerable<BackendCounters> backends)
+    {
+        foreach (var backend in backends)
+        {
+            var used = backend.Servers.Where(server => server.Exchanges.SinceLast is not null);
+            if (used.MinBy(server => server.Exchanges.SinceLast) is { } last)
+                services.HealthStates.PreferPrimary(backend.Backend, last.Server);
+        }
+    }
+
+    /// <summary>Call it before the actors start. The names are imported earlier, before their first lookup.</summary>
+    /// <exception cref="JsonException">The state is of another format.</exception>
+    /// <exception cref="InvalidDataException">The same.</exception>
+    public void Restore(NodeServices services)
+    {
+        services.HealthStates.Import(Health);
+        foreach (var assignment in new TemplateFormat().Decode(Templates))
+            services.Templates.Merge(assignment);
+        foreach (var list in new DiscoveryFormat().Decode(Discovered))
+            services.Discovered.Set(list);
+        services.TicketKeys.Merge(TicketKeys);
+    }
+}
