@@ -133,7 +133,7 @@ public sealed class DataPlane : IDataPlane
     public ResourceUsage ReadResources() => new()
     {
         MemoryBudget = _budget.Memory,
-        MemoryUsed = _budget.UsedMemory,
+        MemoryUsed = _budget.OwnMemory,
         MaxSockets = _budget.MaxSockets,
         Sockets = _budget.Sockets,
         Evictions = Loops.Sum(loop => loop.Frontends.Shedder.Evictions),
@@ -183,6 +183,23 @@ public sealed class DataPlane : IDataPlane
             _pools.Replace(shared.CreatePlan(pool, _stick.UpdateTable(pool.Name, pool.Balancing.Stick)));
         }
     }
+
+    /// <summary>Empties the response caches for good. Their counters remain.</summary>
+    public void CloseCaches() => _caches.CloseAll();
+
+    /// <summary>Counts the sessions and memory of the node's old workers against the limits, in place of the previous figures.</summary>
+    /// <param name="servers">By backend.</param>
+    public void SetOldLoad(Dictionary<string, long> frontends, ILookup<string, (string Server, long Sessions)> servers, long memory) =>
+        ChangeUnlessDisposed(() =>
+        {
+            _budget.SetOldWorkerMemory(memory);
+            _frontends.SetOldSessions(frontends);
+            foreach (var (name, shared) in _backends)
+            {
+                if (shared.SetOldSessions(servers[name]))
+                    _loops.Post((loop, _) => loop.Backends.Get(name).DispatchWaiting());
+            }
+        });
 
     public void SetStopping(bool isStopping) =>
         ChangeUnlessDisposed(() => _loops.Post((loop, _) => loop.Frontends.IsNodeStopping = isStopping));

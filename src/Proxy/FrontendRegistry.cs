@@ -19,6 +19,7 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
     private readonly Dictionary<string, CompiledFrontend> _staged = [];
     private readonly BindTable _binds = new();
     private readonly SessionLimit _sessionLimit = new();
+    private Dictionary<string, long> _oldSessions = [];
 
     public ClientGuard Guard { get; } = new();
 
@@ -36,6 +37,7 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
     public void Open(FrontendSettings frontend, BindOpener opener)
     {
         var shared = Find(frontend.Name) ?? new SharedFrontend(frontend.Name, loops.All.Length, _sessionLimit);
+        shared.SetOldSessions(_oldSessions.GetValueOrDefault(frontend.Name));
         // Load TLS before opening anything, so an unusable certificate changes nothing.
         var tls = frontend.Tls is null
             ? null
@@ -97,6 +99,14 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
             var renewed = previous.Renew();
             loops.Run((_, i) => shared.Loops[i].Tls = renewed);
         }
+    }
+
+    /// <summary>Sets the sessions that old workers have, also for frontends that open later.</summary>
+    public void SetOldSessions(Dictionary<string, long> sessions)
+    {
+        _oldSessions = sessions;
+        foreach (var (name, shared) in _frontends)
+            shared.SetOldSessions(sessions.GetValueOrDefault(name));
     }
 
     public void SampleRates()

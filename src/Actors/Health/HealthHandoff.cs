@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Health;
 
 namespace HaActors.Actors.Health;
 

@@ -134,7 +134,7 @@ internal static partial class NodeCommand
             names.Import(inherited?.Retained?.Names ?? []);
             var hosts = reloader.Current.Services.Backends.SelectMany(backend => backend.Servers).Select(server => server.Lookup);
             var firstLookups = names.PrefetchAsync(hosts, FirstLookupTimeout);
-            proxy = supervisor.CreateProxy(reloader.Current.Services, inherited is null ? null : ProxyHandoff.FromJson(inherited.Proxy));
+            proxy = supervisor.CreateProxy(reloader.Current.Services, inherited);
             takeover?.Proxy = proxy;
             var forwarding = new KernelForwarding(
                 driftEvents, logs.CreateLogger("forward"), problems: problems, inherited: inherited?.Forwarding);

@@ -93,7 +93,7 @@ internal sealed partial class NodeRunner(
         {
             errors.WriteLine($"haactors: {failure}");
 
-            // The new worker already accepts clients, so it must not wait for the actors to leave.
+            // The previous program has to take over again without waiting for the actors to leave.
             takeover?.Abandon();
             await Task.WhenAny(incarnation.LeaveAsync(), Task.Delay(LeaveReserve));
             await StartupCatchUp.ReportFailureAsync(reloader.Loaded, Settings, failure, services.Logs);

@@ -21,20 +21,22 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
     public static ImmutableArray<string> WorkerCommand => [.. OwnProgram.Command, WorkerProgram.Subcommand];
 
     /// <summary>Begins to start the worker. <see cref="Watch"/> waits for it.</summary>
-    public WorkerProxy CreateProxy(ServiceSettings settings, ProxyHandoff? inherited = null)
+    public WorkerProxy CreateProxy(ServiceSettings settings, NodeHandoff? inherited = null)
     {
         var node = settings.Node;
         var limits = new ProxyLimits(node.BufferSize, node.Http2MemoryMegabytes, node.MemoryBudgetMegabytes, node.MaxDescriptors);
         var options = new WorkerOptions(WorkerCommand, limits)
         {
             NeedsTransparentSockets = settings.Backends.Any(backend => backend.Balancing.SourceClient),
+            ResumesWorker = inherited?.Failure is not null,
         };
-        return new WorkerProxy(options, logger, inherited);
+        return new WorkerProxy(options, logger, inherited is null ? null : ProxyHandoff.FromJson(inherited.Proxy));
     }
 
     /// <exception cref="WorkerStartException">The first worker could not start.</exception>
     public void Watch(WorkerProxy proxy, NodeSettings node, NodeProblems problems)
     {
+        proxy.OldWorkersChanged += old => ReportOldWorkers(old, problems);
         var (_, limit, resources, descriptors) = proxy.Started.GetAwaiter().GetResult();
         var source = node.MemoryBudgetMegabytes == 0 ? limit.Source : "ha.node.memory-budget-mb";
         LogBudget(logger, resources.MemoryBudget >> 20, source, resources.MaxSockets);
@@ -55,6 +57,19 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
     {
         _stop.Cancel();
         _watchdog?.Dispose();
+    }
+
+    private static void ReportOldWorkers(OldWorkers old, NodeProblems problems)
+    {
+        if (old.Ids.Count == 0)
+        {
+            problems.Clear(NodeProblems.OldWorkers, "");
+            return;
+        }
+
+        var workers = old.Ids is [var only] ? $"old worker {only} is" : $"{old.Ids.Count} old workers are";
+        var connections = old.Sessions == 1 ? "1 connection" : $"{old.Sessions} connections";
+        problems.Raise(NodeProblems.OldWorkers, "", $"{workers} finishing {connections}, with {old.Memory >> 20} MB of the budget");
     }
 
     [LoggerMessage(LogLevel.Information, "The budget for traffic is {Megabytes} MB (from {Source}) and {Sockets} sockets")]

@@ -74,6 +74,9 @@ internal sealed partial class Takeover
 
         lock (_gate)
         {
+            // After a rollback, the node keeps trying to start a worker, as after a crash.
+            if (parts.Proxy.TakeOver() is { } refusal && Handoff.Failure is null)
+                return refusal;
             if (parts.Forwarding.ReplaceInherited() is { } error)
                 return $"cannot set up kernel forwarding: {error}";
             parts.Proxy.RetireInherited();
@@ -127,7 +130,7 @@ internal sealed partial class Takeover
         }
     }
 
-    // For example, the name server is down, and only the previous worker still knows the addresses.
+    // For example, the new program reads a check differently, or the name server is down and release 0.3 has passed on no addresses.
     private string? FindLostBackend(NodeParts parts) => Handoff.ServedBackends.Except(parts.ServedBackends).FirstOrDefault() is { } lost
         ? $"backend {lost} has no usable server in the new program"
         : null;

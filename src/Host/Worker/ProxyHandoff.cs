@@ -38,7 +38,13 @@ public sealed partial record ProxyHandoff(
 }
 
 /// <summary>A running worker and the node's ends of its sockets.</summary>
-public sealed record HeldWorker(int Id, int Generation, bool IsRetired, int Output, int Control, int Lifeline);
+public sealed record HeldWorker(int Id, int Generation, bool IsRetired, int Output, int Control, int Lifeline)
+{
+    /// <summary>The build of the program that it runs. Null from release 0.3.</summary>
+    public Guid? Build { get; init; }
+
+    public bool HasTransparentSockets { get; init; }
+}
 
 /// <summary>The listening sockets of an endpoint.</summary>
 public sealed record HeldListener(string Endpoint, ImmutableArray<int> Sockets);

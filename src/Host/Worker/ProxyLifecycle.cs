@@ -22,6 +22,9 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     private readonly ManualResetEventSlim _attached = new(initialState: true);
     private volatile WorkerFailure? _failure;
 
+    // During an upgrade: the worker that has started, and gets its settings only when the upgrade is committed.
+    private WorkerProcess? _successor;
+
     public ProxyLifecycle(ControlThread control, WorkerOptions options, ProxyHandoff? inherited, ILogger logger)
     {
         _control = control;
@@ -34,6 +37,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         {
             EndedCounters = inherited?.EndedCounters,
         };
+        OldLoad = new OldWorkerLoad(control, Workers);
         Frontends = new FrontendState(_options.Loops, inherited?.Listeners ?? []);
         Pools = new PoolState(_broker.Grants);
         Log = new LogState(_broker);
@@ -44,12 +48,14 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         {
             foreach (var worker in inherited?.Workers ?? [])
                 Workers.Adopt(worker);
-            if (TryStartWorker() is { } error)
-                _started.SetException(error);
+            if ((inherited is null ? TryStartWorker() : TryPrepareSuccessor()) is { } error)
+                _started.TrySetException(error);
         });
     }
 
     public WorkerSet Workers { get; }
+
+    public OldWorkerLoad OldLoad { get; }
 
     public FrontendState Frontends { get; }
 
@@ -75,35 +81,38 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
             TryStartWorker();
     });
 
-    /// <inheritdoc cref="WorkerSet.Start"/>
-    public void StartWorker(bool isTransparent) => Workers.Start(_options, isTransparent, worker =>
+    /// <summary>Starts a worker and makes it the current one. The previous one accepts clients until <see cref="RetireOld"/>.</summary>
+    /// <exception cref="WorkerStartException">Nothing has changed.</exception>
+    public void StartWorker(bool isTransparent) => Workers.Promote(Launch(isTransparent), Replay);
+
+    /// <inheritdoc cref="WorkerProxy.TakeOver"/>
+    public string? TakeOver()
     {
-        var started = worker.Initialize(_options.Loops, _options.Limits, _broker.Queue[1]);
-        Shared.Replay(worker);
-        Log.Replay(worker);
-        worker.Send(new WorkerRequest.SetStopping(IsStopping));
-        Pools.Replay(worker);
-        if (Pools.HasStickTables)
-            Workers.CopyStickEntries(worker, backend: null);
-        // Last, because the worker then accepts clients.
-        Frontends.Replay(worker);
-        if (Frontends.IsRevisionOpen)
+        var successor = _successor ?? Workers.FindResumable();
+        _successor = null;
+        try
         {
-            worker.Send(new WorkerRequest.BeginRevision());
-            Pools.ReplayRevision(worker);
-            Frontends.ReplayRevision(worker);
+            if (successor is not null)
+                Workers.Promote(successor, Replay);
+        }
+        catch (WorkerStartException error)
+        {
+            LogSuccessorFailed(_logger, successor!.Id, error.Message);
         }
 
-        // Unlike the commands, this call fails if the worker has ended meanwhile.
-        worker.Call(new WorkerRequest.ReadHealth());
-        LogStarted(_logger, worker.Id, started.Sandbox);
-        _started.TrySetResult(started);
-    });
+        return Workers.Current is null ? TryStartWorker()?.Message : null;
+    }
+
+    public void RetireOld()
+    {
+        Workers.RetireOld();
+        OldLoad.Start();
+    }
 
     public void RetireInherited()
     {
         Frontends.CloseInherited();
-        Workers.RetireOld();
+        RetireOld();
         _broker.Grants.Set(PreviousProgram, BrokerGrants.None);
     }
 
@@ -114,6 +123,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         _attached.Reset();
         _control.Post(() =>
         {
+            DismissSuccessor();
             _broker.Pause();
             handoff.SetResult(new ProxyHandoff(
                 _options.Loops, [.. Workers.All.Select(worker => worker.Hold())], Frontends.Hold(), _broker.Queue, _broker.Grants.All)
@@ -133,10 +143,69 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         if (IsDisposed)
             return;
         IsDisposed = true;
+        DismissSuccessor();
+        OldLoad.Dispose();
         Frontends.Dispose();
         Workers.Dispose();
         _broker.Dispose();
         Log.Dispose();
+    }
+
+    private WorkerProcess Launch(bool isTransparent) => Workers.Launch(_options, isTransparent, worker =>
+    {
+        var started = worker.Initialize(_options.Loops, _options.Limits, _broker.Queue[1]);
+        LogStarted(_logger, worker.Id, started.Sandbox);
+        _started.TrySetResult(started);
+    });
+
+    private void Replay(WorkerProcess worker)
+    {
+        Shared.Replay(worker);
+        Log.Replay(worker);
+        worker.Send(new WorkerRequest.SetStopping(IsStopping));
+        Pools.Replay(worker);
+        if (Pools.HasStickTables)
+            Workers.CopyStickEntries(worker, backend: null);
+        OldLoad.SendTo(worker);
+        // Last, because the worker then accepts clients.
+        Frontends.Replay(worker);
+        if (Frontends.IsRevisionOpen)
+        {
+            worker.Send(new WorkerRequest.BeginRevision());
+            Pools.ReplayRevision(worker);
+            Frontends.ReplayRevision(worker);
+        }
+
+        // Unlike the commands, this call fails if the worker has ended meanwhile.
+        worker.Call(new WorkerRequest.ReadHealth());
+    }
+
+    private WorkerStartException? TryPrepareSuccessor()
+    {
+        // A worker that runs already answers this request without any change.
+        var describe = new WorkerRequest.Start(WorkerJson.Build, _options.Loops, _options.Limits);
+        if (_options.ResumesWorker && Workers.FindResumable() is { } previous && previous.CallOr(null!, describe) is { } started)
+        {
+            LogStarted(_logger, previous.Id, started.Sandbox);
+            _started.SetResult(started);
+            return null;
+        }
+
+        try
+        {
+            _successor = Launch(_options.NeedsTransparentSockets);
+            return null;
+        }
+        catch (WorkerStartException error)
+        {
+            return error;
+        }
+    }
+
+    private void DismissSuccessor()
+    {
+        _successor?.Dispose();
+        _successor = null;
     }
 
     private WorkerStartException? TryStartWorker()
@@ -164,4 +233,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
 
     [LoggerMessage(LogLevel.Information, "Worker {Id} carries the traffic: {Sandbox}")]
     private static partial void LogStarted(ILogger logger, int id, string sandbox);
+
+    [LoggerMessage(LogLevel.Warning, "Worker {Id} did not accept the settings, so another one starts: {Reason}")]
+    private static partial void LogSuccessorFailed(ILogger logger, int id, string reason);
 }

@@ -9,7 +9,7 @@ using HaActors.Proxy.Protocol;
 namespace HaActors.Host.Worker;
 
 /// <summary>The limits in the current worker. The node keeps their settings, and takes only names and numbers from the worker.</summary>
-internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> current) : ILimitRegistry
+internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> current, OldWorkerLoad old) : ILimitRegistry
 {
     private readonly ConcurrentDictionary<string, ImmutableArray<LimitSettings>> _settings = [];
 
@@ -38,7 +38,8 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
            select new LimitHit(hit.Name.Frontend, limit, hit.Network, hit.Source),
     ];
 
-    public IEnumerable<LimitCountBatch> TakeChangedCounts() => Call(new WorkerRequest.TakeChangedCounts(), ReplyChecks.CheckCounts);
+    public IEnumerable<LimitCountBatch> TakeChangedCounts() =>
+        [.. Call(new WorkerRequest.TakeChangedCounts(), ReplyChecks.CheckCounts), .. old.TakeChangedCounts()];
 
     public IEnumerable<LimitCountBatch> ReadCounts() => ReadCounts(request => Call(request, ReplyChecks.CheckCounts));
 

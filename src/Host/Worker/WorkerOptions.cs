@@ -16,4 +16,7 @@ public sealed record WorkerOptions(ImmutableArray<string> Command, ProxyLimits L
 
     /// <summary>True if a backend has <c>source-client</c>. If a reload adds the first one, the worker is replaced.</summary>
     public bool NeedsTransparentSockets { get; init; }
+
+    /// <summary>True after a failed upgrade: the inherited worker that was current before it continues, instead of a new one.</summary>
+    public bool ResumesWorker { get; init; }
 }

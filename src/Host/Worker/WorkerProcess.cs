@@ -55,6 +55,12 @@ internal sealed partial class WorkerProcess : IDisposable
     /// <summary>The last counters that were read; null before the first.</summary>
     public DataPlaneCounters? Counters { get; private set; }
 
+    /// <summary>The open sessions according to <see cref="Counters"/>.</summary>
+    public long Sessions => Counters?.Frontends.Sum(frontend => frontend.Sessions) ?? 0;
+
+    /// <inheritdoc cref="HeldWorker.Build"/>
+    public Guid? Build { get; private init; } = WorkerJson.Build;
+
     private int WorkerLifeline { get; init; }
 
     /// <summary>Starts the process without waiting for it. The first call must be <see cref="Initialize"/>.</summary>
@@ -84,9 +90,18 @@ internal sealed partial class WorkerProcess : IDisposable
 
     /// <summary>Takes over a worker of the previous program.</summary>
     public static WorkerProcess Adopt(HeldWorker held, ILogger logger) =>
-        new(ChildProcess.Adopt(held.Id, held.Output), held.Control, held.Lifeline, held.Generation, logger) { IsRetired = held.IsRetired };
+        new(ChildProcess.Adopt(held.Id, held.Output), held.Control, held.Lifeline, held.Generation, logger)
+        {
+            IsRetired = held.IsRetired,
+            Build = held.Build,
+            HasTransparentSockets = held.HasTransparentSockets,
+        };
 
-    public HeldWorker Hold() => new(Id, Generation, IsRetired, (int)_child.Output.Handle, _control, _lifeline);
+    public HeldWorker Hold() => new(Id, Generation, IsRetired, (int)_child.Output.Handle, _control, _lifeline)
+    {
+        Build = Build,
+        HasTransparentSockets = HasTransparentSockets,
+    };
 
     /// <inheritdoc cref="Call"/>
     public WorkerStarted Initialize(int loops, ProxyLimits limits, int broker)
@@ -191,6 +206,9 @@ internal sealed partial class WorkerProcess : IDisposable
     public void Retire()
     {
         Send(new WorkerRequest.Retire());
+        // A worker of release 0.3 does not free its cache by itself.
+        if (Build is null)
+            CallOr(0, new WorkerRequest.PurgeCache(new CachePurge()));
         IsRetired = true;
     }
 

@@ -32,13 +32,20 @@ public sealed class WorkerProxy : IDataPlane
     public WorkerProxy(WorkerOptions options, ILogger logger, ProxyHandoff? inherited = null)
     {
         _proxy = new ProxyLifecycle(_control, options, inherited, logger);
-        _limits = new WorkerLimits(_control, () => Current);
+        _limits = new WorkerLimits(_control, () => Current, _proxy.OldLoad);
     }
 
     /// <summary>Completes when the first worker is ready, or fails with a <see cref="WorkerStartException"/>.</summary>
     public Task<WorkerStarted> Started => _proxy.Started;
 
     public IProxyWorker Worker => _proxy;
+
+    /// <summary>Raised regularly while there are old workers, and after the last has ended.</summary>
+    public event Action<OldWorkers>? OldWorkersChanged
+    {
+        add => _proxy.OldLoad.Changed += value;
+        remove => _proxy.OldLoad.Changed -= value;
+    }
 
     public ClientGuard Guard => _proxy.Shared.Guard;
 
@@ -139,7 +146,9 @@ public sealed class WorkerProxy : IDataPlane
 
     public IReadOnlyList<StickTableInfo> ListStickTables() => Call([], new WorkerRequest.ListStickTables());
 
-    public int PurgeCache(CachePurge purge) => Call(0, new WorkerRequest.PurgeCache(purge));
+    // The previous worker keeps its cache if an upgrade fails.
+    public int PurgeCache(CachePurge purge) =>
+        _control.Run(() => (Current ?? _proxy.Workers.FindResumable())?.CallOr(0, new WorkerRequest.PurgeCache(purge)) ?? 0);
 
     public ImmutableArray<FailureCount> TakeFailures() => Call([], new WorkerRequest.TakeFailures());
 
@@ -169,7 +178,14 @@ public sealed class WorkerProxy : IDataPlane
     /// <summary>Continues after <see cref="Detach"/>.</summary>
     public void Reattach() => _proxy.Reattach();
 
-    /// <summary>Makes the workers of the previous program stop accepting. Call it when the frontends are open.</summary>
+    /// <summary>
+    /// Gives the settings to a worker, which then accepts clients. Until this call, a proxy that has inherited workers only remembers its
+    /// settings, so an upgrade that fails leaves no trace in the traffic. Call it when the frontends are open.
+    /// </summary>
+    /// <returns>Null on success, otherwise the reason.</returns>
+    public string? TakeOver() => _control.Run(_proxy.TakeOver);
+
+    /// <summary>Makes the workers of the previous program stop accepting. Call it after <see cref="TakeOver"/>.</summary>
     public void RetireInherited() => _control.Run(_proxy.RetireInherited);
 
     /// <summary>Closes the listeners and stops all workers, which resets their sessions.</summary>
@@ -198,7 +214,7 @@ public sealed class WorkerProxy : IDataPlane
         try
         {
             _proxy.StartWorker(isTransparent: true);
-            _proxy.Workers.RetireOld();
+            _proxy.RetireOld();
         }
         catch (WorkerStartException error)
         {

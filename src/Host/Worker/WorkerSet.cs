@@ -52,28 +52,37 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
         Watch(worker);
     }
 
-    /// <summary>Starts a worker and makes it the current one. The previous one becomes old, but still accepts clients.</summary>
-    /// <param name="prepare">Brings the worker to the state of the proxy.</param>
+    /// <summary>The worker that was current before an upgrade that has failed; null if it has ended or runs another build.</summary>
+    public WorkerProcess? FindResumable() =>
+        _old.Where(worker => !worker.IsRetired && worker.Build == WorkerJson.Build).MinBy(worker => worker.Generation);
+
+    /// <summary>Starts a worker without settings. The caller must promote it or dispose of it.</summary>
     /// <exception cref="WorkerStartException">Nothing has changed.</exception>
-    public void Start(WorkerOptions options, bool isTransparent, Action<WorkerProcess> prepare)
+    public WorkerProcess Launch(WorkerOptions options, bool isTransparent, Action<WorkerProcess> initialize)
     {
-        WorkerProcess? worker = null;
         try
         {
-            worker = WorkerProcess.Launch(options, _generations, isTransparent, logger);
-            prepare(worker);
+            var worker = WorkerProcess.Launch(options, _generations++, isTransparent, logger);
+            Prepare(worker, initialize);
+            return worker;
         }
-        catch (Exception error) when (error is LinuxException or ListenException or WorkerEndedException)
+        catch (LinuxException error)
         {
-            worker?.Dispose();
-            throw new WorkerStartException(error is WorkerEndedException ? $"it {worker!.Ended.Result}" : error.Message);
+            throw new WorkerStartException(error.Message);
         }
+    }
 
-        _generations++;
+    /// <summary>Makes a new or a resumable worker the current one. The previous one becomes old, but still accepts clients.</summary>
+    /// <param name="replay">Brings the worker to the state of the proxy.</param>
+    /// <exception cref="WorkerStartException">A new worker was stopped. Nothing else has changed.</exception>
+    public void Promote(WorkerProcess worker, Action<WorkerProcess> replay)
+    {
+        Prepare(worker, replay);
+        if (!_old.Remove(worker))
+            Watch(worker);
         if (Current is not null)
             _old.Add(Current);
         Current = worker;
-        Watch(worker);
     }
 
     /// <summary>Makes the old workers stop accepting, and gives their stick tables and limit counts to the current one.</summary>
@@ -105,14 +114,14 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
         foreach (var worker in All.ToList())
         {
             worker.ReadCounters();
-            if (worker is { IsRetired: true, Counters: { } counters } && counters.Frontends.All(frontend => frontend.Sessions == 0))
+            if (worker is { IsRetired: true, Counters: not null, Sessions: 0 })
             {
                 LogFinished(logger, worker.Id);
                 Remove(worker);
             }
         }
 
-        var all = All.OrderByDescending(worker => worker.Generation).Select(worker => worker.Counters).Append(_ended);
+        var all = All.OrderByDescending(worker => (worker == Current, worker.Generation)).Select(worker => worker.Counters).Append(_ended);
         return all.OfType<DataPlaneCounters>().DefaultIfEmpty(NoCounters).Aggregate(CounterSum.Add);
     }
 
@@ -137,6 +146,20 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
             var page = from.CallOr(new StickPage([], null), new WorkerRequest.ReadStickEntries(backend, cursor, StickPageSize));
             to.CallOr([], new WorkerRequest.MergeStickEntries([.. page.Entries]));
             cursor = page.Next;
+        }
+    }
+
+    private void Prepare(WorkerProcess worker, Action<WorkerProcess> step)
+    {
+        try
+        {
+            step(worker);
+        }
+        catch (Exception error) when (error is LinuxException or ListenException or WorkerEndedException)
+        {
+            if (!_old.Contains(worker))
+                worker.Dispose();
+            throw new WorkerStartException(error is WorkerEndedException ? $"it {worker.Ended.Result}" : error.Message);
         }
     }
 

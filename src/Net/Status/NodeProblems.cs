@@ -15,6 +15,9 @@ public sealed class NodeProblems(TimeProvider time)
     /// <summary>Longer texts and subjects are truncated.</summary>
     public const int MaxTextLength = 300;
 
+    /// <summary>The kind that reports workers from before an upgrade. It needs no operator, so the status shows it as wanted.</summary>
+    public const string OldWorkers = "old-workers";
+
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Kind, string Subject), Entry> _entries = [];
 

@@ -357,7 +357,8 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         }
     }
 
-    private void DispatchWaiting()
+    /// <summary>Gives the free slots to the sessions that wait on this loop.</summary>
+    public void DispatchWaiting()
     {
         foreach (var server in _pool)
         {
@@ -365,7 +366,7 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
                 GrantSlotTo(server, ticket);
         }
 
-        while (_backendQueue!.First is { } ticket
+        while (_backendQueue?.First is { } ticket
             && (TryAcquireSlot(ticket.Exchange.Hash, [], null, out _) ?? TryAcquireAnySlot()) is { } server)
         {
             GrantSlotTo(server, ticket);

@@ -86,6 +86,9 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
 
     public void Release() => Interlocked.Decrement(ref _open);
 
+    /// <summary>Counts sessions of old workers as slots in use or, if negative, releases them.</summary>
+    public void AddOldSessions(long change) => Interlocked.Add(ref _open, change);
+
     // Returns the new count, or 0 if there is no free slot.
     private long IncrementIfBelow(int max)
     {

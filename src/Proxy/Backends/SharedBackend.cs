@@ -29,6 +29,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     private readonly RateMeter _rate = new();
     private readonly RateMeter _requestRate = new();
     private long _plans;
+    private (string Server, long Sessions)[] _oldSessions = [];
     private TlsConnector? _tls;
     private FailoverPolicy? _failover;      // created for the first pool with server-failover
     private (HttpPoolSettings? Settings, ImmutableArray<HttpRules?> Loops) _http;
@@ -82,6 +83,18 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
             Restarting = restarting,
             Failover = failover,
         };
+    }
+
+    /// <summary>Replaces the sessions that old workers have on the servers. Returns true if they have changed.</summary>
+    public bool SetOldSessions(IEnumerable<(string Server, long Sessions)> sessions)
+    {
+        var previous = _oldSessions;
+        _oldSessions = [.. sessions];
+        // One change per server, so that no slot appears free or taken in between.
+        var changes = _oldSessions.Concat(previous.Select(each => (each.Server, Sessions: -each.Sessions)));
+        foreach (var (server, change) in changes.AggregateBy(each => each.Server, 0L, (sum, each) => sum + each.Sessions))
+            GetOrAddServer(server).Load.AddOldSessions(change);
+        return !previous.SequenceEqual(_oldSessions);
     }
 
     /// <summary>Samples the rates. Called once a second.</summary>

@@ -35,6 +35,8 @@ internal sealed class CacheRegistry(ResourceBudget budget) : IMemoryRoom
             Close(removed);
     }
 
+    public void CloseAll() => Array.ForEach(_all, cache => cache.Close());
+
     public int Purge(CachePurge purge) =>
         _caches.Where(each => purge.Backend.Length == 0 || each.Key == purge.Backend).Sum(each => each.Value.Purge(purge));
 

@@ -17,6 +17,7 @@ internal sealed class ResourceBudget(int descriptors, int loops, long memory = 1
 
     private long _charged;
     private long _socketBuffers = -1;
+    private long _oldWorkers;
     private int _sockets;
     private volatile MemoryPressure _pressure;
 
@@ -36,7 +37,10 @@ internal sealed class ResourceBudget(int descriptors, int loops, long memory = 1
 
     // The budget is only half of the available memory, to allow for garbage and fragmentation. The kernel's figure includes such overhead,
     // so it counts half.
-    public long UsedMemory => ChargedMemory + (Math.Max(Volatile.Read(ref _socketBuffers), 0) / 2);
+    public long OwnMemory => ChargedMemory + (Math.Max(Volatile.Read(ref _socketBuffers), 0) / 2);
+
+    /// <summary>The bytes in use, including those of the node's old workers.</summary>
+    public long UsedMemory => OwnMemory + Volatile.Read(ref _oldWorkers);
 
     /// <summary>True if the kernel's socket buffers count against the memory limit of the process.</summary>
     public bool CountsSocketBuffers => _socketBuffers >= 0;
@@ -85,6 +89,13 @@ internal sealed class ResourceBudget(int descriptors, int loops, long memory = 1
     public void SetSocketBuffers(long bytes)
     {
         Interlocked.Exchange(ref _socketBuffers, bytes);
+        UpdatePressure();
+    }
+
+    /// <summary>Records what old workers use. At most half of the budget counts, because this worker cannot evict their sessions.</summary>
+    public void SetOldWorkerMemory(long bytes)
+    {
+        Interlocked.Exchange(ref _oldWorkers, Math.Clamp(bytes, 0, memory / 2));
         UpdatePressure();
     }
 

@@ -10,6 +10,7 @@ internal sealed class SessionLimit(SessionLimit? all = null)
     private long _open;
     private long _peak;
     private long _pending;
+    private long _old;
 
     public long Open => Volatile.Read(ref _open);
 
@@ -46,6 +47,9 @@ internal sealed class SessionLimit(SessionLimit? all = null)
         Interlocked.Decrement(ref _pending);
         all?.RemovePending();
     }
+
+    /// <summary>Counts the sessions of old workers as open. They use no descriptors here, so the node-wide limit ignores them.</summary>
+    public void SetOldSessions(long sessions) => Interlocked.Add(ref _open, sessions - Interlocked.Exchange(ref _old, sessions));
 
     public bool TryAcquire(int max)
     {

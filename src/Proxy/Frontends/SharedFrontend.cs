@@ -41,6 +41,9 @@ internal sealed class SharedFrontend
         _requestRate.Sample(Sum(FrontendCounter.Requests));
     }
 
+    /// <inheritdoc cref="SessionLimit.SetOldSessions"/>
+    public void SetOldSessions(long sessions) => _limit.SetOldSessions(sessions);
+
     public void ResetPeaks()
     {
         _limit.ResetPeak();

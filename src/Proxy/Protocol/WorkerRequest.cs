@@ -16,8 +16,8 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 /// <summary>What the node asks of a worker. Most requests stand for the method of <see cref="IDataPlane"/> with the same name.</summary>
 /// <remarks>
 /// After an upgrade, the node sends these requests to workers of the previous release: ConfigureLog, KillSessions, ListSessions,
-/// ReadStickEntries, ReadCounts, ReadCounters, ResetPeaks, Retire and Stop. They and their replies may gain only numbers and nullable
-/// properties.
+/// ReadStickEntries, ReadCounts, TakeChangedCounts, ReadCounters, ResetPeaks, PurgeCache, Retire and Stop. They and their replies may gain
+/// only numbers and nullable properties.
 /// </remarks>
 [JsonDerivedType(typeof(Start), nameof(Start))]
 [JsonDerivedType(typeof(OpenFrontend), nameof(OpenFrontend))]
@@ -52,6 +52,7 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(ResetPeaks), nameof(ResetPeaks))]
 [JsonDerivedType(typeof(ReadCounters), nameof(ReadCounters))]
 [JsonDerivedType(typeof(ReadHealth), nameof(ReadHealth))]
+[JsonDerivedType(typeof(SetOldLoad), nameof(SetOldLoad))]
 [JsonDerivedType(typeof(Retire), nameof(Retire))]
 [JsonDerivedType(typeof(Stop), nameof(Stop))]
 internal abstract record WorkerRequest
@@ -135,7 +136,10 @@ internal abstract record WorkerRequest
 
     internal sealed record ReadHealth : WorkerRequest<ProxyHealth>;
 
-    /// <summary>Closes all listeners. The open sessions continue.</summary>
+    /// <summary>Replaces what the node's other workers use of the limits and, in bytes, of the budget.</summary>
+    internal sealed record SetOldLoad(ImmutableArray<OpenSessions> Sessions, long Memory) : Command;
+
+    /// <summary>Closes all listeners and frees the response caches. The open sessions continue.</summary>
     internal sealed record Retire : Command;
 
     /// <summary>Resets the sessions and writes the rest of the log. The worker then exits.</summary>

@@ -36,6 +36,11 @@ public sealed record ProxyFault(string Type, string Place, string Details)
         error.ToString());
 }
 
+/// <summary>The sessions that an old worker has on a frontend, or on a server of a backend.</summary>
+/// <param name="Name">The frontend or backend.</param>
+/// <param name="Server">Null for a frontend.</param>
+internal sealed record OpenSessions(string Name, string? Server, long Count);
+
 /// <summary>See <see cref="Net.Traffic.Limits.BanTable.Set"/>.</summary>
 internal sealed record NetworkBan(IPNetwork Network, long EndUnixMs);
 

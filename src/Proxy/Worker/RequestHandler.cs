@@ -21,6 +21,9 @@ internal sealed class RequestHandler : IDisposable
     // By then the JIT has compiled the hot paths and freed memory that malloc would otherwise keep forever.
     private static readonly TimeSpan TrimAfter = TimeSpan.FromSeconds(90);
 
+    // By then most requests of a retired worker have ended. It then allocates too little to trigger a collection by itself.
+    private static readonly TimeSpan CollectAfter = TimeSpan.FromSeconds(3);
+
     private readonly MemoryLimit _memory = MemoryLimit.Read();
     private readonly SessionLog _log = new(sink: null);
     private readonly Dictionary<string, HttpPoolSettings> _http = [];
@@ -31,6 +34,7 @@ internal sealed class RequestHandler : IDisposable
     private readonly Timer? _socketBuffers;
     private readonly Timer _trim = new(_ => NativeHeap.Trim(), null, TrimAfter, Timeout.InfiniteTimeSpan);
     private CounterChanges _counters = new();
+    private Timer? _collect;
 
     public RequestHandler(Start start, int broker, string sandbox, IWatchdogListener watchdog)
     {
@@ -58,6 +62,7 @@ internal sealed class RequestHandler : IDisposable
     public void Dispose()
     {
         _trim.Dispose();
+        _collect?.Dispose();
         _socketBuffers?.Dispose();
         _plane.Dispose();
         _log.Dispose();
@@ -140,8 +145,13 @@ internal sealed class RequestHandler : IDisposable
             case ResetPeaks:
                 _plane.ResetPeaks();
                 break;
+            case SetOldLoad load:
+                SetLoad(load);
+                break;
             case Retire:
                 _plane.CloseFrontends();
+                _plane.CloseCaches();
+                _collect = new Timer(_ => ReturnMemory(), null, CollectAfter, Timeout.InfiniteTimeSpan);
                 break;
             case Stop:
                 Dispose();
@@ -149,6 +159,20 @@ internal sealed class RequestHandler : IDisposable
             default:
                 throw new NotSupportedException(command.GetType().Name);
         }
+    }
+
+    private static void ReturnMemory()
+    {
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        NativeHeap.Trim();
+    }
+
+    private void SetLoad(SetOldLoad load)
+    {
+        var frontends = load.Sessions.Where(open => open.Server is null)
+            .AggregateBy(open => open.Name, 0L, (sum, open) => sum + open.Count);
+        var servers = load.Sessions.Where(open => open.Server is not null).ToLookup(open => open.Name, open => (open.Server!, open.Count));
+        _plane.SetOldLoad(frontends.ToDictionary(), servers, load.Memory);
     }
 
     private void Open(OpenFrontend open, List<int> descriptors)

@@ -43,10 +43,36 @@ public sealed class UpgradeFailureTests
         using var taken = Occupy(7000);
         AssertFails("127.0.0.1:7000", UpgradeToScript($"{PassTrial}exec $real node --config {other}"));
 
+        // Each rollback has made the first worker current again, so no other one has carried traffic.
+        Assert.DoesNotContain("Old worker", File.ReadAllText(site.Node.Log));
         Assert.Equal(0, probe.Stop().Requests.Lost);
         Assert.Equal("s1", client.CompleteRequest());
         Assert.Equal(0, site.Node.Stop());
         Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
+    }
+
+    [SkippableFact]
+    public void Upgrade_keeps_a_discovered_server_whose_source_is_gone_and_reports_the_old_worker()
+    {
+        using var site = new UpgradeSite();
+        File.WriteAllText(PathOf("found.servers"), "10.77.0.21:8080\n");
+        site.Start($$"""
+            ha.frontends.tcp { bind = "*:81", backend = found, timeout-client = 10m, timeout-server = 10m }
+            ha.backends.found { discovery.file = "{{PathOf("found.servers")}}", check { inter = 1h, timeout = 20s } }
+            """);
+        Until(() => ConnectProbe.Fetch("c", Vip, 81) is not null, "the discovered server is used");
+        var client = new LongConnection("c", Vip, 81);
+        var since = ReadSince();
+        File.Delete(PathOf("found.servers"));
+
+        Assert.Equal((0, ""), UpgradeTo(Programs.Find("haactors")));
+
+        Assert.NotNull(ConnectProbe.Fetch("c", Vip, 81));
+        Assert.Equal(since, ReadSince());
+        Until(() => site.Node.ShowTable("status").Any(row => row["level"] == "wanted" && row["text"].Contains("old worker")), "status");
+        Assert.Equal("s1", client.CompleteRequest());
+
+        string ReadSince() => site.Node.ShowTable("lb").Single(row => row["backend"] == "found")["since"];
     }
 
     [SkippableFact]

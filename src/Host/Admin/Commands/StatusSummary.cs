@@ -120,8 +120,12 @@ internal static class StatusSummary
             faults.Select(fault => fault.Level).DefaultIfEmpty(StatusLevel.Good).Max(), "vip", text, "", string.Join(' ', unserved));
     }
 
-    public static StatusLevel LevelOf(StatusMessages.ProblemRow problem) =>
-        problem.Severity == ProblemSeverity.Bad ? StatusLevel.Bad : StatusLevel.Warning;
+    public static StatusLevel LevelOf(StatusMessages.ProblemRow problem) => problem switch
+    {
+        { Severity: ProblemSeverity.Bad } => StatusLevel.Bad,
+        { Kind: NodeProblems.OldWorkers } => StatusLevel.Wanted,
+        _ => StatusLevel.Warning,
+    };
 
     private static Finding ToFinding(StatusMessages.ProblemRow problem) => problem.Vips.IsEmpty
         ? new Finding(LevelOf(problem), "node", problem.Text, problem.Since, string.Join(' ', problem.Nodes))
