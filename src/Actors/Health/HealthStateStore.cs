@@ -13,6 +13,7 @@ namespace HaActors.Actors.Health;
 public sealed class HealthStateStore
 {
     private readonly PerServerStore<HealthMessages.ServerChecked> _results = new();
+    private HashSet<object> _imported = [];
 
     /// <summary>The states requested by agents.</summary>
     internal PerServerStore<AgentState> Agents { get; } = new();
@@ -34,6 +35,9 @@ public sealed class HealthStateStore
 
     /// <summary>Whether no server has a result yet, as at process start.</summary>
     public bool IsEmpty => _results.IsEmpty;
+
+    /// <summary>True while a result is still that of the previous program, or a server is about to go down.</summary>
+    public bool HasUnconfirmedResults => _results.Values.Any(result => _imported.Contains(result) || result.State == HealthState.GoingDown);
 
     /// <summary>Stores a check result.</summary>
     public void Set(ServerSettings server, HealthMessages.ServerChecked result) => _results.Set(result.Backend, server, result);
@@ -72,6 +76,7 @@ public sealed class HealthStateStore
     public void Import(string exported)
     {
         var handoff = HealthHandoff.Parse(exported);
+        _imported = new(handoff.Results.Select(server => server.Value), ReferenceEqualityComparer.Instance);
         _results.Import(handoff.Results);
         Agents.Import(handoff.Agents);
         LastStates.Import(handoff.LastStates);

@@ -12,6 +12,8 @@ internal sealed class PerServerStore<T>
 
     public bool IsEmpty => _entries.IsEmpty;
 
+    public IEnumerable<T> Values => _entries.Values.Select(entry => entry.Value);
+
     public void Set(string backend, ServerSettings server, T note) =>
         _entries[new ServerName(backend, server.Name)] = new Entry(server.Host, server.Port, note);
 

@@ -141,7 +141,11 @@ internal sealed partial class NodeRunner(
     {
         var timeout = takeover is null ? StartTimeout : Takeover.ListenTimeout;
         var failure = await incarnation.WaitForStartAsync(Progress, timeout, () => _systemd.NotifyProgress(3 * timeout));
-        return takeover is null ? failure : takeover.Commit(parts, failure);
+        if (takeover is null)
+            return failure;
+        if (failure is null)
+            await Takeover.WaitForChecksAsync(parts);
+        return takeover.Commit(parts, failure);
     }
 
     private async Task<string> UpgradeAsync(UpgradeCall call)

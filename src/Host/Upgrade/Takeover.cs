@@ -20,6 +20,8 @@ internal sealed partial class Takeover
     public static readonly TimeSpan ListenTimeout = TimeSpan.FromSeconds(45);
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan CheckPollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Lock _gate = new();
@@ -61,6 +63,19 @@ internal sealed partial class Takeover
         }
 
         return takeover;
+    }
+
+    /// <summary>
+    /// Waits until this program's own probes have confirmed or changed the inherited health states. The first probes of a program are slow,
+    /// and if they take a backend down, the previous worker must still be the one that serves.
+    /// </summary>
+    public static async Task WaitForChecksAsync(NodeParts parts)
+    {
+        var timeout = Task.Delay(CheckTimeout);
+        while (parts.Services.HealthStates.HasUnconfirmedResults && !timeout.IsCompleted)
+            await Task.Delay(CheckPollInterval);
+        // The backends' actors have yet to apply the last result.
+        await Task.Delay(CheckPollInterval);
     }
 
     /// <summary>Moves the traffic to this program, unless that would serve clients worse.</summary>

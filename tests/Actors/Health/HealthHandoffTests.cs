@@ -46,7 +46,7 @@ public sealed class HealthHandoffTests
     }
 
     [Fact]
-    public void Result_without_a_probe_is_passed_on()
+    public void Inherited_result_is_unconfirmed_until_a_probe_has_settled_it()
     {
         var (before, after) = (new HealthStateStore(), new HealthStateStore());
         var result = new HealthMessages.ServerChecked("db", "a", HealthState.Down, default, DateTimeOffset.UnixEpoch);
@@ -55,6 +55,11 @@ public sealed class HealthHandoffTests
         after.Import(before.Export());
 
         Assert.Equal(result, after.Get("db", Server));
+        Assert.True(after.HasUnconfirmedResults);
+        after.Set(Server, result with { State = HealthState.GoingDown });
+        Assert.True(after.HasUnconfirmedResults);
+        after.Set(Server, result);
+        Assert.False(after.HasUnconfirmedResults);
     }
 
     [Fact]
