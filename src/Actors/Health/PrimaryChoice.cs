@@ -76,7 +76,7 @@ internal sealed record PrimaryChoice
         var current = Own is not null && Own.Server == Server && claims.ContainsKey(Own.Server) ? Own : null;
         var votes = current is null ? PeerVotes : PeerVotes.Add(current);
         var elected = PrimaryVote.Count(votes.Where(vote => eligible.Exists(each => each.Server.Name == vote.Server)));
-        if (elected is null && eligible.Exists(each => each.Check is null or { Last.Code: ProbeCode.Unknown }))
+        if (elected is null && eligible.Exists(next.IsAwaited))
             return next with { AwaitsFirstChecks = true };
 
         var chosen = elected ?? claimants
@@ -109,6 +109,10 @@ internal sealed record PrimaryChoice
             last = last with { Detail = last.Detail + PrimaryVote.SuccessorSuffix };
         return result with { Last = last, Since = DateTimeOffset.FromUnixTimeMilliseconds(Own.SinceUnixMs) };
     }
+
+    // The first probes of a program may time out. That must not cost the preferred server its turn before it counts as down.
+    private bool IsAwaited(PrimaryCandidate candidate) => candidate.Check is null or { Last.Code: ProbeCode.Unknown }
+        || (candidate.Server.Name == Preferred && candidate.Check.State == HealthState.Starting);
 
     private bool IsPromoted(PrimaryCandidate candidate) => candidate.IsPrimary && Promotable.Contains(candidate.Server.Name);
 

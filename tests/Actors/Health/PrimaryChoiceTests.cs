@@ -43,6 +43,8 @@ public sealed class PrimaryChoiceTests
 
     [Theory]
     [InlineData("b", "b", "unchecked unchecked", "primary unchecked", "primary primary")]
+    [InlineData("b", "b", "primary slow", "primary primary")]
+    [InlineData("b", "a", "primary slow", "primary down")]
     [InlineData("a", "b", "primary senior")]
     [InlineData("b", "a", "primary replica", "primary primary")]
     public void Server_that_the_previous_program_used_last_decides_only_a_tie(string preferred, string usable, params string[] steps)
@@ -88,6 +90,7 @@ public sealed class PrimaryChoiceTests
         {
             "down" => (HealthState.Down, ProbeCode.L4CON),
             "failing" => (HealthState.GoingDown, ProbeCode.L7TOUT),
+            "slow" => (HealthState.Starting, ProbeCode.L7TOUT),
             "replica" => (HealthState.Standby, ProbeCode.L7ROLE),
             _ => (HealthState.Up, ProbeCode.L7OK),
         };
