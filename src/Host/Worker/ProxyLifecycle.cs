@@ -21,6 +21,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     private readonly TaskCompletionSource<WorkerStarted> _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ManualResetEventSlim _attached = new(initialState: true);
     private volatile WorkerFailure? _failure;
+    private string _sandbox = "";
 
     // During an upgrade: the worker that has started, and gets its settings only when the upgrade is committed.
     private WorkerProcess? _successor;
@@ -154,7 +155,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     private WorkerProcess Launch(bool isTransparent) => Workers.Launch(_options, isTransparent, worker =>
     {
         var started = worker.Initialize(_options.Loops, _options.Limits, _broker.Queue[1]);
-        LogStarted(_logger, worker.Id, started.Sandbox);
+        _sandbox = started.Sandbox;
         _started.TrySetResult(started);
     });
 
@@ -178,6 +179,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
 
         // Unlike the commands, this call fails if the worker has ended meanwhile.
         worker.Call(new WorkerRequest.ReadHealth());
+        LogStarted(_logger, worker.Id, _sandbox);
     }
 
     private WorkerStartException? TryPrepareSuccessor()
@@ -186,7 +188,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         var describe = new WorkerRequest.Start(WorkerJson.Build, _options.Loops, _options.Limits);
         if (_options.ResumesWorker && Workers.FindResumable() is { } previous && previous.CallOr(null!, describe) is { } started)
         {
-            LogStarted(_logger, previous.Id, started.Sandbox);
+            _sandbox = started.Sandbox;
             _started.SetResult(started);
             return null;
         }
