@@ -142,8 +142,11 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     {
         try
         {
-            // The slots of a frozen server become free as its requests move away.
-            if (_usesFailover && server.Record.Fault == ServerFault.Unresponsive && Backend!.FindTrustedServer(server, Tried) is not null)
+            // The slots of a frozen server become free as its requests move away. A sticky client must take the slot: it could select the
+            // same server again, and two such clients would pass the slot to each other for ever.
+            if (Failover is { IsSticky: false }
+                && server.Record.Fault == ServerFault.Unresponsive
+                && Backend!.FindTrustedServer(server, Tried) is not null)
             {
                 server.ReleaseSlot();
                 SelectWithFailover();

@@ -1,5 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Backends.Failover;
 
@@ -93,6 +94,29 @@ public sealed class OverdueRequestTests
 
         Assert.Equal("200 s1", FailoverSite.Read(client));
         Assert.Equal(1, site.Count("GET /report"));
+    }
+
+    [Fact]
+    public void Sticky_clients_in_the_queue_of_a_frozen_server_take_its_slot_in_turn()
+    {
+        const string cookie = "Cookie: S=s1\r\n";
+        using var site = new FailoverSite(configure: pool => pool with
+        {
+            Servers = [pool.Servers[0] with { MaxConnections = 1 }, pool.Servers[1]],
+            Balancing = new() { Failover = new(RetriesConnections: false, RepeatsRequests: true), QueueTimeout = ProxyFixture.TestTimeout },
+            Http = new() { Cookie = new CookieSettings("S") },
+        });
+        site.S1.Script = _ => site.S1.Hang();
+        var first = site.Send("POST /first", cookie);
+        site.S1.Await("POST /first");
+        var second = site.Send("POST /next", cookie);
+        var third = site.Send("POST /next", cookie);
+        ProxyFixture.WaitUntil(() => site.Counters is { Suspicion: ServerFault.Unresponsive, Waiting: 2 }, "a failed probe");
+
+        first.Abort();
+        site.S1.Await("POST /next");
+        site.S1.Release();
+        Assert.Equal(("200 s1", "200 s1"), (FailoverSite.Read(second), FailoverSite.Read(third)));
     }
 
     [Theory]
