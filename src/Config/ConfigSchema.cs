@@ -58,7 +58,7 @@ internal static class ConfigSchema
     private static readonly KeyPattern[] RestartKeys = Parse(
     [
         "ha.node.name", "ha.node.interface", "ha.node.address", "ha.node.bufsize", "ha.node.http2-memory-mb", "ha.cluster",
-        "ha.node.memory-budget-mb", "ha.node.max-descriptors",
+        "ha.node.memory-budget-mb", "ha.node.max-descriptors", "ha.node.threads",
         "ha.admin.petabridge",
         "ha.replication.max-events", "ha.replication.max-backlog-mb", "akka",
     ]);

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using HaActors.Host.Cli;
+using HaActors.Host.Worker;
 using HaActors.Proxy.Worker;
 
 namespace HaActors.Host;
@@ -8,7 +9,12 @@ internal static class Program
 {
     private static int Main(string[] args)
     {
-        var status = args is [WorkerProgram.Subcommand, ..] ? WorkerProgram.Run(args.AsSpan(1)) : RunCommand(args);
+        var status = args switch
+        {
+            [WorkerProgram.Subcommand, ..] => WorkerProgram.Run(args.AsSpan(1)),
+            [BrokerProgram.Subcommand] => BrokerProgram.Run(),
+            _ => RunCommand(args),
+        };
         // Exit explicitly, because returning from Main would wait for library threads that a forced stop has left running.
         Environment.Exit(status);
         return status;

@@ -32,6 +32,7 @@ internal static class NodeReader
             Http2MemoryMegabytes = section.GetInt("http2-memory-mb", 0, 65536),
             MemoryBudgetMegabytes = GetIntOrZero(section, "memory-budget-mb", 16, 1 << 20),
             MaxDescriptors = GetIntOrZero(section, "max-descriptors", 512, 1 << 30),
+            Threads = section.GetInt("threads", 0, 64),
         };
         var shutdownTimeout = section.GetDuration("shutdown-timeout", TimeSpan.FromSeconds(1), OneHour);
         section.RejectUnknownKeys();

@@ -186,7 +186,9 @@ internal static partial class NodeCommand
             logs.LineLost += cause => problems.Raise("log", "process", $"log lines were lost: {cause}", lifetime: DiskMonitor.LossLifetime);
             var folders = DiskMonitor.FoldersOfThisProcess(() => reloader.Current.SessionLog?.File);
             _ = new DiskMonitor(problems, folders, () => proxy.ReadCounters().LostLogLines, DiskMonitor.GetFreeBytes)
-                .RunAsync(signals.StopRequested);
+            {
+                CurrentLogLine = () => logs.CurrentLine,
+            }.RunAsync(signals.StopRequested);
             _ = new FolderMonitor(problems, () => reloader.Current.Services.Backends, logs.CreateLogger("folders"))
                 .RunAsync(signals.StopRequested);
             _ = SavedRuleset.OfThisMachine().MonitorAsync(problems, signals.StopRequested);

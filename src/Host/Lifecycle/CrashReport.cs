@@ -1,4 +1,5 @@
 using HaActors.Host.Common;
+using HaActors.Host.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
@@ -29,17 +30,12 @@ internal static partial class CrashReport
         PrintError($"internal error, the log has the details: {error?.GetBaseException().Message.ReplaceLineEndings(" ")}", errors);
     }
 
-    /// <summary>Writes a message to standard error and ignores write failures.</summary>
+    /// <summary>Writes a message to standard error. If that fails or stalls, only the exit status reports the error.</summary>
     public static void PrintError(string message, TextWriter errors)
     {
-        try
-        {
-            errors.WriteLine($"haactors: {message}");
-        }
-        catch (IOException)
-        {
-            // Standard error is not writable, so only the exit status reports the error.
-        }
+        var output = new LineQueue(errors, _ => { });
+        output.Write($"haactors: {message}");
+        output.Flush(TimeSpan.FromSeconds(2));
     }
 
     [LoggerMessage(LogLevel.Error, "a background task failed")]

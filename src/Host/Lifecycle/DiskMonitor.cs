@@ -1,9 +1,11 @@
+using HaActors.Net.Folders;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>
-/// Reports a problem in the node's status while a disk that the node writes to is full, and when lines of the session log are lost.
+/// Reports a problem in the node's status while a disk that the node writes to is full or hangs, while the process log is not being read,
+/// and when lines of the session log are lost.
 /// </summary>
 /// <param name="folders">The folders that the node writes to. Enumerated for each check.</param>
 /// <param name="lostSessionLines">Reads the number of lines lost since the process started.</param>
@@ -17,10 +19,17 @@ internal sealed class DiskMonitor(
     // A disk with less free space than this counts as full. The threshold is above zero because a failed write may leave a few blocks free.
     private const long MinFreeBytes = 64 * 1024;
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private string[] _checked = [];
+    // A disk hangs if it has not responded after this many waits. They are counted, so that a pause of the node counts only once.
+    private const int MaxWaits = 3, WaitMilliseconds = 450;
+
+    private readonly Dictionary<string, Task<long?>> _probes = [];
+    private long? _currentLine;
     private long _lostSessionLines;
+
+    /// <summary>See <see cref="Logging.ProcessLog.CurrentLine"/>.</summary>
+    public Func<long?> CurrentLogLine { get; init; } = () => null;
 
     /// <summary>Returns the state folder. If the session log or standard output is a file, also returns the folder of that file.</summary>
     /// <param name="sessionLog">Returns the current file, which a reload can change; null or empty for none.</param>
@@ -52,29 +61,26 @@ internal sealed class DiskMonitor(
         }
     }
 
-    /// <summary>Checks periodically. A file system that hangs blocks one pool thread, not the caller.</summary>
     public async Task RunAsync(Task stop)
     {
         using var timer = new PeriodicTimer(Interval);
         _ = stop.ContinueWith(_ => timer.Dispose(), TaskScheduler.Default);
-        while (await timer.WaitForNextTickAsync())
-            Check();
+        // Reading the counters of thousands of servers takes a while, so it is done on every other tick.
+        for (var tick = 0L; await timer.WaitForNextTickAsync(); tick++)
+            Check(readsCounters: tick % 2 == 1);
     }
 
-    public void Check()
+    public void Check(bool readsCounters = true)
     {
-        (var former, _checked) = (_checked, [.. folders]);
-        foreach (var folder in former.Except(_checked))
-            problems.Clear("disk", folder);
-        foreach (var folder in _checked)
-        {
-            if (freeBytes(folder) < MinFreeBytes)
-                problems.Raise("disk", folder, $"the disk holding {folder} is full, so logs or state cannot be written. Free some space.");
-            else
-                problems.Clear("disk", folder);
-        }
+        CheckDisks();
+        var line = CurrentLogLine();
+        if (line is not null && line == _currentLine)
+            problems.Raise("log", "output", "the journal or standard output is not being read, so the node's log lines wait or are lost.");
+        else
+            problems.Clear("log", "output");
+        _currentLine = line;
 
-        var lost = lostSessionLines();
+        var lost = readsCounters ? lostSessionLines() : _lostSessionLines;
         if (lost > _lostSessionLines)
         {
             problems.Raise(
@@ -82,5 +88,32 @@ internal sealed class DiskMonitor(
         }
 
         _lostSessionLines = lost;
+    }
+
+    private void CheckDisks()
+    {
+        string[] current = [.. folders];
+        foreach (var folder in _probes.Keys.Except(current))
+        {
+            _probes.Remove(folder);
+            problems.Clear("disk", folder);
+        }
+
+        // A folder has one probe at a time, and only a new one is waited for.
+        List<Task> started = [];
+        foreach (var folder in current.Where(folder => _probes.GetValueOrDefault(folder) is not { IsCompleted: false }))
+            started.Add(_probes[folder] = DiskThreads.RunAsync(() => freeBytes(folder)));
+        var waits = 0;
+        while (waits < MaxWaits && !Task.WaitAll([.. started], WaitMilliseconds))
+            waits++;
+        foreach (var (folder, probe) in _probes)
+        {
+            if (!probe.IsCompleted)
+                problems.Raise("disk", folder, $"the disk holding {folder} does not respond, so logs or state cannot be written.");
+            else if (probe.Result < MinFreeBytes)
+                problems.Raise("disk", folder, $"the disk holding {folder} is full, so logs or state cannot be written. Free some space.");
+            else
+                problems.Clear("disk", folder);
+        }
     }
 }

@@ -41,6 +41,22 @@ internal sealed partial class ProxyMonitor(NodeProblems problems, Func<ProxyHeal
         _previous = usage;
     }
 
+    /// <summary>Any thread may call it.</summary>
+    public void OnSilence(int worker, bool isSilent)
+    {
+        if (!isSilent)
+        {
+            problems.Clear("worker-silent", $"{worker}");
+            return;
+        }
+
+        problems.Raise(
+            "worker-silent",
+            $"{worker}",
+            $"the proxy's worker {worker} does not respond, so its clients wait and the traffic counters are old. "
+                + "It is replaced after 8 s.");
+    }
+
     private void ReportFault(ProxyFault fault, long total)
     {
         if (_knownFaults.Count < MaxKnownFaults && _knownFaults.Add($"{fault.Type} {fault.Place}"))

@@ -3,6 +3,7 @@ using HaActors.Host.Upgrade;
 using HaActors.Host.Worker;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
+using HaActors.Proxy;
 using HaActors.Proxy.Protocol;
 using HaActors.Proxy.Worker;
 using Microsoft.Extensions.Logging;
@@ -27,6 +28,7 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
         var limits = new ProxyLimits(node.BufferSize, node.Http2MemoryMegabytes, node.MemoryBudgetMegabytes, node.MaxDescriptors);
         var options = new WorkerOptions(WorkerCommand, limits)
         {
+            Loops = node.Threads > 0 ? node.Threads : DataPlane.DefaultLoops,
             NeedsTransparentSockets = settings.Backends.Any(backend => backend.Balancing.SourceClient),
             ResumesWorker = inherited?.Failure is not null,
         };
@@ -45,7 +47,9 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
         if (node.MaxDescriptors > descriptors)
             LogTooFewDescriptors(logger, node.MaxDescriptors, descriptors);
 
-        _ = new ProxyMonitor(problems, proxy.ReadHealth, logger).RunAsync(_stop.Token);
+        var monitor = new ProxyMonitor(problems, proxy.ReadHealth, logger);
+        proxy.SilenceChanged += monitor.OnSilence;
+        _ = monitor.RunAsync(_stop.Token);
         if (Environment.GetEnvironmentVariable("WATCHDOG_USEC") is not null)
         {
             var systemd = SystemdNotifier.FromEnvironment(logger);

@@ -4,16 +4,30 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Logging;
 
 /// <summary>
-/// Creates the loggers of the process and writes one line per event. Unlike the console provider of .NET, it writes synchronously, so a
-/// crash loses no lines, and it reports write failures. Thread-safe.
+/// Creates the loggers of the process and writes one line per event. Unlike the console provider of .NET, it loses no lines in a crash,
+/// never blocks on a stalled output, and reports the lines that it loses. Thread-safe.
 /// </summary>
-/// <param name="journal">Whether the output is the systemd journal, which reads the level from a line prefix (sd-daemon(3)).</param>
-internal sealed class ProcessLog(TextWriter output, bool journal, TimeProvider time) : ILoggerFactory
+internal sealed class ProcessLog : ILoggerFactory
 {
-    private readonly Lock _gate = new();
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Raised with the cause when a line could not be written, on the thread that wrote it.</summary>
+    private readonly LineQueue _output;
+    private readonly bool _isJournal;
+    private readonly TimeProvider _time;
+
+    /// <param name="journal">Whether the output is the systemd journal, which reads the level from a line prefix (sd-daemon(3)).</param>
+    public ProcessLog(TextWriter output, bool journal, TimeProvider time)
+    {
+        _output = new LineQueue(output, cause => LineLost?.Invoke(cause));
+        _isJournal = journal;
+        _time = time;
+    }
+
+    /// <summary>Raised with the cause when a line could not be written, on any thread.</summary>
     public event Action<string>? LineLost;
+
+    /// <inheritdoc cref="LineQueue.CurrentLine"/>
+    public long? CurrentLine => _output.CurrentLine;
 
     /// <summary>The lowest level that is written. A change also applies to existing loggers.</summary>
     public LogLevel Level { get; set; } = LogLevel.Information;
@@ -34,30 +48,19 @@ internal sealed class ProcessLog(TextWriter output, bool journal, TimeProvider t
 
     void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException("The process log has a single output.");
 
-    void IDisposable.Dispose()
-    {
-        // Nothing to dispose: the caller owns the output, and nothing is buffered.
-    }
+    // The caller owns the output.
+    void IDisposable.Dispose() => _output.Flush(FlushTimeout);
 
     private void Write(in ProcessLogEntry entry)
     {
-        var line = (Format, journal) switch
+        var line = (Format, _isJournal) switch
         {
-            (ProcessLogFormat.Json, true) => entry.JournalPrefix + entry.ToJson(time.GetUtcNow()),
-            (ProcessLogFormat.Json, false) => entry.ToJson(time.GetUtcNow()),
+            (ProcessLogFormat.Json, true) => entry.JournalPrefix + entry.ToJson(_time.GetUtcNow()),
+            (ProcessLogFormat.Json, false) => entry.ToJson(_time.GetUtcNow()),
             (_, true) => entry.JournalPrefix + entry.ToText(),
-            (_, false) => entry.ToText(time.GetUtcNow()),
+            (_, false) => entry.ToText(_time.GetUtcNow()),
         };
-        try
-        {
-            lock (_gate)
-                output.WriteLine(line);
-        }
-        catch (IOException e)
-        {
-            // A full disk must not disrupt the caller, especially during a graceful stop.
-            LineLost?.Invoke(e.Message);
-        }
+        _output.Write(line);
     }
 
     private sealed class Logger(ProcessLog log, string category) : ILogger

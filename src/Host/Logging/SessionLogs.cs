@@ -42,8 +42,8 @@ internal static partial class SessionLogs
     {
         try
         {
-            if (after.SessionLog != before.SessionLog && after.SessionLog is { File: { Length: > 0 } file })
-                new FileSink(file).Dispose();
+            if (after.SessionLog != before.SessionLog && after.SessionLog is { File.Length: > 0 })
+                LogState.Close(LogState.OpenFile(TargetOf(after)));
             return null;
         }
         catch (IOException e)

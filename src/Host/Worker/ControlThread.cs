@@ -11,11 +11,54 @@ internal sealed class ControlThread : IDisposable
     private readonly BlockingCollection<Action> _jobs = [];
     private readonly Lock _closing = new();
     private readonly Thread _thread;
+    private readonly HashSet<int> _silentWorkers = [];
+    private readonly ConcurrentDictionary<object, Task> _abandoned = [];
+    private volatile TaskCompletionSource _silence = new();     // completed while a worker is silent
 
     public ControlThread()
     {
         _thread = new Thread(RunJobs) { Name = "ha-worker-calls", IsBackground = true };
         _thread.Start();
+    }
+
+    /// <summary>Raised with a worker's ID when it falls silent (true), and when it responds again or ends (false).</summary>
+    public event Action<int, bool>? SilenceChanged;
+
+    public void SetSilent(int worker, bool isSilent)
+    {
+        lock (_silentWorkers)
+        {
+            if (!(isSilent ? _silentWorkers.Add(worker) : _silentWorkers.Remove(worker)))
+                return;
+            if (_silentWorkers.Count > 0)
+                _silence.TrySetResult();
+            else
+                _silence = new TaskCompletionSource();
+        }
+
+        SilenceChanged?.Invoke(worker, isSilent);
+    }
+
+    /// <summary>Like <see cref="Run{T}"/>, but returns a fallback instead of waiting for a silent worker.</summary>
+    /// <param name="keepAs">
+    /// For a job that takes data from the worker: the next call with this key returns the result for which this one has not waited.
+    /// </param>
+    public T Query<T>(Func<T> job, T fallback, object? keepAs = null)
+    {
+        var silence = _silence.Task;
+        if (silence.IsCompleted)
+            return fallback;
+        if (keepAs is null || !_abandoned.TryRemove(keepAs, out var task))
+        {
+            var started = task = new Task<T>(job);
+            Post(() => started.RunSynchronously(TaskScheduler.Default));
+        }
+
+        if (Task.WaitAny(task, silence) == 0)
+            return ((Task<T>)task).GetAwaiter().GetResult();
+        if (keepAs is not null)
+            _abandoned[keepAs] = task;
+        return fallback;
     }
 
     /// <summary>Queues a job, which must not throw. After disposal, the job runs on the caller's thread.</summary>

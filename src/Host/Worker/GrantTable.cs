@@ -13,6 +13,9 @@ internal sealed class GrantTable(TimeProvider time)
     // The timestamp at which each item was revoked; null while an owner has it.
     private volatile ImmutableDictionary<object, long?> _items = [];
 
+    /// <summary>Raised with <see cref="All"/> after each change.</summary>
+    public event Action<BrokerGrants>? Changed;
+
     public BrokerGrants All =>
         new([.. _byOwner.Values.SelectMany(each => each.Sockets)], [.. _byOwner.Values.SelectMany(each => each.Folders)]);
 
@@ -27,9 +30,11 @@ internal sealed class GrantTable(TimeProvider time)
         _byOwner[owner] = grants;
         var now = time.GetTimestamp();
         var next = _items.Where(item => !HasExpired(item.Value)).ToDictionary(item => item.Key, item => (long?)(item.Value ?? now));
-        foreach (var item in All.Items)
+        var all = All;
+        foreach (var item in all.Items)
             next[item] = null;
         _items = next.ToImmutableDictionary();
+        Changed?.Invoke(all);
     }
 
     private bool HasExpired(long? revoked) => revoked is { } since && time.GetElapsedTime(since) > Grace;

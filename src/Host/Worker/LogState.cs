@@ -1,3 +1,4 @@
+using HaActors.Net.Folders;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Proxy.Log;
@@ -16,21 +17,40 @@ internal sealed class LogState(ResourceBroker broker) : IDisposable
 {
     private const int StandardOutput = 1;
 
+    private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(5);
+
     private SafeFileHandle? _file;
 
     /// <summary>Null if the log is off.</summary>
     public AccessLog? Target { get; private set; }
 
-    /// <exception cref="IOException">The file cannot be opened. The previous destination stays in use.</exception>
-    public void Open(AccessLog? target, IEnumerable<WorkerProcess> workers)
+    /// <summary>Opens the file of a destination, if it has one. Not for the control thread, because the disk may hang.</summary>
+    /// <exception cref="IOException">The file cannot be opened, or not in time.</exception>
+    public static SafeFileHandle? OpenFile(AccessLog? target)
     {
-        var file = target switch
-        {
-            null or { Syslog: not null } => null,
-            { File: "" } => new SafeFileHandle(StandardOutput, ownsHandle: false),
-            _ => FileDescriptor.OpenToAppend(target.File),
-        };
-        _file?.Dispose();
+        if (target is not { Syslog: null })
+            return null;
+        if (target.File.Length == 0)
+            return new SafeFileHandle(StandardOutput, ownsHandle: false);
+        var opening = DiskThreads.RunAsync(() => FileDescriptor.OpenToAppend(target.File));
+        if (Task.WaitAny([opening], OpenTimeout) == 0)
+            return opening.GetAwaiter().GetResult();
+        _ = opening.ContinueWith(late => Close(late.Exception is null ? late.Result : null), TaskScheduler.Default);
+        throw new IOException($"{target.File}: the disk does not respond");
+    }
+
+    /// <summary>Closes a file in the background, because a network file system then writes its data.</summary>
+    public static void Close(SafeFileHandle? file)
+    {
+        if (file is not null)
+            DiskThreads.Run(file.Dispose);
+    }
+
+    /// <param name="file">The result of <see cref="OpenFile"/>.</param>
+    /// <exception cref="IOException">A worker has rejected the file.</exception>
+    public void Use(AccessLog? target, SafeFileHandle? file, IEnumerable<WorkerProcess> workers)
+    {
+        Close(_file);
         _file = file;
         Target = target;
         broker.Syslog = target?.Syslog;
@@ -51,5 +71,5 @@ internal sealed class LogState(ResourceBroker broker) : IDisposable
         worker.Apply(new WorkerRequest.ConfigureLog(Target?.Sample ?? 1, syslog), _file is null ? [] : [(int)_file.DangerousGetHandle()]);
     }
 
-    public void Dispose() => _file?.Dispose();
+    public void Dispose() => Close(_file);
 }

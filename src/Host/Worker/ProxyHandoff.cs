@@ -18,10 +18,13 @@ public sealed partial record ProxyHandoff(
     /// <summary>The counters of the workers that have ended, as a worker would send them; null if none has.</summary>
     public string? EndedCounters { get; init; }
 
+    /// <summary>The process that serves the broker's queue meanwhile; null if there is none.</summary>
+    public HeldBroker? Standby { get; init; }
+
     /// <summary>The descriptors that must stay open.</summary>
     [JsonIgnore]
     public IEnumerable<int> Descriptors => Workers.SelectMany(worker => new[] { worker.Output, worker.Control, worker.Lifeline })
-        .Concat(Listeners.SelectMany(listener => listener.Sockets)).Concat(Broker);
+        .Concat(Listeners.SelectMany(listener => listener.Sockets)).Concat(Broker).Concat(Standby is null ? [] : [Standby.Output]);
 
     /// <exception cref="JsonException">The text is damaged, or of another format.</exception>
     public static ProxyHandoff FromJson(string json) => JsonSerializer.Deserialize(json, ProxyHandoffJson.Default.ProxyHandoff) switch
@@ -45,6 +48,9 @@ public sealed record HeldWorker(int Id, int Generation, bool IsRetired, int Outp
 
     public bool HasTransparentSockets { get; init; }
 }
+
+/// <summary>A running standby broker, and the socket whose end stops it.</summary>
+public sealed record HeldBroker(int Id, int Output);
 
 /// <summary>The listening sockets of an endpoint.</summary>
 public sealed record HeldListener(string Endpoint, ImmutableArray<int> Sockets);

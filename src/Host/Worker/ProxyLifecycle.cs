@@ -32,6 +32,8 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         _options = options with { Loops = inherited?.Loops ?? options.Loops };
         _logger = logger;
         _broker = new ResourceBroker(inherited?.Broker, TimeProvider.System);
+        Standby = new StandbyBroker([.. options.Command[..^1], BrokerProgram.Subcommand], _broker.ForStandby, logger);
+        _broker.Grants.Changed += Standby.Update;
         _broker.Grants.Set(PreviousProgram, inherited?.Grants ?? BrokerGrants.None);
         _broker.Start();
         Workers = new WorkerSet(control, cause => Report(new WorkerFailure(cause, HasRun: true)), logger)
@@ -45,6 +47,8 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         Shared = new SharedState(control, () => Workers.Current, Pools);
         foreach (var descriptor in inherited?.Descriptors ?? [])
             FileDescriptor.SetCloseOnExec(descriptor);
+        if (inherited?.Standby is { } previous)
+            StandbyBroker.Dismiss(previous);
         control.Post(() =>
         {
             foreach (var worker in inherited?.Workers ?? [])
@@ -57,6 +61,8 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     public WorkerSet Workers { get; }
 
     public OldWorkerLoad OldLoad { get; }
+
+    public StandbyBroker Standby { get; }
 
     public FrontendState Frontends { get; }
 
@@ -130,8 +136,10 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
                 _options.Loops, [.. Workers.All.Select(worker => worker.Hold())], Frontends.Hold(), _broker.Queue, _broker.Grants.All)
             {
                 EndedCounters = Workers.EndedCounters,
+                Standby = Standby.Hold(),
             });
             _attached.Wait();
+            Standby.Resume();
             _broker.Start();
         });
         return handoff.Task.GetAwaiter().GetResult();
@@ -148,6 +156,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         OldLoad.Dispose();
         Frontends.Dispose();
         Workers.Dispose();
+        Standby.Dispose();
         _broker.Dispose();
         Log.Dispose();
     }

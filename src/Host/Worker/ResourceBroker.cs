@@ -10,8 +10,9 @@ using HaActors.Proxy.Log;
 namespace HaActors.Host.Worker;
 
 /// <summary>
-/// Opens Unix sockets and static files for the workers, and only those that the configuration names. The
-/// requests are untrusted; see <see cref="BrokerClient"/>. Has its own thread, which never waits for a worker or a disk.
+/// Opens Unix sockets and static files for the workers, and only those that the configuration names. The requests are untrusted; see
+/// <see cref="BrokerClient"/>. Has its own thread, which never waits for a worker or a disk. Runs in the node, and in the process of
+/// <see cref="StandbyBroker"/>.
 /// </summary>
 internal sealed class ResourceBroker : IDisposable
 {
@@ -25,6 +26,7 @@ internal sealed class ResourceBroker : IDisposable
 
     private readonly EventFd _wake = new();
     private readonly Dictionary<string, DiskQueue> _folders = [];
+    private readonly ImmutableArray<int> _passedOn = CreateQueue();     // the requests that the standby cannot serve
     private Thread? _thread;
     private int _openFiles;
 
@@ -37,6 +39,12 @@ internal sealed class ResourceBroker : IDisposable
 
     /// <summary>The receiving end of the request queue, and the sending end for the workers.</summary>
     public ImmutableArray<int> Queue { get; }
+
+    /// <summary>The receiving end of the request queue, and the standby's <see cref="NodeQueue"/>.</summary>
+    public ImmutableArray<int> ForStandby => [Queue[0], _passedOn[1]];
+
+    /// <summary>In the standby, the socket to which it passes the requests that it has no grant for. Negative in the node.</summary>
+    public int NodeQueue { get; init; } = -1;
 
     public GrantTable Grants { get; }
 
@@ -61,7 +69,7 @@ internal sealed class ResourceBroker : IDisposable
     {
         Pause();
         _wake.Dispose();
-        FileDescriptor.CloseAll(Queue);
+        FileDescriptor.CloseAll([.. Queue, .. _passedOn]);
     }
 
     private static ImmutableArray<int> CreateQueue()
@@ -80,49 +88,56 @@ internal sealed class ResourceBroker : IDisposable
     private static void Reply(int socket, byte result, SafeHandle? handle) =>
         Reply(socket, result, handle is null ? -1 : (int)handle.DangerousGetHandle());
 
+    private static void ConnectServer(string path, int reply)
+    {
+        var socket = Sockets.Open(SocketName.FamilyUnix);
+        var isConnected = socket >= 0 && Sockets.ConnectUnix(socket, Encoding.UTF8.GetBytes(path)) == 0;
+        Reply(reply, 0, isConnected ? socket : -1);
+        _ = FileDescriptor.Close(socket);
+    }
+
     private void Run()
     {
-        var poll = new PollSet(Queue[0], _wake.Fd);
-        var request = new byte[BrokerClient.MaxRequestLength];
-        for (poll.Wait(-1); !poll.IsReady(1); poll.Wait(-1))
+        var poll = new PollSet(_wake.Fd, Queue[0], _passedOn[0]);
+        var buffer = new byte[BrokerClient.MaxRequestLength];
+        for (poll.Wait(-1); !poll.IsReady(0); poll.Wait(-1))
         {
-            var length = UnixSockets.Receive(Queue[0], request, out var reply, waits: false);
-            if (reply >= 0 && length > 0)
-                Serve((BrokerRequest)request[0], request.AsSpan(1, length - 1), reply);
-            else if (reply >= 0)
-                _ = FileDescriptor.Close(reply);
-            else if (length == 0)
-                Thread.Sleep(1);    // a worker has shut the queue down, so it stays readable
+            if (poll.IsReady(1))
+                ServeNext(Queue[0], buffer);
+            if (poll.IsReady(2))
+                ServeNext(_passedOn[0], buffer);
         }
     }
 
-    private void Serve(BrokerRequest kind, ReadOnlySpan<byte> argument, int reply)
+    private void ServeNext(int queue, byte[] buffer)
+    {
+        var length = UnixSockets.Receive(queue, buffer, out var reply, waits: false);
+        if (length == 0)
+            Thread.Sleep(1);    // a worker has shut the queue down, so it stays readable
+        if (reply < 0 || (length > 0 && TryServe((BrokerRequest)buffer[0], buffer.AsSpan(1, length - 1), reply)))
+            return;
+        if (NodeQueue >= 0 && length > 0)
+            _ = UnixSockets.Send(NodeQueue, buffer.AsSpan(0, length), reply, waits: false);
+        _ = FileDescriptor.Close(reply);
+    }
+
+    private bool TryServe(BrokerRequest kind, ReadOnlySpan<byte> argument, int reply)
     {
         switch (kind)
         {
-            case BrokerRequest.UnixServer:
-                ConnectServer(argument, reply);
-                break;
-            case BrokerRequest.StaticFile when FileLookup.Parse(argument, out var knowsCodings) is { } lookup && Grants.Allows(lookup.Folder):
-                QueueLookup(lookup, knowsCodings, reply);
-                break;
-            case BrokerRequest.Syslog:
+            case BrokerRequest.UnixServer when Encoding.UTF8.GetString(argument) is var path && Grants.Allows(path):
+                ConnectServer(path, reply);
+                return true;
+            case BrokerRequest.StaticFile when FileLookup.Parse(argument, out var knowsCodings) is { } file && Grants.Allows(file.Folder):
+                QueueLookup(file, knowsCodings, reply);
+                return true;
+            case BrokerRequest.Syslog when NodeQueue < 0:
                 using (var socket = Syslog?.Connect())
                     Reply(reply, 0, socket);
-                break;
+                return true;
             default:
-                _ = FileDescriptor.Close(reply);
-                break;
+                return false;
         }
-    }
-
-    private void ConnectServer(ReadOnlySpan<byte> path, int reply)
-    {
-        var name = Encoding.UTF8.GetString(path);
-        var socket = Grants.Allows(name) ? Sockets.Open(SocketName.FamilyUnix) : -1;
-        var isConnected = socket >= 0 && Sockets.ConnectUnix(socket, Encoding.UTF8.GetBytes(name)) == 0;
-        Reply(reply, 0, isConnected ? socket : -1);
-        _ = FileDescriptor.Close(socket);
     }
 
     private void QueueLookup(FileLookup lookup, bool knowsCodings, int reply)

@@ -12,6 +12,7 @@ namespace HaActors.Host.Worker;
 internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> current, OldWorkerLoad old) : ILimitRegistry
 {
     private readonly ConcurrentDictionary<string, ImmutableArray<LimitSettings>> _settings = [];
+    private ImmutableArray<LimitRefusals> _refusals = [];
 
     public bool HasLimits => _settings.Any(frontend => !frontend.Value.IsEmpty);
 
@@ -41,7 +42,9 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
     public IEnumerable<LimitCountBatch> TakeChangedCounts() =>
         [.. Call(new WorkerRequest.TakeChangedCounts(), ReplyChecks.CheckCounts), .. old.TakeChangedCounts()];
 
-    public IEnumerable<LimitCountBatch> ReadCounts() => ReadCounts(request => Call(request, ReplyChecks.CheckCounts));
+    public IEnumerable<LimitCountBatch> ReadCounts() => HasLimits
+        ? ReadCounts(request => control.Run(() => current()?.CallOr([], request, ReplyChecks.CheckCounts) ?? []))
+        : [];
 
     public bool TryMergeCounts(LimitCountBatch batch) =>
         control.Run(() => current()?.CallOr(false, new WorkerRequest.MergeCounts(batch)) ?? false);
@@ -56,7 +59,9 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
 
     public ImmutableArray<LimitInfo> ReadLimits()
     {
-        var refusals = Call(new WorkerRequest.ReadRefusals()).ToLookup(each => each.Name, each => each.Refused);
+        // The counters must not drop to 0 while a worker is silent.
+        var read = HasLimits ? control.Query(() => _refusals = current()?.CallOr([], new WorkerRequest.ReadRefusals()) ?? [], _refusals) : [];
+        var refusals = read.ToLookup(each => each.Name, each => each.Refused);
         return
         [
             .. from frontend in _settings.OrderBy(each => each.Key, StringComparer.Ordinal)
@@ -81,5 +86,5 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
         _settings.GetValueOrDefault(name.Frontend, []).FirstOrDefault(limit => limit.Name == name.Limit);
 
     private ImmutableArray<T> Call<T>(WorkerRequest<ImmutableArray<T>> request, Action<ImmutableArray<T>>? check = null) =>
-        HasLimits ? control.Run(() => current()?.CallOr([], request, check) ?? []) : [];
+        HasLimits ? control.Query(() => current()?.CallOr([], request, check) ?? [], [], request.TakenData) : [];
 }

@@ -17,6 +17,9 @@ internal sealed partial class WorkerMonitor
     // 8 s, like the limit for an event loop.
     private const int MaxSilentTicks = 16;
 
+    // 2 s. From then on the status reports the worker, and queries do not wait for it.
+    private const int TicksUntilSilent = 4;
+
     // 2 min. A request may load thousands of certificates, and a start on a busy machine may take long too.
     private const int MaxCallTicks = 240;
 
@@ -50,6 +53,9 @@ internal sealed partial class WorkerMonitor
     /// <inheritdoc cref="WorkerProcess.Ended"/>
     public Task<string> Ended => _ended.Task;
 
+    /// <summary>Called on the monitor's thread with the worker's silence, after each wait and when the worker has ended.</summary>
+    public Action<bool>? OnSilence { get; set; }
+
     public void BeginCall() => Volatile.Write(ref _callTicks, 0);
 
     public void EndCall() => Volatile.Write(ref _callTicks, -1);
@@ -70,6 +76,7 @@ internal sealed partial class WorkerMonitor
         var cause = _cause ?? DescribeExit();
         _child.SignalGroup(ChildProcess.SigKill);
         UnixSockets.Shutdown(_control);
+        OnSilence?.Invoke(false);
         _ended.SetResult(PrintableText.From(cause));
     }
 
@@ -96,6 +103,8 @@ internal sealed partial class WorkerMonitor
             {
                 silentTicks++;
             }
+
+            OnSilence?.Invoke(silentTicks >= TicksUntilSilent);
 
             // A heartbeat or a timeout comes twice a second.
             var callTicks = Volatile.Read(ref _callTicks);

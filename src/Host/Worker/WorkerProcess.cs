@@ -97,6 +97,9 @@ internal sealed partial class WorkerProcess : IDisposable
             HasTransparentSockets = held.HasTransparentSockets,
         };
 
+    /// <summary>See <see cref="WorkerMonitor.OnSilence"/>.</summary>
+    public void WatchSilence(Action<bool> observer) => _monitor.OnSilence = observer;
+
     public HeldWorker Hold() => new(Id, Generation, IsRetired, (int)_child.Output.Handle, _control, _lifeline)
     {
         Build = Build,

@@ -23,9 +23,11 @@ public sealed class WorkerProxy : IDataPlane
     private const long SessionsPerWorker = 1_000_000_000_000;
 
     private readonly ControlThread _control = new();
+    private readonly Lock _logLock = new();
     private readonly ProxyLifecycle _proxy;
     private readonly WorkerLimits _limits;
     private long _openSteps;
+    private volatile DataPlaneCounters _lastCounters = new([], []);
 
     /// <summary>Begins to start the first worker. Calls wait for it.</summary>
     /// <param name="inherited">The result of <see cref="Detach"/> in the program that this one has replaced.</param>
@@ -33,6 +35,13 @@ public sealed class WorkerProxy : IDataPlane
     {
         _proxy = new ProxyLifecycle(_control, options, inherited, logger);
         _limits = new WorkerLimits(_control, () => Current, _proxy.OldLoad);
+    }
+
+    /// <inheritdoc cref="ControlThread.SilenceChanged"/>
+    public event Action<int, bool>? SilenceChanged
+    {
+        add => _control.SilenceChanged += value;
+        remove => _control.SilenceChanged -= value;
     }
 
     /// <summary>Completes when the first worker is ready, or fails with a <see cref="WorkerStartException"/>.</summary>
@@ -57,6 +66,9 @@ public sealed class WorkerProxy : IDataPlane
 
     /// <summary>The process ID of the current worker; null while there is none.</summary>
     public int? WorkerId => _control.Run(() => Current?.Id);
+
+    /// <summary>The process ID of the standby broker; null while there is none.</summary>
+    public int? StandbyId => _proxy.Standby.Id;
 
     /// <summary>The number of old workers that still have connections.</summary>
     public int RetiredWorkers => _control.Run(() => _proxy.Workers.Old.Count);
@@ -115,11 +127,22 @@ public sealed class WorkerProxy : IDataPlane
 
     /// <summary>Sets the destination of the access log; null turns it off.</summary>
     /// <exception cref="IOException">The file cannot be opened. The previous destination stays in use.</exception>
-    public void ConfigureLog(AccessLog? target) => _control.Run(() => _proxy.Log.Open(target, _proxy.Workers.All));
+    public void ConfigureLog(AccessLog? target)
+    {
+        lock (_logLock)
+        {
+            var file = LogState.OpenFile(target);
+            _control.Run(() => _proxy.Log.Use(target, file, _proxy.Workers.All));
+        }
+    }
 
     /// <summary>Opens the log file again, after it was rotated.</summary>
     /// <inheritdoc cref="ConfigureLog" path="/exception"/>
-    public void ReopenLog() => _control.Run(() => _proxy.Log.Open(_proxy.Log.Target, _proxy.Workers.All));
+    public void ReopenLog()
+    {
+        lock (_logLock)
+            ConfigureLog(_proxy.Log.Target);
+    }
 
     public int KillSessions(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed) => _control.Run(() =>
         (int)_proxy.Workers.All.Sum(worker => (long)worker.CallOr(0, new WorkerRequest.KillSessions(Translate(filter, worker), outcome))));
@@ -135,8 +158,9 @@ public sealed class WorkerProxy : IDataPlane
     public IReadOnlyList<StickEntry> TakeStickChanges(int max) =>
         _proxy.Pools.HasStickTables ? Call([], new WorkerRequest.TakeStickChanges(max)) : [];
 
-    public StickPage ReadStickEntries(string? backend, StickCursor from, int max) =>
-        Call(new StickPage([], null), new WorkerRequest.ReadStickEntries(backend, from, max));
+    // An empty page would pass for the end of the tables, so this waits for a silent worker.
+    public StickPage ReadStickEntries(string? backend, StickCursor from, int max) => _control.Run(() =>
+        Current?.CallOr(new StickPage([], null), new WorkerRequest.ReadStickEntries(backend, from, max)) ?? new StickPage([], null));
 
     public IReadOnlyList<StickEntry> MergeStickEntries(IReadOnlyCollection<StickEntry> entries)
     {
@@ -159,12 +183,16 @@ public sealed class WorkerProxy : IDataPlane
 
     public void ResetPeaks() => _control.Run(_proxy.Workers.ResetPeaks);
 
-    public DataPlaneCounters ReadCounters() => _control.Run(() =>
+    /// <summary>While a worker is silent, returns the last counters again.</summary>
+    public DataPlaneCounters ReadCounters() => _control.Query(() =>
     {
         var counters = _proxy.Workers.ReadCounters();
         HashSet<string> open = [.. _proxy.Frontends.Open, .. _proxy.Workers.InheritedFrontends];
-        return counters with { Frontends = [.. counters.Frontends.Select(each => each with { IsOpen = open.Contains(each.Frontend) })] };
-    });
+        return _lastCounters = counters with
+        {
+            Frontends = [.. counters.Frontends.Select(each => each with { IsOpen = open.Contains(each.Frontend) })],
+        };
+    }, _lastCounters);
 
     /// <summary>Reads the budget and takes the internal errors of the current worker; null while there is none.</summary>
     public ProxyHealth? ReadHealth() => Call<ProxyHealth>(null!, new WorkerRequest.ReadHealth());
@@ -200,7 +228,7 @@ public sealed class WorkerProxy : IDataPlane
         filter with { Id = filter.Id - (worker.Generation * SessionsPerWorker) };
 
     private T Call<T>(T fallback, WorkerRequest<T> request) =>
-        _control.Run(() => Current is null ? fallback : Current.CallOr(fallback, request));
+        _control.Query(() => Current is null ? fallback : Current.CallOr(fallback, request), fallback, request.TakenData);
 
     private void ChangeFrontends(Action<FrontendState> change) => _control.Run(() =>
     {

@@ -163,8 +163,11 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
         }
     }
 
-    private void Watch(WorkerProcess worker) =>
-        worker.Ended.ContinueWith(ended => control.Post(() => OnEnded(worker, ended.Result)), TaskScheduler.Default);
+    private void Watch(WorkerProcess worker)
+    {
+        worker.WatchSilence(isSilent => control.SetSilent(worker.Id, isSilent));
+        _ = worker.Ended.ContinueWith(ended => control.Post(() => OnEnded(worker, ended.Result)), TaskScheduler.Default);
+    }
 
     private void OnEnded(WorkerProcess worker, string cause)
     {

@@ -53,6 +53,9 @@ internal sealed record FileSnapshot(Dictionary<string, byte[]> Contents)
         ? null
         : _replaying.Contents.GetValueOrDefault(file) ?? throw new InputFileException(file, "the node has not supplied the file");
 
+    /// <summary>Like <see cref="Find"/>, but also null for a file that was not recorded.</summary>
+    public static byte[]? FindIfRecorded(string file) => _replaying?.Contents.GetValueOrDefault(file);
+
     /// <summary>Adds a file to the current recording, if there is one.</summary>
     public static void Add(string file, byte[] content) => _recording?.Contents[file] = content;
 }

@@ -19,6 +19,13 @@ internal static class DiskThreads
     /// <summary>The number of operations that run now, approximately.</summary>
     public static int Busy => _threads - _idle;
 
+    public static Task<T> RunAsync<T>(Func<T> operation)
+    {
+        var task = new Task<T>(operation, TaskCreationOptions.RunContinuationsAsynchronously);
+        Run(() => task.RunSynchronously(TaskScheduler.Default));
+        return task;
+    }
+
     /// <param name="operation">Must not throw.</param>
     public static void Run(Action operation)
     {

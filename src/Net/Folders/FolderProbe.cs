@@ -25,12 +25,7 @@ public static class FolderProbe
 
     internal static string DescribeHang(StaticFolder folder) => $"the folder {folder.Root} does not respond. Check its disk or mount";
 
-    internal static Task<string?> Begin(StaticFolder folder)
-    {
-        var result = new TaskCompletionSource<string?>();
-        DiskThreads.Run(() => result.SetResult(FindFault(folder)));
-        return result.Task;
-    }
+    internal static Task<string?> Begin(StaticFolder folder) => DiskThreads.RunAsync(() => FindFault(folder));
 
     /// <summary>Returns a sentence without its full stop, or null if the folder can be served. May block.</summary>
     private static string? FindFault(StaticFolder folder)

@@ -91,4 +91,7 @@ public sealed record NodeSettings(string Name, string Interface, IPAddress Addre
 
     /// <summary>The file descriptors that the node may use; 0 for the limit of the process.</summary>
     public int MaxDescriptors { get; init; }
+
+    /// <summary>The number of event loops, 1-64; 0 for one per processor (HAProxy <c>nbthread</c>).</summary>
+    public int Threads { get; init; }
 }

@@ -25,6 +25,8 @@ public sealed class BrokerClient(int socket)
     /// <summary>Enough for four paths.</summary>
     internal const int MaxRequestLength = 16 * 1024;
 
+    private const long FirstAttemptNanoseconds = 1_000_000_000;
+
     /// <summary>Sends a request without waiting or allocating.</summary>
     /// <returns>The socket that becomes readable with the reply; negative if descriptors have run out or the queue is full.</returns>
     internal int Begin(BrokerRequest kind, ReadOnlySpan<byte> argument)
@@ -42,25 +44,31 @@ public sealed class BrokerClient(int socket)
         return -1;
     }
 
-    /// <summary>Sends a request and waits for the reply.</summary>
+    /// <summary>Sends a request and waits for the reply. Repeats it once, because the broker that took it may have paused or ended.</summary>
     /// <param name="descriptor">-1 if the reply has none.</param>
     /// <returns>The byte of the reply; null if the request failed.</returns>
-    internal byte? Call(BrokerRequest kind, ReadOnlySpan<byte> argument, out int descriptor)
-    {
-        descriptor = -1;
-        var reply = Begin(kind, argument);
-        if (reply < 0)
-            return null;
-        byte result = 0;
-        var count = UnixSockets.Receive(reply, new Span<byte>(ref result), out descriptor);
-        _ = FileDescriptor.Close(reply);
-        return count > 0 ? result : null;
-    }
+    internal byte? Call(BrokerRequest kind, ReadOnlySpan<byte> argument, out int descriptor) =>
+        Attempt(kind, argument, FirstAttemptNanoseconds, out descriptor) ?? Attempt(kind, argument, -1, out descriptor);
 
     /// <summary>Takes the descriptor from a reply socket that has become readable. Negative if the request failed.</summary>
     internal static int TakeDescriptor(int reply)
     {
         _ = UnixSockets.Receive(reply, stackalloc byte[1], out var descriptor, waits: false);
         return descriptor;
+    }
+
+    /// <param name="timeout">In nanoseconds; negative for none.</param>
+    private byte? Attempt(BrokerRequest kind, ReadOnlySpan<byte> argument, long timeout, out int descriptor)
+    {
+        descriptor = -1;
+        var reply = Begin(kind, argument);
+        if (reply < 0)
+            return null;
+        if (timeout >= 0)
+            new PollSet(reply).Wait(timeout);
+        byte result = 0;
+        var count = UnixSockets.Receive(reply, new Span<byte>(ref result), out descriptor, waits: timeout < 0);
+        _ = FileDescriptor.Close(reply);
+        return count > 0 ? result : null;
     }
 }

@@ -1,3 +1,4 @@
+using HaActors.Net.Folders;
 using HaActors.Net.Native.Processes;
 
 namespace HaActors.Proxy.Log;
@@ -25,6 +26,8 @@ public sealed class SessionLog : IDisposable
     private static readonly TimeSpan BusyInterval = TimeSpan.FromMilliseconds(5);
     private const int BusyLines = 100;
 
+    private static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(2);
+
     // The number of records, about 250 bytes each, that one loop may queue. Together with their request text, they take 3 MB per loop.
     private const int Capacity = 8192;
     private const int TextCapacity = 1024 * 1024;
@@ -44,6 +47,7 @@ public sealed class SessionLog : IDisposable
     private Thread? _thread;
     private volatile bool _isDisposed;
     private long _lost;
+    private long _taken;
 
     /// <inheritdoc cref="Configure"/>
     public SessionLog(ILogSink? sink, int sample = 1) => Configure(sink, sample);
@@ -80,8 +84,9 @@ public sealed class SessionLog : IDisposable
                 _thread.Start();
             }
 
-            if (_configured != _inUse)
-                _configured?.Dispose();
+            // Closing a file may wait for its disk.
+            if (_configured != _inUse && _configured is { } unused)
+                DiskThreads.Run(unused.Dispose);
             (Sample, _configured) = (sample, sink);
         }
 
@@ -102,13 +107,18 @@ public sealed class SessionLog : IDisposable
         return ring;
     }
 
-    /// <summary>Writes the remaining records and stops the thread.</summary>
+    /// <summary>Writes the remaining records and stops the thread. Gives up if the destination has stalled.</summary>
     public void Dispose()
     {
         lock (_lock)
             _isDisposed = true;
         _wake.Set();
-        _thread?.Join();
+        for (var before = -1L; _thread is not null && before != Volatile.Read(ref _taken);)
+        {
+            before = Volatile.Read(ref _taken);
+            if (_thread.Join(StallTimeout))
+                return;
+        }
     }
 
     private void Run()
@@ -139,6 +149,7 @@ public sealed class SessionLog : IDisposable
             while (ring.TryTake(out var record, _text))
             {
                 lines++;
+                Volatile.Write(ref _taken, _taken + 1);
                 var line = new LogLineWriter(_line);
                 record.Format.Append(ref line, record, _text, _clock);
                 CountLost(sink.Write(line.Written));

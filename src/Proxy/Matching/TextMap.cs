@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Files;
@@ -10,6 +11,9 @@ namespace HaActors.Proxy.Matching;
 /// </summary>
 internal sealed class TextMap
 {
+    // By the content of a snapshot, so that all loops and rules share a map. An entry ends with the snapshot.
+    private static readonly ConditionalWeakTable<byte[], TextMap> ExactMaps = [], PrefixMaps = [];
+
     private readonly Dictionary<byte[], byte[]> _values = new(new ByteComparer());
     private readonly Dictionary<byte[], byte[]>.AlternateLookup<ReadOnlySpan<byte>> _lookup;
     private readonly int _maxKeyLength;
@@ -37,6 +41,11 @@ internal sealed class TextMap
 
         _maxKeyLength = _values.Keys.Select(key => key.Length).DefaultIfEmpty().Max();
     }
+
+    /// <inheritdoc cref="TextMap(string, bool)"/>
+    public static TextMap Load(string file, bool isPrefix) => FileSnapshot.FindIfRecorded(file) is { } content
+        ? (isPrefix ? PrefixMaps : ExactMaps).GetValue(content, _ => new TextMap(file, isPrefix))
+        : new TextMap(file, isPrefix);
 
     /// <summary>Returns the value for a text, or null.</summary>
     public byte[]? Find(ReadOnlySpan<byte> text)

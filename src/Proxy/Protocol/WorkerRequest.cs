@@ -57,6 +57,12 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(Stop), nameof(Stop))]
 internal abstract record WorkerRequest
 {
+    /// <summary>The type of this request, if the worker forgets the data that it returns; otherwise null.</summary>
+    internal Type? TakenData =>
+        this is TakeStickChanges or TakeLimitHits or TakeChangedCounts or SweepCounts or TakeFailures or TakeTopSample or ReadHealth
+            ? GetType()
+            : null;
+
     /// <summary>A request whose reply is true.</summary>
     internal abstract record Command : WorkerRequest<bool>;
 

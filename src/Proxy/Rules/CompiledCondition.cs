@@ -1,5 +1,4 @@
-using System.Collections.Immutable;
-using System.Net;
+using System.Runtime.CompilerServices;
 using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
@@ -25,7 +24,7 @@ internal abstract class CompiledCondition
         HttpCondition.Text text => new TextCondition(text, environment.ConditionBuffer),
         HttpCondition.HeaderCount count => new HeaderCountCondition(count),
         HttpCondition.Percent percent => new PercentCondition(percent, environment.ConditionBuffer),
-        HttpCondition.Source source => new SourceAddressCondition(source.Networks),
+        HttpCondition.Source source => new SourceAddressCondition(source),
         HttpCondition.ServersBelow below => new ServerCountCondition(environment.GetBackend(below.Backend), below.Count),
         HttpCondition.Rate rate => new RateCondition(environment.Rates.GetRates(rate.Table, rate.Period), rate.Above),
         HttpCondition.Connections open => new ConnectionCountCondition(environment.Rates.GetConnectionCounts(open.Table), open.Above),
@@ -178,9 +177,12 @@ internal abstract class CompiledCondition
         public override bool Evaluate(in MessageView message) => environment.IsNodeStopping();
     }
 
-    private sealed class SourceAddressCondition(ImmutableArray<IPNetwork> networks) : CompiledCondition
+    private sealed class SourceAddressCondition(HttpCondition.Source test) : CompiledCondition
     {
-        private readonly AddressRanges _ranges = new(networks);
+        // All loops compile the same instance of a condition, and share its list.
+        private static readonly ConditionalWeakTable<HttpCondition.Source, AddressRanges> Shared = [];
+
+        private readonly AddressRanges _ranges = Shared.GetValue(test, static test => new AddressRanges(test.Networks));
 
         public override bool Evaluate(in MessageView message)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
@@ -16,6 +17,9 @@ internal sealed class TextCondition : CompiledCondition
 {
     private static readonly string[] DotsInLiteral = ["..", "/./", "%2e"];
     private static readonly string[] DotsInRegex = [@"\.\.", @"/\./", @"\.{2", "[.][.]", "%2e"];
+
+    // All loops compile the same instance of a condition, and share its values.
+    private static readonly ConditionalWeakTable<HttpCondition.Text, ValueForms> SharedForms = [];
 
     private readonly HttpSubject _subject;
     private readonly byte[] _name;
@@ -42,30 +46,12 @@ internal sealed class TextCondition : CompiledCondition
             _ => test.Name.ToLowerInvariant(),
         });
         _isHost = _subject is HttpSubject.Host or HttpSubject.Header or HttpSubject.FullHeader && _name.AsSpan().SequenceEqual("host"u8);
-        var values = _subject is HttpSubject.QueryParameter or HttpSubject.User
-            ? test.Values.Select(Encoding.UTF8.GetBytes)
-            : test.Values.SelectMany(Patterns.Encode);
-        _normalized = _asWritten = new TextMatcher(test, values, buffer);
+        var forms = SharedForms.GetValue(test, CreateForms);
+        _asWritten = new TextMatcher(test, forms.AsWritten, buffer);
+        _normalized = forms.Normalized is null ? _asWritten : new TextMatcher(test, forms.Normalized, buffer);
+        _upperEscapes = forms.UpperEscapes is null ? null : new TextMatcher(test, forms.UpperEscapes, buffer);
         _hasNonAsciiValue = !test.Values.All(value => Ascii.IsValid(value));
-        var isTarget = _subject is HttpSubject.Path or HttpSubject.Url;
-        if (test.Match != HttpMatch.Regex && !_hasConverters && (_isHost || isTarget))
-        {
-            var normalized = values
-                .Select(value => _isHost ? NormalizeHostValue(value, test.Match) : NormalizeTargetValue(value, test.Match))
-                .ToArray();
-            if (!normalized.Select(value => Encoding.Latin1.GetString(value)).SequenceEqual(test.Values))
-                _normalized = new TextMatcher(test, normalized, buffer);
-        }
-
-        if ((isTarget || _subject == HttpSubject.Query) && test.Values.Any(value => value.Contains('%')))
-        {
-            var upper = values.Select(value => WithEscapeCase(value, new byte[value.Length], true).ToArray());
-            _upperEscapes = new TextMatcher(test, upper, buffer);
-        }
-
-        var dots = test.Match == HttpMatch.Regex ? DotsInRegex : DotsInLiteral;
-        _detectsDotSegments = isTarget
-            && test.Values.Any(value => dots.Any(each => value.Contains(each, StringComparison.OrdinalIgnoreCase)));
+        _detectsDotSegments = forms.DetectsDotSegments;
     }
 
     public override IEnumerable<byte[]>? RequiredHosts =>
@@ -90,6 +76,34 @@ internal sealed class TextCondition : CompiledCondition
         HttpSubject.RawCookie => MatchesRawCookie(message),
         _ => MatchesHeader(message),
     };
+
+    private ValueForms CreateForms(HttpCondition.Text test)
+    {
+        var values = _subject is HttpSubject.QueryParameter or HttpSubject.User
+            ? test.Values.Select(Encoding.UTF8.GetBytes)
+            : test.Values.SelectMany(Patterns.Encode);
+        var isTarget = _subject is HttpSubject.Path or HttpSubject.Url;
+        var dots = test.Match == HttpMatch.Regex ? DotsInRegex : DotsInLiteral;
+        var forms = new ValueForms(
+            new TextValues(test, values),
+            isTarget && test.Values.Any(value => dots.Any(each => value.Contains(each, StringComparison.OrdinalIgnoreCase))));
+        if (test.Match != HttpMatch.Regex && !_hasConverters && (_isHost || isTarget))
+        {
+            var normalized = values
+                .Select(value => _isHost ? NormalizeHostValue(value, test.Match) : NormalizeTargetValue(value, test.Match))
+                .ToArray();
+            if (!normalized.Select(value => Encoding.Latin1.GetString(value)).SequenceEqual(test.Values))
+                forms = forms with { Normalized = new TextValues(test, normalized) };
+        }
+
+        if ((isTarget || _subject == HttpSubject.Query) && test.Values.Any(value => value.Contains('%')))
+        {
+            var upper = values.Select(value => WithEscapeCase(value, new byte[value.Length], true).ToArray());
+            forms = forms with { UpperEscapes = new TextValues(test, upper) };
+        }
+
+        return forms;
+    }
 
     private bool MatchesServerName(ReadOnlySpan<byte> name) =>
         !name.IsEmpty && (_asWritten.Matches(name) || (name[^1] == '.' && _asWritten.Matches(name.TrimEnd((byte)'.'))));
@@ -290,4 +304,7 @@ internal sealed class TextCondition : CompiledCondition
         // path.
         return length < escaped.Length && match is HttpMatch.Contains or HttpMatch.End ? escaped : normalized[..length];
     }
+
+    private sealed record ValueForms(
+        TextValues AsWritten, bool DetectsDotSegments, TextValues? Normalized = null, TextValues? UpperEscapes = null);
 }

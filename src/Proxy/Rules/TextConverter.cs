@@ -38,7 +38,7 @@ internal sealed class TextConverter
             ("url_dec", [] or ["0" or "1"]) => new TextConverter(name, arguments is ["1"] ? 1 : 0, "", ""),
             ("iif", [var yes, var no]) => new TextConverter(name, 0, yes, no),
             ("map" or "map_str" or "map_beg", [var file, .. var fallback]) when fallback.Length < 2 =>
-                new TextConverter("map", 0, "", fallback is [var text] ? text : "", map: new TextMap(file, name == "map_beg")),
+                new TextConverter("map", 0, "", fallback is [var text] ? text : "", map: TextMap.Load(file, name == "map_beg")),
             ("regsub", [var regex, var with, .. var flags]) when flags is [] or ["g"] =>
                 new TextConverter(name, 0, "", "", new TextSubstitution(regex, with, flags.Length > 0)),
             ("field" or "word", [var number, "", ""]) when int.TryParse(number, out var index) && index != 0 =>

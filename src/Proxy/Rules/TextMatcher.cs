@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
@@ -13,9 +12,6 @@ namespace HaActors.Proxy.Rules;
 /// <summary>Compares a text with the values of a condition, without allocation. Used by one loop.</summary>
 internal sealed class TextMatcher
 {
-    // The minimum number of values for which a hash table is used. Comparing fewer costs about as much as a lookup.
-    private const int MinHashedValues = 8;
-
     private readonly HttpMatch _match;
     private readonly byte[][] _values;
     private readonly Dictionary<ulong, byte[][]>? _valuesByHash;    // set for a long list of exact values
@@ -27,19 +23,14 @@ internal sealed class TextMatcher
     private readonly TextConverter[] _converters;
     private readonly byte[] _buffer;
 
-    /// <param name="values">The literal values; unused for regular expressions.</param>
     /// <param name="buffer">Receives converted text, and is as long as the longest text.</param>
-    public TextMatcher(HttpCondition.Text test, IEnumerable<byte[]> values, byte[] buffer)
+    public TextMatcher(HttpCondition.Text test, TextValues values, byte[] buffer)
     {
         (_match, _ignoreCase) = (test.Match, test.IgnoreCase);
         var isRegex = test.Match == HttpMatch.Regex;
-        _networks = _match == HttpMatch.Address ? new AddressRanges(test.Values.Select(value => IPNetwork.Parse(value))) : null;
-        _values = isRegex || _networks is not null ? [] : [.. values];
-        if (_match == HttpMatch.Exact && _values.Length >= MinHashedValues)
-        {
-            _valuesByHash =
-                _values.GroupBy(value => CaselessHash.Compute(value)).ToDictionary(group => group.Key, group => group.ToArray());
-        }
+        _networks = values.Networks;
+        _values = values.Literals;
+        _valuesByHash = values.ByHash;
         _regexes = isRegex ? [.. test.Values.Select(value => Patterns.Compile(value, test.IgnoreCase))] : [];
         _hasNonAsciiRegex = isRegex && !test.Values.All(value => Ascii.IsValid(value));
         _text = isRegex ? new char[buffer.Length] : [];

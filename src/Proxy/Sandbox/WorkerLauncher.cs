@@ -31,6 +31,16 @@ internal static class WorkerLauncher
         ["DOTNET_TC_CallCountingDelayMs"] = "0",
         ["DOTNET_TC_CallCountThreshold"] = "C8",
         ["DOTNET_TieredPGO"] = "1",
+        // 4 MB. The default is the size of the processor's cache, all of which stays resident once it has been used.
+        ["DOTNET_GCgen0size"] = "400000",
+    };
+
+    // The standby broker should take little memory, and runs no code that is worth optimizing again.
+    private static readonly Dictionary<string, string> BrokerVariables = new()
+    {
+        ["DOTNET_gcConcurrent"] = "0",
+        ["DOTNET_GCgen0size"] = "100000",
+        ["DOTNET_TieredCompilation"] = "0",
     };
 
     /// <param name="command">The program and its leading arguments.</param>
@@ -56,7 +66,8 @@ internal static class WorkerLauncher
         var temporary = Capabilities.Effective & (Confinement.ChangeUser | Confinement.ReadAnyFile);
         var isRoot = Credentials.IsRoot;
         return ChildProcess.Start(
-            command[0], [.. command.Skip(1), .. confinement.ToArguments()], ListEnvironment(), connectInput: true, control, Restrict);
+            command[0], [.. command.Skip(1), .. confinement.ToArguments()], ListEnvironment(DefaultVariables), connectInput: true, control,
+            Restrict);
 
         void Restrict()
         {
@@ -71,7 +82,26 @@ internal static class WorkerLauncher
         }
     }
 
-    private static List<string> ListEnvironment()
+    /// <summary>Starts the standby broker, with only the capabilities that opening files and sockets needs.</summary>
+    /// <param name="control">Becomes descriptor 3.</param>
+    /// <exception cref="LinuxException">The process cannot be started.</exception>
+    public static ChildProcess StartBroker(ImmutableArray<string> command, int control)
+    {
+        var available = Capabilities.Effective;
+        var isRoot = Credentials.IsRoot;
+        return ChildProcess.Start(command[0], command.Skip(1), ListEnvironment(BrokerVariables), connectInput: true, control, Restrict);
+
+        void Restrict()
+        {
+            Credentials.ForbidNewPrivileges();
+            if (isRoot)
+                Credentials.LimitCapabilities(available & (Confinement.ChangeUser | Confinement.ReadAnyFile));
+            else
+                Credentials.LimitToAmbientCapabilities(available & Confinement.ReadAnyFile);
+        }
+    }
+
+    private static List<string> ListEnvironment(Dictionary<string, string> defaults)
     {
         var variables = new Dictionary<string, string>(FixedVariables);
         foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
@@ -81,7 +111,7 @@ internal static class WorkerLauncher
                 variables.TryAdd(name, $"{variable.Value}");
         }
 
-        foreach (var (name, value) in DefaultVariables)
+        foreach (var (name, value) in defaults)
             variables.TryAdd(name, value);
         return [.. variables.Select(variable => $"{variable.Key}={variable.Value}")];
     }

@@ -21,6 +21,36 @@ public sealed class DiskMonitorTests
     }
 
     [Fact]
+    public void Hung_disk_is_reported_and_probed_only_once()
+    {
+        var disk = new TaskCompletionSource<long?>();
+        var probes = 0;
+        var monitor = new DiskMonitor(_problems, ["/hung"], () => 0, _ => Interlocked.Increment(ref probes) + disk.Task.Result);
+
+        monitor.Check();
+        monitor.Check();
+        disk.SetResult(1 << 20);
+
+        Assert.Contains("/hung does not respond", Assert.Single(_problems.Current).Text);
+        Assert.InRange(probes, 0, 1);
+    }
+
+    [Fact]
+    public void Output_that_stays_at_one_line_is_reported_until_it_moves()
+    {
+        long? line = 7;
+        var monitor = new DiskMonitor(_problems, [], () => 0, _ => null) { CurrentLogLine = () => line };
+
+        monitor.Check();
+        Assert.Empty(_problems.Current);
+        monitor.Check();
+        Assert.Equal("output", Assert.Single(_problems.Current).Subject);
+        line++;
+        monitor.Check();
+        Assert.Empty(_problems.Current);
+    }
+
+    [Fact]
     public void Lost_session_log_lines_are_reported_only_when_their_count_increases()
     {
         var monitor = new DiskMonitor(_problems, [], () => 3, _ => null);

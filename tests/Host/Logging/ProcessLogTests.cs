@@ -80,6 +80,23 @@ public sealed class ProcessLogTests
     }
 
     [Fact]
+    public async Task Stalled_output_blocks_no_caller_and_every_line_is_written_or_counted()
+    {
+        var output = new StalledWriter();
+        var lost = 0;
+        var queue = new LineQueue(output, _ => lost++);
+        var filler = new string('x', 1024);
+
+        await Task.Run(() => Enumerable.Range(0, 1000).ToList().ForEach(i => queue.Write($"{i} {filler}"))).WaitAsync(TimeSpan.FromMinutes(1));
+        output.Reader.SetResult();
+        queue.Flush(TimeSpan.FromMinutes(1));
+
+        var written = output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.InRange(written.Length, 1, LineQueue.MaxBacklog / filler.Length);
+        Assert.Equal(Enumerable.Range(0, 1000 - lost).Select(i => $"{i} {filler}"), written);
+    }
+
+    [Fact]
     public async Task Akka_log_events_are_written_with_the_actor_path()
     {
         var lines = new LineWriter("hello from the actor");
@@ -91,6 +108,17 @@ public sealed class ProcessLogTests
         var line = await lines.Seen.WaitAsync(TimeSpan.FromSeconds(20));
         await system.Terminate();
         Assert.Equal("<6>greeter: hello from the actor", line);
+    }
+
+    private sealed class StalledWriter : StringWriter
+    {
+        public TaskCompletionSource Reader { get; } = new();
+
+        public override void WriteLine(string? value)
+        {
+            Reader.Task.Wait();
+            base.WriteLine(value);
+        }
     }
 
     private sealed class Greeter : ReceiveActor

@@ -89,6 +89,20 @@ public sealed class ResourceBrokerTests : IDisposable
     }
 
     [Fact]
+    public void Standby_passes_a_request_without_a_grant_on_to_the_node()
+    {
+        using var standby = new ResourceBroker(queue: null, _clock) { NodeQueue = _broker.ForStandby[1] };
+        standby.Start();
+        var client = new BrokerClient(standby.Queue[1]);
+
+        using var granted = FileLoader.OpenThrough(client, new FileLookup(_site, "", IsFolder: true)).File;
+        var other = FileLoader.OpenThrough(client, new FileLookup(_site with { Root = _files.Folder }, "cluster.key", IsFolder: false));
+
+        Assert.NotNull(granted);
+        Assert.Null(other.File);
+    }
+
+    [Fact]
     public void Malformed_requests_get_no_reply_and_do_not_stop_the_broker()
     {
         Assert.Null(_client.Call((BrokerRequest)99, [], out _));

@@ -1,3 +1,7 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Text;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 using static HaActors.Net.Model.HttpMatch;
 
@@ -118,5 +122,29 @@ public sealed class CompiledConditionTests(RuleDriver rules) : IClassFixture<Rul
 
         Assert.Equal((all, any), (rules.Matches(new HttpCondition.All([.. parts])), rules.Matches(new HttpCondition.Any([.. parts]))));
         Assert.Equal(!any, rules.Matches(new HttpCondition.Not(new HttpCondition.Any([.. parts]))));
+    }
+
+    [Fact]
+    public void Long_lists_and_maps_are_compiled_once_for_all_loops()
+    {
+        var values = Enumerable.Range(0, 20_000).Select(i => $"10.{i >> 7}.{(i & 127) * 2}.1").ToImmutableArray();
+        var map = new FileSnapshot(new() { ["/map"] = Encoding.ASCII.GetBytes(string.Concat(values.Select(value => $"{value} x\n"))) });
+        var condition = new HttpCondition.Any(
+        [
+            new HttpCondition.Source([.. values.Select(value => IPNetwork.Parse($"{value}/32"))]),
+            new HttpCondition.Text(HttpSubject.Header, "X-T", Exact, values, false),
+            new HttpCondition.Text(HttpSubject.Header, "X-T", Exact, ["x"], false) { Converters = "map(/map)" },
+        ]);
+
+        var first = MeasureCompilation();
+
+        Assert.InRange(MeasureCompilation(), 0, first / 50);
+
+        long MeasureCompilation()
+        {
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            map.Replay(() => Assert.True(rules.Matches(condition, headers: "Host: h|X-T: 10.0.2.1")));
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
     }
 }
