@@ -1,9 +1,11 @@
+using System.Text.RegularExpressions;
+using HaActors.Config.Syntax;
 using HaActors.Net.Model;
 
 namespace HaActors.Config.Traffic;
 
 /// <summary>Reads the <c>cache</c> block of a backend.</summary>
-internal static class CacheReader
+internal static partial class CacheReader
 {
     private static readonly TimeSpan MaxTime = TimeSpan.FromDays(365);
 
@@ -14,6 +16,7 @@ internal static class CacheReader
         var isEnabled = section.GetText("enabled") == "auto"
             ? !ReferenceConf.IsDefault(backend.Find("cache"))
             : section.GetBool("enabled");
+        var cookies = section.GetList("ignore-cookies");
         var settings = new CacheSettings
         {
             MaxSize = section.GetSize("max-size", 64 << 10, 1L << 40),
@@ -23,6 +26,7 @@ internal static class CacheReader
             StaleIfDown = section.GetDuration("stale-if-down", TimeSpan.Zero, MaxTime),
             StaleIfError = section.GetDuration("stale-if-error", TimeSpan.Zero, MaxTime),
             LockTimeout = section.GetDuration("lock-timeout", TimeSpan.FromMilliseconds(10), TimeSpan.FromHours(1)),
+            IgnoredCookies = cookies.IsEmpty ? [] : [.. cookies.Select(name => ReadCookieName(section, name))],
         };
         section.RejectUnknownKeys();
         if (backend.GetText("root").Length == 0)
@@ -31,4 +35,14 @@ internal static class CacheReader
             backend.Reading.Fail(unused, "cannot be combined with root: only the responses of servers are cached");
         return null;
     }
+
+    private static string ReadCookieName(Section section, ConfigScalar name)
+    {
+        if (!CookiePattern().IsMatch(name.Text))
+            section.Reading.Fail(name, "must be the name of a cookie, such as _gid, or the start of names followed by *, such as \"_ga*\"");
+        return name.Text;
+    }
+
+    [GeneratedRegex(@"^[A-Za-z0-9!#$%&'+.^_`|~-]+\*?\z")]
+    private static partial Regex CookiePattern();
 }

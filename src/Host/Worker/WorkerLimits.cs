@@ -60,7 +60,9 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
     public ImmutableArray<LimitInfo> ReadLimits()
     {
         // The counters must not drop to 0 while a worker is silent.
-        var read = HasLimits ? control.Query(() => _refusals = current()?.CallOr([], new WorkerRequest.ReadRefusals()) ?? [], _refusals) : [];
+        var read = HasLimits
+            ? control.Query(() => _refusals = current()?.CallOr([], new WorkerRequest.ReadRefusals()) ?? [], _refusals)
+            : [];
         var refusals = read.ToLookup(each => each.Name, each => each.Refused);
         return
         [

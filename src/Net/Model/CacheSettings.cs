@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace HaActors.Net.Model;
 
 /// <summary>The response cache of a backend, a shared cache by RFC 9111. Each node has its own, in memory.</summary>
@@ -23,4 +25,7 @@ public sealed record CacheSettings
 
     /// <summary>How long a request waits for another one that fetches the same URL, 10 ms-1 h.</summary>
     public TimeSpan LockTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>The names of cookies on which no response depends. A final * stands for any rest of a name.</summary>
+    public ImmutableArray<string> IgnoredCookies { get; init; } = [];
 }

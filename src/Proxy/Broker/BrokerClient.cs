@@ -44,7 +44,7 @@ public sealed class BrokerClient(int socket)
         return -1;
     }
 
-    /// <summary>Sends a request and waits for the reply. Repeats it once, because the broker that took it may have paused or ended.</summary>
+    /// <summary>Sends a request and waits for the reply. Repeats it once, because its broker may have paused or ended.</summary>
     /// <param name="descriptor">-1 if the reply has none.</param>
     /// <returns>The byte of the reply; null if the request failed.</returns>
     internal byte? Call(BrokerRequest kind, ReadOnlySpan<byte> argument, out int descriptor) =>

@@ -24,6 +24,8 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
     private volatile bool _isPurged;
     private bool _isOpen;
 
+    public ResponseCache Cache => cache;
+
     public CacheRequest Request => request;
 
     public StoredResponse? Stale => stale;
@@ -69,10 +71,19 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
         return null;
     }
 
+    /// <summary>Starts another fetch of the same response, after this one has failed. Returns null if one is already running.</summary>
+    public CacheFetch? TryRepeat()
+    {
+        var next = new CacheFetch(loop, cache, request, stale, requestIdHeader) { LockKey = LockKey, Revalidates = Revalidates };
+        return next.BeginOrJoin() is null ? next : null;
+    }
+
     public bool MayServeStale(CacheResult reason) => !IsPurged && stale?.MayServeStale(reason, loop.Now, cache.Settings) == true;
 
     public void OnHead(ResponseHead head, ReadOnlySpan<byte> bytes)
     {
+        cache.OnResponse();
+        stale?.IsSlow = false;
         // RFC 5861 section 4.
         if (head.Status is 500 or (>= 502 and <= 504) && MayServeStale(CacheResult.StaleIfError))
         {
@@ -81,19 +92,22 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
         }
 
         var isConfirmed = Revalidates && head.Status == 304;
+        var isWhole = request.WantsWholeRange && StoredHead.IsWholeRange(head, bytes);
+        var status = isWhole ? 200 : head.Status;
         var writer = new HeadWriter(loop.Memory.HeadBuffer[..(loop.Memory.BufferSize - ReservedBytes)]);
         if (isConfirmed)
             StoredHead.WriteUpdated(ref writer, stale!.Head, head, bytes);
         else
-            StoredHead.Write(ref writer, head, bytes);
+            StoredHead.Write(ref writer, head, bytes, isWhole);
         if (writer.Overflowed || writer.Written.Count((byte)'\n') > MessageHead.MaxFields - ReservedFields)
         {
             Confirmed = isConfirmed ? stale : null;
-            Reject(NotStoredReason.TooLarge, head.Status);
+            Reject(NotStoredReason.TooLarge, status);
             return;
         }
 
-        var status = isConfirmed ? stale!.Policy.Status : head.Status;
+        if (isConfirmed)
+            status = stale!.Policy.Status;
         var policy = new ResponsePolicy(status, StoredHead.LinesOf(writer.Written), StoredHead.ReadAge(head, bytes));
         if (isConfirmed)
             Confirmed = new StoredResponse(writer.Written.ToArray(), policy, stale!.Body, loop.Now);

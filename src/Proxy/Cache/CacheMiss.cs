@@ -1,19 +1,41 @@
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Core;
 using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Cache;
 
-/// <summary>A client that waits for its own fetch. It receives the expired response if the server confirms that or fails.</summary>
-/// <param name="loop">The index of the client's loop.</param>
-internal sealed class CacheMiss(RequestContext context, CacheFetch fetch, CacheResponder responder, CacheCounterCells counters, int loop)
+/// <summary>
+/// A client that waits for its own fetch. It receives the expired response if the server confirms that, fails or hangs. In an outage, a
+/// client with cookies receives the response for anonymous clients if it has none of its own.
+/// </summary>
+/// <param name="anonymous">The response for anonymous clients, or null.</param>
+/// <param name="mayGiveUp">False if the response cannot be refreshed in the background, so that this client must wait for it.</param>
+internal sealed class CacheMiss(
+    EventLoop loop, RequestContext context, CacheFetch fetch, CacheResponder responder, StoredResponse? anonymous, bool mayGiveUp)
     : IResponseInterceptor
 {
+    // A short lock-timeout must not turn an ordinary page into a hung one.
+    private const long MinTimeoutMilliseconds = 1000;
+
+    private readonly long _startedAt = loop.Now;
     private bool _isDecided;
 
     public CacheFetch Fetch => fetch;
 
+    // A client with cookies is held while a server restarts, because the anonymous page is only the last resort.
     public bool CanReplaceFailure => !_isDecided && fetch.MayServeStale(CacheResult.StaleIfDown);
+
+    // A personal page may merely be slow. The anonymous one replaces it early only if the servers had already stopped responding.
+    public long Deadline => mayGiveUp && (CanReplaceFailure || (!_isDecided && HadStalled && MayServeAnonymous(CacheResult.StaleIfDown)))
+        ? _startedAt + Timeout
+        : long.MaxValue;
+
+    private bool HadStalled => Cache.UnansweredSince <= _startedAt - Timeout;
+
+    private ResponseCache Cache => fetch.Cache;
+
+    private long Timeout => Math.Max((long)Cache.Settings.LockTimeout.TotalMilliseconds, MinTimeoutMilliseconds);
 
     public bool TryReplaceResponse(ResponseHead head, ReadOnlySpan<byte> bytes)
     {
@@ -24,24 +46,47 @@ internal sealed class CacheMiss(RequestContext context, CacheFetch fetch, CacheR
         fetch.OnHead(head, bytes);
         if (fetch.Confirmed is { } confirmed)
             return Respond(confirmed, CacheResult.Revalidated);
-        return fetch.HasFailed && Respond(fetch.Stale!, CacheResult.StaleIfError);
+        if (fetch.HasFailed)
+            return Respond(fetch.Stale!, CacheResult.StaleIfError);
+        // An error may concern only this user, so only the operator can declare it an outage, and never for status 500.
+        return head.Status is >= 502 and <= 504 && Cache.Settings.StaleIfError > TimeSpan.Zero && !fetch.IsReceiving
+            && MayServeAnonymous(CacheResult.StaleIfError) && Respond(anonymous!, CacheResult.StaleIfError);
     }
 
     public bool TryReplaceFailure()
     {
         if (_isDecided)
             return false;
+        var isOverdue = loop.Now >= Deadline;
         _isDecided = true;
+        if (isOverdue)
+            fetch.Stale?.IsSlow = true;
         fetch.OnFailure();
-        return fetch.MayServeStale(CacheResult.StaleIfDown) && Respond(fetch.Stale!, CacheResult.StaleIfDown);
+        // Forwarding has removed the persistence cookie's header, so only a request whose cookies do not matter can be repeated.
+        if (isOverdue && fetch is { Request: { Audience: Audience.Anonymous, CanFill: true } })
+            context.BackgroundReceiver = fetch.TryRepeat();
+        return FindReplacement() is { } replacement && Respond(replacement, CacheResult.StaleIfDown);
     }
 
     public void Release()
     {
+        // A client that has left early says nothing about the server.
+        if (!_isDecided && loop.Now < _startedAt + Timeout)
+            Cache.ForgetUnanswered(_startedAt);
         fetch.Release();
         context.Cache.NotStored = fetch.NotStored;
-        counters.Count(loop, context.Cache.Result);
+        Cache.Counters.Count(loop.Index, context.Cache.Result);
     }
+
+    private StoredResponse? FindReplacement()
+    {
+        if (fetch.MayServeStale(CacheResult.StaleIfDown))
+            return fetch.Stale;
+        return MayServeAnonymous(CacheResult.StaleIfDown) ? anonymous : null;
+    }
+
+    private bool MayServeAnonymous(CacheResult reason) =>
+        !context.HasLogin && anonymous?.MayServeStale(reason, loop.Now, Cache.Settings) == true;
 
     private bool Respond(StoredResponse stored, CacheResult result)
     {

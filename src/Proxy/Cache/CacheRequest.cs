@@ -1,4 +1,5 @@
 using System.Text;
+using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Content;
 using HaActors.Proxy.Pipeline;
@@ -8,6 +9,7 @@ namespace HaActors.Proxy.Cache;
 /// <summary>How much a request reveals about its user, and so how likely its response is personal.</summary>
 internal enum Audience : byte
 {
+    /// <summary>Also with <see cref="IgnoredCookies"/>.</summary>
     Anonymous,
     WithCookies,
 
@@ -36,6 +38,7 @@ internal sealed class CacheRequest(int capacity)
     // The URL, the header lines and the route, one after the other.
     private byte[] _text = new byte[capacity];
     private int _linesStart, _routeStart, _length;
+    private HttpPoolSettings _backend = null!;
 
     /// <summary>The host and the target, exactly as the client sent them.</summary>
     public ReadOnlySpan<byte> Url => _text.AsSpan(.._linesStart);
@@ -51,6 +54,9 @@ internal sealed class CacheRequest(int capacity)
 
     public bool HasRange { get; private set; }
 
+    /// <summary>True for <c>Range: bytes=0-</c>, with which browsers request audio and video.</summary>
+    public bool WantsWholeRange { get; private set; }
+
     /// <summary>True if the request has If-None-Match or If-Modified-Since.</summary>
     public bool IsConditional { get; private set; }
 
@@ -58,6 +64,9 @@ internal sealed class CacheRequest(int capacity)
     public bool NeedsServer { get; private set; }
 
     public bool ForbidsStoring { get; private set; }
+
+    /// <summary>True if the request asks for a complete response, and allows it to be stored.</summary>
+    public bool CanFill => !IsHead && !ForbidsStoring && (!HasRange || WantsWholeRange);
 
     /// <summary>Returns false if the request is too large.</summary>
     public bool TryLoad(RequestContext request)
@@ -76,7 +85,8 @@ internal sealed class CacheRequest(int capacity)
         _routeStart = writer.Length;
 
         IsHead = head.Method == RequestMethod.Head;
-        HasRange = IsConditional = NeedsServer = ForbidsStoring = false;
+        _backend = request.Backend!.Settings.Http;
+        HasRange = WantsWholeRange = IsConditional = NeedsServer = ForbidsStoring = false;
         Audience = IsAuthenticated(request) ? Audience.Authenticated : Audience.Anonymous;
         WriteRoute(ref writer, request);
         foreach (var line in new HeaderLines(Lines))
@@ -95,7 +105,7 @@ internal sealed class CacheRequest(int capacity)
 
     /// <summary>Writes what distinguishes the stored responses of one URL. Two requests may share a response only if it is equal.</summary>
     /// <param name="vary">The names of the response's Vary header, in lower case.</param>
-    public void WriteSelector(scoped ref HeadWriter writer, ReadOnlySpan<byte> vary)
+    public void WriteSelector(scoped ref HeadWriter writer, ReadOnlySpan<byte> vary, bool omitsCookies = false)
     {
         writer.Add(_text.AsSpan(_routeStart.._length));
         while (HeadSyntax.TryReadElement(ref vary, out var name))
@@ -106,6 +116,13 @@ internal sealed class CacheRequest(int capacity)
             {
                 if (!line.Is(name))
                     continue;
+                if (line.Is("cookie"u8))
+                {
+                    if (!omitsCookies)
+                        WriteCookies(ref writer, line.Value);
+                    continue;
+                }
+
                 writer.Add(separator);
                 WriteValue(ref writer, line);
                 separator = ", "u8;
@@ -163,6 +180,28 @@ internal sealed class CacheRequest(int capacity)
         return false;
     }
 
+    private void WriteCookies(scoped ref HeadWriter writer, scoped ReadOnlySpan<byte> cookies)
+    {
+        while (Cookies.TryReadNext(ref cookies, out var pair))
+        {
+            if (IgnoredCookies.Contains(_backend, pair))
+                continue;
+            writer.Add((byte)';');
+            writer.Add(pair);
+        }
+    }
+
+    private bool HasRelevantCookie(scoped ReadOnlySpan<byte> cookies)
+    {
+        while (Cookies.TryReadNext(ref cookies, out var pair))
+        {
+            if (!IgnoredCookies.Contains(_backend, pair))
+                return true;
+        }
+
+        return false;
+    }
+
     private void ReadHeader(scoped HeaderLine line, scoped ref HeadWriter route)
     {
         switch ((char)(line.Text[0] | 0x20))
@@ -171,7 +210,7 @@ internal sealed class CacheRequest(int capacity)
             case 'p' when line.Is("proxy-authorization"u8):
                 Audience = Audience.Authenticated;
                 break;
-            case 'c' when line.Is("cookie"u8) && Audience == Audience.Anonymous:
+            case 'c' when line.Is("cookie"u8) && Audience == Audience.Anonymous && HasRelevantCookie(line.Value):
                 Audience = Audience.WithCookies;
                 break;
             case 'c' when line.Is("cache-control"u8):
@@ -183,8 +222,9 @@ internal sealed class CacheRequest(int capacity)
                 IsConditional |= line.Is("if-none-match"u8) || line.Is("if-modified-since"u8);
                 NeedsServer |= line.Is("if-match"u8) || line.Is("if-unmodified-since"u8);
                 break;
-            case 'r':
-                HasRange |= line.Is("range"u8);
+            case 'r' when line.Is("range"u8):
+                WantsWholeRange = !HasRange && line.Value.SequenceEqual("bytes=0-"u8);
+                HasRange = true;
                 break;
             case 'x' when IsUrlHeader(line):
                 var start = route.Length;

@@ -2,6 +2,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
@@ -29,7 +30,7 @@ internal sealed class CacheStage(EventLoop loop, CacheRegistry registry) : Reque
         {
             request.Cache.NotStored = fetch.NotStored;
             if (fetch.IsReceiving)
-                request.ResponseFilters.Add(fetch);
+                request.ResponseFilters.Add(new ReadAhead(loop.Memory, fetch));
         }
 
         // RFC 9111 section 4.4.
@@ -59,8 +60,21 @@ internal sealed class CacheStage(EventLoop loop, CacheRegistry registry) : Reque
             return Explain(context, cache, stored, trace);
         if (stored is not null && FindUse(context, cache, stored) is not CacheResult.None and var result)
             return Serve(context, cache, stored, result);
-        return Fetch(context, cache, stored, vary);
+        var anonymous = FindAnonymous(cache);
+        return anonymous is not null && context.Backend!.ServerCount == 0
+            ? Serve(context, cache, anonymous, CacheResult.StaleIfDown)
+            : Fetch(context, cache, stored, vary, anonymous);
     }
+
+    /// <summary>
+    /// Returns the page that a client with cookies gets in an outage, or null. A redirect or an error would mislead a logged-in user.
+    /// </summary>
+    private StoredResponse? FindAnonymous(ResponseCache cache) =>
+        Request.Audience == Audience.WithCookies
+        && cache.Find(Request, loop.Memory.HeadBuffer, out _, isAnonymous: true) is { Policy.Status: 200 } page
+        && page.MayServeStale(CacheResult.StaleIfDown, loop.Now, cache.Settings)
+            ? page
+            : null;
 
     /// <summary>Returns why a response can be served without asking a server, or None.</summary>
     private CacheResult FindUse(RequestContext context, ResponseCache cache, StoredResponse stored)
@@ -84,11 +98,11 @@ internal sealed class CacheStage(EventLoop loop, CacheRegistry registry) : Reque
         return stale.MayServeStale(failure, loop.Now, cache.Settings) ? failure : CacheResult.None;
     }
 
-    private StageResult Fetch(RequestContext context, ResponseCache cache, StoredResponse? stale, byte[] vary)
+    private StageResult Fetch(RequestContext context, ResponseCache cache, StoredResponse? stale, byte[] vary, StoredResponse? anonymous)
     {
         var use = FindUseDuringFetch(cache, stale);
-        var canFill = Request is { IsHead: false, HasRange: false, ForbidsStoring: false };
-        var isShared = canFill && (use != CacheResult.None || (cache.Unshared.Find(Request) is null && FetchWaiters.MayWait(context)));
+        var isShared = Request.CanFill
+            && (use != CacheResult.None || (cache.Unshared.Find(Request) is null && FetchWaiters.MayWait(context)));
         var fetch = new CacheFetch(loop, cache, Request.Copy(), stale, context.Http.Settings.RequestIdHeader)
         {
             LockKey = isShared ? CreateLockKey(vary) : null,
@@ -103,11 +117,13 @@ internal sealed class CacheStage(EventLoop loop, CacheRegistry registry) : Reque
             return LookUp(context, cache);
         }
 
-        var isInBackground = isShared && use == CacheResult.StaleWhileRevalidate && CanRefreshInBackground(context, Request);
+        var canRefresh = (stale ?? anonymous) is not null && CanRefreshInBackground(context, Request);
+        var isInBackground = isShared && canRefresh && use != CacheResult.None
+            && (use == CacheResult.StaleWhileRevalidate || stale!.IsSlow);
         if (isInBackground)
             context.BackgroundReceiver = fetch;
         else
-            context.Interceptor = new CacheMiss(context, fetch, _responder, cache.Counters, loop.Index);
+            context.Interceptor = new CacheMiss(loop, context, fetch, _responder, anonymous, canRefresh);
         context.Cache.Result = stale is null ? CacheResult.Miss : CacheResult.Expired;
         fetch.Revalidates = stale is not null && Preconditions.TryAddValidators(context, stale);
         if (isShared && !fetch.Revalidates)
@@ -151,6 +167,13 @@ internal sealed class CacheStage(EventLoop loop, CacheRegistry registry) : Reque
         var note = cache.Unshared.Find(Request) is { } reason and not NotStoredReason.None
             ? $"; the last response was not stored: {reason.GetName()}"
             : "";
+        if (context.Backend!.ServerCount == 0 && FindAnonymous(cache) is { } anonymous && anonymous != stored
+            && (stored is null || FindUse(context, cache, stored) == CacheResult.None))
+        {
+            trace.Add(Name, "stale-if-down: the response for clients without cookies");
+            return context.Respond(anonymous.Head, reason: "the response is in the cache");
+        }
+
         if (stored is null)
         {
             trace.Add(Name, $"miss{note}");

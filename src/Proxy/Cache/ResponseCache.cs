@@ -25,6 +25,7 @@ internal sealed class ResponseCache
     private readonly Dictionary<byte[], CacheFetch> _leaders = new(ByteKeys.Instance);
     private volatile CacheSettings _settings;
     private long _size;
+    private long _unansweredSince = long.MaxValue;
     private bool _isClosed;
 
     public ResponseCache(CacheRegistry registry, CacheSettings settings)
@@ -49,6 +50,13 @@ internal sealed class ResponseCache
 
     public long Evictions { get; private set; }
 
+    /// <summary>The loop time of the first fetch since the servers last responded to one; the maximum if there is none.</summary>
+    public long UnansweredSince => Volatile.Read(ref _unansweredSince);
+
+    public void OnResponse() => Volatile.Write(ref _unansweredSince, long.MaxValue);
+
+    public void ForgetUnanswered(long since) => Interlocked.CompareExchange(ref _unansweredSince, long.MaxValue, since);
+
     public void Apply(CacheSettings settings)
     {
         _settings = settings;
@@ -57,8 +65,10 @@ internal sealed class ResponseCache
 
     /// <summary>Returns the newest response that the request may receive, fresh or not.</summary>
     /// <param name="vary">The Vary names of the URL's newest response; empty if it has none.</param>
-    public StoredResponse? Find(CacheRequest request, Span<byte> scratch, out byte[] vary)
+    /// <param name="isAnonymous">True to find the response to the same request without its cookies.</param>
+    public StoredResponse? Find(CacheRequest request, Span<byte> scratch, out byte[] vary, bool isAnonymous = false)
     {
+        var audience = isAnonymous ? Audience.Anonymous : request.Audience;
         vary = [];
         if (!_variantsBySpan.TryGetValue(request.Url, out var variants))
             return null;
@@ -70,10 +80,10 @@ internal sealed class ResponseCache
             if (i == 0 || !stored.Vary.AsSpan().SequenceEqual(variants[i - 1].Vary))
             {
                 selector = new HeadWriter(scratch);
-                request.WriteSelector(ref selector, stored.Vary);
+                request.WriteSelector(ref selector, stored.Vary, omitsCookies: isAnonymous);
             }
 
-            if (!selector.Overflowed && selector.Written.SequenceEqual(stored.Selector) && stored.Policy.IsSharedWith(request.Audience))
+            if (!selector.Overflowed && selector.Written.SequenceEqual(stored.Selector) && stored.Policy.IsSharedWith(audience))
                 return stored;
         }
 
@@ -96,6 +106,7 @@ internal sealed class ResponseCache
             if (!_fetches.TryGetValue(fetch.Url, out var ofUrl))
                 _fetches[fetch.Url] = ofUrl = [];
             ofUrl.Add(fetch);
+            Interlocked.CompareExchange(ref _unansweredSince, now, long.MaxValue);
             return null;
         }
     }

@@ -13,12 +13,27 @@ internal static class StoredHead
 {
     public static ReadOnlySpan<byte> LinesOf(ReadOnlySpan<byte> head) => head[(head.IndexOf((byte)'\n') + 1)..];
 
-    public static void Write(scoped ref HeadWriter writer, ResponseHead head, ReadOnlySpan<byte> bytes)
+    /// <param name="isWholeRange">True to store a partial response as a complete one; see <see cref="IsWholeRange"/>.</param>
+    public static void Write(scoped ref HeadWriter writer, ResponseHead head, ReadOnlySpan<byte> bytes, bool isWholeRange)
     {
         writer.Add("HTTP/1.1"u8);
-        writer.Add(head.StatusLine(bytes)[8..]);
+        writer.Add(isWholeRange ? " 200 OK"u8 : head.StatusLine(bytes)[8..]);
         writer.Add("\r\n"u8);
-        WriteFields(ref writer, head, bytes);
+        WriteFields(ref writer, head, bytes, omitsRange: isWholeRange);
+    }
+
+    /// <summary>True for status 206 with all bytes of the content (RFC 9111 section 3.3).</summary>
+    public static bool IsWholeRange(ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        if (head is not { Status: 206, Body: BodyKind.Length })
+            return false;
+        foreach (ref readonly var field in head.Fields)
+        {
+            if (MessageHead.IsNamed(bytes, field, "content-range"u8))
+                return Ascii.EqualsIgnoreCase(head.GetValue(bytes, field), $"bytes 0-{head.ContentLength - 1}/{head.ContentLength}");
+        }
+
+        return false;
     }
 
     /// <summary>Updates a stored head with the fields of a 304 response (RFC 9111 section 3.2).</summary>
@@ -35,7 +50,7 @@ internal static class StoredHead
                 writer.Add(line.Text);
         }
 
-        WriteFields(ref writer, head, bytes);
+        WriteFields(ref writer, head, bytes, omitsRange: false);
     }
 
     /// <summary>Returns the first value of Age in milliseconds, or 0 if there is no valid one (RFC 9111 section 5.1).</summary>
@@ -76,11 +91,11 @@ internal static class StoredHead
             : Encoding.ASCII.GetBytes(string.Join(',', names));
     }
 
-    private static void WriteFields(scoped ref HeadWriter writer, ResponseHead head, ReadOnlySpan<byte> bytes)
+    private static void WriteFields(scoped ref HeadWriter writer, ResponseHead head, ReadOnlySpan<byte> bytes, bool omitsRange)
     {
         foreach (ref readonly var field in head.Fields)
         {
-            if (IsStored(bytes, field))
+            if (IsStored(bytes, field) && !(omitsRange && MessageHead.IsNamed(bytes, field, "content-range"u8)))
                 writer.AddField(bytes.Slice(field.Start, field.NameLength), head.GetValue(bytes, field));
         }
 

@@ -15,6 +15,7 @@ internal sealed class StoredResponse(byte[] head, ResponsePolicy policy, StoredB
     private readonly ResponsePolicy _policy = policy;
     private volatile bool _isPurged;
     private volatile CacheResult _lastFailure;
+    private volatile bool _isSlow;
 
     public byte[] Head => head;
 
@@ -48,6 +49,9 @@ internal sealed class StoredResponse(byte[] head, ResponsePolicy policy, StoredB
 
     /// <summary>How the last attempt to refresh the response failed, as a reason to serve it stale; None if none has failed.</summary>
     public CacheResult LastFailure { get => _lastFailure; set => _lastFailure = value; }
+
+    /// <summary>True from a refresh that a client has waited for in vain, until a server responds for this URL.</summary>
+    public bool IsSlow { get => _isSlow; set => _isSlow = value; }
 
     /// <summary>Returns the age in milliseconds. The Date header is not used, so the server's clock may be wrong.</summary>
     public long GetAge(long now) => _policy.InitialAge + Math.Max(0, now - receivedAt);

@@ -79,7 +79,14 @@ internal sealed class HttpTransaction : IExchangeOwner
     };
 
     /// <summary>The loop time at which to call <see cref="OnTimeout"/>.</summary>
-    public long Deadline => _phase switch
+    public long Deadline => Math.Min(PhaseDeadline, ReplacementDeadline);
+
+    private long ReplacementDeadline =>
+        _phase is TransactionPhase.Connecting or TransactionPhase.AwaitingResponse && Context.Interceptor is { } interceptor
+            ? interceptor.Deadline
+            : long.MaxValue;
+
+    private long PhaseDeadline => _phase switch
     {
         TransactionPhase.Suspended or TransactionPhase.Tarpit => Context.Deadline,
         TransactionPhase.Ended or TransactionPhase.Routing or TransactionPhase.Connecting => long.MaxValue,
@@ -196,6 +203,8 @@ internal sealed class HttpTransaction : IExchangeOwner
             Fail(Context.Response.Status, Context.Response.Outcome);
         else if (_phase == TransactionPhase.Suspended)
             Fail(503, SessionOutcome.NoResources);
+        else if (ReplacementDeadline < PhaseDeadline)
+            Fail(504, _phase == TransactionPhase.Connecting ? SessionOutcome.ConnectTimeout : SessionOutcome.ServerTimeout);
         else if (OverdueDeadline < Math.Min(ClientDeadline, ServerDeadline))
             OnOverdue(Exchange.Failover!);
         else if (ClientDeadline <= ServerDeadline)
@@ -310,8 +319,6 @@ internal sealed class HttpTransaction : IExchangeOwner
 
         Accounting.Record.IsLocal = true;
         SendMessage();
-        if (Context.BackgroundReceiver is not null)
-            Client.Loop.Layers.Get<BackgroundRequests>().Start(Context);
     }
 
     /// <summary>Sends the response of the request's interceptor, after the server has been released.</summary>
@@ -331,6 +338,8 @@ internal sealed class HttpTransaction : IExchangeOwner
             OnResponseStarted();
         else
             Fail(500, SessionOutcome.BadRequest);
+        if (Context.BackgroundReceiver is not null)
+            Client.Loop.Layers.Get<BackgroundRequests>().Start(Context);
     }
 
     private void SendToBackend()

@@ -24,6 +24,9 @@ internal sealed class BodyFilterChain
 
     public bool ChangesLength => !IsEmpty && _filters.Exists(static filter => filter.ChangesLength);
 
+    /// <summary>The first filter, if it reads ahead.</summary>
+    public ReadAhead? ReadAhead => _filters is [ReadAhead first, ..] ? first : null;
+
     public void Add(IBodyFilter filter) => _filters.Add(filter);
 
     /// <inheritdoc cref="IBodyFilter.Transform"/>

@@ -12,6 +12,9 @@ internal interface IResponseInterceptor
     /// <summary>True if <see cref="TryReplaceFailure"/> would succeed, so that the request need not wait for a server.</summary>
     bool CanReplaceFailure { get; }
 
+    /// <summary>The loop time at which a request without a response fails, because the interceptor has a replacement.</summary>
+    long Deadline { get; }
+
     /// <summary>Receives the final head of the server's response, before the stages.</summary>
     bool TryReplaceResponse(ResponseHead head, ReadOnlySpan<byte> bytes);
 
@@ -23,11 +26,8 @@ internal interface IResponseInterceptor
 }
 
 /// <summary>Receives the response to a request that continues without its client. The body arrives as it does at a filter.</summary>
-internal interface IResponseReceiver : IBodyFilter
+internal interface IResponseReceiver : IBodyCopy
 {
-    /// <summary>True while the body is wanted.</summary>
-    bool IsReceiving { get; }
-
     /// <summary>Receives the final head. It may use the loop's head buffer.</summary>
     void OnHead(ResponseHead head, ReadOnlySpan<byte> bytes);
 

@@ -7,8 +7,9 @@ namespace HaActors.Proxy.Relay;
 
 /// <summary>
 /// Moves bytes from one connection to another, until the source closes or a message body ends. It reads only as fast as the sink accepts
-/// data (backpressure), so it holds at most one buffer or pipe. Small reads are copied through the loop's input buffer. Long runs that need
-/// no parsing are spliced through a pipe, or read into a large buffer if either side has TLS or HTTP/2.
+/// data (backpressure), so it holds at most one buffer or pipe, unless a filter is a <see cref="ReadAhead"/>. Small reads are copied
+/// through the loop's input buffer. Long runs that need no parsing are spliced through a pipe, or read into a large buffer if either side
+/// has TLS or HTTP/2.
 /// </summary>
 internal sealed class Pump
 {
@@ -160,7 +161,7 @@ internal sealed class Pump
     /// <param name="head">The message's head, with its first part.</param>
     public void Deliver(ReadOnlySpan<byte> data, ReadOnlySpan<byte> head = default)
     {
-        var isLastData = _input.IsAllRead && Replay is not { HasUnsent: true };
+        var isLastData = _input.IsAllRead && Replay is not { HasUnsent: true } && _filters?.ReadAhead is not { HasUnsent: true };
         var protocol = _sink!.Protocol;
         // Chunked coding cannot add an end later, so it does not wait for trailers after a body of known length.
         var isEnd = isLastData && (protocol.UsesChunkedCoding || _input.End == MessageEnd.Complete);
@@ -231,9 +232,24 @@ internal sealed class Pump
         for (var turn = 0; !IsDone; turn++)
         {
             if (IsBlocked && !Flush())
-                break;
+            {
+                if (IsDone || !TryReadAhead())
+                    break;
+                if (turn >= TurnsBeforeYield && !IsDone)
+                    return State = PumpState.Yielded;
+                continue;
+            }
+
             if (IsBlocked || Replay?.TryReplay(this) == true)
                 continue;
+            if (_filters?.ReadAhead is { HasUnsent: true } ahead)
+            {
+                if (turn >= TurnsBeforeYield)
+                    return State = PumpState.Yielded;
+                Deliver(ahead.Take(Memory.Input[..Memory.BufferSize]));
+                continue;
+            }
+
             if (_input.IsAllRead)
             {
                 State = ForwardEnd();
@@ -337,6 +353,23 @@ internal sealed class Pump
             Write(data, IsLast && Source.HungUp && received < max && Source.IsPlain);
         else
             Deliver(data);
+    }
+
+    /// <summary>Reads once while the sink is full, if a filter wants that. A failure of the source shows again at the next read.</summary>
+    private bool TryReadAhead()
+    {
+        if (_filters?.ReadAhead is not { IsWanted: true } ahead || _input.IsAllRead || !Source.Readable)
+            return false;
+        var received = Source.Receive(Memory.Input[..Memory.BufferSize]);
+        if (received < 0 && Connection.WouldBlock())
+            Source.Readable = false;
+        if (received < 0 || (received == 0 && _input.Framing != BodyFraming.Frames))
+            return false;
+        var data = ConsumeInput(LoopMemory.BufferMargin, received);
+        _input.IsAllRead |= received == 0;
+        if (!IsDone)
+            ahead.Add(data, _input.IsAllRead);
+        return true;
     }
 
     /// <summary>Reads a long run of bytes that need no parsing into the backlog. Returns false if the pump must copy instead.</summary>

@@ -40,6 +40,7 @@ public sealed class CacheReaderTests
     public void Empty_block_gives_a_site_a_cache(string text) => Assert.Single(ReadCaches(Site + text).Values.OfType<CacheSettings>());
 
     [Theory]
+    [InlineData("""ha.backends.app.cache.ignore-cookies = ["*"]""", "must be the name of a cookie")]
     [InlineData("""ha.backends.files { root = "/tmp", cache { } }""", "cannot be combined with root")]
     [InlineData("""ha.sites."a.example" { https = off, root = "/tmp", cache { } }""", "needs the key \"to\"")]
     [InlineData("ha.backends.app.cache { }\nha.frontends.db { bind = \"*:5432\", mode = tcp, backend = app }", "needs mode = http")]

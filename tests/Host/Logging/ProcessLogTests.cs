@@ -87,7 +87,8 @@ public sealed class ProcessLogTests
         var queue = new LineQueue(output, _ => lost++);
         var filler = new string('x', 1024);
 
-        await Task.Run(() => Enumerable.Range(0, 1000).ToList().ForEach(i => queue.Write($"{i} {filler}"))).WaitAsync(TimeSpan.FromMinutes(1));
+        await Task.Run(() => Enumerable.Range(0, 1000).ToList().ForEach(i => queue.Write($"{i} {filler}")))
+            .WaitAsync(TimeSpan.FromMinutes(1));
         output.Reader.SetResult();
         queue.Flush(TimeSpan.FromMinutes(1));
 

@@ -63,7 +63,8 @@ public sealed class StalledPartTests : WorkerTest
         Proxy.SilenceChanged += (_, isSilent) => changes.Writer.TryWrite(isSilent);
 
         Signal("STOP", worker);
-        await UntilAsync(() => Directory.GetDirectories($"/proc/{worker}/task").All(task => File.ReadAllText($"{task}/stat").Contains(") T")));
+        await UntilAsync(() =>
+            Directory.GetDirectories($"/proc/{worker}/task").All(task => File.ReadAllText($"{task}/stat").Contains(") T")));
         var during = Proxy.ReadCounters();
         Signal("CONT", worker);
 
