@@ -1,6 +1,8 @@
 namespace HaActors.Net.Folders;
 
-/// <summary>The file operations of one folder. They occupy only a few disk threads, so a hung mount delays no other folder. Thread-safe.</summary>
+/// <summary>
+/// The file operations of one folder. They occupy only a few disk threads, so a hung mount delays no other folder. Thread-safe.
+/// </summary>
 /// <param name="maxBacklog">See <see cref="TryRun"/>.</param>
 internal sealed class DiskQueue(int maxBacklog)
 {

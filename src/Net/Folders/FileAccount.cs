@@ -59,7 +59,9 @@ internal sealed record FileAccount(string Name, FileIdentity Identity)
     private static FileAccount? Read(string setting)
     {
         var parts = setting.Split(':');
-        if (Accounts.Find(parts[0]) is not var (user, primary) || (parts.Length > 1 ? Accounts.FindGroup(parts[1]) : primary) is not { } group)
+        if (Accounts.Find(parts[0]) is not var (user, primary))
+            return null;
+        if ((parts.Length > 1 ? Accounts.FindGroup(parts[1]) : primary) is not { } group)
             return null;
         return new FileAccount(parts[0], new FileIdentity(user, group, Accounts.ListGroups(parts[0], group)));
     }

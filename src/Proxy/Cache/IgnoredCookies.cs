@@ -4,7 +4,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Proxy.Cache;
 
-/// <summary>Recognizes the cookies that no response depends on: those of the proxy itself, and those that the operator has listed.</summary>
+/// <summary>Recognizes the cookies that no response depends on: the proxy's own, and those that the operator has listed.</summary>
 internal static class IgnoredCookies
 {
     private static readonly SearchValues<byte> HexDigits = SearchValues.Create("0123456789abcdef"u8);

@@ -6,7 +6,8 @@ using HaActors.Proxy.Pipeline;
 namespace HaActors.Proxy.Content;
 
 /// <summary>
-/// Responds to the requests of one loop with a file or a stored response, a range of it, or the result of a precondition. Allocates nothing.
+/// Responds to the requests of one loop with a file or a stored response, a range of it, or the result of a precondition. Allocates
+/// nothing.
 /// </summary>
 internal sealed class ContentResponder
 {

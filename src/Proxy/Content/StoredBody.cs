@@ -3,9 +3,9 @@ using HaActors.Proxy.Core;
 namespace HaActors.Proxy.Content;
 
 /// <summary>
-/// The content of a stored response or file. One thread writes it; afterwards it is immutable and all loops read it. It is charged to the budget
-/// while it has a holder, because a slow client keeps it in memory after its eviction. The garbage collector frees it, so a reader that
-/// races with the eviction is safe.
+/// The content of a stored response or file. One thread writes it; afterwards it is immutable and all loops read it. It is charged to the
+/// budget while it has a holder, because a slow client keeps it in memory after its eviction. The garbage collector frees it, so a reader
+/// that races with the eviction is safe.
 /// </summary>
 /// <param name="expectedLength">0 if the length is unknown.</param>
 internal sealed class StoredBody(IMemoryRoom room, int expectedLength)

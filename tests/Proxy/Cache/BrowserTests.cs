@@ -9,7 +9,8 @@ namespace HaActors.Proxy.Tests.Cache;
 /// <summary>Clients with cookies, media ranges and slow connections, and servers that fail or hang.</summary>
 public sealed class BrowserTests
 {
-    private static readonly CacheSettings Lenient = new() { DefaultMaxAge = TimeSpan.FromMinutes(10), IgnoredCookies = ["_ga*", "consent"] };
+    private static readonly CacheSettings Lenient =
+        new() { DefaultMaxAge = TimeSpan.FromMinutes(10), IgnoredCookies = ["_ga*", "consent"] };
 
     [Theory]
     [InlineData("", "ha-0123abcd=s1", true)]

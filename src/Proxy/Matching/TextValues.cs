@@ -1,11 +1,10 @@
 using System.Net;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Limits;
-using HaActors.Proxy.Matching;
 
-namespace HaActors.Proxy.Rules;
+namespace HaActors.Proxy.Matching;
 
-/// <summary>The values of a condition, prepared for a <see cref="TextMatcher"/>. Immutable, so all loops share a long list.</summary>
+/// <summary>The values of a condition, prepared for matching. Immutable, so all loops share a long list.</summary>
 internal sealed class TextValues
 {
     // The minimum number of values for which a hash table is used. Comparing fewer costs about as much as a lookup.
