@@ -1,5 +1,5 @@
+using HaActors.Config.Sites;
 using HaActors.Config.Syntax;
-using HaActors.Config.Values;
 using HaActors.Net.Model;
 
 namespace HaActors.Config;
@@ -22,8 +22,8 @@ internal static class ConfigDefaults
     /// <summary>The path of each site and of each of its <c>paths</c>, with the name of its generated backend.</summary>
     public static IEnumerable<(string[] Path, string Backend)> ListSiteLevels(ConfigObject root) =>
         from level in ConfigSchema.Sites.FindEntries(root).Concat(ConfigSchema.Paths.FindEntries(root))
-        let prefix = level is [_, _, _, _, var path] ? PrefixOf(path) : ""
-        select (level, Names.ToEntryName($"site-{level[2].ToLowerInvariant().TrimEnd('.')}{prefix}"));
+        let key = level.Length > 3 ? ParsePath(level[^1]) : PathKey.WholeSite
+        select (level, key.ToBackendName(level[2].ToLowerInvariant().TrimEnd('.')));
 
     private static string[]? FindNextLevel(ConfigObject root, string[] path)
     {
@@ -46,7 +46,7 @@ internal static class ConfigDefaults
             ["ha", "sites", _, "paths", _, var key] when ConfigSchema.IsRuleList(key) => null,
             ["ha", "site-defaults", "backend", var key] when ConfigSchema.IsRuleList(key) => null,
             ["ha", "sites", _, .., "backend", "servers"] => [.. path[..^2], "to"],
-            ["ha", "sites", var site, "paths", var prefix, .. var key] => [.. FindEnclosingLevel(root, site, PrefixOf(prefix)), .. key],
+            ["ha", "sites", var site, "paths", var prefix, .. var key] => [.. FindEnclosingLevel(root, site, ParsePath(prefix)), .. key],
             ["ha", "site-defaults", "backend", .. var key] => LocateBackendDefault(key),
             ["ha", "site-defaults", "acme", .. var key] => ["ha", "frontends", SiteSettings.TlsFrontend, "tls", "acme", .. key],
             ["ha", "backends", var name, .. var key] => LocateInSite(root, name, key) ?? LocateBackendDefault(key),
@@ -74,12 +74,25 @@ internal static class ConfigDefaults
         return path is null ? null : [.. path, "backend", .. key];
     }
 
-    private static string[] FindEnclosingLevel(ConfigObject root, string site, string prefix)
+    private static string[] FindEnclosingLevel(ConfigObject root, string site, PathKey path)
     {
         var enclosing = ((root.Find(["ha", "sites", site, "paths"]) as ConfigObject)?.Fields ?? []).Select(field => field.Key)
-            .Where(other => prefix.StartsWith($"{PrefixOf(other)}/", StringComparison.Ordinal))
-            .MaxBy(other => PrefixOf(other).Length);
+            .Where(other => ParsePath(other) is { Text.Length: > 0 } key && key.Encloses(path))
+            .MaxBy(other => ParsePath(other).Text.Length);
         return enclosing is null ? ["ha", "sites", site] : ["ha", "sites", site, "paths", enclosing];
+    }
+
+    private static PathKey ParsePath(string key)
+    {
+        try
+        {
+            return PathKey.Parse(key);
+        }
+        catch (Exception error) when (error is FormatException or ArgumentException)
+        {
+            // The site's reader reports the key.
+            return new PathKey(PrefixOf(key));
+        }
     }
 
     private static ConfigScalar? FindGeneratedBind(ConfigObject root, string[] path)

@@ -11,11 +11,16 @@ namespace HaActors.Host.Worker;
 /// </summary>
 internal static class ReplyChecks
 {
+    // A reply has room for less than a million frontends, so no sum of such values overflows.
+    private const long MaxGauge = 1L << 42;
+
     private static readonly int Abuses = Enum.GetValues<Http2Abuse>().Length;
 
     public static void CheckCounters(DataPlaneCounters counters)
     {
         Require(AreDistinct(counters.Frontends, frontend => frontend.Frontend), "a frontend occurs twice");
+        Require(IsSummable(counters.Resources.MemoryUsed), "the memory in use is out of range");
+        Require(counters.Frontends.All(frontend => IsSummable(frontend.Sessions)), "a number of sessions is out of range");
         foreach (var frontend in counters.Frontends)
             Require(frontend.Answers.Length >= ExchangeCounter.StatusClasses && frontend.Offences.Length >= Abuses, "counters are missing");
         foreach (var backend in counters.Backends)
@@ -37,6 +42,8 @@ internal static class ReplyChecks
         exchanges.Answers.Length >= ExchangeCounter.StatusClasses && exchanges.Times.Length >= ExchangeCounter.TimesCount
             && exchanges.Latencies.Length is 0 or ExchangeCounter.LatencyBuckets,
         "request statistics are incomplete");
+
+    private static bool IsSummable(long value) => value is > -MaxGauge and < MaxGauge;
 
     private static bool AreDistinct<T>(ImmutableArray<T> items, Func<T, string> getName) =>
         items.Length < 2 || items.DistinctBy(getName).Count() == items.Length;

@@ -33,6 +33,7 @@ public sealed class ConfigDefaultsTests
     [InlineData(Shop + ".allow", Api + ".allow")]
     [InlineData(Shop + ".to", Api + ".to")]
     [InlineData(Shop + ".paths.\"/api/*\".allow", Shop + ".paths.\"/api/v1.0\".allow")]
+    [InlineData(Api + ".allow", Shop + ".paths.\"/api/*.php\".allow")]
     [InlineData(Shop + ".to", Generated + ".servers")]
     [InlineData(Api + ".backend.retry-on", Generated + "_api.retry-on")]
     public void Append_extends_the_inherited_list(string inherited, string key)
@@ -47,6 +48,7 @@ public sealed class ConfigDefaultsTests
     [InlineData(Shop + ".response-rules", Api + ".response-rules")]
     [InlineData("ha.backend-defaults.rules", Shop + ".backend.rules")]
     [InlineData(Shop + ".backend.rules", Generated + ".rules")]
+    [InlineData(Shop + ".paths.\"/api*\".allow", Shop + ".paths.\"/api/v1\".allow")]
     [InlineData(Api + ".allow", Shop + ".paths.\"/api2\".allow")]
     [InlineData("ha.frontends.x.tls.acme.names", "ha.frontends.x.tls.acme-certificates.y.names")]
     public void Append_does_not_copy_the_list_of_another_level(string other, string key) =>

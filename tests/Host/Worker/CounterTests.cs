@@ -39,6 +39,7 @@ public sealed class CounterTests
         [
             valid with { Frontends = valid.Frontends.AddRange(valid.Frontends) },
             valid with { Frontends = [valid.Frontends[0] with { Answers = [] }] },
+            valid with { Frontends = [valid.Frontends[0] with { Sessions = long.MaxValue }] },
             valid with { Backends = [backend with { Servers = backend.Servers.AddRange(backend.Servers) }] },
             valid with { Backends = [backend with { Exchanges = new() { Latencies = [1] } }] },
         ];
