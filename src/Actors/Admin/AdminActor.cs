@@ -139,7 +139,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             Context.Parent.Tell(change);
         }
 
-        var unreadable = _status.Problems.Current.Where(each => each.Kind == ServiceProblems.Folder).Select(each => each.Subject).ToList();
+        var unreadable = _status.Problems.UnreadableFolders.ToHashSet();
         _status.Requests.Update(_settings, counters, backend => HasNoServer(backend) || unreadable.Contains(backend), _status.Problems);
     }
 

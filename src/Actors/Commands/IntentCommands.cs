@@ -96,7 +96,7 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
             return IntentCommand.Refused(refusal);
 
         var map = ServiceMap.Of(settings);
-        var servers = map.SelectServers(command.Backend, command.Server);
+        var servers = WithoutFollowers(map.SelectServers(command.Backend, command.Server));
 
         // A command for an address does not enable a server that the configuration of one backend has disabled.
         var changed = map.SelectBackends(command.Backend).Count > 0
@@ -110,7 +110,7 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
         if (TrafficCommandValidator.Validate(settings, command) is { } refusal)
             return IntentCommand.Refused(refusal);
 
-        var servers = ServiceMap.Of(settings).SelectAddress(command.Address);
+        var servers = WithoutFollowers(ServiceMap.Of(settings).SelectAddress(command.Address));
         return SetServers(
             servers, servers.Where(each => StateOf(each) != AdminState.Maint), command.Drain ? AdminState.Drain : AdminState.Ready, null);
     }
@@ -123,6 +123,22 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
         return !isUndo && TrafficCommandValidator.Validate(settings, command) is { } refusal
             ? IntentCommand.Refused(refusal)
             : new IntentCommand([new IntentValue(key, command.State.ToKeyword())], _ => $"{command.Frontend}: {command.State.ToKeyword()}");
+    }
+
+    /// <summary>
+    /// Omits the servers of a path that follow those of its site, unless they have a setting of their own. One that this command stored
+    /// would outlast a later command for the site's backend.
+    /// </summary>
+    private List<(string Backend, ServerSettings Server)> WithoutFollowers(IReadOnlyList<(string Backend, ServerSettings Server)> servers)
+    {
+        var map = ServiceMap.Of(settings);
+        var backends = servers.Select(each => each.Backend).ToHashSet();
+        return [.. servers.Where(each => !FollowsSelected(each.Backend) || HasOwnSetting(each.Backend, each.Server.Name))];
+
+        bool FollowsSelected(string backend) => map.FindBackend(backend)!.SharesServersOf is { } pool && backends.Contains(pool);
+
+        bool HasOwnSetting(string backend, string server) => snapshot.Intent.Overrides.StateOf(backend, server) != AdminState.Ready
+            || snapshot.Intent.Overrides.WeightOf(backend, server, TrafficOverride.AsConfigured) != TrafficOverride.AsConfigured;
     }
 
     private AdminState StateOf((string Backend, ServerSettings Server) each) =>
@@ -143,7 +159,7 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
         return from each in servers
                let set = intent.Overrides.Entries.GetValueOrDefault((each.Backend, each.Server.Name))
                let values = $"{set?.State ?? TrafficOverride.NoState}{(set?.Weight >= 0 ? $", weight {set.Weight}" : "")}"
-               let isAddress = ServiceMap.IsNamedByAddress(each.Server.Name, each.Server.Address)
+               let isAddress = each.Server.Title != each.Server.Name
                let name = isAddress ? each.Server.Address : map.Describe(each.Backend, each.Server.Name)
                group map.TitleOf(each.Backend) by (Line: $"{name}: {values}", isAddress) into same
                select same.Key.isAddress ? $"{same.Key.Line} ({NameList.Format(same, 3)})" : same.Key.Line;

@@ -27,10 +27,10 @@ internal sealed class ServerEventMerger
         List<ChangeEvents.Change> passed = [];
         foreach (var change in changes)
         {
-            if (change.Server is { } name && map.FindServer(name.Backend, name.Server) is { } server && map.IsKnownByAddress(name))
-                Add(change, name.Backend, server, map, now, passed);
-            else
+            if (change.Server is not { } name || !map.IsKnownByAddress(name))
                 passed.Add(change);
+            else if (!map.SharesServers(name.Backend))
+                Add(change, name.Backend, map.FindServer(name.Backend, name.Server)!, map, now, passed);
         }
 
         foreach (var address in _groups.Where(group => group.Value.Due <= now).Select(group => group.Key).ToList())
@@ -46,8 +46,9 @@ internal sealed class ServerEventMerger
             passed.Add(Release(key));
         if (!_groups.TryGetValue(key, out group))
         {
-            var users = map.SelectAddress(server.Address).Where(each => map.IsKnownByAddress(new(each.Backend, each.Server.Name))).ToList();
-            var wait = users.Max(each => CheckTimes.LongestReaction(map.FindBackend(each.Backend)!.CheckOf(each.Server)));
+            var users = map.SelectAddress(server.Address)
+                .Where(each => map.IsKnownByAddress(new(each.Backend, each.Server.Name)) && !map.SharesServers(each.Backend)).ToList();
+            var wait = users.Max(each => map.FindBackend(each.Backend)!.CheckOf(each.Server)?.LongestReaction() ?? TimeSpan.Zero);
             var due = now + (wait < MaxWait ? wait : MaxWait);
             group = _groups[key] = new Group(change with { Subject = server.Address }, [.. users.Select(each => each.Backend)], due);
         }

@@ -223,14 +223,14 @@ internal sealed class ServerCheck(
             if (_state != HealthState.Starting || InitialCheckPolicy.IsReportedIndividually(state, backend.Servers.Length))
             {
                 log.Info(
-                    "{0}/{1}: {2} to {3}: {4}", backend.Name, server.Name, DisplayText.Format(_state), DisplayText.Format(state),
+                    "{0}: {1} to {2}: {3}", backend.Describe(server), DisplayText.Format(_state), DisplayText.Format(state),
                     DisplayText.Format(last));
             }
         }
 
         if (last.Warning.Length > 0 && last.Warning != _warning)
         {
-            log.Warning("{0}/{1}: {2}", backend.Name, server.Name, last.Warning);
+            log.Warning("{0}: {1}", backend.Describe(server), last.Warning);
             _warning = last.Warning;
         }
 

@@ -57,7 +57,7 @@ public static class ClusterMessages
         /// <summary>A hash of the sender's copy of the state set by operator commands. Null if the sender runs release 0.1.</summary>
         public long? IntentDigest { get; init; }
 
-        /// <summary>All backends that have no usable server on the node, sorted. Null from release 0.2.</summary>
+        /// <summary>All backends that have no usable server or no readable folder on the node. Null from release 0.2.</summary>
         public ImmutableArray<string>? EmptyBackends { get; init; }
 
         /// <summary>The sender's clock when it built the report, in Unix milliseconds. Null from release 0.2.</summary>

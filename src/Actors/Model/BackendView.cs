@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Net.Health;
+using HaActors.Net.Model;
 
 namespace HaActors.Actors.Model;
 
@@ -9,6 +10,9 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
 {
     /// <summary>The name of the site that it belongs to, or empty.</summary>
     public string Site { get; init; } = "";
+
+    /// <summary>True for a path that only repeats the servers of its site.</summary>
+    public bool SharesServers { get; init; }
 
     /// <summary>True if it belongs to a site, and the nodes at which the site's clients arrive can all serve it.</summary>
     public bool ServesClients { get; init; }
@@ -23,5 +27,5 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
 public sealed record ServerView(string Name, string Address, HealthState Health, ServerCondition Condition, DateTimeOffset Since)
 {
     /// <summary>True if the operator wrote only its address, and the name is generated.</summary>
-    public bool IsNamedByAddress => ServiceMap.IsNamedByAddress(Name, Address);
+    public bool IsNamedByAddress => ServerSettings.IsGeneratedName(Name, Address);
 }

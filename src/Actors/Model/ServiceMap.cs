@@ -12,15 +12,11 @@ namespace HaActors.Actors.Model;
 /// </summary>
 public sealed class ServiceMap
 {
-    // A generated name of this length ends in a hash.
-    private const int MaxNameLength = 63;
-    private const int HashLength = 9;
-
     private static readonly ConditionalWeakTable<ServiceSettings, ServiceMap> Maps = [];
 
     private readonly ServiceSettings _settings;
     private readonly Dictionary<string, BackendSettings> _backends;
-    private readonly Dictionary<string, (SiteSettings Site, string Title)> _paths = [];
+    private readonly Dictionary<string, SiteSettings> _sites;
     private readonly ILookup<string, FrontendSettings> _frontends;
     private readonly Lazy<ILookup<string, VipSettings>> _vips;
     private readonly Lazy<Dictionary<(string Backend, string Server), ServerSettings>> _servers;
@@ -29,13 +25,7 @@ public sealed class ServiceMap
     {
         _settings = settings;
         _backends = settings.Backends.ToDictionary(backend => backend.Name);
-        foreach (var site in settings.Sites)
-        {
-            // The site itself comes last, so it names a backend that it shares with its paths.
-            foreach (var path in site.Paths)
-                _paths[path.Backend] = (site, site.Name + path.Prefix);
-        }
-
+        _sites = settings.Sites.SelectMany(site => site.Backends, (site, backend) => (backend, site)).ToDictionary();
         _frontends = settings.Frontends.SelectMany(frontend => frontend.ServedBackends().Distinct(), (frontend, name) => (frontend, name))
             .ToLookup(each => each.name, each => each.frontend);
         _vips = new(() => settings.Frontends
@@ -50,27 +40,15 @@ public sealed class ServiceMap
     /// <summary>Returns the map of these settings, which is built only once.</summary>
     public static ServiceMap Of(ServiceSettings settings) => Maps.GetValue(settings, each => new ServiceMap(each));
 
-    /// <summary>Whether a server's name was generated from its address, as for the entries of a list of addresses.</summary>
-    public static bool IsNamedByAddress(string name, string address)
-    {
-        var written = Letters(address);
-        return name.Contains('_') && (name.Length == MaxNameLength
-            ? written.StartsWith(Letters(name[..^HashLength]), StringComparison.OrdinalIgnoreCase)
-            : written.Equals(Letters(name), StringComparison.OrdinalIgnoreCase));
-
-        static string Letters(string text) => string.Concat(text.Where(char.IsAsciiLetterOrDigit));
-    }
-
     public BackendSettings? FindBackend(string name) => _backends.GetValueOrDefault(name);
 
     public ServerSettings? FindServer(string backend, string server) => _servers.Value.GetValueOrDefault((backend, server));
 
     /// <summary>Returns null if the backend belongs to no site.</summary>
-    public SiteSettings? SiteOf(string backend) => _paths.GetValueOrDefault(backend).Site;
+    public SiteSettings? SiteOf(string backend) => _sites.GetValueOrDefault(backend);
 
     /// <summary>The backends of a site's paths, and last its own.</summary>
-    public IEnumerable<string> BackendsOf(SiteSettings site) =>
-        site.Paths.Select(path => path.Backend).Reverse().Distinct().Reverse().Where(_backends.ContainsKey);
+    public IEnumerable<string> BackendsOf(SiteSettings site) => site.Backends.Where(_backends.ContainsKey);
 
     /// <summary>The frontends that can route to a backend.</summary>
     public IEnumerable<FrontendSettings> FrontendsOf(string backend) => _frontends[backend];
@@ -78,19 +56,22 @@ public sealed class ServiceMap
     /// <summary>The VIPs on which a frontend accepts clients.</summary>
     public IEnumerable<VipSettings> VipsOf(FrontendSettings frontend) => _vips.Value[frontend.Name];
 
-    /// <summary>The site and path of a backend, such as <c>shop.example.com/api</c>, or else its name.</summary>
-    public string TitleOf(string backend) => _paths.TryGetValue(backend, out var path) ? path.Title : backend;
+    /// <summary>Whether a backend is a path that only repeats the servers of its site.</summary>
+    public bool SharesServers(string backend) => FindBackend(backend)?.SharesServersOf is not null;
 
-    /// <summary>The address of a server that has a generated name, or else its name.</summary>
-    public string TitleOf(string backend, string server) =>
-        FindServer(backend, server) is { } known && IsNamedByAddress(server, known.Address) ? known.Address : server;
+    /// <inheritdoc cref="BackendSettings.Title"/>
+    public string TitleOf(string backend) => FindBackend(backend)?.Title ?? backend;
 
-    /// <summary>Whether messages name a server by its address: the servers of sites, and those with a generated name.</summary>
-    public bool IsKnownByAddress(ServerName name) => SiteOf(name.Backend) is not null || TitleOf(name.Backend, name.Server) != name.Server;
+    /// <inheritdoc cref="ServerSettings.Title"/>
+    public string TitleOf(string backend, string server) => FindServer(backend, server)?.Title ?? server;
 
-    /// <summary>Names a server with its backend: <c>app/s1</c>, or <c>shop.example.com 10.0.0.21:8080</c>.</summary>
+    /// <inheritdoc cref="BackendSettings.KnowsByAddress"/>
+    public bool IsKnownByAddress(ServerName name) =>
+        FindServer(name.Backend, name.Server) is { } known && _backends[name.Backend].KnowsByAddress(known);
+
+    /// <inheritdoc cref="BackendSettings.Describe(ServerSettings)"/>
     public string Describe(string backend, string server) =>
-        IsKnownByAddress(new(backend, server)) ? $"{TitleOf(backend)} {TitleOf(backend, server)}" : $"{backend}/{server}";
+        FindServer(backend, server) is { } known ? _backends[backend].Describe(known) : $"{TitleOf(backend)}/{server}";
 
     /// <summary>Returns the backend that has this name or title. Returns other text unchanged.</summary>
     public string ResolveBackend(string text) => SelectBackends(text).LastOrDefault(text);
@@ -104,6 +85,8 @@ public sealed class ServiceMap
     {
         if (_backends.ContainsKey(text))
             return [text];
+        if (_settings.Backends.FirstOrDefault(each => each.Title == text && SiteOf(each.Name)?.Name != text) is { } exact)
+            return [exact.Name];
 
         var host = text.Split('/')[0];
         var prefix = text[host.Length..].TrimEnd('/');

@@ -43,6 +43,7 @@ public sealed record LocalStatus(
             settings, [.. problems.Where(problem => problem.Kind == ServiceProblems.Listen).Select(problem => problem.Subject)]);
         return report with
         {
+            EmptyBackends = report.EmptyBackends?.AddRange(Problems.UnreadableFolders),
             Problems = ReportedProblems.ToReported(problems),
             Observed = new StatusMessages.WireReport(
                 wire.OwnAddresses,

@@ -41,6 +41,6 @@ internal sealed class SiteLosses(TimeProvider time)
         return [.. _settled.Select(loss => loss.Node).Except(before)];
     }
 
-    private static TimeSpan SettleTimeOf(BackendSettings backend) =>
-        backend.Servers.Select(server => CheckTimes.LongestReaction(backend.CheckOf(server)) + ReportDelay).Append(MinSettleTime).Max();
+    private static TimeSpan SettleTimeOf(BackendSettings backend) => backend.Servers
+        .Select(server => (backend.CheckOf(server)?.LongestReaction() ?? TimeSpan.Zero) + ReportDelay).Append(MinSettleTime).Max();
 }

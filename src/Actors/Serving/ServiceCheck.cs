@@ -78,8 +78,11 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
     {
         var backends = report.EmptyBackends
             ?? settings.Backends.Select(backend => backend.Name).Where(name => snapshot.Health.AreAllServersDown(report.Node, name));
-        return backends.Select(
-            name => ForBackend(new(FaultKind.Servers, report.Node, $"has no usable server in {_map.TitleOf(name)}", []), name));
+        return backends.Select(name => ForBackend(
+            _map.FindBackend(name)?.Http.Folder is null
+                ? new(FaultKind.Servers, report.Node, $"has no usable server in {_map.TitleOf(name)}", [])
+                : new(FaultKind.Folder, report.Node, $"cannot read the folder of {_map.TitleOf(name)}", []),
+            name));
     }
 
     private ServiceFault? Interpret(string node, StatusMessages.ReportedProblem problem)
@@ -103,7 +106,6 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
                     && (missing.ConfigKey == "acme" || !HasUsableCertificate(node, each))),
             ServiceProblems.OutdatedRevision =>
                 new(FaultKind.Revision, node, "does not run the site's revision", [.. settings.Vips.Select(vip => vip.Name)]),
-            ServiceProblems.Folder => ForBackend(Fault(FaultKind.Folder, $"cannot read the folder of {_map.TitleOf(subject)}"), subject),
             ServiceProblems.FailedRequests when subject.Split(' ') is ["backend", var backend] =>
                 ForBackend(Fault(FaultKind.Requests, $"fails requests to {RequestMonitor.Describe(_map, backend)}"), backend),
             ServiceProblems.FailedRequests =>

@@ -29,9 +29,6 @@ public static class ServiceProblems
     /// <summary>The node knows of a revision that conflicts with its own.</summary>
     public const string RevisionFork = "revision-fork";
 
-    /// <summary>A backend's folder cannot be read. Subject: the backend's name.</summary>
-    public const string Folder = "folder";
-
     /// <summary>Requests have shown that a server fails. Subject: its address. The node still serves.</summary>
     public const string SuspectServer = "suspect-server";
 

@@ -69,6 +69,7 @@ internal sealed class ServiceSurvey
         return new BackendView(backend, _map.TitleOf(backend), [.. servers])
         {
             Site = site?.Name ?? "",
+            SharesServers = _map.SharesServers(backend),
             ServesClients = site is not null && !EntryNodesOf(backend).Any(node => Fails(node, backend)),
         };
     }

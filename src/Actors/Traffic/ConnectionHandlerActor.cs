@@ -89,17 +89,17 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
     private void LogFaults(ServerCounters server, long timestamp)
     {
         if (server.HandshakeFault is { } fault && _handshakes.TryReport(server.Server, server.HandshakeErrors, fault, timestamp))
-            _log.Warning("{0}/{1}: TLS handshake failed: {2}; {3} so far", _backend.Name, server.Server, fault, server.HandshakeErrors);
+            _log.Warning("{0}: TLS handshake failed: {1}; {2} so far", _backend.Describe(server.Server), fault, server.HandshakeErrors);
 
         if (server.ResponseFault is { } reason && _responses.TryReport(server.Server, server.InvalidResponses, reason, timestamp))
-            _log.Warning("{0}/{1}: invalid HTTP response: {2}; {3} so far", _backend.Name, server.Server, reason, server.InvalidResponses);
+            _log.Warning("{0}: invalid HTTP response: {1}; {2} so far", _backend.Describe(server.Server), reason, server.InvalidResponses);
 
         if (!_ports.TryReport(server.Server, server.NoPorts, "", timestamp))
             return;
 
         var shortage = $"this node has no free ports for connections to the server ({server.NoPorts} failed). Widen "
             + "net.ipv4.ip_local_port_range, set net.ipv4.tcp_tw_reuse = 1 or add servers";
-        _log.Warning("{0}/{1}: {2}", _backend.Name, server.Server, shortage);
+        _log.Warning("{0}: {1}", _backend.Describe(server.Server), shortage);
         Context.Parent.Tell(new EventMessages.WarningRaised($"{_backend.Name}/{server.Server}", shortage));
     }
 
@@ -141,7 +141,7 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
         var open = OpenSessions;
         if (open > 0)
         {
-            _log.Warning("Backend {0}: closing {1} sessions that exceeded the drain timeout", _backend.Name, open);
+            _log.Warning("Backend {0}: closing {1} sessions that exceeded the drain timeout", _backend.Title, open);
             _dataPlane.KillSessions(new SessionFilter(Backend: _backend.Name));
         }
 

@@ -33,6 +33,7 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigReadContext rea
         // Each path follows the one that encloses it.
         foreach (var route in site.Routes.Reverse())
         {
+            _backends[route.Path.Backend] = _backends[route.Path.Backend] with { Title = site.Hosts[0].Text + route.Path.Prefix };
             if (identities.Count > 0)
                 ChangeRoute(route.Path.Backend, settings => settings with { IdentityHeaders = [.. identities] });
             if (route.Parent is not null)

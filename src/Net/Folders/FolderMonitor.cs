@@ -22,7 +22,7 @@ public sealed partial class FolderMonitor(NodeProblems problems, Func<IEnumerabl
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<StaticFolder, Health> _folders = [];
-    private Dictionary<string, string> _reported = [];
+    private Dictionary<string, (string Title, string Fault)> _reported = [];
     private long _tick;
 
     public async Task RunAsync(Task stop)
@@ -46,7 +46,7 @@ public sealed partial class FolderMonitor(NodeProblems problems, Func<IEnumerabl
         CollectResults();
         StartProbes();
         Report(served.Where(backend => _folders[backend.Http.Folder!].Fault is not null)
-            .ToDictionary(backend => backend.Name, backend => _folders[backend.Http.Folder!].Fault!));
+            .ToDictionary(backend => backend.Name, backend => (backend.Title, _folders[backend.Http.Folder!].Fault!)));
     }
 
     private void CollectResults()
@@ -76,19 +76,20 @@ public sealed partial class FolderMonitor(NodeProblems problems, Func<IEnumerabl
         }
     }
 
-    private void Report(Dictionary<string, string> faults)
+    private void Report(Dictionary<string, (string Title, string Fault)> faults)
     {
+        problems.UnreadableFolders = [.. faults.Keys.Order(StringComparer.Ordinal)];
         foreach (var backend in _reported.Keys.Except(faults.Keys))
         {
             problems.Clear(ProblemKind, backend);
-            LogRecovered(logger, backend);
+            LogRecovered(logger, _reported[backend].Title);
         }
 
-        foreach (var (backend, fault) in faults)
+        foreach (var (backend, (title, fault)) in faults)
         {
-            if (_reported.GetValueOrDefault(backend) != fault)
-                LogFault(logger, backend, fault);
-            problems.Raise(ProblemKind, backend, $"backend {backend}: {fault}.", ProblemSeverity.Bad);
+            if (_reported.GetValueOrDefault(backend).Fault != fault)
+                LogFault(logger, title, fault);
+            problems.Raise(ProblemKind, backend, $"{(title == backend ? $"backend {backend}" : title)}: {fault}.", ProblemSeverity.Bad);
         }
 
         _reported = faults;

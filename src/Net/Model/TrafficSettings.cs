@@ -194,6 +194,9 @@ public sealed record BackendSettings(
     /// </summary>
     public string? SharesServersOf { get; init; }
 
+    /// <summary>Its name in messages: the site and path that it serves, such as <c>shop.example.com/api</c>, or else its name.</summary>
+    public string Title { get => field ?? Name; init; }
+
     /// <summary>The programs to run when a server changes state.</summary>
     public NotifySettings Notify { get; init; } = NotifySettings.None;
 
@@ -210,6 +213,16 @@ public sealed record BackendSettings(
     /// False if the backend has neither servers nor discovery. The rules of such a backend generate all of its responses.
     /// </summary>
     public bool NeedsServers => !Servers.IsEmpty || Discovery is not null;
+
+    /// <summary>Whether messages name a server by its address: the servers of sites, and those with a generated name.</summary>
+    public bool KnowsByAddress(ServerSettings server) => Title != Name || server.Title != server.Name;
+
+    /// <summary>Names a server with its backend: <c>app/s1</c>, or <c>shop.example.com 10.0.0.21:8080</c>.</summary>
+    public string Describe(ServerSettings server) => KnowsByAddress(server) ? $"{Title} {server.Title}" : $"{Name}/{server.Name}";
+
+    /// <summary>Like <see cref="Describe(ServerSettings)"/>, also for a server that has been removed.</summary>
+    public string Describe(string server) =>
+        Servers.FirstOrDefault(each => each.Name == server) is { } known ? Describe(known) : $"{Title}/{server}";
 
     /// <summary>The check that probes a server; null for none.</summary>
     public CheckSettings? CheckOf(ServerSettings server) => server.Health.Track.IsEmpty ? server.Health.Check ?? Check : null;
@@ -252,6 +265,21 @@ public record ServerSettings(string Name, string Host, int Port, int Weight, boo
 
     /// <summary>The number of servers in its template.</summary>
     public int TemplateSize { get; init; }
+
+    /// <summary>Its name in messages: the address if the name was generated from it, as in a list of addresses; or else the name.</summary>
+    [JsonIgnore]
+    public string Title => IsGeneratedName(Name, Address) ? Address : Name;
+
+    /// <summary>Whether a server's name is its address with other characters replaced. The longest names end in a hash instead.</summary>
+    public static bool IsGeneratedName(string name, string address)
+    {
+        const int maxLength = 63, hashLength = 9;
+        return name.Contains('_') && (name.Length == maxLength
+            ? Letters(address).StartsWith(Letters(name[..^hashLength]), StringComparison.OrdinalIgnoreCase)
+            : Letters(address).Equals(Letters(name), StringComparison.OrdinalIgnoreCase));
+
+        static string Letters(string text) => string.Concat(text.Where(char.IsAsciiLetterOrDigit));
+    }
 
     /// <summary>The name passed to the resolver.</summary>
     public string Lookup => IsUnixSocket ? "127.0.0.1" : AddressPosition == 0 ? Host : $"{Host}/{AddressPosition}/{TemplateSize}";

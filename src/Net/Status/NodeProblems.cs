@@ -24,6 +24,9 @@ public sealed class NodeProblems(TimeProvider time)
     /// <summary>Raised on the caller's thread when a problem appears, changes its severity or is cleared; not when one expires.</summary>
     public event Action? Changed;
 
+    /// <summary>The backends whose folder cannot be read, sorted. Unlike the problems, this list has no limit.</summary>
+    public ImmutableArray<string> UnreadableFolders { get; set; } = [];
+
     /// <summary>The problems that are neither cleared nor expired, ordered by kind and subject.</summary>
     public ImmutableArray<Problem> Current
     {

@@ -9,8 +9,9 @@ namespace HaActors.Actors.Tests.Commands;
 public sealed class AddressCommandTests
 {
     private OperatorIntent _intent = OperatorIntent.Empty;
+    private ServiceSettings _settings = SampleSites.Settings;
 
-    private IntentCommands Commands => new(SampleSites.Settings, Snapshots.Of(1) with { Intent = _intent });
+    private IntentCommands Commands => new(_settings, Snapshots.Of(1) with { Intent = _intent });
 
     [Theory]
     [InlineData("a", SampleSites.First, "a1")]
@@ -44,6 +45,18 @@ public sealed class AddressCommandTests
         Assert.Equal(("a1 c1", "b1"), (In(AdminState.Drain), In(AdminState.Maint)));
         Run(Commands.DrainAddress(new("10.0.0.21", false)));
         Assert.Equal(("", "b1"), (In(AdminState.Drain), In(AdminState.Maint)));
+    }
+
+    [Fact]
+    public void Path_that_shares_the_servers_of_its_site_is_set_only_if_it_was_before()
+    {
+        _settings = _settings with { Backends = _settings.Backends.SetItem(1, _settings.Backends[1] with { SharesServersOf = "a" }) };
+
+        Run(Commands.DrainAddress(new("10.0.0.21", true)));
+        Assert.Equal("a1 c1", In(AdminState.Drain));
+        Run(Commands.SetServer(new("b", SampleSites.First, AdminState.Drain, null)));
+        Run(Commands.DrainAddress(new("10.0.0.21", false)));
+        Assert.Equal("", In(AdminState.Drain));
     }
 
     private string Run(IntentCommand command)

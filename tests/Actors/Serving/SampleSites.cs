@@ -20,7 +20,7 @@ internal static class SampleSites
     public static ServiceSettings Settings { get; } = Samples.Settings("h1", Samples.Vips(1)) with
     {
         Frontends = [Samples.Frontend with { Backend = "a", ServerNames = [new("b.test", "b"), new("c.test", "c")] }],
-        Backends = [.. Names.Select(name => Backend with { Name = name })],
+        Backends = [.. Names.Select(name => Backend with { Name = name, Title = $"{name}.test" })],
         Sites = [.. Names.Select(name => new SiteSettings([$"{name}.test"], false, [new("", name)]))],
     };
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
@@ -5,11 +6,13 @@ using HaActors.Actors.Model;
 using HaActors.Actors.Serving;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
+using HaActors.Net.Status;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Serving;
 
 /// <summary>The state of the site a.test as h1 sees it. h2 owns the VIP.</summary>
-public sealed class ServiceSurveyTests
+public sealed class ServiceSurveyTests : VirtualTimeTest
 {
     private static readonly ClusterSnapshot Healthy = Snapshots.Of(2).Owning("h2", "v1").Failing("h1", "").Failing("h2", "");
 
@@ -33,13 +36,33 @@ public sealed class ServiceSurveyTests
     public void Site_is_down_while_its_vip_has_no_owner() => Assert.Equal(SiteState.Down, Survey(Healthy.Owning("h2")).State);
 
     [Theory]
-    [InlineData("folder", "a", SiteState.Down)]
     [InlineData("listen", "www", SiteState.Down)]
     [InlineData("no-worker", "", SiteState.Down)]
     [InlineData("failed-requests", "backend a", SiteState.Partial)]
-    [InlineData("folder", "b", SiteState.Up)]
+    [InlineData("failed-requests", "backend b", SiteState.Up)]
     public void Problem_of_the_owner_counts_for_the_sites_that_it_affects(string kind, string subject, SiteState state) =>
         Assert.Equal(state, Survey(Healthy.Reporting("h2", report => report with { Problems = [new(kind, subject, true, "", 0)] })).State);
+
+    [Fact]
+    public void Every_unreadable_folder_counts_although_problems_are_limited()
+    {
+        var names = Enumerable.Range(0, 2 * NodeProblems.MaxPerKind).Select(i => $"f{i}").ToImmutableArray();
+        var folder = new StaticFolder("/srv", "", "");
+        var settings = SampleSites.Settings with
+        {
+            Vips = [],
+            Backends = [.. names.Select(name => Samples.Backend with { Name = name, Servers = [], Http = new() { Folder = folder } })],
+            Sites = [.. names.Select(name => new SiteSettings([name], false, [new("", name)]))],
+        };
+        Services.Problems.UnreadableFolders = names.RemoveAt(0);
+        var snapshot = Healthy.Reporting("h1", report => Services.LocalStatus.AddTo(report, settings, Healthy));
+
+        var service = new ServiceSurvey(settings, snapshot, new Dictionary<string, HealthMessages.BackendChanged>(), snapshot.Owners())
+            .Build();
+
+        Assert.Equal("f0", Assert.Single(service.Sites, site => site.IsServed).Name);
+        Assert.All(service.Faults, fault => Assert.Equal(FaultKind.Folder, fault.Kind));
+    }
 
     [Fact]
     public void Site_behind_a_drained_frontend_is_closed() => Assert.Equal(

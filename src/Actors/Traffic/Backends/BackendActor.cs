@@ -159,11 +159,11 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             if (now.Failure.Length > 0 && before.Failure.Length == 0)
             {
                 _log.Warning(
-                    "{0}/{1}: {2}{3}", _backend.Name, server.Name, now.Failure, now.Address is null ? "" : $"; {now.Address} stays in use");
+                    "{0}: {1}{2}", _backend.Describe(server), now.Failure, now.Address is null ? "" : $"; {now.Address} stays in use");
             }
             else if (now is { Failure.Length: 0, Address: { } address } && (before.Failure.Length > 0 || !address.Equals(before.Address)))
             {
-                _log.Info("{0}/{1}: {2} is {3}", _backend.Name, server.Name, server.Host, now.Address);
+                _log.Info("{0}: {1} is {2}", _backend.Describe(server), server.Host, now.Address);
             }
         }
 
@@ -249,7 +249,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             catch (ListenException e)
             {
                 // The backend was valid when the configuration was read, so keep the previous pool. The next server change tries again.
-                _log.Error("{0}: {1}; its previous servers stay in use", _backend.Name, e.Message);
+                _log.Error("{0}: {1}; its previous servers stay in use", _backend.Title, e.Message);
             }
         }
 
@@ -326,16 +326,16 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     // A change of weights alone is not logged.
     private void LogPoolChange(ServerPool pool)
     {
-        if (!_backend.NeedsServers)
+        if (!_backend.NeedsServers || _backend.SharesServersOf is not null)
             return;
         if (pool.Servers.IsEmpty && _pool is not { Servers.IsEmpty: true })
-            _log.Warning("Backend {0} has no usable server", _backend.Name);
+            _log.Warning("Backend {0} has no usable server", _backend.Title);
         else if (_pool is null || !_pool.Servers.Select(server => server.Name).SequenceEqual(pool.Servers.Select(server => server.Name)))
-            _log.Info("Backend {0} uses {1}", _backend.Name, Names());
+            _log.Info("Backend {0} uses {1}", _backend.Title, Names());
 
         string Names() => InitialCheckPolicy.ShouldSummarize(pool.Servers.Length)
             ? $"{pool.Servers.Length} of {_backend.Servers.Length} servers"
-            : string.Join(' ', pool.Servers.Select(server => server.Name));
+            : string.Join(' ', pool.Servers.Select(server => server.Title));
     }
 
     private void SetOverrides(OverrideTable overrides)
@@ -345,7 +345,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             var (before, now) = (_admin.Overrides.StateOf(_backend.Name, server.Name, server.Disabled),
                 overrides.StateOf(_backend.Name, server.Name, server.Disabled));
             if (before != now)
-                _log.Info("{0}/{1}: {2}, was {3}", _backend.Name, server.Name, now.ToKeyword(), before.ToKeyword());
+                _log.Info("{0}: {1}, was {2}", _backend.Describe(server), now.ToKeyword(), before.ToKeyword());
             if (before == AdminState.Maint && now != AdminState.Maint)
                 RecheckIfDown(server);
         }

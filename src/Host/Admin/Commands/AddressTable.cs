@@ -29,17 +29,18 @@ internal static class AddressTable
         var addresses = from backend in service.Backends
                         from server in backend.Servers
                         from row in rowsOf[(backend.Name, server.Name)]
-                        group (backend.Title, View: server, Row: row) by server.Address into same
+                        group (backend.Title, backend.SharesServers, View: server, Row: row) by server.Address into same
+                        let own = same.Where(each => !each.SharesServers).ToList()
                         let first = same.First().View.Condition
                         select new AddressRow(
                             same.Key,
                             same.All(each => each.View.Condition == first) ? first.ToKeyword() : "mixed",
-                            $"{same.Count(each => each.View.Condition == ServerCondition.Usable)}/{same.Count()}",
+                            $"{own.Count(each => each.View.Condition == ServerCondition.Usable)}/{own.Count}",
                             same.Sum(each => each.Row.Sessions),
                             same.Sum(each => each.Row.Total),
                             DisplayText.Format(same.Max(each => each.View.Since)),
                             same.MaxBy(each => each.View.Condition == ServerCondition.Down).Row.Check,
-                            NameList.Format(same.Select(each => each.Title), MaxNames));
+                            NameList.Format(own.Select(each => each.Title), MaxNames));
         return [.. addresses];
     }
 }

@@ -106,8 +106,12 @@ internal sealed class ServerConsole(NodeConsole console)
                 ? drained with { Text = $"{address} has no sessions" }
                 : new CommandResult(false, $"{address} {busy} after {timeout} and stays drained.");
 
-            async Task<bool> IsDrainedAsync() => (await Task.WhenAll(servers.Select(each => GetStatusAsync(each.Backend, each.Name))))
-                .All(each => each.Admin != AdminState.Ready);
+            async Task<bool> IsDrainedAsync()
+            {
+                var own = servers.Where(each => !console.Names.SharesServers(each.Backend));
+                var states = await Task.WhenAll(own.Select(each => GetStatusAsync(each.Backend, each.Name)));
+                return states.All(each => each.Admin != AdminState.Ready);
+            }
         });
 
     public Task<CommandResult> UndrainAsync(string address) =>
@@ -127,8 +131,8 @@ internal sealed class ServerConsole(NodeConsole console)
 
     private static string? WarnOfLastServers(StatusMessages.ServiceReport service, HashSet<(string, string)> servers)
     {
-        var emptied = service.Backends.Where(backend =>
-            backend.Servers.Where(server => server.Condition == ServerCondition.Usable).ToList() is { Count: > 0 } usable
+        var emptied = service.Backends.Where(backend => !backend.SharesServers
+            && backend.Servers.Where(server => server.Condition == ServerCondition.Usable).ToList() is { Count: > 0 } usable
             && usable.TrueForAll(server => servers.Contains((backend.Name, server.Name)))).Select(backend => backend.Title).ToList();
         return emptied.Count == 0 ? null : $"No other server is usable for {NameList.Format(emptied)}. New clients are not served there.";
     }

@@ -27,6 +27,7 @@ internal sealed class ServerFindings
         _explained =
         [
             .. _down.Select(each => each.Backend).Where(backend => backend.IsEmpty).Select(backend => backend.Name),
+            .. service.Faults.Where(fault => fault.Kind == FaultKind.Folder).Select(fault => fault.Backend),
             .. service.Sites.SelectMany(site => site.Backends).Where(backend => !backend.Servers.IsEmpty).Select(backend => backend.Name),
         ];
     }

@@ -42,6 +42,10 @@ public sealed record CheckSettings(
     /// </summary>
     public ProxyHeader? SendProxy { get; init; }
 
+    /// <summary>The longest time that the check needs to follow the failure or the return of its server.</summary>
+    public TimeSpan LongestReaction() =>
+        (Inter > DownInter ? Inter : DownInter) + (Math.Max(Fall, Rise) * (FastInter > EffectiveTimeout ? FastInter : EffectiveTimeout));
+
     /// <summary>Returns the server with the check's host, port and PROXY header applied.</summary>
     public ServerSettings TargetOf(ServerSettings server) => server with
     {
