@@ -59,6 +59,17 @@ public sealed class AddressCommandTests
         Assert.Equal("", In(AdminState.Drain));
     }
 
+    [Fact]
+    public void Path_is_set_while_a_node_runs_the_previous_release()
+    {
+        _settings = _settings with { Backends = _settings.Backends.SetItem(1, _settings.Backends[1] with { SharesServersOf = "a" }) };
+        var mixed = Snapshots.Of(2).Reporting("h2", report => report with { Release = "0.3.0" });
+
+        Run(new IntentCommands(_settings, mixed).DrainAddress(new("10.0.0.21", true)));
+
+        Assert.Equal("a1 b1 c1", In(AdminState.Drain));
+    }
+
     private string Run(IntentCommand command)
     {
         _intent = command.Values.Aggregate(_intent, (intent, each) => intent.With(each.Key.Kind, each.Key.Subject, each.Value));

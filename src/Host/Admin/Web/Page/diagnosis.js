@@ -32,7 +32,7 @@ export function errorContent(_, errors) {
 export function routeContent(_, route) {
   if (!route) return ['…'];
   return [html`<p class="bad">${route.problem}</p><dl>${route.rows.map(row =>
-    html`<dt>${row.step}</dt><dd>${row.step === 'rule' ? html`<code>${row.text}</code>` : row.text}</dd>`)}</dl>`];
+    html`<dt>${row.step}</dt><dd>${row.step === 'rule' ? html`<code>${row.text}</code>` : backendTitle(state.tables, row.text)}</dd>`)}</dl>`];
 }
 
 export function frontendConfiguration(name, frontends) {

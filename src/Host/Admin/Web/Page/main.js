@@ -67,7 +67,7 @@ function showVerdict(findings) {
   if (silent || state.problem) findings = [{ level: 3, text: silent ? `no answer from ${state.node || 'this node'} for ${spoken(silent)}` : state.problem }, ...findings];
   if (findings.length === 0) return;
   const level = Math.max(...findings.map(finding => finding.level ?? 0));
-  const parts = findings.map(finding => html`<span data-level="${finding.level ?? 0}" title="${finding.titles}">${findingText(finding)}${since(finding.since, ' for ')}</span>`);
+  const parts = findings.map(finding => html`<span data-level="${finding.level ?? 0}" title="${finding.titles}">${findingText(finding)}</span>`);
   showRows($('#verdict'), parts.map((part, i) => ({ key: i, tag: 'span', cells: [{ tag: 'span', content: part }] })));
   // Announce the findings to screen readers, but only when the text changes rather than on every update.
   const words = findings.map(finding => finding.text).join(', ');
@@ -79,7 +79,8 @@ function showVerdict(findings) {
 
 // Renders a finding. Clicking a finding about one object opens its details; clicking one about several objects toggles the filter that
 // shows only problems.
-function findingText({ kind, subjects = '', titles = '', text }) {
+function findingText({ kind, subjects = '', titles = '', text: words, since: time }) {
+  const text = html`${words}${since(time, ' for ')}`;
   if (kind === 'address') subjects = titles;
   if (kind === 'sites') kind = 'site';
   if (!subjects) return text;

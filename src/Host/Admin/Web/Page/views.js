@@ -91,11 +91,15 @@ export function eventRows(events, tables) {
     cells: [
       { tag: 'span', look: 'when', content: since(event.time) },
       { tag: 'b', content: titleOf(event) },
-      { tag: 'span', look: 'what', content: [' ', ': '].some(gap => event.text.startsWith(event.subject + gap)) ? event.text.slice(event.subject.length + 1).trim() : event.text },
+      { tag: 'span', look: 'what', content: withoutSubject(event) },
       { tag: 'small', content: html`${event.kind}, reported by ${[...nodes].sort(byName).join(', ')}${event.gapMs ? `; ${Math.round(event.gapMs)} ms without an owner` : ''}` },
     ],
   }));
 }
+
+// The subject of a plan is a number, with which its text may begin by chance.
+const withoutSubject = ({ kind, subject, text }) =>
+  kind !== 'plan' && [' ', ': '].some(gap => text.startsWith(subject + gap)) ? text.slice(subject.length + 1).trim() : text;
 
 function eventLook(event) {
   if (event.kind === 'order' || event.kind === 'drain' || event.kind === 'pin') return 'order';
