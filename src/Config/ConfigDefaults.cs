@@ -97,14 +97,22 @@ internal static class ConfigDefaults
 
     private static ConfigScalar? FindGeneratedBind(ConfigObject root, string[] path)
     {
-        if (path is not ["ha", "frontends", "sites-http" or SiteSettings.TlsFrontend, "bind"]
+        if (path is not ["ha", "frontends", var name, "bind"] || FindGeneratedPort(name) is not { } port
             || root.Find(["ha", "sites"]) is not ConfigObject { Fields.IsEmpty: false } sites)
         {
             return null;
         }
 
-        return BlockBuilder.Derive(sites, path[2] == SiteSettings.TlsFrontend ? "*:443" : "*:80");
+        return BlockBuilder.Derive(sites, $"*:{port}");
     }
+
+    private static string? FindGeneratedPort(string frontend) => frontend.Split('-') switch
+    {
+        ["sites", "http"] => "80",
+        ["sites", "https"] => "443",
+        ["sites", "http" or "https", var port] when ushort.TryParse(port, out _) => port,
+        _ => null,
+    };
 
     private static string PrefixOf(string path) => path.TrimEnd('*', '/');
 }

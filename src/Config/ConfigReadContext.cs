@@ -40,6 +40,9 @@ internal sealed class ConfigReadContext
     /// <summary>The routes of sites, by the name of their backend.</summary>
     public Dictionary<string, RouteSettings> Routes { get; } = [];
 
+    /// <summary>The <c>key</c> of sites, by the file of their certificate.</summary>
+    public Dictionary<string, ConfigScalar> SiteKeyFiles { get; } = [];
+
     /// <summary>The paths of the limits that stand for the <c>rate-limit</c> of a site.</summary>
     public HashSet<string> SiteLimits { get; } = [];
 

@@ -71,7 +71,8 @@ internal static class ConfigSchema
 
     /// <summary>True if the key decides which clients or requests are admitted.</summary>
     public static bool ControlsAccess(string[] path) => path is ["ha", "clients" or "userlists", ..] or [.., "acls", _]
-        or [.., "limits", _, _] or [.., "rules" or "connection-rules" or "allow" or "password-file" or "rate-limit"];
+        or [.., "limits", _, _] or [.., "rules" or "connection-rules" or "allow" or "deny" or "password-file" or "forward-auth"]
+        or [.., "rate-limit"];
 
     /// <summary>Returns the kind of the entry that has exactly this path, or null.</summary>
     public static EntryKind? KindOf(string[] path) =>
@@ -87,12 +88,13 @@ internal static class ConfigSchema
     {
         [_, "admin", ..] => false,
         [.., "bind" or "addresses" or "users" or "names" or "name-servers" or "servers"] or [.., "acls", _] => true,
-        ["ha", "sites", _, .., "to" or "aliases"] => true,
+        ["ha", "sites", _, .., "to" or "backup" or "aliases"] => true,
         _ => false,
     };
 
     /// <summary>True for a list in which an item means the same however often it occurs, unlike a rule or a program's argument.</summary>
     public static bool IsSet(string key) => key is "bind" or "to" or "servers" or "allow" or "names" or "server-names" or "alpn"
+        or "deny" or "backup" or "forward-auth-headers" or "trusted-proxies"
         or "certificate" or "certificates" or "ciphers" or "ciphersuites" or "groups" or "track" or "requires" or "eligible"
         or "unicast-peers" or "retry-on" or "algo" or "type" or "expect-rcode" or "capture-request-headers" or "capture-response-headers";
 
@@ -100,11 +102,11 @@ internal static class ConfigSchema
     public static bool IsSecret(string[] path) => path[^1] is "auth" or "viewers" or "body" or "agent-send"
         || Array.Exists(Entries, kind => kind.OnlyPublicKey is { } shown && path[^1] != shown && kind.DepthIn([.. path, ""]) > 0);
 
-    /// <summary>True if the key is the name of a response header.</summary>
-    public static bool IsResponseHeader(string[] path) => path is ["ha", "sites" or "site-defaults", .., "headers", _];
+    /// <summary>True if the key is the name of a header that a site sets.</summary>
+    public static bool IsSiteHeader(string[] path) => path is ["ha", "sites" or "site-defaults", .., "headers" or "request-headers", _];
 
     /// <summary>True if the key holds a request's path and query.</summary>
-    public static bool IsUri(string[] path) => path is [.., "uri"] or ["ha", "sites" or "site-defaults", .., "health"];
+    public static bool IsUri(string[] path) => path is [.., "uri"] or ["ha", "sites" or "site-defaults", .., "health" or "forward-auth"];
 
     private static KeyPattern[] Parse(string[] patterns) => [.. patterns.Select(pattern => new KeyPattern(pattern))];
 }

@@ -123,6 +123,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
+        var withSites = root;
         root = SiteEntries.Add(root, reading, out var sites);
         var top = new Section(reading, root, ReferenceConf.Tree);
         var ha = top.GetSection("ha");
@@ -144,7 +145,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Clients = NetworkListReader.Read(ha.GetSection("clients")),
             Replication = ReplicationReader.Read(ha.GetSection("replication")),
         };
-        services = IdentityHeaders.CopyToBackends(new SiteBinder(services, reading).Bind(sites));
+        services = IdentityHeaders.CopyToBackends(new SiteBinder(services, withSites, interfaces, reading).Bind(sites));
         var log = LogReader.Read(ha.GetSection("log"));
         // Both logs share stdout, and a reader of JSON lines cannot parse text between them.
         if (log.Format == ProcessLogFormat.Json && root.Find(["ha", "log", "sessions", "to"]) is ConfigScalar { Text: "stdout" })

@@ -26,7 +26,7 @@ internal static partial class Secrets
             && RuleSecrets.Hide(path, value, onlyKnownSecrets: false) == value;
         if (!ignoresName && (ConfigSchema.IsSecret(names) || IsSecretName(key)))
             return Hidden;
-        if (ConfigSchema.IsResponseHeader(names) && RuleSecrets.IsSecret(key, onlyKnownSecrets: true))
+        if (ConfigSchema.IsSiteHeader(names) && RuleSecrets.IsSecret(key, onlyKnownSecrets: true))
             return Hidden;
         return key switch
         {

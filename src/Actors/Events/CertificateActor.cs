@@ -50,7 +50,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
             }
         });
         Receive<CheckExpiry>(_ => OnCheckExpiry(InUse(), problems, time.GetUtcNow().UtcDateTime));
-        Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(BuildTable(InUse(), settings.Sites, time.GetUtcNow().UtcDateTime)));
+        Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(BuildTable(InUse(), settings, time.GetUtcNow().UtcDateTime)));
 
         ImmutableArray<CertificateExpiry> InUse() =>
             [.. CertificateExpiry.ListAll(settings, live.Resolve).Append(cluster).OfType<CertificateExpiry>()];
@@ -84,10 +84,10 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
     private static string Format(DateTime time) => DisplayText.Format(new DateTimeOffset(time, TimeSpan.Zero));
 
     private AdminMessages.CertificateTable BuildTable(
-        ImmutableArray<CertificateExpiry> certificates, ImmutableArray<SiteSettings> sites, DateTime now) =>
+        ImmutableArray<CertificateExpiry> certificates, ServiceSettings settings, DateTime now) =>
         new([.. certificates.Select(each => RowOf(each, now))])
         {
-            Sites = SiteCertificates.Find(sites, certificates)
+            Sites = SiteCertificates.Find(settings, certificates)
                 .ToImmutableDictionary(each => each.Site, each => RowOf(each.Certificate, now)),
         };
 

@@ -8,19 +8,29 @@ namespace HaActors.Actors.Events;
 internal static class SiteCertificates
 {
     /// <summary>
-    /// Returns, by site name, the certificate that has the site's name, or else a wildcard for it. Of several, it returns the one that
-    /// expires first. A site without TLS or without such a certificate is omitted.
+    /// Returns, by site name, the site's own certificate, or else one that has its name, or else a wildcard for it. Of several, it returns
+    /// the one that expires first. A site without TLS or without such a certificate is omitted.
     /// </summary>
+    /// <param name="certificates">Those of each frontend are in its order.</param>
     public static IEnumerable<(string Site, CertificateExpiry Certificate)> Find(
-        ImmutableArray<SiteSettings> sites, ImmutableArray<CertificateExpiry> certificates)
+        ServiceSettings settings, ImmutableArray<CertificateExpiry> certificates)
     {
-        var byName = certificates.Where(certificate => certificate.Subject == SiteSettings.TlsFrontend)
-            .SelectMany(certificate => certificate.Names, (certificate, name) => (Name: name, Certificate: certificate))
-            .ToLookup(each => each.Name, each => each.Certificate, StringComparer.OrdinalIgnoreCase);
-        return from site in sites
-               where site.UsesTls
-               let name = byName.Contains(site.Name) ? site.Name : $"*.{site.Name.Split('.', 2)[^1]}"
-               where byName.Contains(name)
-               select (site.Name, byName[name].MinBy(certificate => certificate.Time)!);
+        foreach (var sites in settings.Sites.Where(site => site.UsesTls).GroupBy(site => site.Frontend))
+        {
+            var own = settings.Frontends.FirstOrDefault(frontend => frontend.Name == sites.Key)?.Tls?.OwnCertificates ?? [];
+            var all = certificates.Where(certificate => certificate.Subject == sites.Key).Index().ToList();
+            var byName = all.SelectMany(each => each.Item.Names, (each, name) => (Name: name, Certificate: each))
+                .ToLookup(each => each.Name, each => each.Certificate, StringComparer.OrdinalIgnoreCase);
+            foreach (var site in sites)
+            {
+                var name = site.HostNames.First();
+                var exact = name == SiteSettings.AnyHost ? all.Take(1) : byName[name];
+                var wildcards = byName[$"*.{name.Split('.', 2)[^1]}"];
+                var preferred = exact.Concat(wildcards)
+                    .Where(each => own.GetValueOrDefault(name, []).Contains(each.Index) && each.Item.Time != DateTime.MaxValue);
+                if (new[] { preferred, exact, wildcards }.FirstOrDefault(each => each.Any()) is { } used)
+                    yield return (site.Name, used.MinBy(each => each.Item.Time).Item);
+            }
+        }
     }
 }

@@ -21,7 +21,10 @@ internal static class NetworkListReader
 
     public static ClientLists Read(Section section)
     {
-        var lists = new ClientLists(ReadNetworks(section, "allowed"), ReadNetworks(section, "banned"));
+        var lists = new ClientLists(ReadNetworks(section, "allowed"), ReadNetworks(section, "banned"))
+        {
+            TrustedProxies = ReadNetworks(section, "trusted-proxies"),
+        };
         section.RejectUnknownKeys();
         return lists;
     }

@@ -6,20 +6,20 @@ using HaActors.Net.Model;
 
 namespace HaActors.Config.Sites;
 
-/// <summary>Reads <c>allow</c> and <c>password-file</c>. A value that many routes inherit is read once.</summary>
+/// <summary>Reads <c>allow</c>, <c>deny</c> and <c>password-file</c>. A value that many routes inherit is read once.</summary>
 internal sealed class AccessReader(ConfigReadContext reading)
 {
     private readonly Dictionary<ConfigValue, ImmutableArray<IPNetwork>> _networks = [];
     private readonly Dictionary<ConfigScalar, UserList?> _users = [];
 
-    /// <summary>Returns null if all clients have access. A list that names only an empty file admits none.</summary>
-    public ImmutableArray<IPNetwork>? ReadAllowed(Section route)
+    /// <summary>Returns null if the list is empty, but not if it names an empty file.</summary>
+    public ImmutableArray<IPNetwork>? ReadNetworks(Section route, string key)
     {
-        if (route.GetList("allow").IsEmpty)
+        if (route.GetList(key).IsEmpty)
             return null;
-        var value = route.Find("allow")!;
+        var value = route.Find(key)!;
         if (!_networks.TryGetValue(value, out var networks))
-            _networks[value] = networks = NetworkListReader.ReadNetworks(route, "allow");
+            _networks[value] = networks = NetworkListReader.ReadNetworks(route, key);
         return networks;
     }
 

@@ -15,13 +15,23 @@ internal sealed class RouteReader(string host, PathKey path, ConfigObject block,
         ["to"] = RouteTarget.Servers,
         ["root"] = RouteTarget.Folder,
         ["redirect"] = RouteTarget.Redirect,
+        ["respond"] = RouteTarget.Response,
     };
 
     // The keys that apply to only one kind of target.
     private static readonly (string Key, string Target)[] Options =
-        [("health", "to"), ("sticky", "to"), ("cache", "to"), ("index", "root"), ("fallback", "root")];
+    [
+        ("health", "to"), ("sticky", "to"), ("cache", "to"), ("timeout", "to"), ("request-headers", "to"), ("index", "root"),
+        ("fallback", "root"),
+    ];
 
-    private static readonly string[][] GuardKeys = [["allow"], ["password-file"], ["rules"], ["backend", "rules"]];
+    private static readonly string[][] GuardKeys =
+        [["allow"], ["deny"], ["password-file"], ["forward-auth"], ["respond"], ["rules"], ["backend", "rules"]];
+
+    private static readonly string[] PoolKeys = ["to", "health", "sticky", "cache", "timeout"];
+
+    // The keys of a backend that do not affect how its servers are used.
+    private static readonly string[] RequestKeys = ["rules", "response-rules", "acls", "max-body-size", "compression"];
 
     public bool Responds => Target is not null || block.Find("rules") is not null;
 
@@ -35,6 +45,11 @@ internal sealed class RouteReader(string host, PathKey path, ConfigObject block,
     private RouteReader Owner => HasTarget(block) ? this : parent?.Owner ?? this;
 
     private string? Target => Targets.Keys.FirstOrDefault(key => Owner.Block.Find(key) is not null);
+
+    /// <summary>True for <c>root</c> alone, and also beside <c>to</c>, where the servers get what the folder lacks.</summary>
+    private bool HasFolder => Target is "to" or "root" && Owner.Block.Find("root") is not null;
+
+    private bool IsPlainPath => path is { Text.Length: > 0, Pattern: null };
 
     private bool IsGuarded => parent is not null && (parent.IsGuarded || GuardKeys.Any(key => block.Find(key) is { } set && !IsEmpty(set)));
 
@@ -50,19 +65,27 @@ internal sealed class RouteReader(string host, PathKey path, ConfigObject block,
         var cache = InheritBlock("cache", defaults);
         if (Target == "to")
             AddServers(backend.Set("cache", ReferenceConf.IsDefault(cache) ? null : cache), overrides);
+        if (HasFolder)
+            backend.Set("root", section.Find("root")).Set("index", section.Find("index"));
         if (Target == "root")
-            backend.Set("root", section.Find("root")).Set("index", section.Find("index")).Set("fallback", section.Find("fallback"));
+            backend.Set("fallback", section.Find("fallback"));
+        if (section.GetBool("compress"))
+            backend.Set("compression", new BlockBuilder(block).SetList("algo", [Derive(block, "gzip"), Derive(block, "br")]));
         var rules = InheritList("rules", defaults).ToList();
         backend.SetList("rules", rules).SetList("response-rules", InheritList("response-rules", defaults));
         var passwordFile = section.GetScalar("password-file") is { Text.Length: > 0 } file ? file : null;
         var settings = new RouteSettings(Target is null ? RouteTarget.None : Targets[Target])
         {
-            Allowed = access.ReadAllowed(section),
+            Allowed = access.ReadNetworks(section, "allow"),
+            Denied = access.ReadNetworks(section, "deny") ?? [],
+            Login = TargetReader.ReadLogin(section, out var loginBackend),
+            RequestHeaders = Target == "to" ? ReadHeaders("request-headers", defaults) : [],
+            Response = Target == "respond" ? TargetReader.ReadResponse(section) : null,
             Users = passwordFile is null ? null : access.ReadUsers(passwordFile),
             SiteRuleCount = rules.Count,
             StrippedPrefix = ReadStrippedPrefix(),
-            Location = ReadLocation(),
-            Headers = ReadHeaders(defaults),
+            Location = Target == "redirect" ? TargetReader.ReadLocation(section, mayBeRelative: Owner.IsPlainPath) : "",
+            Headers = ReadHeaders("headers", defaults),
         };
         if (parent is not null)
             section.RejectUnknownKeys();
@@ -70,7 +93,10 @@ internal sealed class RouteReader(string host, PathKey path, ConfigObject block,
         return new SiteRoute(part, settings, SiteEntries.Customize(backend.Build(), overrides, defaults: null))
         {
             Parent = parent?.Name,
+            ChangesPool = PoolKeys.Any(key => block.Find(key) is not null)
+                || (block.Find("backend") is ConfigObject own && !own.Fields.All(field => RequestKeys.Contains(field.Key))),
             PasswordFile = passwordFile,
+            LoginBackend = loginBackend,
         };
     }
 
@@ -78,10 +104,16 @@ internal sealed class RouteReader(string host, PathKey path, ConfigObject block,
 
     private void RejectUnusedKeys()
     {
-        foreach (var key in Targets.Keys.Where(key => IsOwn(key) && key != Target))
+        foreach (var key in Targets.Keys.Where(key => IsOwn(key) && key != Target && !(key == "root" && HasFolder)))
             section.Reading.Fail(block.Find(key)!, $"cannot be combined with {Target}; move one into paths {{ \"/PATH\" {{ ... }} }}");
         foreach (var (key, target) in Options.Where(option => IsOwn(option.Key) && option.Target != Target))
-            section.Reading.Fail(block.Find(key)!, $"needs the key \"{target}\"");
+        {
+            if (key != "index" || !HasFolder)
+                section.Reading.Fail(block.Find(key)!, $"needs the key \"{target}\" as the only target");
+        }
+
+        if (IsOwn("backup") && block.Find("to") is null)
+            section.Reading.Fail(block.Find("backup")!, "needs the key \"to\" beside it");
         if (IsOwn("strip-prefix") && (parent is null || Owner != this))
             section.Reading.Fail(block.Find("strip-prefix")!, "applies only to an entry of paths that has to, root or redirect");
         else if (IsOwn("strip-prefix") && path.Pattern is not null)
@@ -94,36 +126,37 @@ internal sealed class RouteReader(string host, PathKey path, ConfigObject block,
 
     private void AddServers(BlockBuilder backend, ConfigObject? overrides)
     {
-        var encrypts = overrides?.Find(["tls", "enabled"]) is ConfigScalar { Text: "on" or "true" or "yes" };
+        var servers = TargetReader.ReadServers(section, hasBackups: Owner.Block.Find("backup") is not null, out var encrypts);
+        if (encrypts)
+            backend.Set("tls", new BlockBuilder(block).Set("enabled", "on"));
+        encrypts |= overrides?.Find(["tls", "enabled"]) is ConfigScalar { Text: "on" or "true" or "yes" };
+        if (section.GetDuration("timeout", TimeSpan.Zero, TimeSpan.FromHours(24)) > TimeSpan.Zero)
+            backend.Set("timeout-server", section.Find("timeout"));
         var check = new BlockBuilder(block).Set("type", "tcp");
         if (section.GetScalar("health") is { Text.Length: > 0 } uri)
-            check.Set("type", encrypts ? "https" : "http").Set("uri", uri).Set("host", host.Replace("*", "www"));
-        backend.Set("servers", section.Find("to")).Set("check", check).Set("forwarded-for", "on");
+            check.Set("type", encrypts ? "https" : "http").Set("uri", uri).Set("host", CheckHost());
+        backend.Set("servers", servers).Set("check", check).Set("forwarded-for", "on");
         if (!section.GetBool("sticky"))
             return;
         backend.Set("cookie", new BlockBuilder(block).Set("name", $"ha-{Names.ShortHash(Owner.Name)}")
             .Set("indirect", "on").Set("nocache", "on").Set("httponly", "on").Set("secure", usesTls ? "on" : "off"));
     }
 
+    private ConfigScalar? CheckHost() =>
+        SiteSettings.WithoutPort(host) is not SiteSettings.AnyHost and var name ? Derive(block, name.Replace("*", "www")) : null;
+
     private string ReadStrippedPrefix()
     {
-        var strips = Owner.Block.Find("strip-prefix") is null ? Target == "root" : section.GetBool("strip-prefix");
+        // With its prefix, a relative redirect would lead to a path that nobody has meant.
+        var stripsByDefault = Target == "root" || TargetReader.IsRelative(Owner.Block.Find("redirect"));
+        var strips = Owner.Block.Find("strip-prefix") is null ? stripsByDefault : section.GetBool("strip-prefix");
         return strips && Owner.Path.Pattern is null ? Owner.Path.Text : "";
     }
 
-    private string ReadLocation()
-    {
-        if (Target != "redirect" || section.GetScalar("redirect") is not { } url)
-            return "";
-        if (!Uri.TryCreate(url.Text, UriKind.Absolute, out var parsed) || parsed is not { Scheme: "http" or "https", Query: "" })
-            section.Reading.Fail(url, "must be a URL without a query, such as \"https://www.example.com\"");
-        return RuleErrors.ParseOrReport(section.Reading, url, () => ActionSyntax.ValidatePrintable(url.Text)) ?? "";
-    }
-
-    private ImmutableArray<RouteHeader> ReadHeaders(Section defaults)
+    private ImmutableArray<RouteHeader> ReadHeaders(string key, Section defaults)
     {
         var headers = ImmutableArray.CreateBuilder<RouteHeader>();
-        foreach (var (name, value) in InheritBlock("headers", defaults)?.Fields ?? [])
+        foreach (var (name, value) in InheritBlock(key, defaults)?.Fields ?? [])
         {
             if (value is not ConfigScalar scalar)
                 section.Reading.Fail(value, "must be a single value, as in headers { X-Frame-Options = DENY }");

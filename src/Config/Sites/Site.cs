@@ -18,7 +18,7 @@ internal sealed record Site(ImmutableArray<ConfigScalar> Hosts, bool UsesTls, Im
 
     public ConfigScalar? RateLimit { get; init; }
 
-    public SiteSettings ToSettings() => new([.. Hosts.Select(host => host.Text)], UsesTls, [.. Routes.Select(route => route.Path)]);
+    public SiteSettings Settings { get; } = new([.. Hosts.Select(host => host.Text)], UsesTls, [.. Routes.Select(route => route.Path)]);
 }
 
 /// <summary>A site or one of its paths.</summary>
@@ -27,6 +27,12 @@ internal sealed record SiteRoute(SitePath Path, RouteSettings Settings, ConfigOb
 {
     /// <summary>The backend of the path or site that encloses this one; null for the site.</summary>
     public string? Parent { get; init; }
+
+    /// <summary>True if it sets a key that makes it use its servers differently from <see cref="Parent"/>.</summary>
+    public bool ChangesPool { get; init; }
+
+    /// <summary>The keys of the backend of <see cref="RouteSettings.Login"/>.</summary>
+    public ConfigObject? LoginBackend { get; init; }
 
     /// <summary>The source of <see cref="RouteSettings.Users"/>.</summary>
     public ConfigScalar? PasswordFile { get; init; }

@@ -1,9 +1,15 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
 using HaActors.Net.Model;
 
 namespace HaActors.Config.Sites;
 
 /// <summary>Connects the sites with their frontends and backends, after those have been read.</summary>
-internal sealed class SiteBinder(ServiceSettings services, ConfigReadContext reading)
+/// <param name="written">The configuration without the generated entries.</param>
+internal sealed class SiteBinder(ServiceSettings services, ConfigObject written, Interfaces interfaces, ConfigReadContext reading)
 {
     private readonly OrderedDictionary<string, BackendSettings> _backends =
         new(services.Backends.Select(backend => KeyValuePair.Create(backend.Name, backend)));
@@ -28,25 +34,28 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigReadContext rea
 
     private SiteSettings BindBackends(Site site)
     {
-        var identities = site.Routes.SelectMany(route => _backends[route.Path.Backend].Http.Rules)
+        var frontend = services.Frontends.FirstOrDefault(each => each.Name == site.Settings.Frontend);
+        var logins = site.Routes.Select(route => route.Settings.Login).OfType<HttpAction>().Select(login => new HttpRule(null, login));
+        var identities = site.Routes.SelectMany(route => _backends[route.Path.Backend].Http.Rules).Concat(logins)
             .SelectMany(rule => rule.IdentityHeaders()).Distinct().ToList();
         // Each path follows the one that encloses it.
         foreach (var route in site.Routes.Reverse())
         {
             _backends[route.Path.Backend] = _backends[route.Path.Backend] with { Title = site.Hosts[0].Text + route.Path.Prefix };
+            _backends[route.Path.Backend] = WebDefaults.Apply(_backends[route.Path.Backend], frontend);
             if (identities.Count > 0)
                 ChangeRoute(route.Path.Backend, settings => settings with { IdentityHeaders = [.. identities] });
             if (route.Parent is not null)
-                ShareServers(_backends[route.Path.Backend], _backends[route.Parent]);
+                ShareServers(route, _backends[route.Path.Backend], _backends[route.Parent]);
         }
 
         var paths = from route in site.Routes
                     let backend = _backends[route.Path.Backend]
                     select route.Path with { Pool = backend.SharesServersOf ?? backend.Name, Folder = backend.Http.Folder?.Root };
-        return site.ToSettings() with { Paths = [.. paths] };
+        return site.Settings with { Paths = [.. paths] };
     }
 
-    private void ShareServers(BackendSettings backend, BackendSettings parent)
+    private void ShareServers(SiteRoute route, BackendSettings backend, BackendSettings parent)
     {
         if (backend.Servers.IsEmpty || backend.Discovery != parent.Discovery
             || !backend.Servers.Select(server => server.Identity()).SequenceEqual(parent.Servers.Select(server => server.Identity())))
@@ -55,6 +64,9 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigReadContext rea
         }
 
         _backends[backend.Name] = backend with { SharesServersOf = parent.SharesServersOf ?? parent.Name };
+        var isCustomized = new[] { backend, parent }.Any(each => written.Find(["ha", "backends", each.Name]) is not null);
+        if (!route.ChangesPool && !isCustomized && parent.Servers.Any(server => server.MaxConnections > 0))
+            ChangeRoute(backend.Name, settings => settings with { SlotsOf = parent.Http.Route!.SlotsOf ?? parent.Name });
     }
 
     private void ChangeRoute(string name, Func<RouteSettings, RouteSettings> change)
@@ -65,8 +77,8 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigReadContext rea
 
     private FrontendSettings BindFrontend(FrontendSettings frontend, List<Site> sites, ServiceSettings bound)
     {
-        var isTls = frontend.Name == SiteSettings.TlsFrontend;
-        if (isTls ? !sites.Exists(site => site.UsesTls) : frontend.Name != SiteSettings.PlainFrontend)
+        var known = sites.Zip(bound.Sites).Where(site => site.Second.IsKnownTo(frontend.Name)).ToList();
+        if (known.Count == 0 && !(frontend.Name == SiteSettings.PlainFrontend && sites.Exists(site => site.Acme is not null)))
             return frontend;
         if (frontend.Http is not { } http)
         {
@@ -74,10 +86,29 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigReadContext rea
             return frontend;
         }
 
+        ImmutableArray<SiteSettings> own = [.. known.Select(site => site.Second)];
         var tls = frontend.Tls;
-        if (isTls && tls is not null)
-            tls = tls with { OwnCertificates = new SiteCertificateFinder(tls.Certificates, reading).Find(sites, bound.Sites) };
-        var own = isTls ? bound.Sites.RemoveAll(site => !site.UsesTls) : bound.Sites;
-        return frontend with { Http = http with { Sites = own }, Tls = tls };
+        if (tls is not null && frontend.Name != SiteSettings.PlainFrontend)
+        {
+            var finder = new SiteCertificateFinder(tls.Certificates, reading);
+            tls = tls with { OwnCertificates = finder.Find([.. known.Select(site => site.First)]) };
+        }
+
+        return AddIPv6(frontend) with { Http = http with { Sites = own }, Tls = tls };
+    }
+
+    /// <summary>Adds IPv6 to a generated bind, if the machine has it and no other frontend needs the port there.</summary>
+    private FrontendSettings AddIPv6(FrontendSettings frontend)
+    {
+        if (written.Find(["ha", "frontends", frontend.Name, "bind"]) is not null || frontend.Binds is not [var generated]
+            || !interfaces.ByName.Keys.Any(name => interfaces.AddressesOf(name, AddressFamily.InterNetworkV6).Any()))
+        {
+            return frontend;
+        }
+
+        var bind = new IPEndPoint(IPAddress.IPv6Any, generated.Port);
+        return services.Frontends.Any(other => !other.Disabled && other.Binds.Any(bind.Overlaps))
+            ? frontend
+            : frontend with { Binds = [generated, bind], OptionalBinds = [bind] };
     }
 }

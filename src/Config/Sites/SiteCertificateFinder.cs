@@ -19,18 +19,17 @@ internal sealed class SiteCertificateFinder(ImmutableArray<TlsCertificate> certi
     private readonly Dictionary<string, HashSet<int>> _byFile = [];
 
     /// <summary>Returns <see cref="TlsBindSettings.OwnCertificates"/>.</summary>
-    /// <param name="settings">One for each site, in the same order.</param>
-    public ImmutableDictionary<string, ImmutableArray<int>> Find(List<Site> sites, ImmutableArray<SiteSettings> settings)
+    public ImmutableDictionary<string, ImmutableArray<int>> Find(List<Site> sites)
     {
         var found = ImmutableDictionary.CreateBuilder<string, ImmutableArray<int>>();
-        var index = new SiteIndex(settings);
+        var index = new SiteIndex([.. sites.Select(site => site.Settings)]);
         // A wildcard site also serves the names below it that are in the certificates of other sites.
         var namesOf = _byName.Select(name => name.Key).ToLookup(name => index.Find(name)?.Id);
         foreach (var site in sites.Where(site => site.UsesTls))
         {
             List<HashSet<int>> own =
                 site.Acme is null ? [.. site.Certificates.Select(FindFiles)] : [[.. _bySource[$"acme-certificates.{site.Id}"]]];
-            foreach (var name in site.Hosts.Select(host => host.Text).Union(namesOf[site.Id]))
+            foreach (var name in site.Settings.HostNames.Union(namesOf[site.Id]))
             {
                 if (FindCovering(name).Where(each => own.Exists(file => file.Contains(each))).ToList() is [_, ..] covering)
                     found[name] = [.. covering];
@@ -38,8 +37,10 @@ internal sealed class SiteCertificateFinder(ImmutableArray<TlsCertificate> certi
 
             if (own.Exists(file => file.Count == 0))
                 continue;
-            foreach (var host in site.Hosts.Where(host => !found.ContainsKey(host.Text) && !IPAddress.TryParse(host.Text, out _)))
+            foreach (var host in site.Hosts.Select(host => host with { Text = SiteSettings.WithoutPort(host.Text) }))
             {
+                if (found.ContainsKey(host.Text) || host.Text == SiteSettings.AnyHost || IPAddress.TryParse(host.Text, out _))
+                    continue;
                 var isCovered = FindCovering(host.Text).Any();
                 Warn(host, certificates[own[0].Min()], isCovered);
                 if (!isCovered)

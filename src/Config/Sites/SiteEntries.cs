@@ -68,17 +68,21 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
             if (backends.Find(name) is { } other)
                 reading.Fail(route.Backend, $"has the same backend name as {other.Path}: {name}; remove or rename one");
             AddBackend(name, route.Settings, route.Backend);
+            if (route.Settings.Login is { } login)
+                backends.Set(login.Backend, route.LoginBackend);
         }
 
         var empty = new BlockBuilder(_origin).SetList("rules", []).Build();
         AddBackend(SiteSettings.UnknownBackend, new RouteSettings(RouteTarget.None), empty);
-        var frontends = new BlockBuilder(_origin).Set(SiteSettings.PlainFrontend, CreateFrontend(SiteSettings.PlainFrontend, isTls: false));
-        if (sites.Exists(site => site.UsesTls))
-        {
+        if (sites.Exists(site => site.Settings is { UsesTls: true, Port: 0 }))
             AddBackend(SiteSettings.RedirectBackend, new RouteSettings(RouteTarget.Https), empty);
-            frontends.Set(SiteSettings.TlsFrontend, CreateFrontend(SiteSettings.TlsFrontend, isTls: true));
-        }
-
+        var frontends = new BlockBuilder(_origin);
+        var served = sites.ToLookup(site => site.Settings.Frontend);
+        // Port 80 also redirects to HTTPS, and responds to the CA.
+        if (sites.Exists(site => site.Settings.Port == 0 || site.Acme is not null))
+            frontends.Set(SiteSettings.PlainFrontend, CreateFrontend(SiteSettings.PlainFrontend, 80, served[SiteSettings.PlainFrontend]));
+        foreach (var group in served.Where(group => group.Key != SiteSettings.PlainFrontend))
+            frontends.Set(group.Key, CreateFrontend(group.Key, group.First().Settings.Port is > 0 and var port ? port : 443, group));
         return From(ha).Set("frontends", Combine("frontend", frontends)).Set("backends", Combine("backend", backends)).Build();
 
         void AddBackend(string name, RouteSettings route, ConfigObject keys)
@@ -111,9 +115,8 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
         return From(entry).Set("tls", From(tls).SetList("certificates", ItemsOf(tls.Find("certificates")).Union(files.Items))).Build();
     }
 
-    private BlockBuilder CreateFrontend(string name, bool isTls)
+    private BlockBuilder CreateFrontend(string name, int port, IEnumerable<Site> served)
     {
-        var served = sites.FindAll(site => site.UsesTls == isTls);
         var limits = new BlockBuilder(_origin);
         var orders = new BlockBuilder(_origin);
         foreach (var site in served)
@@ -125,8 +128,10 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
             reading.SiteLimits.Add($"ha.frontends.{name}.limits.{site.Id}");
         }
 
-        var files = served.Where(site => site.UsesTls).SelectMany(site => site.Certificates).DistinctBy(file => file.Text);
-        return new BlockBuilder(_origin).Set("mode", "http").Set("bind", isTls ? "*:443" : "*:80")
+        // The first certificate serves the names that no other has.
+        var files = served.Where(site => site.UsesTls).OrderBy(site => site.Settings.HostNames.First() != SiteSettings.AnyHost)
+            .SelectMany(site => site.Certificates).DistinctBy(file => file.Text);
+        return new BlockBuilder(_origin).Set("mode", "http").Set("bind", $"*:{port}")
             .Set("backend", SiteSettings.UnknownBackend)
             // With raw matching from frontend-defaults, another spelling of a path would bypass its password.
             .Set("path-matching", "normalized")

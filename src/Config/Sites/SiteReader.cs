@@ -1,8 +1,7 @@
-using System.Collections.Immutable;
 using System.Text.RegularExpressions;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
-using HaActors.Config.Values;
+using HaActors.Config.Tls;
 
 namespace HaActors.Config.Sites;
 
@@ -38,52 +37,43 @@ internal static partial class SiteReader
     private static Site ReadSite(string name, ConfigObject block, Section defaults, AccessReader access)
     {
         var section = defaults.DefaultsFor(block);
-        var hosts = ReadHosts(section, BlockBuilder.Derive(block, name));
-        var usesTls = section.GetBool("https");
+        var address = SiteName.Read(BlockBuilder.Derive(block, name), section.Reading);
+        var aliases = section.Find("aliases") is null ? [] : section.GetList("aliases");
+        ConfigScalar[] names = [address.Host, .. aliases.Select(alias => SiteName.ReadHost(alias, section.Reading))];
         var certificates = section.GetList("certificate");
+        var lacksCertificate = address.IsForAnyHost && certificates.IsEmpty;
+        var usesTls = section.GetBool("https") && (block.Find("https") is not null || !(lacksCertificate || address.Port == 80));
+        if (usesTls && lacksCertificate)
+            section.Reading.Fail(block.Find("https")!, "needs certificate, because a CA issues none for any host");
+        ReadKey(section, [.. certificates]);
+        ConfigScalar[] hosts = [.. names.Select(host => address.WithPort(host, usesTls))];
         var usesAcme = usesTls && certificates.IsEmpty;
         var acme = (ConfigObject?)BlockBuilder.Merge(defaults.GetBlock("acme"), section.GetBlock("acme"));
         if (!usesTls && block.Find("certificate") is { } unusedFile)
             section.Reading.Fail(unusedFile, "needs https = on");
         if (!usesAcme && block.Find("acme") is { } unusedAcme)
             section.Reading.Fail(unusedAcme, "needs https = on, without certificate");
-        if (acme?.Find("names") is { } names)
-            section.Reading.Fail(names, "is set by the site; add names with aliases = [\"www.example.com\"]");
+        if (acme?.Find("names") is { } ownNames)
+            section.Reading.Fail(ownNames, "is set by the site; add names with aliases = [\"www.example.com\"]");
         var rate = section.GetMatchingText("rate-limit", RatePattern(), "must be REQUESTS/PERIOD, such as \"100/10s\", or empty");
         var whole = new RouteReader(hosts[0].Text, PathKey.WholeSite, block, section, usesTls, parent: null);
-        var site = new Site(hosts, usesTls, [.. ReadPaths(section, whole).Select(route => route.Read(defaults, access))])
+        var site = new Site([.. hosts], usesTls, [.. ReadPaths(section, whole).Select(route => route.Read(defaults, access))])
         {
             Certificates = certificates,
-            Acme = usesAcme ? BlockBuilder.From(block with { Fields = acme?.Fields ?? [] }).SetList("names", hosts).Build() : null,
+            Acme = usesAcme ? BlockBuilder.From(block with { Fields = acme?.Fields ?? [] }).SetList("names", names).Build() : null,
             RateLimit = rate.Length > 0 ? section.GetScalar("rate-limit") : null,
         };
         section.RejectUnknownKeys();
         return site;
     }
 
-    private static ImmutableArray<ConfigScalar> ReadHosts(Section site, ConfigScalar name)
+    private static void ReadKey(Section site, ConfigScalar[] certificates)
     {
-        ConfigScalar[] hosts = [name, .. site.Find("aliases") is null ? [] : site.GetList("aliases")];
-        foreach (var host in hosts.Where(host => !IsHost(host.Text)))
-            site.Reading.Fail(host, FindHostRule(host.Text));
-        return [.. hosts.Select(host => host with { Text = host.Text.ToLowerInvariant().TrimEnd('.') })];
-
-        static bool IsHost(string text) =>
-            Names.IsHostName(text is ['*', '.', ..] ? text[2..] : text) || Endpoints.TryParseIPv4(text, out _);
-    }
-
-    /// <summary>Shows the equivalent of the parts that a site address of Caddy can have.</summary>
-    private static string FindHostRule(string text)
-    {
-        if (text.AsSpan().ContainsAny(", "))
-            return "must be one host name; write \"example.com\" { aliases = [\"www.example.com\"] }";
-        if (text.Contains("://", StringComparison.Ordinal))
-            return "must be a host name without a scheme; for plain HTTP, write https = off";
-        if (text.Contains('/'))
-            return "must be a host name without a path; write \"example.com\" { paths { \"/api\" { to = \"10.0.0.31:8080\" } } }";
-        if (text.Contains(':'))
-            return "must be a host name without a port; write ha.frontends.sites-https.bind = \":8443\", or sites-http with https = off";
-        return "must be a host name or \"*.DOMAIN\"; for all other names, set ha.frontends.sites-http.backend";
+        // The default key belongs to the default certificate.
+        if (site.Find("key") is not null && site.FindOwn("key") is null && (site.FindOwn("certificate") is not null || certificates is []))
+            return;
+        if (CertificateFiles.ReadKey(site, certificates.Length) is { } key)
+            site.Reading.SiteKeyFiles[certificates[0].Text] = key;
     }
 
     /// <summary>Returns the routes in the order in which they are matched.</summary>
@@ -102,7 +92,7 @@ internal static partial class SiteReader
         foreach (var (key, block) in entries.Where(entry => entry.Key.Pattern is null).OrderBy(entry => entry.Key.Text.Length))
             prefixes.Insert(0, Create(key, block));
         if (entries.Count == 0 && !whole.Responds)
-            site.Reading.Fail(site.Path, null, "needs to = [\"HOST:PORT\"], root = \"/FOLDER\" or redirect = \"URL\"", site.Source);
+            site.Reading.Fail(site.Path, null, "needs to = [\"HOST:PORT\"], root = \"/FOLDER\", redirect or respond", site.Source);
         return [.. entries.Where(entry => entry.Key.Pattern is not null).Select(entry => Create(entry.Key, entry.Block)), .. prefixes];
 
         RouteReader Create(PathKey key, ConfigObject block) => prefixes.First(other => other.Path.Encloses(key)).CreateChild(key, block);

@@ -27,8 +27,8 @@ internal sealed class SiteRuleText(List<Site> sites)
         Edit(backends, SiteSettings.UnknownBackend, backend => Prepend(backend, "rules", ["deny 404"]));
         Edit(backends, SiteSettings.RedirectBackend, backend => Prepend(backend, "rules", ["redirect scheme https code 308"]));
         var frontends = From((ConfigObject)ha.Find("frontends")!);
-        Edit(frontends, SiteSettings.PlainFrontend, frontend => AddSites(frontend, isTls: false));
-        Edit(frontends, SiteSettings.TlsFrontend, frontend => AddSites(frontend, isTls: true));
+        foreach (var name in sites.Select(site => site.Settings.Frontend).Append(SiteSettings.PlainFrontend).Distinct())
+            Edit(frontends, name, frontend => AddSites(frontend, name));
         return From(root).Set("ha", From(ha).Set("frontends", frontends).Set("backends", backends)).Build();
     }
 
@@ -48,20 +48,32 @@ internal sealed class SiteRuleText(List<Site> sites)
     {
         var rules = SiteEntries.ItemsOf(backend.Find("rules")).ToList();
         rules.InsertRange(route.Settings.SiteRuleCount, WriteTarget(route.Settings).Select(rule => Derive(backend, rule)));
-        var headers = route.Settings.Headers.Select(header => header.Value.Length == 0
-            ? $"del-header {Quote(header.Name)}"
-            : $"set-header {Quote(header.Name)} {Quote(header.Value.Replace("%", "%%"))}");
+        var headers = route.Settings.Headers.Select(WriteHeader);
         return Prepend(Prepend(From(backend).SetList("rules", rules).Build(), "rules", WriteAccess(route)), "response-rules", headers);
     }
 
+    private static string WriteHeader(RouteHeader header) => header.Value.Length == 0
+        ? $"del-header {Quote(header.Name)}"
+        : $"set-header {Quote(header.Name)} {Quote(header.Value.Replace("%", "%%"))}";
+
     private static IEnumerable<string> WriteAccess(SiteRoute route)
     {
+        if (!route.Settings.Denied.IsEmpty)
+            yield return $"deny if {{ src {string.Join(' ', route.Settings.Denied)} }}";
         if (route.Settings.Allowed is { } networks)
             yield return networks.IsEmpty ? "deny" : $"deny unless {{ src {string.Join(' ', networks.Select(each => $"'{each}'"))} }}";
         if (route.PasswordFile is { } file)
             yield return $"basic-auth {Quote(file.Text)}";
+        if (route.Settings.Login is { } login)
+        {
+            var copied = login.Headers.IsEmpty ? "" : $" copy {string.Join(' ', login.Headers)}";
+            yield return $"forward-auth {login.Backend} {Quote(login.Target)}{copied}";
+        }
+
         foreach (var rule in route.Settings.Target == RouteTarget.Servers ? ForwardingRules : [])
             yield return rule;
+        foreach (var header in route.Settings.RequestHeaders)
+            yield return WriteHeader(header);
     }
 
     private static IEnumerable<string> WriteTarget(RouteSettings route)
@@ -70,6 +82,8 @@ internal sealed class SiteRuleText(List<Site> sites)
             yield return $"replace-path {QuoteIfNeeded($"^{Regex.Escape(Patterns.PercentEncode(route.StrippedPrefix))}/?(.*)")} /\\1";
         if (route.Target == RouteTarget.None)
             yield return "deny 404";
+        if (route.Response is HttpAction.Return reply)
+            yield return $"return {reply.Status}{(reply.Body.Length == 0 ? "" : $" {Quote(reply.ContentType)} {Quote(reply.Body)}")}";
         if (route.Target == RouteTarget.Redirect)
             yield return $"redirect prefix {Quote(route.Location.TrimEnd('/').Replace("%", "%%"))} code 308";
     }
@@ -77,9 +91,10 @@ internal sealed class SiteRuleText(List<Site> sites)
     private static string QuoteIfNeeded(string text) => text.AsSpan().ContainsAny("'\"{}") ? Quote(text) : text;
 
     /// <summary>Lower for a more specific name.</summary>
-    private static int RankOf(ConfigScalar host) => host.Text[0] == '*' ? -host.Text.Length : int.MinValue;
+    private static int RankOf(string host) => host[0] == '*' ? -host.Length : int.MinValue;
 
-    private static string MatchHosts(IEnumerable<ConfigScalar> hosts) => $"{{ host {string.Join(' ', hosts.Select(host => host.Text))} }}";
+    private static string MatchHosts(IEnumerable<string> hosts) =>
+        hosts.Contains(SiteSettings.AnyHost) ? "{ src 0.0.0.0/0 ::/0 }" : $"{{ host {string.Join(' ', hosts)} }}";
 
     private static IEnumerable<string> MatchPath(SitePath path)
     {
@@ -94,24 +109,28 @@ internal sealed class SiteRuleText(List<Site> sites)
             yield return $" {{ path-reg -i {Quote($"^{Regex.Escape(prefix)[1..].Replace("/", "(;[^/]*)?/").Insert(0, "/")}([;/]|$)")} }}";
     }
 
-    private ConfigObject AddSites(ConfigObject frontend, bool isTls)
+    private ConfigObject AddSites(ConfigObject frontend, string name)
     {
         var limits = From((ConfigObject)frontend.Find("limits")!);
-        foreach (var site in sites.Where(site => site.RateLimit is not null))
-            Edit(limits, site.Id, limit => From(limit).Set("if", string.Join(" or ", site.Hosts.Select(MatchOnly))).Build());
-        return Prepend(From(frontend).Set("limits", limits).Build(), "rules", WriteRoutes(isTls));
+        var known = sites.FindAll(site => site.Settings.IsKnownTo(name));
+        foreach (var site in known.Where(site => site.RateLimit is not null))
+        {
+            var condition = string.Join(" or ", site.Settings.HostNames.Select(host => MatchOnly(host, known)));
+            Edit(limits, site.Id, limit => From(limit).Set("if", condition).Build());
+        }
+
+        return Prepend(From(frontend).Set("limits", limits).Build(), "rules", WriteRoutes(known, name));
     }
 
-    private IEnumerable<string> WriteRoutes(bool isTls)
+    private static IEnumerable<string> WriteRoutes(List<Site> known, string frontend)
     {
-        var groups = from site in sites
-                     where site.UsesTls || !isTls
-                     from hosts in site.Hosts.GroupBy(RankOf)
+        var groups = from site in known
+                     from hosts in site.Settings.HostNames.GroupBy(RankOf)
                      orderby hosts.Key
                      select (site, MatchHosts(hosts));
         foreach (var (site, hosts) in groups)
         {
-            if (site.UsesTls != isTls)
+            if (site.Settings.Frontend != frontend)
             {
                 yield return $"use-backend {SiteSettings.RedirectBackend} if {hosts}";
                 continue;
@@ -126,10 +145,10 @@ internal sealed class SiteRuleText(List<Site> sites)
     }
 
     // A wildcard does not count the requests for more specific names.
-    private string MatchOnly(ConfigScalar host)
+    private static string MatchOnly(string host, List<Site> known)
     {
-        var covered = sites.SelectMany(other => other.Hosts)
-            .Where(other => host.Text[0] == '*' && other != host && other.Text.EndsWith(host.Text[1..], StringComparison.Ordinal))
+        var covered = known.SelectMany(other => other.Settings.HostNames)
+            .Where(other => host[0] == '*' && other != host && other.EndsWith(host[1..], StringComparison.Ordinal))
             .ToList();
         return covered.Count == 0 ? MatchHosts([host]) : $"( {MatchHosts([host])} and not {MatchHosts(covered)} )";
     }

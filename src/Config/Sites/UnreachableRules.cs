@@ -7,8 +7,6 @@ namespace HaActors.Config.Sites;
 /// <summary>Warns about rules that never apply because of a site. They are no errors, so that an upgrade never stops a node.</summary>
 internal sealed class UnreachableRules(ServiceSettings services, ConfigObject root, ConfigReadContext reading)
 {
-    private readonly SiteIndex _sites = new(services.Sites);
-
     // Null if the rule can apply in at least one of the routes that inherit it.
     private readonly Dictionary<ConfigValue, (HttpRule Rule, string? Reason)> _reasons = [];
 
@@ -71,7 +69,7 @@ internal sealed class UnreachableRules(ServiceSettings services, ConfigObject ro
     private void InspectRoute(SiteSettings site, HttpPoolSettings http, ConfigObject block)
     {
         var route = http.Route!;
-        var hasNoContent = route.Target is RouteTarget.Redirect or RouteTarget.None;
+        var hasNoContent = route.Target is RouteTarget.Redirect or RouteTarget.Response or RouteTarget.None;
         var withoutContent = hasNoContent ? "never applies, because the site or path has neither to nor root" : null;
         string? ended = null;
         var mayChangeHost = services.Frontends.Any(frontend => frontend.Http is { Sites.IsEmpty: false } own && own.Rules.Any(SetsHost));
@@ -99,9 +97,9 @@ internal sealed class UnreachableRules(ServiceSettings services, ConfigObject ro
     private static IEnumerable<(HttpRule Rule, ConfigValue Line)> Pair(ImmutableArray<HttpRule> rules, ConfigValue? lines) =>
         rules.Zip(SiteEntries.ItemsOf(lines));
 
-    private bool MayServe(SiteSettings site, string host) =>
-        ReferenceEquals(_sites.Find(host), site)
-        || (host is ['*', .. var domain] && site.Hosts.Any(own => own.EndsWith(domain, StringComparison.Ordinal)));
+    private static bool MayServe(SiteSettings site, string host) =>
+        new SiteIndex([site]).Find(host) is not null
+        || (host is ['*', .. var domain] && site.HostNames.Any(own => own.EndsWith(domain, StringComparison.Ordinal)));
 
     private void Record(ConfigValue line, HttpRule rule, string? reason)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using HaActors.Config.Syntax;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model.Tls;
 
@@ -44,11 +45,13 @@ internal static class BindTlsReader
             return null;
         }
 
-        var certificates = files.Select(file => CertificateFiles.Load(section.Reading, file, key))
+        var certificates = files.Select(file => CertificateFiles.Load(section.Reading, file, key ?? FindSiteKey(file)))
             .OfType<TlsCertificate>().ToImmutableArray();
         if (certificates.Length < files.Length && !section.Reading.IsOffline)
             return null;
         return settings with { Certificates = [.. certificates, .. acme.Select(CertificateFactory.CreatePlaceholder)] };
+
+        ConfigScalar? FindSiteKey(ConfigScalar file) => section.Reading.SiteKeyFiles.GetValueOrDefault(file.Text);
     }
 
     /// <summary>Reads <c>alpn</c>, in order of preference.</summary>

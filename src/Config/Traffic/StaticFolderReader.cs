@@ -26,12 +26,15 @@ internal static partial class StaticFolderReader
         var folder = new StaticFolder(root.Text, index, fallback, user, precompressed);
         if (root.Text[0] != '/' || root.Text.Contains('\0'))
             section.Reading.Fail(root, "must be the absolute path of a folder");
-        else if ((section.FindOwn("servers") ?? section.FindOwn("discovery")) is not null)
+        else if ((section.FindOwn("servers") ?? section.FindOwn("discovery")) is not null && !IsOfSite(section))
             section.Reading.Fail(root, "cannot be combined with servers or discovery; use a second backend");
         else if (!section.Reading.IsOffline && FolderProbe.FindFaultInTime(folder) is { } fault)
             section.Reading.Warnings.Add($"{root.Path}: {fault}");
         return folder;
     }
+
+    private static bool IsOfSite(Section backend) =>
+        backend.Reading.Routes.GetValueOrDefault(backend.Path.Split('.')[^1]) is { Target: RouteTarget.Servers };
 
     [GeneratedRegex(@"^(/?[\w-][\w.-]*(/[\w-][\w.-]*)*)?\z")]
     private static partial Regex FileOrEmptyPattern();

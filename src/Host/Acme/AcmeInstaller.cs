@@ -69,7 +69,7 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
     {
         var entries = context.Table.Entries.OfType<AcmeCertificate>().ToList();
         var added = entries.Where(entry => entry.Pem != _installed.GetValueOrDefault(entry.Id)?.Pem)
-            .ToDictionary(entry => entry.Id, entry => CertificateFactory.Parse(entry.Pem));
+            .ToDictionary(entry => entry.Id, entry => IssuedCertificates.Parse(entry.Pem));
         var ending = entries.Count(entry => LiveCertificates.IsEnding(entry.NotBefore, entry.NotAfter, context.Time.GetUtcNow()));
         if (added.Count == 0 && ending == _endingCount)
             return;

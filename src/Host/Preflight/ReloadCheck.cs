@@ -53,7 +53,7 @@ internal static class ReloadCheck
         var ports = before.Services.Frontends.SelectMany(frontend => frontend.Binds).Select(bind => bind.Port).ToHashSet();
         foreach (var frontend in after.Services.Frontends.Where(frontend => frontend.Kernel is null))
         {
-            foreach (var bind in frontend.Binds.Where(bind => !ports.Contains(bind.Port)))
+            foreach (var bind in frontend.Binds.Except(frontend.OptionalBinds).Where(bind => !ports.Contains(bind.Port)))
             {
                 if (StartCheck.FindBindError(bind, $"ha.frontends.{frontend.Name}.bind", ignoreNonLocal: true) is { } failure)
                     yield return failure;

@@ -5,6 +5,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Protocol;
+using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Worker;
 
@@ -12,7 +13,7 @@ namespace HaActors.Host.Worker;
 /// The frontends that the proxy should serve. The node owns their listening sockets, so clients wait in the accept queues while there is no
 /// worker. A method applies its change to the given worker too, unless that is null or has ended. Used by the control thread.
 /// </summary>
-internal sealed class FrontendState(int loops, ImmutableArray<HeldListener> inherited) : IDisposable
+internal sealed partial class FrontendState(int loops, ImmutableArray<HeldListener> inherited, ILogger logger) : IDisposable
 {
     private readonly BindTable _binds = new();
     private readonly Dictionary<string, (FrontendSettings Settings, FileSnapshot Files)> _frontends = [];
@@ -33,6 +34,7 @@ internal sealed class FrontendState(int loops, ImmutableArray<HeldListener> inhe
     public void OpenFrontend(FrontendSettings frontend, WorkerProcess? worker)
     {
         var files = SettingsFiles.Read(frontend);
+        frontend = frontend with { Binds = frontend.Binds.RemoveRange(frontend.OptionalBinds.Where(bind => !CanOpen(frontend, bind))) };
         List<Bind> opened;
         try
         {
@@ -129,6 +131,21 @@ internal sealed class FrontendState(int loops, ImmutableArray<HeldListener> inhe
         [.. opened.SelectMany(bind => bind.Sockets)]);
 
     private static void Close(List<Bind> binds) => FileDescriptor.CloseAll(binds.SelectMany(bind => bind.Sockets));
+
+    private bool CanOpen(FrontendSettings frontend, IPEndPoint endpoint)
+    {
+        if (_binds.All.Select(bind => bind.Endpoint).Concat(_inherited.Keys).Any(endpoint.Overlaps)
+            || ListenSockets.FindBindError(endpoint) is not { } reason)
+        {
+            return true;
+        }
+
+        LogSkipped(logger, frontend.Name, endpoint, reason);
+        return false;
+    }
+
+    [LoggerMessage(LogLevel.Warning, "Frontend {Frontend} does without {Endpoint}: {Reason}. Set its bind to choose the endpoints.")]
+    private static partial void LogSkipped(ILogger logger, string frontend, IPEndPoint endpoint, string reason);
 
     private ImmutableArray<int> OpenSockets(FrontendSettings frontend, IPEndPoint endpoint, bool isOwn) =>
         _inherited.TryGetValue(endpoint, out var sockets)

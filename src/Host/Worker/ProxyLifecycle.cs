@@ -41,7 +41,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
             EndedCounters = inherited?.EndedCounters,
         };
         OldLoad = new OldWorkerLoad(control, Workers);
-        Frontends = new FrontendState(_options.Loops, inherited?.Listeners ?? []);
+        Frontends = new FrontendState(_options.Loops, inherited?.Listeners ?? [], logger);
         Pools = new PoolState(_broker.Grants);
         Log = new LogState(_broker);
         Shared = new SharedState(control, () => Workers.Current, Pools);

@@ -12,6 +12,18 @@ public sealed record RouteSettings(RouteTarget Target)
     /// <summary>The only networks that have access; null for all.</summary>
     public ImmutableArray<IPNetwork>? Allowed { get; init; }
 
+    /// <summary>The networks that have no access, even if they are among <see cref="Allowed"/>.</summary>
+    public ImmutableArray<IPNetwork> Denied { get; init; } = [];
+
+    /// <summary>The login service that must admit each request, or null.</summary>
+    public HttpAction.ForwardAuth? Login { get; init; }
+
+    /// <summary>The headers to set on requests, before the site's rules.</summary>
+    public ImmutableArray<RouteHeader> RequestHeaders { get; init; } = [];
+
+    /// <summary>For <see cref="RouteTarget.Response"/>.</summary>
+    public HttpAction? Response { get; init; }
+
     /// <summary>The users who may log in; null if no login is needed.</summary>
     public UserList? Users { get; init; }
 
@@ -20,6 +32,12 @@ public sealed record RouteSettings(RouteTarget Target)
 
     /// <summary>The <see cref="HttpRule.IdentityHeaders"/> of all paths of the site, which may reach the same application.</summary>
     public ImmutableArray<string> IdentityHeaders { get; init; } = [];
+
+    /// <summary>
+    /// The backend whose connection slots and queue the requests use, so that a server's <c>maxconn</c> holds for the whole site. It then
+    /// counts them too. Null for the route's own.
+    /// </summary>
+    public string? SlotsOf { get; init; }
 
     /// <summary>The path to remove from the start of requests; empty for none.</summary>
     public string StrippedPrefix { get; init; } = "";
@@ -40,7 +58,11 @@ public enum RouteTarget
     /// <summary>Status 404, unless a rule responds.</summary>
     None,
 
+    /// <summary>The servers, unless the backend also has a folder with the file.</summary>
     Servers,
+
+    /// <summary>A fixed response.</summary>
+    Response,
 
     Folder,
 

@@ -52,6 +52,9 @@ public sealed record ServiceSettings(
 public sealed record ClientLists(ImmutableArray<IPNetwork> Allowed, ImmutableArray<IPNetwork> Banned)
 {
     public static readonly ClientLists None = new([], []);
+
+    /// <summary>Networks whose X-Forwarded-For and X-Forwarded-Proto name the client. They are exempt like <see cref="Allowed"/>.</summary>
+    public ImmutableArray<IPNetwork> TrustedProxies { get; init; } = [];
 }
 
 /// <summary>This machine: the <c>ha.node</c> block.</summary>

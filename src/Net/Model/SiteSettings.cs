@@ -1,9 +1,13 @@
 using System.Collections.Immutable;
+using System.Globalization;
 
 namespace HaActors.Net.Model;
 
 /// <summary>An entry of <c>ha.sites</c>. Its host names and paths select a backend, which has the <see cref="RouteSettings"/>.</summary>
-/// <param name="Hosts">The site's name and then its aliases, in lower case. <c>*.DOMAIN</c> stands for all names below DOMAIN.</param>
+/// <param name="Hosts">
+/// The site's name and then its aliases, in lower case. <c>*.DOMAIN</c> stands for all names below DOMAIN. If the site has its own port,
+/// each ends with <c>:PORT</c>, and the name of <see cref="AnyHost"/> is empty.
+/// </param>
 /// <param name="Paths">The first match applies: patterns, then prefixes from the longest. The last is the site itself.</param>
 public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, ImmutableArray<SitePath> Paths)
 {
@@ -19,13 +23,22 @@ public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, Im
     /// <summary>The backend for host names that no site has.</summary>
     public const string UnknownBackend = "sites-unknown";
 
+    /// <summary>The name of the site that serves all other host names.</summary>
+    public const string AnyHost = "*";
+
     public string Name => Hosts[0];
+
+    /// <summary>0 unless the site has its own port.</summary>
+    public int Port => Name.IndexOf(':') is >= 0 and var colon ? int.Parse(Name.AsSpan(colon + 1), CultureInfo.InvariantCulture) : 0;
+
+    /// <summary><see cref="Hosts"/> without the port.</summary>
+    public IEnumerable<string> HostNames => Hosts.Select(WithoutPort);
 
     /// <summary>The name of the site's own backend and rate limit.</summary>
     public string Id => Paths[^1].Backend;
 
     /// <summary>The frontend that serves the site.</summary>
-    public string Frontend => UsesTls ? TlsFrontend : PlainFrontend;
+    public string Frontend => (UsesTls ? TlsFrontend : PlainFrontend) + (Port == 0 ? "" : $"-{Port}");
 
     public IEnumerable<string> Backends => Paths.Select(path => path.Backend);
 
@@ -33,6 +46,12 @@ public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, Im
     public IEnumerable<string> Pools => Paths.Select(path => path.Pool).Distinct();
 
     public IEnumerable<string> Folders => Paths.Select(path => path.Folder).OfType<string>().Distinct();
+
+    /// <summary>Whether the frontend serves the site, or redirects to it.</summary>
+    public bool IsKnownTo(string frontend) => frontend == Frontend || (frontend == PlainFrontend && Port == 0);
+
+    /// <param name="host">An entry of <see cref="Hosts"/>.</param>
+    public static string WithoutPort(string host) => host.Split(':')[0] is { Length: > 0 } name ? name : AnyHost;
 }
 
 /// <summary>A part of a site.</summary>
@@ -56,8 +75,9 @@ public sealed record SitePath(string Prefix, string Backend)
 /// <summary>Finds the site that serves a host name.</summary>
 public sealed class SiteIndex(ImmutableArray<SiteSettings> sites)
 {
-    private readonly Dictionary<string, SiteSettings> _byHost =
-        sites.SelectMany(site => site.Hosts, (site, host) => (host, site)).ToDictionary();
+    // A name without a port stands for the site on the standard port, or else for the first one that has it.
+    private readonly Dictionary<string, SiteSettings> _byHost = sites.OrderBy(site => site.Port != 0)
+        .SelectMany(site => site.Hosts.Concat(site.HostNames), (site, host) => (host, site)).DistinctBy(each => each.host).ToDictionary();
 
     public ImmutableArray<SiteSettings> Sites => sites;
 
@@ -69,6 +89,6 @@ public sealed class SiteIndex(ImmutableArray<SiteSettings> sites)
             return site;
         for (var dot = host.IndexOf('.'); dot >= 0 && site is null; dot = host.IndexOf('.', dot + 1))
             site = _byHost.GetValueOrDefault($"*{host[dot..]}");
-        return site;
+        return site ?? _byHost.GetValueOrDefault(SiteSettings.AnyHost);
     }
 }

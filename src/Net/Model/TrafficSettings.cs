@@ -51,6 +51,9 @@ public sealed record FrontendSettings(
     /// <summary>Null in mode tcp, which proxies connections unchanged.</summary>
     public HttpSettings? Http { get; init; }
 
+    /// <summary>Those of <see cref="Binds"/> that the operator has not written. The frontend opens without them if it must.</summary>
+    public ImmutableArray<IPEndPoint> OptionalBinds { get; init; } = [];
+
     /// <summary>Set in mode kernel, where Linux forwards connections without the proxy; otherwise null.</summary>
     public KernelSettings? Kernel { get; init; }
 
@@ -282,7 +285,19 @@ public record ServerSettings(string Name, string Host, int Port, int Weight, boo
     }
 
     /// <summary>The name passed to the resolver.</summary>
-    public string Lookup => IsUnixSocket ? "127.0.0.1" : AddressPosition == 0 ? Host : $"{Host}/{AddressPosition}/{TemplateSize}";
+    public string Lookup => this switch
+    {
+        { IsUnixSocket: true } => "127.0.0.1",
+        { AddressPosition: > 0 } => $"{Host}/{AddressPosition}/{TemplateSize}",
+        { ChoosesAddressForPort: > 0 } when !IPAddress.TryParse(Host, out _) => $"{Host}/{ChoosesAddressForPort}",
+        _ => Host,
+    };
+
+    /// <summary>
+    /// If not 0, checks try every address of <see cref="Host"/>, and traffic goes to the one that accepts. Servers with the same host and
+    /// the same value share that choice.
+    /// </summary>
+    public int ChoosesAddressForPort { get; init; }
 
     /// <summary>Identifies the server across reloads. The server keeps its health state as long as these values stay the same.</summary>
     public (string Name, string Host, int Port) Identity() => (Name, Host, Port);

@@ -70,6 +70,8 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
         }
     }
 
+    public void NotifyWatchers() => Changed?.Invoke();
+
     private bool IsDue(TimeSpan maxAge) =>
         _endedAt is not { } endedAt || time.GetElapsedTime(endedAt) >= (_current.Address is null ? RetryInterval : maxAge);
 

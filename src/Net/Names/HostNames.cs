@@ -16,6 +16,7 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
     private readonly Func<string, IPAddress[]> _lookUp = lookUp ?? LookUpReachable;
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly ConcurrentDictionary<string, HostName> _names = new(StringComparer.OrdinalIgnoreCase);
+    private readonly ConcurrentDictionary<string, IPAddress> _chosen = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Records which of its host name's addresses is assigned to each server of a server template.</summary>
     public TemplateRegistry Templates { get; } = new(time ?? TimeProvider.System);
@@ -26,6 +27,8 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
             return literal;
         var name = GetOrAddName(host);
         var known = name.Current;
+        if (_chosen.TryGetValue(host, out var chosen) && name.GetAddresses().Contains(chosen))
+            return known with { Address = chosen };
         if (known.Address is null || host.Split('/') is not [_, var position, var size])
             return known;
 
@@ -39,6 +42,15 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
         if (ParseIpLiteral(host) is null)
             await GetOrAddName(host).RenewAsync(BackendSettings.MaxResolveInterval).ConfigureAwait(false);
         return Find(host);
+    }
+
+    public IEnumerable<IPAddress> ListAlternatives(string host) =>
+        host.Split('/') is [_, _] ? GetOrAddName(host).GetAddresses().Except([Find(host).Address!]) : [];
+
+    public void Choose(string host, IPAddress address)
+    {
+        _chosen[host] = address;
+        GetOrAddName(host).NotifyWatchers();
     }
 
     /// <summary>Looks up the hosts in parallel. Completes when all lookups have ended, or at the timeout while they continue.</summary>

@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace HaActors.Net.Names;
 
 /// <summary>
@@ -14,6 +16,14 @@ public interface IHostNames
 
     /// <summary>Returns the state of a host, and starts a lookup if one is due. Waits for the lookup only if no address is known.</summary>
     Task<HostAddress> FindAsync(string host);
+
+    /// <summary>For <c>NAME/PORT</c>, returns the addresses that a check may try if the current one fails. Otherwise empty.</summary>
+    IEnumerable<IPAddress> ListAlternatives(string host) => [];
+
+    /// <summary>Makes one of the alternatives the current address of <c>NAME/PORT</c>.</summary>
+    void Choose(string host, IPAddress address)
+    {
+    }
 
     /// <summary>Keeps the hosts resolved until the result is disposed.</summary>
     /// <param name="interval">The time between lookups, rounded to seconds. The shortest applies to a host with several watchers.</param>

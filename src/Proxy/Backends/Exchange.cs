@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
+using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
@@ -96,10 +97,11 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
 
     /// <summary>Looks up the client's server in the stick table, by source address, header or cookie.</summary>
     /// <param name="head">Null in mode tcp, where only the address is available.</param>
-    public void FindStickyServer(RequestHead? head, ReadOnlySpan<byte> bytes)
+    /// <param name="client">Null for the other end of the connection.</param>
+    public void FindStickyServer(RequestHead? head, ReadOnlySpan<byte> bytes, SocketName? client = null)
     {
         if (_stick is not null || Backend!.Stick is not null)
-            (_stick ??= new StickLookup()).Find(Backend!, session.Endpoints.Source, head, bytes);
+            (_stick ??= new StickLookup()).Find(Backend!, client ?? session.Endpoints.Source, head, bytes);
     }
 
     /// <summary>

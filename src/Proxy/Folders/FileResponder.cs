@@ -35,6 +35,8 @@ internal sealed class FileResponder(EventLoop loop)
     /// <param name="fetch">Has the open file, if the content is not in memory.</param>
     public StageResult Respond(RequestContext request, StaticFile? file, FileFetch? fetch = null) => file?.Match switch
     {
+        null or FileMatch.Unreadable or FileMatch.None or FileMatch.Forbidden when request.BackendRules!.FallsBackToServers =>
+            StageResult.Continue,
         null or FileMatch.Unreadable => Fail(request),
         FileMatch.None => SendErrorPage(request, 404),
         FileMatch.Forbidden => SendErrorPage(request, 403),

@@ -27,6 +27,8 @@ internal sealed class ClientLimits
         _countsBytes = limits.Any(table => table.Settings.Count == LimitCount.BytesOut);
     }
 
+    public ClientGuard Guard => _guard;
+
     /// <summary>True if there are no limits, so requests need no check.</summary>
     public bool IsEmpty => _limits.Length == 0 && _bySite.Count == 0;
 

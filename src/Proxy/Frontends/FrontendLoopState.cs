@@ -38,6 +38,18 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
     /// <summary>Counts the switches to another configuration.</summary>
     public int Revision { get; set; }
 
+    /// <summary>Returns null unless the frontend listens.</summary>
+    public LoopFrontend? FindOpen(string name)
+    {
+        foreach (var listener in _listeners.Values)
+        {
+            if (listener.Frontend.Name == name)
+                return listener.Frontend;
+        }
+
+        return null;
+    }
+
     /// <summary>Makes the frontend accept the connections of a listening socket, which another frontend may have had.</summary>
     public void SetListener(LoopFrontend frontend, int fd)
     {

@@ -41,6 +41,10 @@ internal static class ListenSockets
         throw new ListenException($"ha.frontends.{frontend.Name}.bind = {FormatEndpoint(endpoint)}: {DescribeErrno(errno)}", errno);
     }
 
+    /// <summary>Returns why an endpoint cannot be bound, or null.</summary>
+    public static string? FindBindError(IPEndPoint endpoint) =>
+        CheckPortIsFree(new SocketName(endpoint)) is not 0 and var errno ? DescribeErrno(errno) : null;
+
     /// <summary>Applies the socket options that a reload may change.</summary>
     public static void ApplySettings(int socket, FrontendSettings frontend)
     {

@@ -134,7 +134,7 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     /// <summary>Creates a log record with the fields that both modes share.</summary>
     public SessionRecord CreateRecord(Session session, Exchange exchange, SessionOutcome outcome, SessionPhase phase, long now) => new()
     {
-        Client = session.Endpoints.Source,
+        Client = session.Source,
         Frontend = Name,
         Backend = (exchange.Backend ?? Backend).Name,
         Server = exchange.Server?.Name ?? "",

@@ -21,10 +21,14 @@ internal sealed class LoopSite
         Settings = settings;
         _environment = loop.Rules;
         _paths = [.. settings.Paths.Select(path => new LoopPath(path, loop.Backends.Get(path.Backend), text))];
+        IsRedirectedToHttps = settings is { UsesTls: true, Port: 0 };
         HasGuards = settings.Paths.Any(path => path.IsGuarded);
     }
 
     public SiteSettings Settings { get; }
+
+    /// <summary>True if a client without TLS is redirected.</summary>
+    public bool IsRedirectedToHttps { get; }
 
     public bool HasGuards { get; }
 

@@ -54,11 +54,17 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     /// <summary>The server name of the client's TLS handshake, or empty.</summary>
     public ReadOnlySpan<byte> TlsServerName => Client.TlsServerName;
 
+    /// <summary>Set during a request from a trusted proxy.</summary>
+    public Visitor? Visitor { get; set; }
+
+    /// <summary>The client of the current request, or else the other end of the connection.</summary>
+    public SocketName Source => Visitor?.Address ?? Endpoints.Source;
+
     string IRuleClient.FrontendName => Frontend.Name;
 
     Connection IRuleClient.Connection => Client;
 
-    SocketName IRuleClient.Source => Endpoints.Source;
+    bool IRuleClient.IsTls => Visitor?.UsesTls ?? IsTls;
 
     SocketName IRuleClient.Destination => Endpoints.GetDestination(Client.Fd);
 
@@ -124,7 +130,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     /// <summary>Describes the session for a listing.</summary>
     public SessionInfo Describe(long now) => new(
         Id,
-        Endpoints.Source.ToEndPoint(),
+        Source.ToEndPoint(),
         Frontend.Name,
         Exchange.Backend?.Name ?? "",
         Exchange.Server?.Name ?? "",
@@ -140,12 +146,12 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     public void TrackConnection(OpenConnections open) => _tracked.Add(open, Endpoints.Source.AddressBytes);
 
     /// <summary>Counts the current request as an open connection of its client until <see cref="UntrackRequest"/>.</summary>
-    public void TrackRequest(OpenConnections open) => _trackedRequest.Add(open, Endpoints.Source.AddressBytes);
+    public void TrackRequest(OpenConnections open) => _trackedRequest.Add(open, Source.AddressBytes);
 
     public void UntrackRequest()
     {
         if (!_trackedRequest.IsEmpty)
-            _trackedRequest.Release(Endpoints.Source.AddressBytes);
+            _trackedRequest.Release(Source.AddressBytes);
     }
 
     /// <summary>The result of checking the connection against the client limits.</summary>
@@ -193,7 +199,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
         if (bytesOut > 0)
         {
             Frontend.Counters.Add(FrontendCounter.BytesOut, bytesOut);
-            Frontend.Limits.OnBytesSent(Endpoints.Source, Loop.Now, bytesOut);
+            Frontend.Limits.OnBytesSent(Source, Loop.Now, bytesOut);
         }
     }
 
@@ -201,6 +207,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     protected void Begin(LoopFrontend frontend, int client, in SocketName source)
     {
         (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.Frontends.NextSessionId(), frontend, Loop.Now, 0, 0);
+        Visitor = null;
         Endpoints.Begin(source, frontend.Settings.AcceptProxy);
         Client.Attach(client, connected: true);
         Exchange.Reset();
@@ -211,6 +218,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     {
         (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.Frontends.NextSessionId(), parent.Frontend, Loop.Now, 0, 0);
         (Endpoints, LimitDecision) = (parent.Endpoints, parent.LimitDecision);
+        Visitor = null;
         Frontend.Pending.Remove(parent);
         Exchange.Reset();
     }

@@ -159,6 +159,7 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
     private void ProcessRequestHeaders(int stream, bool isEnd)
     {
         var request = Loop.Streams.Request;
+        request.AcceptsNonAscii = _owner.Http.Sites is not null;
         request.Begin();
         if (!TryDecode(request))
             return;

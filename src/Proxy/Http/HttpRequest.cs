@@ -69,6 +69,7 @@ internal sealed class HttpRequest(HttpSession session)
         {
             var input = Loop.Memory.Input[..available];
             Context ??= Loop.Pipeline.Contexts.Rent();
+            Context.Head.AcceptsNonAscii = session.Http?.Sites is not null;
             error = session.Client.Protocol.ParseRequestHead(Context.Head, input);
             if (error == HeadError.Incomplete && available == Loop.Memory.BufferSize)
                 error = input.Contains((byte)'\n') ? HeadError.TooLarge : HeadError.TargetTooLong;

@@ -32,6 +32,7 @@ internal sealed class HttpTransaction : IExchangeOwner
     private readonly ConnectionReuse _reuse = new();
     private TransactionPhase _phase;
     private SessionPhase _abortedIn;
+    private ClientDeparture _departure;
     private int _refusals;     // how often servers have refused the request without processing it
 
     /// <param name="session">The owning session. It must call <see cref="Process"/> from its own <c>Process</c> method.</param>
@@ -159,9 +160,13 @@ internal sealed class HttpTransaction : IExchangeOwner
         Http = _session.Http;
         _phase = TransactionPhase.Routing;
         _reuse.IsFirst = isFirst;
-        Context.Begin(_session, _session.Frontend, Http, Client.Loop.Memory.Input);
-        Accounting.Begin(Http, Context.Head, Context.Bytes);
+        _departure = default;
+        var input = Client.Loop.Memory.Input;
+        _session.Visitor = Visitor.Read(_session.Frontend.Limits.Guard, _session.Endpoints.Source, _session.IsTls, Context.Head, input);
+        Context.Begin(_session, _session.Frontend, Http, input);
         Request.BeginBody(available);
+        Context.EscapeTarget();
+        Accounting.Begin(Http, Context.Head, Context.Bytes);
     }
 
     /// <summary>Continues a suspended request, unless it has timed out, or a response that waits for content.</summary>
@@ -193,6 +198,8 @@ internal sealed class HttpTransaction : IExchangeOwner
             ReadResponse();
         if (_phase == TransactionPhase.Responding)
             ForwardResponse();
+        if (HasClientLeft())
+            Abort(SessionOutcome.ClientReset);
         return _phase == TransactionPhase.Ended;
     }
 
@@ -283,6 +290,19 @@ internal sealed class HttpTransaction : IExchangeOwner
             OnServerWriteFailed();
     }
 
+    /// <summary>True if the server should learn that nobody waits for its response. HTTP/2 clients reset their stream instead.</summary>
+    private bool HasClientLeft()
+    {
+        if (_phase is not (TransactionPhase.Connecting or TransactionPhase.AwaitingResponse or TransactionPhase.Responding)
+            || !Request.Body.IsAllRead || !Client.Protocol.IsPersistent || IsResponseComplete
+            || Exchange.Backend?.Settings is not ({ Http.Route: not null } or { Balancing.AbortOnClose: true }))
+        {
+            return false;
+        }
+
+        return _departure.HasLeft(Client.HungUp, Client.Loop.Now) && (Server is not null || _phase == TransactionPhase.Connecting);
+    }
+
     private void Route()
     {
         var result = Client.Loop.Pipeline.Run(Context);
@@ -345,7 +365,7 @@ internal sealed class HttpTransaction : IExchangeOwner
     private void SendToBackend()
     {
         // Before the head is rewritten, which may drop the cookie that is the key.
-        Exchange.FindStickyServer(Context.Head, Context.Bytes);
+        Exchange.FindStickyServer(Context.Head, Context.Bytes, _session.Source);
         if (Request.Serialize(ref Accounting.Record) is not 0 and var status)
         {
             Fail(status, SessionOutcome.BadRequest);
@@ -362,7 +382,7 @@ internal sealed class HttpTransaction : IExchangeOwner
     private void SendSubrequest()
     {
         Request.BeginSubrequest();
-        Exchange.FindStickyServer(Context.Head, Context.Bytes);
+        Exchange.FindStickyServer(Context.Head, Context.Bytes, _session.Source);
         AcquireServer(isRepeatable: true);
     }
 
@@ -374,7 +394,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         _reuse.AuthenticatesConnection = ForwardedRequest.AuthenticatesConnection(Context);
         var backend = Exchange.Backend!;
         Exchange.AcquireServer(
-            backend.HashRequest(_session.Endpoints.Source, Context.Head, Context.Bytes),
+            backend.HashRequest(_session.Source, Context.Head, Context.Bytes),
             Request.CookieServer,
             backend.FailoverPolicy is null ? default : RequestTraits.Of(Context.Head, Context.Bytes, isRepeatable));
     }
@@ -626,6 +646,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         ReleaseRequest();
         Accounting.End(Outcome, Accounting.FailedPhase);
         _session.UntrackRequest();
+        _session.Visitor = null;
         if (Next == AfterTransaction.NextRequest)
             Request.Reset();
         else

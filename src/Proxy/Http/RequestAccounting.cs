@@ -147,7 +147,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         // A rejection by a limit does not count as a client error. If it did, a client that retries too early would keep exceeding a limit
         // on client errors and never be admitted.
         if (_record.Status is >= 400 and < 500 && !LimitDecision.Blocks)
-            session.Frontend.Limits.OnClientError(session.Endpoints.Source, Loop.Now);
+            session.Frontend.Limits.OnClientError(session.Source, Loop.Now);
         if (session.Frontend.IsLogging && LimitDecision is not { Blocks: true, ShouldLog: false })
             Log(outcome, phase, wait, connect, response, total);
         Discard();
@@ -187,7 +187,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var respondedAt = _responseAt >= 0 ? _responseAt : Loop.Now;
         var latency = _record.IsLocal ? 0 : respondedAt - _headAt;
         var counts = new TopCounts(1, isError ? 1 : 0, isRejected ? 1 : 0, latency, latency);
-        Loop.Messages.Top.Record(_path, session.Endpoints.Source.AddressBytes, counts);
+        Loop.Messages.Top.Record(_path, session.Source.AddressBytes, counts);
     }
 
     private void Log(SessionOutcome outcome, SessionPhase phase, int wait, int connect, int response, int total)

@@ -107,7 +107,8 @@ public sealed class LimitRegistry : ILimitRegistry
             var former = _limits.GetValueOrDefault(frontend, []).Union(_counting.GetValueOrDefault(frontend, []))
                 .ToDictionary(table => table.Settings.Name);
             var shared = limits.Where(limit => limit.IsOfSite).GroupBy(SharedNameOf).ToDictionary(sites => sites.Key, CreateShared);
-            var tables = _limits[frontend] = [.. limits.Select(limit => Create(limit, limit.IsOfSite ? shared[SharedNameOf(limit)] : null))];
+            var tables = _limits[frontend] =
+                [.. limits.Select(limit => Create(limit, limit.IsOfSite ? shared[SharedNameOf(limit)] : null))];
             _counting[frontend] = [.. tables.Where(table => !table.Settings.IsOfSite), .. shared.Values];
             return tables;
 

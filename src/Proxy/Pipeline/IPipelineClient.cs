@@ -11,6 +11,9 @@ internal interface IPipelineClient : IRuleClient
     /// <summary>The result of checking the connection against the client limits.</summary>
     LimitDecision LimitDecision { get; }
 
+    /// <summary>Null unless the request comes from a trusted proxy.</summary>
+    Visitor? Visitor { get; }
+
     /// <summary>How the client was authenticated in the TLS handshake; null without TLS.</summary>
     ClientAuthPolicy? ClientAuth { get; }
 

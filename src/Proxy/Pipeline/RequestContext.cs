@@ -1,3 +1,4 @@
+using System.Text;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
@@ -141,6 +142,36 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         UseSettings(http);
     }
 
+    /// <summary>Percent-encodes the bytes of the target that are outside ASCII, unless the head would become too large.</summary>
+    public void EscapeTarget()
+    {
+        if (!head.AcceptsNonAscii || Ascii.IsValid(head.RequestLine(Bytes)))
+            return;
+        var writer = new HeadWriter(Memory.HeadBuffer[..Memory.BufferSize]);
+        foreach (var character in Bytes[..head.FieldsStart])
+        {
+            if (character < 0x80)
+                writer.Add(character);
+            else
+                writer.Add([(byte)'%', "0123456789ABCDEF"u8[character >> 4], "0123456789ABCDEF"u8[character & 15]]);
+        }
+
+        writer.Add(Bytes[head.FieldsStart..]);
+        if (writer.Overflowed)
+            return;
+        Memory.EnsureSize(ref _received, writer.Length);
+        writer.Written.CopyTo(_received.Span);
+        head.ParseAgain(_received.Span[..writer.Length]);
+        UseSettings(Http);
+    }
+
+    /// <summary>Gives the request to another frontend, before any limit or rule has seen it.</summary>
+    public void MoveTo(LoopFrontend frontend)
+    {
+        Frontend = frontend;
+        UseSettings(frontend.Http!);
+    }
+
     /// <summary>Adds the site's headers to <see cref="ResponseHeaders"/>, for a response that passes no response rules.</summary>
     public void AddSiteHeaders(ReadOnlySpan<byte> response)
     {
@@ -155,8 +186,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public void SelectBackend(LoopBackend backend)
     {
-        Backend = backend;
         BackendRules = Http.RulesOf(backend);
+        // The pools differ if an operator has taken a server out of the path alone.
+        Backend = BackendRules?.SlotsOf is LoopBackend pool && pool.ServerCount == backend.ServerCount ? pool : backend;
         Rules = default;
     }
 

@@ -1,5 +1,7 @@
+using System.Text;
 using HaActors.Net.Model;
 using HaActors.Proxy.Compressors;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Rules;
 
@@ -22,6 +24,20 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
 
     /// <summary>Null unless the backend belongs to a site with headers.</summary>
     public SiteHeaders? SiteHeaders { get; } = SiteHeaders.CreateIfAny((settings as HttpPoolSettings)?.Route);
+
+    /// <summary>The normalized <see cref="RouteSettings.StrippedPrefix"/>; null unless the backend has the servers of a site.</summary>
+    public byte[]? StrippedPrefix { get; } = settings is HttpPoolSettings { Route: { Target: RouteTarget.Servers } route }
+        ? Encoding.ASCII.GetBytes(Patterns.PercentEncode(route.StrippedPrefix))
+        : null;
+
+    /// <summary>True if the servers get the requests for which <see cref="Folder"/> has no file.</summary>
+    public bool FallsBackToServers => StrippedPrefix is not null;
+
+    /// <summary>See <see cref="RouteSettings.SlotsOf"/>.</summary>
+    public IRuleBackend? SlotsOf { get; } = settings is HttpPoolSettings { Route.SlotsOf: { } pool } ? environment.GetBackend(pool) : null;
+
+    /// <summary>0 if not set.</summary>
+    public long MaxBodySize { get; } = settings.MaxBodySize;
 
     /// <summary>The folder that a backend serves, or null.</summary>
     public StaticFolder? Folder { get; } = (settings as HttpPoolSettings)?.Folder;

@@ -20,7 +20,7 @@ internal interface IRuleClient
     /// <summary>The address that the client connected to.</summary>
     SocketName Destination { get; }
 
-    /// <summary>True if the proxy terminates TLS for the client.</summary>
+    /// <summary>True if the proxy terminates TLS for the client, or a trusted proxy reports that it does.</summary>
     bool IsTls { get; }
 
     /// <summary>The server name of the client's TLS handshake, or empty.</summary>

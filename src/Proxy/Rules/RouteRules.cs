@@ -36,6 +36,7 @@ internal static class RouteRules
         [
             .. Access(route),
             .. route.Target == RouteTarget.Servers ? Forwarding : [],
+            .. route.RequestHeaders.Select(ToRule),
             .. settings.Rules.Take(route.SiteRuleCount),
             .. Rewrite(route),
             .. Target(route),
@@ -50,7 +51,7 @@ internal static class RouteRules
     public static bool IsGuard(HttpRule rule) => rule.Action switch
     {
         HttpAction.BasicAuth or HttpAction.ForwardAuth or HttpAction.Allow or HttpAction.SetVariable => true,
-        HttpAction.Deny { Status: 403 } => true,
+        HttpAction.Deny { Status: 403 } or HttpAction.Return { Status: >= 400 } => true,
         HttpAction.Deny or HttpAction.Return or HttpAction.ReturnFile or HttpAction.Redirect => !rule.IsMandatory,
         _ => false,
     };
@@ -61,11 +62,13 @@ internal static class RouteRules
     private static string Literal(string text) => text.Replace("%", "%%");
 
     private static HttpRule ToRule(RouteHeader header) => header.Value.Length == 0
-        ? Phase("headers", new HttpAction.DeleteHeader(header.Name))
-        : Phase("headers", new HttpAction.SetHeader(header.Name, Literal(header.Value)));
+        ? Phase($"del-header {header.Name}", new HttpAction.DeleteHeader(header.Name))
+        : Phase($"set-header {header.Name}", new HttpAction.SetHeader(header.Name, Literal(header.Value)));
 
     private static IEnumerable<HttpRule> Access(RouteSettings route)
     {
+        if (!route.Denied.IsEmpty)
+            yield return Phase("deny: the client is listed", new HttpAction.Deny(403), new HttpCondition.Source(route.Denied));
         if (route.Allowed is { } networks)
         {
             var isUnlisted = new HttpCondition.Not(new HttpCondition.Source(networks));
@@ -74,6 +77,8 @@ internal static class RouteRules
 
         if (route.Users is { } users)
             yield return Phase("password-file", new HttpAction.BasicAuth(users, "Restricted"));
+        if (route.Login is { } login)
+            yield return Phase("forward-auth", login);
     }
 
     private static IEnumerable<HttpRule> Rewrite(RouteSettings route)
@@ -93,12 +98,15 @@ internal static class RouteRules
             yield return Phase($"strip-prefix: redirect to {prefix}/", addSlash, new HttpCondition.All([isBare, IsBrowsing]));
         }
 
-        yield return Phase($"strip-prefix {route.StrippedPrefix}", new HttpAction.ReplacePath($"^{Regex.Escape(prefix)}/?(.*)", "/\\1"));
+        // In a relative redirect, a second slash would turn the next segment into a host name.
+        var strip = new HttpAction.ReplacePath($"^{Regex.Escape(prefix)}{(route.Location is ['/', ..] ? @"[/\\]*" : "/?")}(.*)", "/\\1");
+        yield return Phase($"strip-prefix {route.StrippedPrefix}", strip);
     }
 
     private static IEnumerable<HttpRule> Target(RouteSettings route) => route.Target switch
     {
         RouteTarget.None => [Phase("deny 404: no site or path has a target for this request", new HttpAction.Deny(404))],
+        RouteTarget.Response => [Phase("respond", route.Response!)],
         RouteTarget.Https => [Phase("redirect to HTTPS", new HttpAction.RedirectToHttps(route.HttpsPort))],
         RouteTarget.Redirect =>
             [Phase($"redirect {route.Location}", new HttpAction.Redirect(308, $"{Literal(route.Location.TrimEnd('/'))}%[uri]"))],

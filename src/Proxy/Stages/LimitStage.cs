@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Stages;
@@ -13,6 +14,9 @@ internal sealed class LimitStage() : RequestStage("limits")
     {
         var frontend = request.Frontend;
         var decision = request.Client.LimitDecision;
+        var visitor = request.Client.Visitor;
+        if (visitor is { Address: var address } && frontend.Limits.Guard.IsBanned(address.AddressBytes))
+            decision = LimitDecision.Banned;
         if (!decision.Blocks && !frontend.Limits.IsEmpty && !request.IsRestarted)
             decision = frontend.Limits.OnRequest(request.View(), request.Site?.Settings.Id);
         if (!decision.Blocks)
@@ -23,6 +27,8 @@ internal sealed class LimitStage() : RequestStage("limits")
         {
             LimitAction.Tarpit => new(frontend.IsHalfFull ? LocalResponseKind.ErrorPage : LocalResponseKind.Tarpit, TarpitStatus),
             LimitAction.Deny deny => new(LocalResponseKind.ErrorPage, deny.Status),
+            // A proxy would take a reset for a failure of this node, and has other clients on the connection.
+            _ when visitor is not null => new(LocalResponseKind.ErrorPage, 403),
             _ => new(LocalResponseKind.Reset, 0),
         };
         return request.Respond(response with { Limit = decision, Reason = "the client exceeds a limit" });

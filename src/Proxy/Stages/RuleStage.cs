@@ -100,6 +100,8 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
     {
         request.Head.TryGetValue(request.Bytes, "host"u8, out var written);
         var host = request.Head.NormalizeHost(written, out var nameLength);
+        if (nameLength == 0)
+            return request.Fail(400, "a redirect to HTTPS needs a host name");
         long addressed = 80;
         if (nameLength < host.Length)
             HeadSyntax.TryParseDigits(host[(nameLength + 1)..], out addressed);
@@ -108,7 +110,7 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
         writer.Add("https://"u8);
         writer.Add(host[..nameLength]);
         // If a router has translated the port of this request, it presumably translates port 443 too.
-        if (port != 443 && addressed == view.Destination.Port)
+        if (port != 443 && addressed == view.Destination.Port && request.Client.Visitor is null)
         {
             writer.Add((byte)':');
             writer.Add(port);

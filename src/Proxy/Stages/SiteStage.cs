@@ -1,13 +1,19 @@
+using System.Text;
+using HaActors.Net.Model;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Stages;
 
 /// <summary>Selects the site and path of a request, and with them its backend. No rule can select another one afterwards.</summary>
-internal sealed class SiteStage() : RequestStage("site")
+internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
 {
     public override StageResult OnRequest(RequestContext request)
     {
-        if (request.Http.Sites?.Find(request.Head, request.Bytes) is not { } site)
+        if (request.Head.AcceptsNonAscii && !Ascii.IsValid(request.Head.RequestLine(request.Bytes)))
+            return request.Fail(414, "the target is too long once it is escaped");
+        if (request.Http.Sites is not { } sites || FindSite(request, sites) is not { } site)
             return StageResult.Continue;
         var path = site.Select(request.Head, request.Bytes);
         request.Site = site;
@@ -22,5 +28,24 @@ internal sealed class SiteStage() : RequestStage("site")
     {
         if (request.SubrequestBackend is not null)
             request.AddSiteHeaders(response.Bytes);
+    }
+
+    /// <summary>Behind a trusted proxy, the client's scheme can differ from that of the connection.</summary>
+    private LoopSite? FindSite(RequestContext request, SiteTable sites)
+    {
+        var site = sites.Find(request.Head, request.Bytes);
+        if (request.Client.Visitor is not { } visitor)
+            return site;
+        if (!visitor.UsesTls)
+            return site is { IsRedirectedToHttps: true } ? sites.ToHttps : site;
+        // A redirect would loop. The request passes the limits and rules of the site's own frontend, but cannot pass its handshake.
+        if (site != sites.ToHttps || loop.Frontends.FindOpen(SiteSettings.TlsFrontend) is not { Http.Sites: { } secureSites } secure
+            || secure.Settings is not { ConnectionRules: [], Tls: { ClientCaFile: null, ClientAuthByName: [] } })
+        {
+            return site;
+        }
+
+        request.MoveTo(secure);
+        return secureSites.Find(request.Head, request.Bytes);
     }
 }

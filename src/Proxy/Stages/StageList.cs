@@ -21,12 +21,14 @@ internal static class StageList
             // Before limits and rules, so that no redirect or login blocks the CA or a monitor.
             new AcmeChallengeStage(certificates),
             new MonitorStage(),
-            new SiteStage(),
+            new SiteStage(loop),
             new LimitStage(),
             new ClientCertificateStage(),
             new RuleStage(RuleOwner.Frontend, passwords),
             new BackendSelectionStage(),
             new BodySizeStage(),
+            // Before the rules, so that it leaves a Location alone that one of them has changed.
+            new LocationStage(),
             new GuardStage(backendRules),
             backendRules,
             new StaticFolderStage(loop, files),

@@ -23,7 +23,10 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader) : Req
             return StageResult.Continue;
         if (request.ContentSource is FileFetch fetch)
             return Complete(request, fetch);
-        if (request.Head.Method is not (RequestMethod.Get or RequestMethod.Head))
+        var isRead = request.Head.Method is RequestMethod.Get or RequestMethod.Head;
+        if (request.BackendRules.FallsBackToServers && (!isRead || request.Head.RequestsUpgrade))
+            return StageResult.Continue;
+        if (!isRead)
         {
             return request.Respond(
                 "HTTP/1.1 405 Method Not Allowed\r\nAllow: GET, HEAD\r\nContent-Length: 0\r\n\r\n"u8, reason: "a folder is read-only");
@@ -56,7 +59,7 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader) : Req
         var path = request.View(request.ChangesIfAny).RawPath;
         var key = folder.WriteKey(loop.Memory.HeadBuffer, path);
         if (key.IsEmpty)
-            return _responder.SendErrorPage(request, 404);
+            return request.BackendRules!.FallsBackToServers ? StageResult.Continue : _responder.SendErrorPage(request, 404);
         var file = loader.Cache.Find(key);
         var isUsable = file is not null && TryUse(folder, key, file);
         var coding = file is { Siblings: not FileCodings.None } ? file.SelectCoding(ReadAcceptedCodings(request)) : FileCodings.None;

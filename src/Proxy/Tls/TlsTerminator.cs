@@ -18,12 +18,15 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
     private const int InternalError = HandshakeCallbacks.InternalError;
     private const int UnrecognizedName = 112;       // an alert, RFC 8446 section 6
 
+    // With more certificates, one from the CA is loaded by its first handshake. That takes 2 ms, about as long as an RSA handshake.
+    private const int MaxPreloaded = 64;
+
     // Every handshake starts with this context, which also serves unknown names. It calls this object, so it is never passed on.
     private readonly CertificateContext _first;
 
     // The other contexts, by the content of their certificates.
-    private readonly Dictionary<string, CertificateContext> _contexts = [];
-    private readonly ServerNameMap<CertificateContext> _contextByName = new(wildcardsSpanLabels: false);
+    private readonly Dictionary<string, Lazy<CertificateContext>> _contexts = [];
+    private readonly ServerNameMap<Lazy<CertificateContext>> _contextByName = new(wildcardsSpanLabels: false);
 
     // The client authentication policies. The first one applies to server names that have no policy of their own.
     private readonly ClientAuthPolicy[] _policies;
@@ -74,16 +77,16 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
         foreach (var certificate in selection.Unused)
             ContextOf([certificate]);
 
-        CertificateContext ContextOf(ImmutableArray<TlsCertificate> certificates)
+        Lazy<CertificateContext> ContextOf(ImmutableArray<TlsCertificate> certificates)
         {
             var key = KeyOf(certificates);
             if (key == firstKey)
-                return _first;
+                return new(_first);
             if (_contexts.TryGetValue(key, out var known))
                 return known;
             // A certificate without its content is read from its files, which may have changed.
             if (certificates.Any(certificate => certificate.Pem is null) || !reusable.TryGetValue(key, out var context))
-                context = new CertificateContext(frontend, certificates, settings, ticketKeys, live);
+                context = Load(frontend, certificates, settings, ticketKeys, live);
             return _contexts[key] = context;
         }
     }
@@ -110,7 +113,7 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
 
     /// <summary>The context for a server name; null if no certificate has the name.</summary>
     public CertificateContext? FindContext(ReadOnlySpan<byte> serverName) =>
-        !serverName.IsEmpty && _contextByName.TryFind(serverName, out var context) ? context : null;
+        !serverName.IsEmpty && _contextByName.TryFind(serverName, out var context) ? context.Value : null;
 
     /// <param name="serverName">Empty if there is none.</param>
     public ClientAuthPolicy PolicyFor(ReadOnlySpan<byte> serverName) => _policies[PolicyIndex(serverName)];
@@ -118,6 +121,16 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
     /// <summary>The policy of a connection that this object accepted; null before its ClientHello.</summary>
     public ClientAuthPolicy? PolicyOf(nint connection) =>
         OpenSsl.GetConnectionData(connection) is > 0 and var number ? _policies[number - 1] : null;
+
+    // Static, so that a context that is passed on does not keep this object alive.
+    private static Lazy<CertificateContext> Load(
+        string frontend, ImmutableArray<TlsCertificate> certificates, TlsBindSettings settings, TicketKeyRing keys, LiveCertificates live)
+    {
+        if (settings.Certificates.Length <= MaxPreloaded || certificates.Any(certificate => certificate.Acme is null))
+            return new(new CertificateContext(frontend, certificates, settings, keys, live));
+        var options = settings with { Certificates = [], OwnCertificates = [] };
+        return new(() => new CertificateContext(frontend, certificates, options, keys, live), LazyThreadSafetyMode.PublicationOnly);
+    }
 
     private static string KeyOf(ImmutableArray<TlsCertificate> certificates) => string.Join(
         '\0', certificates.Select(each => each.Pem is null ? $"{each.ChainFile}\0{each.KeyFile}" : each.Fingerprint));

@@ -65,10 +65,13 @@ internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQu
         var request = loop.Pipeline.Contexts.Rent();
         try
         {
+            request.Head.AcceptsNonAscii = http.Sites is not null;
             var error = FitsInBuffer ? request.Head.Parse(_bytes) : HeadError.TooLarge;
             if (error != HeadError.None)
                 return $"The proxy responds with status {error.ToStatusCode()}, because the request is invalid.";
+            _client.Visitor = Visitor.Read(frontend.Limits.Guard, _client.Source, _client.IsTls, request.Head, _bytes);
             request.Begin(_client, frontend, http, _bytes);
+            request.EscapeTarget();
             return loop.Pipeline.Run(request) switch
             {
                 StageResult.Continue => Describe(request.Backend!),

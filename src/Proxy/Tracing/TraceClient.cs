@@ -24,11 +24,13 @@ internal sealed class TraceClient(EventLoop loop, LoopFrontend frontend, RouteQu
 
     public Connection Connection { get; } = new(loop);
 
-    public SocketName Source => new(query.Client.GetAddressBytes(), 0);
+    public SocketName Source => Visitor?.Address ?? new(query.Client.GetAddressBytes(), 0);
 
     public SocketName Destination => new(query.Destination);
 
-    public bool IsTls => _serverName.Length > 0;
+    public bool IsTls => Visitor?.UsesTls ?? _serverName.Length > 0;
+
+    public Visitor? Visitor { get; set; }
 
     public ReadOnlySpan<byte> TlsServerName => _serverName;
 

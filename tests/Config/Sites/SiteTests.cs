@@ -18,7 +18,7 @@ public sealed class SiteTests
             """);
 
         Assert.Equal("127.0.0.1", $"{services.Node.Address}");
-        Assert.Equal([80, 443], services.Frontends.Select(frontend => frontend.Binds.Single().Port));
+        Assert.Equal([80, 443], services.Frontends.Select(frontend => frontend.Binds[0].Port));
         Assert.Equal(["shop.test", "docs.test www.docs.test"], AcmeSettings.ListAll(services).Select(each => string.Join(' ', each.Names)));
         Assert.All(AcmeSettings.ListAll(services), each => Assert.Equal("ops@example.com", each.Email));
         Assert.NotNull(services.Backends[0].Check);
@@ -106,7 +106,7 @@ public sealed class SiteTests
     }
 
     [Theory]
-    [InlineData("root = /srv", "cannot be combined with to")]
+    [InlineData("redirect = \"http://a\"", "cannot be combined with to")]
     [InlineData("fallback = index.html", "needs the key \"root\"")]
     [InlineData("strip-prefix = on", "only to an entry of paths")]
     [InlineData("https = off, acme.key-type = rsa", "needs https = on")]
@@ -115,7 +115,7 @@ public sealed class SiteTests
     [InlineData("aliases = \"http://a.test\"", "https = off")]
     [InlineData("to = []", "must not be empty")]
     [InlineData("to = app", "HOST:PORT")]
-    [InlineData("to = \"https://app\"", "backend.tls.enabled")]
+    [InlineData("to = \"https://app/path\"", "has no path")]
     [InlineData("allow = office", "must be an address or a network")]
     [InlineData("paths.\"/a/../b\".to = \"a:80\"", "must be a path")]
     [InlineData("paths.\"~(\".to = \"a:80\"", "Invalid pattern")]
@@ -127,7 +127,7 @@ public sealed class SiteTests
     [InlineData("proxy_cache = on", "write cache { }")]
     [InlineData("cache = off", "cache.enabled = off")]
     [InlineData("cache.ttl = 5m", "write default-max-age")]
-    [InlineData("gzip = on", "write backend.compression.algo")]
+    [InlineData("gzip = on", "write compress = on")]
     public void Error_names_the_site_and_its_line(string keys, string rule)
     {
         var error = TestConfig.ReadSingleError($"{Shop}ha.sites.\"shop.test\" {{ {keys} }}");
@@ -141,8 +141,8 @@ public sealed class SiteTests
     [InlineData("a.test, b.test", "aliases = [")]
     [InlineData("http://a.test", "https = off")]
     [InlineData("a.test/api", "paths { ")]
-    [InlineData("a.test:8443", "sites-https.bind = ")]
-    [InlineData("*", "sites-http.backend")]
+    [InlineData("a.test:99999", "1-65535")]
+    [InlineData("a*.test", "the site \"*\" serves")]
     public void Error_for_a_site_address_of_Caddy_shows_its_equivalent(string name, string equivalent) =>
         Assert.Contains(equivalent, TestConfig.ReadSingleError($"ha.sites.\"{name}\".to = \"a:80\"").Rule);
 

@@ -131,7 +131,8 @@ public sealed class RevisionTests : SiteProxyTest
             $"\"a.test\" {Site()}\n{Pick(["\"b.test\"", "\"*.test\"", "\"c.test\""])} {Site()}",
             $"ha.frontends.sites-http {{ rules = [{frontendRule}], response-rules = [\"set-header X-Frontend {revision}\"] }}");
 
-        string Site() => $"{{\n{Pick(Targets)}\n{Pick(Guards)}\nheaders.X-Site = {revision}\npaths {{\n{Path("/admin")}\n{Path("/api")}\n}}\n}}";
+        string Site() =>
+            $"{{\n{Pick(Targets)}\n{Pick(Guards)}\nheaders.X-Site = {revision}\npaths {{\n{Path("/admin")}\n{Path("/api")}\n}}\n}}";
 
         string Path(string prefix) =>
             Pick(["", $"\"{prefix}\" {{ {Pick(Guards)} }}", $"\"{prefix}\" {{ {Pick(Targets)}, strip-prefix = on\n{Pick(Guards)} }}"]);

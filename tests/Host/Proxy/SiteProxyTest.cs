@@ -56,6 +56,7 @@ public abstract class SiteProxyTest : IAsyncLifetime
     {
         var services = Read(sites, more);
         Plane.BeginRevision();
+        Plane.Guard.ApplyLists(services.Clients);
         foreach (var backend in services.Backends)
             Plane.ReplacePool(PoolOf(backend));
         foreach (var frontend in services.Frontends)

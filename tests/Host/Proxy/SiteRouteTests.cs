@@ -17,6 +17,7 @@ public sealed class SiteRouteTests : SiteProxyTest
     [InlineData("allow = [\"192.0.2.0/24\"]", 403)]
     [InlineData("password-file = \"@USERS\"", 401)]
     [InlineData("rules = [\"deny 410\"]", 410)]
+    [InlineData("respond = 404", 404)]
     [InlineData("backend.rules = [\"basic-auth @USERS\"]", 401)]
     public async Task Guard_covers_every_spelling_of_its_path_and_no_other_path(string guard, int status)
     {
@@ -105,7 +106,8 @@ public sealed class SiteRouteTests : SiteProxyTest
             "a.test" { to = @A, rules = ["set-header X-Tenant shop"]
               paths."/admin" { password-file = "@USERS", rules = ["set-header Remote-User %[auth_user]"] } }
             """);
-        string[] names = ["X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Forwarded-Ssl", "X-Real-IP", "X-Tenant", "Remote-User"];
+        string[] names =
+            ["X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Forwarded-Ssl", "X-Real-IP", "X-Tenant", "Remote-User"];
 
         await GetAsync("a.test/", [.. from name in names from joint in "-_." select $"{name.Replace('-', joint)}: forged", "X_Own: kept"]);
 
@@ -136,7 +138,8 @@ public sealed class SiteRouteTests : SiteProxyTest
         foreach (var (path, status) in new[] { ("/", 200), ("/old", 308), ("/admin", 401), ("/x", 403), ("/", 429) })
         {
             var reply = await GetAsync($"a.test{path}");
-            Assert.Equal((status, "100%", status < 400 ? "max-age=9" : "no-cache"), (reply.Status, reply["X-Note"], reply["Cache-Control"]));
+            var caching = status < 400 ? "max-age=9" : "no-cache";
+            Assert.Equal((status, "100%", caching), (reply.Status, reply["X-Note"], reply["Cache-Control"]));
         }
     }
 
@@ -155,6 +158,22 @@ public sealed class SiteRouteTests : SiteProxyTest
         Assert.Equal(1, Plane.Limits.ReadLimits().Single(each => each.Limit.Name == "site-s38_test").Refused);
         Assert.Single(Plane.Limits.ReadCounts().Select(batch => batch.Limit).Distinct());
         Assert.All(Plane.Limits.ReadCounts(), batch => Assert.True(Plane.Limits.TryMergeCounts(batch)));
+    }
+
+    [Fact]
+    public async Task Maxconn_of_a_server_holds_for_a_site_and_its_paths_together()
+    {
+        var release = new TaskCompletionSource();
+        await using var server = new TestServer(_ => release.Task);
+        Configure($$"""
+            "a.test" { to = "{{server.Endpoint}}", backend.server-defaults.maxconn = 1, paths."/admin".allow = "127.0.0.1" }
+            """);
+
+        var statuses = Task.WhenAll(StatusAsync("a.test/"), StatusAsync("a.test/admin"));
+
+        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Backends.Any(backend => backend.PeakWaiting == 1), Timeout));
+        release.SetResult();
+        Assert.All(await statuses, status => Assert.Equal(200, status));
     }
 
     [Fact]

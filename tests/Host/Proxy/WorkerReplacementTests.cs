@@ -94,6 +94,20 @@ public sealed class WorkerReplacementTests : WorkerTest
     }
 
     [Fact]
+    public async Task Frontend_opens_without_an_optional_endpoint_that_is_in_use()
+    {
+        Configure();
+        var free = TestPorts.NextEndpoint();
+
+        Proxy.OpenFrontend(new FrontendSettings("other", [free, App.Endpoint], "app", 10, new(Patience, Patience, Patience))
+        {
+            OptionalBinds = [App.Endpoint],
+        });
+
+        Assert.Equal("app", await GetAsync(endpoint: free));
+    }
+
+    [Fact]
     public async Task Reload_that_needs_a_capability_replaces_the_worker_without_losing_a_session_or_a_stick_entry()
     {
         const string sticky = "ha.backends.app.stick = \"on src\"\n";

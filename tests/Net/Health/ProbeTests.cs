@@ -65,6 +65,20 @@ public sealed class ProbeTests : IDisposable
     }
 
     [Fact]
+    public async Task Server_of_a_site_gets_the_address_of_its_name_that_accepts()
+    {
+        var refusing = IPAddress.Parse("127.0.0.2");
+        var names = new HostNames(_ => [refusing, IPAddress.Loopback]);
+        var server = new ServerSettings("s", "web.example", Port, 100, false) { ChoosesAddressForPort = Port };
+        var check = new CheckSettings(new TcpProbeSettings(), Long, Long, Long, Long, 1, 1);
+
+        var result = await new ProbeFactory(names).Create("site", check, server).RunAsync(CancellationToken.None);
+
+        Assert.Equal(ProbeCode.L4OK, result.Code);
+        Assert.Equal([IPAddress.Loopback, refusing], [names.Find(server.Lookup).Address, names.Find(server.Host).Address]);
+    }
+
+    [Fact]
     public async Task DNS_lookup_timeout_fails_the_probe_with_L4TOUT_and_names_the_cause()
     {
         using var silence = new ManualResetEventSlim();

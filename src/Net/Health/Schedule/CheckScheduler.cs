@@ -65,7 +65,7 @@ public sealed class CheckScheduler : ICheckScheduler
         var started = new StartedCheck(this);
         Post(() =>
         {
-            ScheduledCheck scheduled = probe is TcpProbe { Target.SocketPath: null } tcp
+            ScheduledCheck scheduled = probe is TcpProbe { Target: { SocketPath: null, TriesAllAddresses: false } } tcp
                 ? new ConnectCheck(this, check, tcp.Target, start, onReport)
                 : new TaskCheck(this, check, probe, start, onReport);
             started.Check = scheduled;

@@ -39,11 +39,15 @@ public sealed class ClientGuard
     /// <summary>True if the client is exempt from limits and bans.</summary>
     internal bool IsAllowed(ReadOnlySpan<byte> address) => _lists.Allowed.Contains(address);
 
+    internal bool IsTrustedProxy(ReadOnlySpan<byte> address) => _lists.TrustedProxies.Contains(address);
+
     private sealed class AddressLists(ClientLists source)
     {
         public ClientLists Source { get; } = source;
 
-        public AddressRanges Allowed { get; } = new(source.Allowed);
+        public AddressRanges Allowed { get; } = new(source.Allowed.Concat(source.TrustedProxies));
+
+        public AddressRanges TrustedProxies { get; } = new(source.TrustedProxies);
 
         public AddressRanges Banned { get; } = new(source.Banned);
     }

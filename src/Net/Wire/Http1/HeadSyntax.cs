@@ -16,6 +16,10 @@ internal static class HeadSyntax
     public static readonly SearchValues<byte> Target =
         SearchValues.Create([.. Enumerable.Range(0x21, 0x7E - 0x20).Select(c => (byte)c).Where(c => c != (byte)'#')]);
 
+    /// <summary><see cref="Target"/> and the bytes outside ASCII, which curl sends as they were typed.</summary>
+    public static readonly SearchValues<byte> LenientTarget =
+        SearchValues.Create([.. Enumerable.Range(0x21, 0xFF - 0x20).Select(c => (byte)c).Where(c => c is not ((byte)'#' or 0x7F))]);
+
     /// <summary>The characters forbidden in a field value: control characters except tab (RFC 9110 section 5.5).</summary>
     public static readonly SearchValues<byte> Controls =
         SearchValues.Create([.. Enumerable.Range(0, 0x20).Select(c => (byte)c).Where(c => c != (byte)'\t'), 0x7F]);

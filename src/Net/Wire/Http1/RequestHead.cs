@@ -39,6 +39,9 @@ internal sealed class RequestHead(byte[]? hostBuffer = null) : MessageHead(isRes
     /// <summary>The frontend's <c>HttpSettings.NormalizesHost</c>.</summary>
     public bool NormalizesHost { get; set; }
 
+    /// <summary>True if the target may have bytes outside ASCII. The caller must then escape them.</summary>
+    public bool AcceptsNonAscii { get; set; }
+
     /// <summary>Empty until a rule reads the path.</summary>
     public NormalizedTarget Normalized { get; } = new();
 
@@ -150,7 +153,7 @@ internal sealed class RequestHead(byte[]? hostBuffer = null) : MessageHead(isRes
         if (method <= 0 || line[method] != ' ')
             return HeadError.BadStartLine;
         var rest = line[(method + 1)..];
-        var target = rest.IndexOfAnyExcept(HeadSyntax.Target);
+        var target = rest.IndexOfAnyExcept(AcceptsNonAscii ? HeadSyntax.LenientTarget : HeadSyntax.Target);
         if (target < 0)
             return HeadError.BadStartLine;
         if (rest[target] != ' ')
@@ -267,7 +270,7 @@ internal sealed class RequestHead(byte[]? hostBuffer = null) : MessageHead(isRes
         return port.IsEmpty || (port[0] == ':' && port.Length <= 6 && !port[1..].ContainsAnyExceptInRange((byte)'0', (byte)'9'));
     }
 
-    private static HeadError ValidatePartialLine(ReadOnlySpan<byte> line)
+    private HeadError ValidatePartialLine(ReadOnlySpan<byte> line)
     {
         if (line.IsEmpty || line.SequenceEqual("\r"u8))
             return HeadError.Incomplete;
@@ -277,7 +280,7 @@ internal sealed class RequestHead(byte[]? hostBuffer = null) : MessageHead(isRes
         if (method == 0 || line[method] != ' ')
             return HeadError.BadStartLine;
         var rest = line[(method + 1)..];
-        var target = rest.IndexOfAnyExcept(HeadSyntax.Target);
+        var target = rest.IndexOfAnyExcept(AcceptsNonAscii ? HeadSyntax.LenientTarget : HeadSyntax.Target);
         if (target < 0)
             return HeadError.Incomplete;
         return rest[target] == ' ' ? HeadError.Incomplete : HeadError.BadTarget;

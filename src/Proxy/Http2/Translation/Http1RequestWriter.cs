@@ -18,6 +18,9 @@ internal sealed class Http1RequestWriter(StreamMemory memory, int maxLength) : H
 
     public bool HasMethod => _method is not null;
 
+    /// <summary>See <see cref="RequestHead.AcceptsNonAscii"/>.</summary>
+    public bool AcceptsNonAscii { get; set; }
+
     private ReadOnlySpan<byte> Authority => GetPseudoHeader(_authority);
 
     /// <summary>Begins a request.</summary>
@@ -53,7 +56,7 @@ internal sealed class Http1RequestWriter(StreamMemory memory, int maxLength) : H
         {
             return TryStorePseudoHeader(ref _path, value)
                 && !value.IsEmpty
-                && !value.ContainsAnyExcept(HeadSyntax.Target)
+                && !value.ContainsAnyExcept(AcceptsNonAscii ? HeadSyntax.LenientTarget : HeadSyntax.Target)
                 && (value[0] == '/' || value.SequenceEqual("*"u8));
         }
 

@@ -1,0 +1,91 @@
+using HaActors.Config.Routing;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
+using HaActors.Net.Model;
+using static HaActors.Config.Syntax.BlockBuilder;
+
+namespace HaActors.Config.Sites;
+
+/// <summary>Reads the keys of a route that name servers, a URL or a response.</summary>
+internal static class TargetReader
+{
+    /// <summary>Returns the <c>servers</c> of a backend from <c>to</c> and <c>backup</c>.</summary>
+    /// <param name="usesTls">True if the servers are written as https URLs.</param>
+    public static ConfigValue ReadServers(Section route, bool hasBackups, out bool usesTls)
+    {
+        var to = route.Find("to")!;
+        usesTls = false;
+        if (to is ConfigObject)
+        {
+            if (hasBackups)
+                route.Reading.Fail(route.Find("backup")!, "needs a list in to; in a block of servers, write backup = on");
+            return to;
+        }
+
+        var backups = hasBackups ? route.GetList("backup") : [];
+        List<ConfigScalar> servers = [.. route.GetList("to"), .. backups.Select(server => server with { Text = $"{server.Text} backup" })];
+        usesTls = servers.Exists(IsHttps);
+        foreach (var plain in usesTls ? servers.Where(server => !IsHttps(server)) : [])
+            route.Reading.Fail(plain, "must start with https:// like the other servers");
+        return new ConfigList(to.Path, to.Source, [.. servers.Select(WithoutHttps)]);
+    }
+
+    /// <param name="mayBeRelative">False for the whole site, which would redirect to itself.</param>
+    public static string ReadLocation(Section route, bool mayBeRelative)
+    {
+        if (route.GetScalar("redirect") is not { } url)
+            return "";
+        var absolute = mayBeRelative && IsRelative(url) ? $"http://host{url.Text}" : url.Text;
+        if (!Uri.TryCreate(absolute, UriKind.Absolute, out var parsed) || parsed is not { Scheme: "http" or "https", Query: "" })
+            route.Reading.Fail(url, "must be a URL without a query, such as \"https://www.example.com\", or in paths \"/PATH\"");
+        return RuleErrors.ParseOrReport(route.Reading, url, () => ActionSyntax.ValidatePrintable(url.Text)) ?? "";
+    }
+
+    public static bool IsRelative(ConfigValue? location) => location is ConfigScalar { Text: "/" or ['/', not '/', ..] };
+
+    /// <summary>Reads <c>respond</c>: a status, a text, or a block.</summary>
+    public static HttpAction? ReadResponse(Section route)
+    {
+        var value = route.Find("respond")!;
+        var keys = value as ConfigObject
+            ?? new BlockBuilder(value).Set(value is ConfigScalar { Text: [>= '2' and <= '5', >= '0' and <= '9', >= '0' and <= '9'] }
+                ? "status"
+                : "body", value).Build();
+        var defaults = new BlockBuilder(value).Set("status", "200").Set("type", "text/plain; charset=utf-8").Set("body", "").Build();
+        var section = new Section(route.Reading, keys, defaults);
+        string[] words = ["return", section.GetText("status"), section.GetText("type"), section.GetText("body")];
+        section.RejectUnknownKeys();
+        var call = new ActionSyntax(words[^1].Length == 0 ? words[..2] : words, RuleKind.BackendRequest, route.Reading.UserLists, _ => { });
+        return RuleErrors.ParseOrReport(route.Reading, Derive(value, words[1]), () => ResponseActions.ParseReturn(call));
+    }
+
+    /// <summary>Reads <c>forward-auth</c>. Returns null if there is none.</summary>
+    /// <param name="backend">The keys of the backend of the login service.</param>
+    public static HttpAction.ForwardAuth? ReadLogin(Section route, out ConfigObject? backend)
+    {
+        backend = null;
+        var headers = route.GetList("forward-auth-headers").Select(header => header.Text);
+        if (route.GetScalar("forward-auth") is not { Text.Length: > 0 } text)
+            return null;
+        if (!Uri.TryCreate(text.Text, UriKind.Absolute, out var url) || url is not { Scheme: "http" or "https", UserInfo: "" })
+        {
+            route.Reading.Fail(text, "must be the URL of a login service, such as \"http://10.0.0.5:9091/api/authz/forward-auth\"");
+            return null;
+        }
+
+        var name = Names.ToEntryName($"sites-auth-{url.Scheme}-{url.Host}-{url.Port}");
+        backend = new BlockBuilder(text).Set("servers", $"{url.Host}:{url.Port}").Set("check", new BlockBuilder(text).Set("type", "tcp"))
+            .Set("tls", new BlockBuilder(text).Set("enabled", url.Scheme == "https" ? "on" : "off")).Build();
+        string[] words = ["forward-auth", name, url.PathAndQuery, .. headers.Any() ? headers.Prepend("copy") : []];
+        var call = new ActionSyntax(words, RuleKind.BackendRequest, route.Reading.UserLists, _ => { });
+        return (HttpAction.ForwardAuth?)RuleErrors.ParseOrReport(route.Reading, text, () => AuthActions.ParseForwardAuth(call));
+    }
+
+    private static bool IsHttps(ConfigScalar server) => server.Text.StartsWith("https://", StringComparison.Ordinal);
+
+    private static ConfigScalar WithoutHttps(ConfigScalar server) =>
+        IsHttps(server) && server.Text.Split(' ', 2) is [var address, .. var options]
+        && Uri.TryCreate(address, UriKind.Absolute, out var url) && url is { PathAndQuery: "/", UserInfo: "", Fragment: "" }
+            ? server with { Text = string.Join(' ', options.Prepend($"{url.Host}:{url.Port}")) }
+            : server;
+}

@@ -1,0 +1,41 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Net.Model;
+
+namespace HaActors.Config.Sites;
+
+/// <summary>Gives the backend of a site the defaults of web servers, where hand-written backends have those of HAProxy.</summary>
+internal static class WebDefaults
+{
+    // What nginx's recipes for WebSockets commonly set. Caddy has no limit.
+    private static readonly TimeSpan TunnelTimeout = TimeSpan.FromHours(1);
+
+    // Prefixes of the media types that are not compressed already.
+    private static readonly ImmutableArray<string> TextTypes =
+    [
+        "text/", "application/json", "application/javascript", "application/x-javascript", "application/xml", "application/xhtml+xml",
+        "application/atom+xml", "application/rss+xml", "application/ld+json", "application/manifest+json", "application/activity+json",
+        "application/problem+json", "application/vnd.api+json", "application/geo+json", "application/graphql-response+json",
+        "application/hal+json", "application/x-ndjson", "application/yaml", "application/wasm", "image/svg+xml", "image/x-icon",
+        "image/vnd.microsoft.icon", "font/ttf", "font/otf",
+    ];
+
+    public static BackendSettings Apply(BackendSettings backend, FrontendSettings? frontend)
+    {
+        if (backend.Timeouts.Tunnel == TimeSpan.Zero && frontend is { Timeouts: var general } && general.Tunnel == TimeSpan.Zero)
+        {
+            TimeSpan[] limits = [TunnelTimeout, backend.Timeouts.Server, general.Server, general.Client];
+            backend = backend with { Timeouts = backend.Timeouts with { Tunnel = limits.Max() } };
+        }
+
+        var compression = backend.Http.Compression.Codings.IsEmpty ? frontend?.Http?.Compression : backend.Http.Compression;
+        if (compression is { Codings.IsEmpty: false, Types.IsEmpty: true })
+            backend = backend with { Http = backend.Http with { Compression = compression with { Types = TextTypes } } };
+        return backend with { Servers = [.. backend.Servers.Select(TryAllAddresses)] };
+    }
+
+    private static ServerSettings TryAllAddresses(ServerSettings server) =>
+        server is { IsUnixSocket: false, AddressPosition: 0 } && !IPAddress.TryParse(server.Host, out _)
+            ? server with { ChoosesAddressForPort = server.Port }
+            : server;
+}

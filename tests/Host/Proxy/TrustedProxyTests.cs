@@ -1,0 +1,59 @@
+using System.Net;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Proxy;
+
+public sealed class TrustedProxyTests : SiteProxyTest
+{
+    private const string Trust = "ha.clients.trusted-proxies = [\"127.0.0.0/8\", \"10.9.0.0/16\"]\n";
+
+    [Theory]
+    [InlineData(Trust, "192.0.2.1", "192.0.2.1", "https")]
+    [InlineData(Trust, "198.51.100.6, 192.0.2.1, 10.9.0.1", "192.0.2.1", "https")]
+    [InlineData(Trust, "198.51.100.6\r\nX-Forwarded-For: 192.0.2.1:4711\r\nX_Forwarded_For: 198.51.100.6", "192.0.2.1", "https")]
+    [InlineData(Trust, "[2001:db8::1]:4711", "2001:db8::1", "https")]
+    [InlineData(Trust, "198.51.100.6, unknown", "127.0.0.1", "https")]
+    [InlineData("", "192.0.2.1", "127.0.0.1", "http")]
+    public async Task Server_gets_the_last_address_that_is_not_a_trusted_proxy(string trust, string list, string client, string scheme)
+    {
+        Configure("\"a.test\".to = @A", trust);
+
+        await GetAsync("a.test/", $"X-Forwarded-For: {list}", "X-Forwarded-Proto: https");
+
+        var headers = A.Requests.Single().Headers;
+        Assert.Equal([client, client, scheme], [headers["X-Forwarded-For"], headers["X-Real-IP"], headers["X-Forwarded-Proto"]]);
+    }
+
+    [Fact]
+    public async Task Access_limits_and_bans_apply_to_each_visitor_and_never_to_the_proxy()
+    {
+        Configure(
+            """
+            "a.test" { to = @A, paths."/admin".allow = "192.0.2.1" }
+            "b.test" { to = @A, rate-limit = "1/1m" }
+            """,
+            Trust + "ha.clients.banned = [\"192.0.2.9\", \"127.0.0.1\"]");
+        Plane.Guard.Bans.Set(IPNetwork.Parse("192.0.2.8/32"), long.MaxValue);
+        (string Url, int Visitor, int Status)[] steps =
+        [
+            ("a.test/admin", 1, 200), ("a.test/admin", 2, 403), ("b.test/", 1, 200), ("b.test/", 2, 200), ("b.test/", 1, 429),
+            ("a.test/", 9, 403), ("a.test/", 8, 403), ("a.test/", 7, 200),
+        ];
+
+        foreach (var step in steps)
+            Assert.Equal(step, step with { Status = await StatusAsync(step.Url, $"X-Forwarded-For: 192.0.2.{step.Visitor}") });
+    }
+
+    [Fact]
+    public async Task Visitor_with_https_is_not_redirected_again_and_passes_the_rules_of_the_TLS_frontend()
+    {
+        using var ca = new TestCa();
+        Configure(
+            $"\"a.test\" {{ to = @A, https = on, certificate = \"{ca.Issue("a.test").Certificate}\" }}",
+            $"{Trust}ha.frontends.sites-https {{ bind = \"{TlsEndpoint}\", rules = [\"deny 410 if {{ path /gone }}\"] }}");
+
+        Assert.Equal("A /", (await GetAsync("a.test/", "X-Forwarded-Proto: https")).Summary);
+        Assert.Equal(410, await StatusAsync("a.test/gone", "X-Forwarded-Proto: https"));
+        Assert.Equal("308 https://a.test/", (await GetAsync("a.test/", "X-Forwarded-Proto: http")).Summary);
+    }
+}
