@@ -51,13 +51,6 @@ internal sealed class RandomSchedule
         return new Schedule($"--seed {seed}", site._nodes.Count, [round]) { TimingSeed = seed };
     }
 
-    private static bool CannotCombine(Fault one, Fault other) =>
-        other.ConflictsWith(one) || EndsUnheard(one, other) || EndsUnheard(other, one);
-
-    // The peer gets no sign that such a node has ended, so the clients of a VIP that both held stay with it until the next announcement.
-    private static bool EndsUnheard(Fault process, Fault network) =>
-        process is Kill or Restart or PowerCut && network is OneWayCut cut && process.Disturbs.Contains(cut.From);
-
     // Each seed uses only some kinds. A uniform mix would rarely repeat one kind or combine two particular ones.
     private void AddFaults()
     {
@@ -67,7 +60,7 @@ internal sealed class RandomSchedule
             var faults = _random.Pick(kinds)(this, _random.Pick(_nodes));
             var start = PickTime();
             var duration = Math.Round(_random.Pick(Thresholds) * _random.Next(70, 130) / 100_000.0, 3);
-            if (!_steps.Any(step => faults.Any(fault => CannotCombine(fault, step.Fault))))
+            if (!_steps.Any(step => faults.Any(fault => step.Fault.ConflictsWith(fault))))
                 _steps.AddRange(faults.Select(fault => new Step(fault, start, duration)));
         }
     }

@@ -56,7 +56,10 @@ internal static class RelayBench
         var vip = new VipSettings(
             "web", 51, [new IpPrefix(IPAddress.Parse(Vip), 24)], "eth0", default, default, true, default, null, [], 1, [],
             new(0, default, default));
-        var plan = new RelayPlan([new RelayLink("eth0", [vip], [new RelayPeer(new MacAddress(2), RelayPeerState.Present)])], [vip], []);
+        var plan = new RelayPlan([new RelayLink("eth0", [vip], [new RelayPeer(new MacAddress(2), RelayPeerState.Present)])], [vip], [])
+        {
+            Sole = [vip.Name],
+        };
         var rounds = Enumerable.Range(0, Rounds).Select(_ => (Without: TimeUnder(RelayPlan.Empty), With: TimeUnder(plan))).ToArray();
         var added = Median(rounds.Select(round => round.With - round.Without));
         Console.WriteLine($"an exchange {title}: {Median(rounds.Select(round => round.Without)):0} ns, {added:+0;-0} ns with the rules");

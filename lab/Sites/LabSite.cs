@@ -62,6 +62,8 @@ public sealed class LabSite : IDisposable
 
         foreach (var node in site.Nodes)
         {
+            // As on a Docker host. A node then routes the packets that it does not accept, instead of dropping them.
+            Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "sysctl", "-qw", "net.ipv4.ip_forward=1");
             Shell.Start(
                 Path.Combine(LabNetwork.StateFolder, $"{node.Name}-web.log"),
                 "ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), Path.Combine(programs, "lab"), "serve", node.Name,

@@ -4,8 +4,9 @@ using HaActors.Sim.Model;
 namespace HaActors.Sim.Invariants;
 
 /// <summary>
-/// Tracks the nodes that a <see cref="OneWayCut"/> hides from a peer. They still reach the clients, but the peer cannot tell them from a
-/// lost host. If it has not heard them since their last process ended, it does not know that there is a new one.
+/// Tracks the nodes that a <see cref="OneWayCut"/> hides from a peer while no third node joins the two. They still reach the clients,
+/// but the peer cannot tell them from a lost host. If it has not heard them since their last process ended, it does not know that there is
+/// a new one.
 /// </summary>
 internal sealed class CutPeers(Site site, FaultInjector faults, TimeSpan silenceGrace)
 {
@@ -28,7 +29,8 @@ internal sealed class CutPeers(Site site, FaultInjector faults, TimeSpan silence
 
     private void Observe(Machine machine, Machine peer, ref Contact contact)
     {
-        var isCut = faults.Active.OfType<OneWayCut>().Any(cut => cut.Separates(machine.Name, peer.Name));
+        var isCut = faults.Active.OfType<OneWayCut>().Any(cut => cut.Separates(machine.Name, peer.Name))
+            && !site.Machines.Any(third => IsHeard(machine, third) && IsHeard(third, peer));
         // If the machine becomes unreachable before the cut ends, the peer sees one unbroken silence.
         var staysHidden = site.Now <= contact.HiddenUntil && !machine.IsReachable;
         if (isCut || staysHidden)
@@ -41,11 +43,14 @@ internal sealed class CutPeers(Site site, FaultInjector faults, TimeSpan silence
             if (contact.HeardAt is not { } heardAt || site.Now - heardAt > silenceGrace)
                 contact.OverdueAt = site.Now;
         }
-        else if (machine.Process is { Scope.IsRunning: true, Engine.HasStarted: true } && site.Lan.IsOpenBothWays(machine, peer))
+        else if (IsHeard(machine, peer) || site.Machines.Any(third => IsHeard(machine, third) && IsHeard(third, peer)))
         {
             contact.HeardAt = site.Now;
         }
     }
+
+    private bool IsHeard(Machine machine, Machine by) =>
+        machine != by && machine.Process is { Scope.IsRunning: true, Engine.HasStarted: true } && site.Lan.IsOpenBothWays(machine, by);
 
     /// <param name="HeardAt">Null if the peer has not heard the current process.</param>
     private record struct Contact(TimeSpan? HeardAt, TimeSpan HiddenUntil, TimeSpan OverdueAt);

@@ -20,6 +20,8 @@ internal sealed class Recovery(Site site) : Invariant("the cluster recovers", si
         {
             if (plan.Rankings[vip.Name].Nodes is not [var first, ..] || !Site[first].Owns(vip))
                 return $"the owner of {vip.Name} is not the first of [{string.Join(", ", plan.Rankings[vip.Name].Nodes)}]";
+            if (!Site[first].Process!.Kernel.IsSole(vip) && Site.Machines.Count(each => each.Process!.Kernel.Accepts(vip)) == 1)
+                return $"{first} still asks its peers about {vip.Name}, which none of them drains";
         }
 
         return null;

@@ -28,6 +28,9 @@ internal sealed class Clients(Site site)
         }
     });
 
+    /// <summary>The machine in the gateway's ARP entry.</summary>
+    public Machine? NextHopOf(SiteVip vip) => _arp[vip.Index];
+
     /// <summary>Updates the gateway's ARP entry.</summary>
     public void Learn(SiteVip vip, Machine machine)
     {

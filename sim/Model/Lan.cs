@@ -86,12 +86,26 @@ internal sealed class Lan(Site site)
                 to.Receive(frame);
         }
 
+        if (from is not null && destination == Gateway.Mac && GatewayProbe.TryRead(frame, out var probe) && Delivers(from, null))
+            Route(probe);
         if (from is null || !(isGroup || destination == Gateway.Mac) || !ArpFrame.TryRead(frame, out var arp) || !Delivers(from, null))
             return;
         if (site.FindVip(arp.SenderIp) is { } vip)
             site.Clients.Learn(vip, from);
         if (arp.Operation == ArpFrame.Request && arp.TargetIp == Gateway.Address.V4)
             ReplyTo(arp, null);
+    }
+
+    private void Route(GatewayProbe probe)
+    {
+        var next = site.FindVip(probe.Destination.V4) is { } vip
+            ? site.Clients.NextHopOf(vip)
+            : site.Machines.First(machine => machine.Wire == probe.Destination.V4);
+        if (next is null)
+            return;
+
+        Span<byte> frame = stackalloc byte[GatewayProbe.MaxFrameSize];
+        Send(null, frame[..probe.Write(frame, Gateway.Mac, next.Mac)]);
     }
 
     private ref Path PathOf(Machine? from, Machine? to) => ref _paths[from?.Index + 1 ?? 0, to?.Index + 1 ?? 0];

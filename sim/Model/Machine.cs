@@ -80,6 +80,8 @@ internal sealed class Machine : IAddressTable, IStateStore<OperatorIntent>
             Site.Lan.ReplyTo(arp, this);
         }
 
+        if (AdvertPacket.TryRead(frame, out _) == DropReason.None)
+            Process?.Kernel.OnAdvert(frame[EthernetHeader.Size + Ipv4Header.Size + 1]);
         Process?.Engine.Nic.Receive(frame);
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Steering;
+using HaActors.Net.Wire;
 using HaActors.Sim.Time;
 
 namespace HaActors.Sim.Model;
@@ -11,10 +12,16 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
 {
     private const ulong MaxCallTime = 10 * TimeSpan.TicksPerMillisecond;
 
+    private static readonly TimeSpan ContestTime = TimeSpan.FromSeconds(2.5);
+    private static readonly TimeSpan ProbeValidity = TimeSpan.FromSeconds(7);
+
     private readonly RelayResult _result = new(
         ImmutableDictionary<string, Neighbour>.Empty.Add(Machine.Interface, new(machine.Address, null) { Mac = machine.Mac }), []);
 
     private readonly bool[] _held = new bool[machine.Site.Vips.Length];
+    private readonly TimeSpan[] _contestedUntil = new TimeSpan[machine.Site.Vips.Length];
+    private readonly Dictionary<MacAddress, TimeSpan> _provenUntil = [];
+    private RelayPlan _plan = RelayPlan.Empty;
     private ImmutableArray<RelayPeer> _peers = [];
     private TimeSpan _busyUntil;
 
@@ -22,6 +29,16 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
 
     /// <summary>True if the kernel treats the VIP as a local address.</summary>
     public bool Accepts(SiteVip vip) => _held[vip.Index] || machine.Owns(vip);
+
+    /// <summary>The kernel sees another node's advert even while the process is frozen.</summary>
+    public void OnAdvert(byte id)
+    {
+        foreach (var vip in _plan.Links.SelectMany(link => link.Vips).Where(vip => vip.Id == id))
+            _contestedUntil[VipOf(vip).Index] = Site.Now + ContestTime;
+    }
+
+    /// <summary>True if the kernel gets every packet for the VIP without asking a peer.</summary>
+    public bool IsSole(SiteVip vip) => _plan.Sole.Contains(vip.Name) && Site.Now >= _contestedUntil[vip.Index];
 
     /// <summary>Follows a client's segment from this machine. Its way through the peers takes no time.</summary>
     public SegmentFate Receive(OpenConnection connection)
@@ -31,17 +48,18 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
         if (connection.Process.Kernel == this)
             return SegmentFate.Delivered;
 
-        var fate = SegmentFate.Reset;
-        foreach (var listed in _peers)
+        var fate = _peers.Any(peer => peer.IsAbsent) ? SegmentFate.Dropped : SegmentFate.Reset;
+        var isSole = IsSole(connection.Vip);
+        var asksThirdNodes = _peers.Any(peer => peer.State == RelayPeerState.Indirect);
+        foreach (var listed in _peers.Where(peer => peer.State != RelayPeerState.Left))
         {
-            if (listed.State == RelayPeerState.Left)
-                continue;
-
             var peer = MachineOf(listed);
             var kernel = peer is not null && Site.Lan.Delivers(machine, peer) ? peer.Process?.Kernel : null;
-            if (kernel == connection.Process.Kernel)
-                return kernel.Accepts(connection.Vip) ? SegmentFate.Delivered : SegmentFate.Dropped;
-            if (kernel?.ReturnsTo(machine) != true)
+            var isAsked = listed.IsAbsent || !isSole;
+            var isPassedOn = asksThirdNodes && !listed.IsAbsent && kernel?.Reaches(connection) == true;
+            if (isPassedOn || (isAsked && kernel == connection.Process.Kernel))
+                return connection.Process.Kernel.Accepts(connection.Vip) ? SegmentFate.Delivered : SegmentFate.Dropped;
+            if (isAsked && kernel?.ReturnsTo(machine) != true)
                 fate = SegmentFate.Dropped;
         }
 
@@ -50,7 +68,11 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
 
     public Task<RelayResult> RelayAsync(RelayPlan plan) => Call(() =>
     {
-        var peers = plan.Links is [var link] ? link.Peers : [];
+        var planned = plan.Links is [var link] ? link.Peers : [];
+        ImmutableArray<RelayPeer> peers = [.. planned.Select(peer => peer with { IsProbed = false })];
+        if (!plan.Sole.SetEquals(_plan.Sole))
+            machine.Record($"is the sole node of [{string.Join(", ", plan.Sole.Order(StringComparer.Ordinal))}]");
+        _plan = plan;
         if (!peers.SequenceEqual(_peers))
             machine.Record($"relays to [{string.Join(", ", peers.Select(peer => $"{MachineOf(peer)?.Name} {peer.State}"))}]");
         _peers = peers;
@@ -58,7 +80,10 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
         foreach (var vip in plan.Held)
             _held[VipOf(vip).Index] = true;
         Site.Clients.SendSegments();
-        return _result;
+        return _result with
+        {
+            Probes = planned.Where(peer => peer.IsProbed).ToImmutableDictionary(peer => new RelayPath(Machine.Interface, peer.Mac), Probe),
+        };
     });
 
     public Task<int> CountConnectionsAsync(VipSettings vip) => Call(() => FindConnections(vip).Count);
@@ -81,7 +106,24 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
     {
     }
 
+    private IEnumerable<Machine> PeersIn(RelayPeerState state) =>
+        _peers.Where(peer => peer.State == state).Select(MachineOf).OfType<Machine>();
+
     private bool ReturnsTo(Machine sender) => _peers.Any(peer => peer.Mac == sender.Mac) && Site.Lan.Delivers(machine, sender);
+
+    private bool Reaches(OpenConnection connection) =>
+        PeersIn(RelayPeerState.Present).Any(peer => peer.Process == connection.Process && Site.Lan.Delivers(machine, peer));
+
+    /// <returns>The result of the earlier probes.</returns>
+    private bool Probe(RelayPeer listed)
+    {
+        const int copies = 6;
+        var isProven = Site.Now < _provenUntil.GetValueOrDefault(listed.Mac);
+        var peer = MachineOf(listed)!;
+        if (Enumerable.Range(0, copies).Any(_ => Site.Lan.Delivers(machine, peer) && peer.Process?.Kernel.ReturnsTo(machine) == true))
+            _provenUntil[listed.Mac] = Site.Now + ProbeValidity;
+        return isProven;
+    }
 
     private Machine? MachineOf(RelayPeer peer) =>
         peer == RelayPeer.Unheard ? null : Site.Machines[peer.Mac.Value - Site.Machines[0].Mac.Value];

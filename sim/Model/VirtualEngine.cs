@@ -73,6 +73,9 @@ internal sealed class VirtualEngine : IRedundancyEngine, IBackgroundWork
 
     public void ExpectNodes(int others) => _loop.Post(() => _loop.Throttle.ExpectedPeers = others);
 
+    public void SetPauseTolerance(string interfaceName, TimeSpan tolerance) =>
+        _loop.Post(() => _loop.SetPauseTolerance(interfaceName, tolerance));
+
     public void SetTrack(string track, TrackEffect effect, string detail) => _loop.Post(() => _loop.Vips.SetTrack(track, effect, detail));
 
     public void Close(string vip, string cause) => _loop.Post(() => _loop.Vips.Close(vip, cause));
@@ -97,6 +100,8 @@ internal sealed class VirtualEngine : IRedundancyEngine, IBackgroundWork
         _loop.Post(() => _loop.Announcer.StartProbes(machine, [new NeighbourProbe(Lan.Gateway, machine.Addresses[0].Address)]));
 
     void IBackgroundWork.FindProbeTargets(EngineLink link) => _loop.Post(() => link.Isolation.Neighbours = [Lan.Gateway]);
+
+    void IBackgroundWork.FindGateways(EngineLink link) => _loop.Post(() => link.Gateways = [Lan.Gateway]);
 
     void IBackgroundWork.ResetFailedNeighbours(EngineLink link)
     {

@@ -62,7 +62,7 @@ public sealed record NodeServices(
     public VipServices Vips => new(Redundancy, Memory, Outside, VipPrograms, Notify, Time, Moving, Spreading);
 
     /// <summary>The subset of these services that planned moves use.</summary>
-    public HandoverServices Moving => new(Moves, Time);
+    public HandoverServices Moving => new(Moves, DataPlane, Time);
 
     /// <summary>The subset of these services that spread VIPs use.</summary>
     public SpreadServices Spreading => new(Spread, Redundancy, Handover, Time);
@@ -80,8 +80,12 @@ public sealed record NodeServices(
     public HealthStateStore HealthStates { get; } = new();
 
     /// <summary>The progress of planned moves.</summary>
-    public PlannedMoves Moves => LazyInitializer.EnsureInitialized(
-        ref _moves.Value, () => new PlannedMoves(new ConnectionRelay(Redundancy, Handover, Problems, Time, Logs.CreateLogger("relay"))));
+    public PlannedMoves Moves => LazyInitializer.EnsureInitialized(ref _moves.Value, () =>
+    {
+        var relay = new ConnectionRelay(Redundancy, Handover, Problems, Time, Logs.CreateLogger("relay"));
+        Wire.Contested += relay.OnContested;
+        return new PlannedMoves(relay);
+    });
 
     /// <summary>Keeps connections on their nodes when VIPs move.</summary>
     public ConnectionRelay Relay => Moves.Relay;

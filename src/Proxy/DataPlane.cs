@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Net;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
@@ -7,6 +8,7 @@ using HaActors.Net.Native.Processes;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Broker;
 using HaActors.Proxy.Cache;
@@ -203,6 +205,12 @@ public sealed class DataPlane : IDataPlane
 
     public void SetStopping(bool isStopping) =>
         ChangeUnlessDisposed(() => _loops.Post((loop, _) => loop.Frontends.IsNodeStopping = isStopping));
+
+    public void SetDrainingAddresses(ImmutableArray<IPAddress> addresses)
+    {
+        HashSet<WireAddress> draining = [.. addresses.Select(WireAddress.From)];
+        ChangeUnlessDisposed(() => _loops.Post((loop, _) => loop.Frontends.DrainingAddresses = draining));
+    }
 
     public int KillSessions(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed)
     {

@@ -46,6 +46,9 @@ public enum FaultKind
 
     /// <summary>The folder of a backend cannot be read.</summary>
     Folder,
+
+    /// <summary>The gateway sends the VIP to no owner.</summary>
+    Misdirected,
 }
 
 /// <summary>A reason why a node does not serve some VIPs, or would not serve them as their owner.</summary>

@@ -38,7 +38,9 @@ public sealed record LocalStatus(
     /// <summary>Adds the observations to a report of this node.</summary>
     public ClusterMessages.NodeReport AddTo(ClusterMessages.NodeReport report, ServiceSettings settings, ClusterSnapshot snapshot)
     {
-        var (problems, wire) = (Problems.Current, Wire.Current);
+        var wire = Wire.Current;
+        GatewayProblems.Update(Problems, wire);
+        var problems = Problems.Current;
         var catalog = Catalog.Update(
             settings, [.. problems.Where(problem => problem.Kind == ServiceProblems.Listen).Select(problem => problem.Subject)]);
         return report with

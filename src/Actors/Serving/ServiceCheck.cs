@@ -2,6 +2,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
+using HaActors.Net.Status;
 
 namespace HaActors.Actors.Serving;
 
@@ -104,6 +105,7 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
                 Fault(FaultKind.Certificate, "has no certificate yet"),
                 each => each.Tls?.Acme.FirstOrDefault(acme => acme.Id == subject) is { } missing
                     && (missing.ConfigKey == "acme" || !HasUsableCertificate(node, each))),
+            GatewayProblems.Kind => new(FaultKind.Misdirected, node, "does not get its packets from the gateway", [subject]),
             ServiceProblems.OutdatedRevision =>
                 new(FaultKind.Revision, node, "does not run the site's revision", [.. settings.Vips.Select(vip => vip.Name)]),
             ServiceProblems.FailedRequests when subject.Split(' ') is ["backend", var backend] =>

@@ -116,7 +116,10 @@ internal static class TrackReader
             section.GetInt("fall", 1, 100),
             section.GetInt("weight", -Weight, Weight),
             section.GetBool("reverse"),
-            section.GetBool("init-fail"));
+            section.GetBool("init-fail"))
+        {
+            IsMaintenance = section.GetBool("maintenance"),
+        };
         return (track, script,
             new ProcessTarget("", section.GetInt("quorum", 0, MaxProcesses), section.GetInt("quorum-max", 0, MaxProcesses)));
     }

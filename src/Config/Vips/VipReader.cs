@@ -123,6 +123,7 @@ internal static class VipReader
             LowerPrioRepeat = section.GetInt("garp-lower-prio-repeat", 0, 100),
             LowerPrioDelay = section.GetDuration("garp-lower-prio-delay", TimeSpan.Zero, TimeSpan.FromSeconds(60)),
             Verify = section.GetInt("garp-verify", 0, 10),
+            ProbesGateway = section.GetBool("gateway-probe"),
         },
     };
 

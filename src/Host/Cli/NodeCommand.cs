@@ -281,6 +281,7 @@ internal static partial class NodeCommand
                 KeptOpen = keptOpen,
                 Inherited = inherited?.Redundancy,
                 Cluster = settings.Cluster.Name,
+                Traits = ClusterTraits.Of(settings),
                 NodeEnded = handover.FailOverSlots,
                 Logger = logger,
             });

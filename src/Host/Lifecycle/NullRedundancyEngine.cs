@@ -17,6 +17,10 @@ internal sealed class NullRedundancyEngine : IRedundancyEngine
     {
     }
 
+    public void SetPauseTolerance(string interfaceName, TimeSpan tolerance)
+    {
+    }
+
     public void SetTrack(string track, TrackEffect effect, string detail)
     {
     }

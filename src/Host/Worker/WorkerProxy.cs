@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
@@ -124,6 +125,10 @@ public sealed class WorkerProxy : IDataPlane
         _proxy.IsStopping = isStopping;
         Current?.Send(new WorkerRequest.SetStopping(isStopping));
     });
+
+    // A new worker has no connections to these addresses, so they are not replayed.
+    public void SetDrainingAddresses(ImmutableArray<IPAddress> addresses) =>
+        _control.Post(() => Current?.Send(new WorkerRequest.SetDrainingAddresses(addresses)));
 
     /// <summary>Sets the destination of the access log; null turns it off.</summary>
     /// <exception cref="IOException">The file cannot be opened. The previous destination stays in use.</exception>

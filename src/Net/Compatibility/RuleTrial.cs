@@ -8,6 +8,7 @@ using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Steering;
+using HaActors.Net.Steering.Flows;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Wire;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Link;
-using HaActors.Net.Steering;
+using HaActors.Net.Steering.Flows;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Connections;

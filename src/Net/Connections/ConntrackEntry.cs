@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using HaActors.Net.Link.Netlink;
-using HaActors.Net.Steering;
+using HaActors.Net.Steering.Flows;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Connections;

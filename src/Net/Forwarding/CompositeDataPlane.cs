@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Net;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
@@ -88,6 +89,8 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
     }
 
     public void SetStopping(bool isStopping) => proxy.SetStopping(isStopping);
+
+    public void SetDrainingAddresses(ImmutableArray<IPAddress> addresses) => proxy.SetDrainingAddresses(addresses);
 
     public ImmutableArray<SessionInfo> ListSessions(SessionFilter filter, int max) => proxy.ListSessions(filter, max);
 

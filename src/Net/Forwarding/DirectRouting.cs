@@ -3,7 +3,7 @@ using HaActors.Net.Forwarding.Diagnosis;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
-using HaActors.Net.Steering;
+using HaActors.Net.Steering.Flows;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire;
 

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Steering;
+using HaActors.Net.Steering.Flows;
 
 namespace HaActors.Net.Forwarding;
 

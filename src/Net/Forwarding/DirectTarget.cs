@@ -1,5 +1,5 @@
 using System.Net;
-using HaActors.Net.Steering;
+using HaActors.Net.Steering.Flows;
 
 namespace HaActors.Net.Forwarding;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using HaActors.Net.Link.Nftables;
-using HaActors.Net.Steering;
+using HaActors.Net.Steering.Flows;
 
 namespace HaActors.Net.Forwarding;
 

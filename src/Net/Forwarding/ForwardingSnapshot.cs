@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Net.Link;
 using HaActors.Net.Model;
-using HaActors.Net.Steering;
+using HaActors.Net.Steering.Flows;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire;
 

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Model;
-using HaActors.Net.Steering;
+using HaActors.Net.Steering.Flows;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Forwarding;

@@ -7,7 +7,7 @@ using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Status;
-using HaActors.Net.Steering;
+using HaActors.Net.Steering.Flows;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire;
 using Microsoft.Extensions.Logging;

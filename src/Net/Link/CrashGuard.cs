@@ -43,6 +43,7 @@ public sealed class CrashGuard : IDisposable
         for item in $list; do
             case $item in *@*) commands="${commands}address delete ${item%@*} dev ${item#*@}$end" ;; esac
             case $item in route:*) commands="${commands}route delete local ${item#route:} proto 112$end" ;; esac
+            case $item in route:*.*) commands="${commands}route delete ${item#route:} tos 0x1c table local proto 112$end" ;; esac
         done
         for item in $list; do
             case $item in link:*) commands="${commands}link delete dev if${item#link:}$end" ;; esac

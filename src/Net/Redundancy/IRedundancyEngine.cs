@@ -41,6 +41,12 @@ public interface IRedundancyEngine : IDisposable
     void ExpectNodes(int others);
 
     /// <summary>
+    /// Sets how long an owner on an interface may be silent before this node takes over. It does not apply to a VIP with a configured
+    /// VRRP version 3 interval, or to an owner that has released the VIP or whose process has ended.
+    /// </summary>
+    void SetPauseTolerance(string interfaceName, TimeSpan tolerance);
+
+    /// <summary>
     /// Sets the current effect of a track on the VIPs that reference it. A fault releases those VIPs immediately (priority 0) until it
     /// clears. A weight is added to this node's priority, within 2-254.
     /// </summary>
@@ -116,6 +122,9 @@ public sealed record VipTransition(
 
     /// <summary>Backup only: the current Master if it is outside the cluster. Null if it is a cluster node or there is no Master.</summary>
     public ForeignMaster? Foreign { get; init; }
+
+    /// <summary>True if a track that does not stand for maintenance has failed, and is severe enough to move the VIP.</summary>
+    public bool HasFailedTrack { get; init; }
 
     /// <summary>How long the transition took; null if this is not a transition.</summary>
     public StepTiming? Timing { get; init; }

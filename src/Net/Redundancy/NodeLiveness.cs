@@ -25,6 +25,12 @@ public sealed record NodeLiveness(ImmutableArray<IPAddress> Addresses, PeerPhase
     /// <summary>True if the node's heartbeats arrive although it has not replied to a probe, as when this node's frames are lost.</summary>
     public bool IsHeardUnproven { get; init; }
 
+    /// <summary>True while the node reports that it does not receive the local node's heartbeats.</summary>
+    public bool MissesThisNode { get; init; }
+
+    /// <summary>The other nodes whose heartbeats the node receives.</summary>
+    public ImmutableArray<MacAddress> Hears { get; init; } = [];
+
     /// <summary>True once when a one-way partition ends, in which only the local node's own frames were lost.</summary>
     public bool HearsThisNodeAgain { get; init; }
 

@@ -19,13 +19,24 @@ public sealed partial class ConnectionRelay(
     /// <summary>The interval between counts of draining connections, attempts after an error, and checks for a pause.</summary>
     public static readonly TimeSpan CountInterval = TimeSpan.FromMilliseconds(500);
 
+    private const string BlockedProblem = "relay-path";
+
     // An unchanged plan is applied again at this interval, because an interface may have been replaced.
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(5);
+
+    // Where a takeover resets connections, a silent owner gets about as much time as keepalived's default timers give it.
+    private static readonly TimeSpan PauseTolerance = TimeSpan.FromSeconds(2.5);
+
+    // Health checks fail while this node is cut off, and need this long to recover.
+    private static readonly TimeSpan CheckRecoveryTime = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
     private readonly PeerDirectory _peers = new();
     private readonly VipDrains _drains = new(network, logger);
+    private readonly SoleOwnership _sole = new();
+    private readonly ReturnPaths _paths = new();
     private readonly HashSet<string> _owned = [];
+    private readonly HashSet<string> _unfit = [];       // the VIPs with a failed track
     private readonly List<IDisposable> _subscriptions = [];
     private readonly List<Action> _afterNextPlan = [];
     private ImmutableArray<VipSettings> _vips = [];
@@ -33,6 +44,9 @@ public sealed partial class ConnectionRelay(
     private ImmutableDictionary<string, Neighbour> _lastResorts = RelayPlan.Empty.LastResorts;
     private RelayCluster _cluster = RelayCluster.Empty;
     private RelayResult _result = new(ImmutableDictionary<string, Neighbour>.Empty, []);
+    private ImmutableHashSet<string> _soleVips = [];
+    private HashSet<string> _blockedInterfaces = [];
+    private TimeSpan? _cutOffAt;
     private TimeSpan _grace;
     private int _expectedPeers;
     private TimeSpan? _listeningSince;
@@ -64,6 +78,9 @@ public sealed partial class ConnectionRelay(
     /// <summary>The VIPs that have left this node while it still serves connections to them, sorted by name.</summary>
     public ImmutableArray<string> Draining { get; private set; } = [];
 
+    /// <summary>The addresses of the VIPs in <see cref="Draining"/>.</summary>
+    public ImmutableArray<IPAddress> DrainingAddresses { get; private set; } = [];
+
     private TimeSpan Now => time.GetElapsedTime(0);
 
     /// <summary>When the unheard nodes leave the list. A process without a majority and without clients may be cut off.</summary>
@@ -82,6 +99,7 @@ public sealed partial class ConnectionRelay(
         Update(() =>
         {
             _grace = grace;
+            _sole.Doubt(Now);
             var spread = _vips.Where(vip => vip.Spread != VipSpread.None).Select(vip => vip.Name).Except(_owned).ToHashSet();
             _expectedPeers = expectedPeers;
             _vips = [.. vips.Where(vip => vip.IsRelayed)];
@@ -122,11 +140,26 @@ public sealed partial class ConnectionRelay(
             var facts = (_peers.IsEmpty, _peers.DoAllMembersRelay);
             _cluster = cluster;
             _peers.Update(cluster.Members);
-            if (facts != (_peers.IsEmpty, _peers.DoAllMembersRelay) || !before.SequenceEqual(ObserveAll()))
+            _sole.Update(_peers.Members);
+            if (facts != (_peers.IsEmpty, _peers.DoAllMembersRelay) || !before.SequenceEqual(ObserveAll())
+                || !_soleVips.SetEquals(FindSoleVips()) || _links.Any(link => AbortUselessDrains(link, Observe(link))))
+            {
                 Apply();
+            }
         }
 
         RelayPeer[] ObserveAll() => [.. _links.SelectMany(Observe).Select(each => each.Peer)];
+    }
+
+    /// <summary>Reports that another node may have taken one of this node's VIPs, if only for a moment.</summary>
+    public void OnContested()
+    {
+        lock (_gate)
+        {
+            _sole.Doubt(Now);
+            if (!_soleVips.SetEquals(FindSoleVips()))
+                Apply();
+        }
     }
 
     /// <summary>Reports that a member has closed its cluster connection. If its heartbeats stop too, its process has ended.</summary>
@@ -181,6 +214,8 @@ public sealed partial class ConnectionRelay(
         if (node.Phase == PeerPhase.Unproven && Now < UnheardUntil)
             _listeningSince = Now;
         _peers.Update(node, Now);
+        if (node.Phase is PeerPhase.Dead || node.IsLinkIsolated || node.MissesThisNode)
+            _cutOffAt = Now;
         if (node.Phase == PeerPhase.Unproven)
             RestartGrace();
     });
@@ -202,8 +237,15 @@ public sealed partial class ConnectionRelay(
                 DrainLeftovers(opened);
 
             var isOwner = step.To == VipState.Master;
+            var hasFitnessChanged = step.HasFailedTrack ? _unfit.Add(step.Vip) : _unfit.Remove(step.Vip);
             if (!(isOwner ? _owned.Add(step.Vip) : _owned.Remove(step.Vip)))
+            {
+                if (hasFitnessChanged && _drains.Contains(step.Vip))
+                    Apply();
                 return;
+            }
+
+            _sole.Doubt(Now);
             if (isOwner)
                 _drains.Cancel(step.Vip);
             else if (FindVip(step.Vip) is { } vip)
@@ -286,6 +328,7 @@ public sealed partial class ConnectionRelay(
         // The lists must see every change: a node may return and fall silent again while the kernel applies one plan.
         DetectPause();
         ImmutableArray<RelayLink> links = [.. _links.Select(UpdateNodeList)];
+        _soleVips = [.. FindSoleVips()];
         if (_progress != Progress.Idle)
         {
             _progress = Progress.Outdated;
@@ -293,7 +336,7 @@ public sealed partial class ConnectionRelay(
         }
 
         _progress = Progress.Applying;
-        var plan = BuildPlan(links);
+        var plan = BuildPlan([.. links.Zip(_links, AddProbes)]);
         Action[] callbacks = [.. _afterNextPlan];
         _afterNextPlan.Clear();
         Continue(network.RelayAsync(plan), result => OnApplied(result, callbacks));
@@ -307,6 +350,7 @@ public sealed partial class ConnectionRelay(
         {
             foreach (var link in _links)
                 link.Nodes.RestartAfterPause();
+            _sole.Doubt(now);
         }
 
         _activityDue = now + CountInterval;
@@ -320,25 +364,72 @@ public sealed partial class ConnectionRelay(
         return new RelayPlan(links, [.. _vips.Where(vip => _owned.Contains(vip.Name) && NeedsHolding(vip)), .. draining], [.. moved])
         {
             LastResorts = _lastResorts,
+            Sole = _soleVips,
         };
     }
 
-    private List<(RelayPeer Peer, DepartedNode Identity)> Observe(Link link) =>
+    private IEnumerable<string> FindSoleVips() => _links.SelectMany(link => _sole.Select(
+        link.Vips.Where(vip => vip.Spread == VipSpread.None && _owned.Contains(vip.Name) && !_lastResorts.ContainsKey(vip.Name))
+            .Select(vip => vip.Name),
+        Observe(link).Where(each => !IsBlocked(link, each.Peer))));
+
+    private bool IsBlocked(Link link, RelayPeer peer) => _paths.IsBlocked(new RelayPath(link.Interface, peer.Mac));
+
+    private RelayLink AddProbes(RelayLink planned, Link link)
+    {
+        var due = Observe(link).Where(each => _paths.TryBeginProbe(new RelayPath(link.Interface, each.Peer.Mac), each, Now))
+            .Select(each => each.Peer.Mac).ToHashSet();
+        return planned with { Peers = [.. planned.Peers.Select(peer => peer with { IsProbed = due.Contains(peer.Mac) })] };
+    }
+
+    /// <summary>
+    /// Resets the connections to a VIP that another node has taken, if this node is unfit to serve them or cannot get their segments.
+    /// </summary>
+    /// <returns>True if a drain has ended.</returns>
+    private bool AbortUselessDrains(Link link, List<ObservedPeer> observed)
+    {
+        var count = _drains.Vips.Length;
+        if (count == 0)
+            return false;
+
+        // Without a current report, any present peer may be the owner.
+        var present = observed.FindAll(each => each.Peer.State == RelayPeerState.Present);
+        var taken = link.Vips.Select(vip => vip.Name).Where(vip => present.Exists(each => MayOwn(each, vip))).ToHashSet();
+        var isConnected = _cutOffAt is not { } cutOffAt || Now > cutOffAt + CheckRecoveryTime;
+        _drains.Abort(vip => taken.Contains(vip.Name) && _unfit.Contains(vip.Name), "a track has failed");
+        _drains.Abort(
+            vip => taken.Contains(vip.Name) && isConnected && _cluster.Unserved.Contains(vip.Name), "a required backend has failed");
+        _drains.Abort(
+            vip => taken.Contains(vip.Name) && present.TrueForAll(each => !MayOwn(each, vip.Name) || IsBlocked(link, each.Peer)),
+            "the owner cannot pass segments to this node");
+        return _drains.Vips.Length < count;
+
+        static bool MayOwn(ObservedPeer peer, string vip) => peer.Report is not { IsReachable: true, Vips: { } vips } || vips.Contains(vip);
+    }
+
+    private List<ObservedPeer> Observe(Link link) =>
         _peers.Observe(link.Vips, includesUnnamed: _peers.DoAllMembersRelay && _lastResorts.IsEmpty);
 
     private RelayLink UpdateNodeList(Link link)
     {
         var observed = Observe(link);
+        var known = link.Nodes.Peers;
+        if (observed.Exists(each => each.Peer.State == RelayPeerState.Present && !known.Contains(each.Peer)))
+            _sole.Doubt(Now);
+        if (known.Any(peer => peer.IsAbsent) && !known.Any(peer => peer.State == RelayPeerState.Present) && _cutOffAt is not null)
+            _cutOffAt = Now;
+        AbortUselessDrains(link, observed);
+
         var left = link.Nodes.Update(observed.Select(each => each.Peer), _peers.IsIsolated(link.Vips[0].Interface), Now, _grace);
-        foreach (var (peer, node) in observed.Where(each => left.Contains(each.Peer.Mac)))
+        foreach (var node in observed.Where(each => left.Contains(each.Peer.Mac)))
         {
-            LogNodeLeft(
-                logger, node.Name ?? peer.Mac.ToString(), link.Interface, peer.State == RelayPeerState.Left ? "ended" : "stayed silent");
-            _afterNextPlan.Add(() => NodeLeft?.Invoke(node));
+            LogNodeLeft(logger, node.Name, link.Interface, node.Peer.State == RelayPeerState.Left ? "ended" : "stayed silent");
+            _afterNextPlan.Add(() => NodeLeft?.Invoke(node.Identity));
         }
 
         var awaitsUnheard = IsAwaitingUnheard && observed.Count < _expectedPeers && _peers.DoAllMembersRelay && _lastResorts.IsEmpty;
-        var peers = link.Nodes.PeersToAsk;
+        var peers = link.Nodes.PeersToAsk.Select(peer => IsBlocked(link, peer) ? peer with { State = RelayPeerState.Left } : peer)
+            .ToImmutableArray();
         return new RelayLink(link.Interface, link.Vips, awaitsUnheard ? peers.Add(RelayPeer.Unheard) : peers);
     }
 
@@ -350,6 +441,9 @@ public sealed partial class ConnectionRelay(
         if (result.Error != _result.Error)
             ReportError(result.Error);
         _result = result;
+        if (_paths.OnProbed(result.Probes, Now))
+            _progress = Progress.Outdated;
+        ReportBlockedPaths();
         Publish();
         Array.ForEach(callbacks, callback => callback());
         ScheduleTimer();
@@ -372,6 +466,33 @@ public sealed partial class ConnectionRelay(
         problems.Raise("relay", "connections", $"connections may be lost when a VIP moves: {error}");
     }
 
+    private void ReportBlockedPaths()
+    {
+        var blocked = (from link in _links
+                       from each in Observe(link)
+                       where each.Report is not null && IsBlocked(link, each.Peer)
+                       select (Link: link, Node: each.Name, each.IsTestable)).ToList();
+        var interfaces = blocked.Select(each => each.Link.Vips[0].Interface).ToHashSet();
+        foreach (var name in interfaces.Except(_blockedInterfaces))
+        {
+            LogBlocked(logger, name);
+            engine.SetPauseTolerance(name, PauseTolerance);
+        }
+
+        foreach (var name in _blockedInterfaces.Except(interfaces))
+            engine.SetPauseTolerance(name, TimeSpan.Zero);
+        _blockedInterfaces = interfaces;
+
+        var texts = blocked.Where(each => each.IsTestable).GroupBy(each => each.Link.Interface, each => each.Node).ToDictionary(
+            nodes => nodes.Key,
+            nodes => $"connections are reset when a VIP moves: {string.Join(", ", nodes.Distinct())} on {nodes.Key} returns no relayed "
+                + "segments. The network probably filters source addresses. Turn that filter off for the nodes, or set "
+                + "handover-interface, or set drain-timeout = 0s.");
+        problems.Clear(BlockedProblem, subject => !texts.ContainsKey(subject));
+        foreach (var (subject, text) in texts)
+            problems.Raise(BlockedProblem, subject, text);
+    }
+
     private void Publish()
     {
         ImmutableArray<RelayEndpoint> endpoints = [.. _links.Select(link => link.EndpointIn(_result)).OfType<RelayEndpoint>()];
@@ -380,6 +501,7 @@ public sealed partial class ConnectionRelay(
             return;
         Endpoints = endpoints;
         Draining = draining;
+        DrainingAddresses = [.. _drains.Vips.SelectMany(vip => vip.Addresses).Select(prefix => prefix.Address)];
         Changed?.Invoke();
     }
 
@@ -388,7 +510,7 @@ public sealed partial class ConnectionRelay(
         // The timer fires at multiples of the interval, so that frequent plans do not postpone it.
         var now = Now;
         var isAnySilent = _links.Any(link => link.Nodes.NextDeadline is not null);
-        var interval = Draining.IsEmpty && _result.Error is null && !isAnySilent ? RefreshInterval : CountInterval;
+        var interval = Draining.IsEmpty && _result.Error is null && !isAnySilent && !_paths.IsTesting ? RefreshInterval : CountInterval;
         var due = _links.Select(link => link.Nodes.NextDeadline).Append(interval * (Math.Floor(now / interval) + 1)).Min()!.Value;
         if (now < UnheardUntil && UnheardUntil < due)
             due = UnheardUntil.Value;
@@ -422,6 +544,9 @@ public sealed partial class ConnectionRelay(
 
     [LoggerMessage(LogLevel.Information, "{Node} on {Interface} has {Cause}; its connections are reset from now on")]
     private static partial void LogNodeLeft(ILogger logger, string node, string @interface, string cause);
+
+    [LoggerMessage(LogLevel.Warning, "A peer on {Interface} returns no relayed segments, so connections are reset when a VIP moves")]
+    private static partial void LogBlocked(ILogger logger, string @interface);
 
     [LoggerMessage(LogLevel.Warning, "Connections may be lost when a VIP moves: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);

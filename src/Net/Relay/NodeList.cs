@@ -58,9 +58,9 @@ public sealed class NodeList
 
         _silentSince = peers.Where(IsSilent).ToDictionary(peer => peer.Mac, peer => _silentSince.GetValueOrDefault(peer.Mac, now));
         _endedAt = peers.Where(HasLeft).ToDictionary(peer => peer.Mac, peer => _endedAt.GetValueOrDefault(peer.Mac, now));
-        Peers = [.. peers.Select(peer => peer.State == RelayPeerState.Present || left.Contains(peer.Mac) ? peer : Judge(peer))];
+        Peers = [.. peers.Select(peer => IsRunning(peer) || left.Contains(peer.Mac) ? peer : Judge(peer))];
         NextDeadline = Peers.Where(IsSilent).Min(peer => (TimeSpan?)DeadlineOf(peer));
-        if (Peers.Any(HasLeft) && Peers.Any(peer => peer.State == RelayPeerState.Present && silent.Contains(peer.Mac)))
+        if (Peers.Any(HasLeft) && Peers.Any(peer => IsRunning(peer) && silent.Contains(peer.Mac)))
             _healedAt = now + Margin;
         SelectPeersToAsk(now);
         return [.. Peers.Where(HasLeft).Select(peer => peer.Mac).Except(left)];
@@ -98,12 +98,14 @@ public sealed class NodeList
 
     private static double FactorFor(RelayPeer[] peers, bool isIsolated)
     {
-        var heard = 1 + peers.Count(peer => peer.State == RelayPeerState.Present);
+        var heard = 1 + peers.Count(IsRunning);
         var silent = peers.Count(IsSilent);
         if (isIsolated || heard < silent)
             return MinorityFactor;
         return heard == silent ? HalfFactor : 1;
     }
+
+    private static bool IsRunning(RelayPeer peer) => peer.State is RelayPeerState.Present or RelayPeerState.Indirect;
 
     private static bool IsSilent(RelayPeer peer) => peer.State == RelayPeerState.Silent;
 

@@ -21,9 +21,13 @@ internal sealed class PeerDirectory
 
     private readonly List<Heard> _heard = [];
     private readonly SortedDictionary<string, RelayMember> _reports = new(StringComparer.Ordinal);      // including former members
+    private readonly HashSet<RelayPath> _introduced = [];       // the nodes that only others have heard
     private HashSet<string> _members = [];
 
     public bool IsEmpty => _heard.Count == 0 && _reports.Count == 0;
+
+    /// <summary>The last report of each member.</summary>
+    public IEnumerable<RelayMember> Members => _reports.Values.Where(member => _members.Contains(member.Name));
 
     /// <summary>False if a member lacks nftables or runs a release without the relay.</summary>
     public bool DoAllMembersRelay => _members.All(name => _reports[name].Endpoints is not []);
@@ -33,6 +37,9 @@ internal sealed class PeerDirectory
         var known = _heard.Find(IsSameNode);
         _heard.RemoveAll(heard => IsSameNode(heard) || (_heard.Count >= MaxEntries && heard.Node.Phase != PeerPhase.Alive));
         _heard.Add(new Heard(node, known?.Node.Phase == node.Phase ? known.Since : now));
+        if (_introduced.Count < MaxEntries)
+            _introduced.UnionWith(node.Hears.Select(mac => new RelayPath(node.Interface, mac)));
+        _introduced.ExceptWith(_heard.Select(heard => new RelayPath(heard.Node.Interface, heard.Node.Mac)));
 
         bool IsSameNode(Heard heard) =>
             heard.Node.Interface == node.Interface && (heard.Node.Mac == node.Mac || heard.Node.Addresses[0].Equals(node.Addresses[0]));
@@ -44,7 +51,10 @@ internal sealed class PeerDirectory
         if (_reports.Count >= MaxEntries)
             _reports.Clear();
         foreach (var member in members)
-            _reports[member.Name] = member with { Endpoints = member.Endpoints ?? _reports.GetValueOrDefault(member.Name)?.Endpoints };
+        {
+            var known = _reports.GetValueOrDefault(member.Name);
+            _reports[member.Name] = member with { Endpoints = member.Endpoints ?? known?.Endpoints, Vips = member.Vips ?? known?.Vips };
+        }
     }
 
     public bool IsIsolated(string interfaceName) =>
@@ -59,11 +69,13 @@ internal sealed class PeerDirectory
 
     /// <summary>Returns the peers for VIPs that have the same interfaces, ordered by MAC address.</summary>
     /// <param name="includesUnnamed">Whether a node that has sent only heartbeats can be assumed to relay.</param>
-    public List<(RelayPeer Peer, DepartedNode Identity)> Observe(ImmutableArray<VipSettings> vips, bool includesUnnamed)
+    public List<ObservedPeer> Observe(ImmutableArray<VipSettings> vips, bool includesUnnamed)
     {
         var isOwnLink = vips[0].RelayInterface == vips[0].Interface;
         var heardHere = _heard.FindAll(heard => heard.Node.Interface == vips[0].Interface);
-        var peers = new List<(RelayPeer Peer, DepartedNode Identity)>();
+        var heardByOthers = heardHere.Where(heard => heard.Node.Phase == PeerPhase.Alive || heard.Node.IsHeardUnproven)
+            .SelectMany(heard => heard.Node.Hears).Select(mac => mac.Value).ToHashSet();
+        var peers = new List<ObservedPeer>();
         var named = new HashSet<ulong>();
         foreach (var member in _reports.Values.OrderByDescending(member => _members.Contains(member.Name)))
         {
@@ -72,15 +84,29 @@ internal sealed class PeerDirectory
                 continue;
             named.UnionWith(endpoints.Select(at => at.HeartbeatMac));
             var heard = heardHere.Find(heard => heard.Node.Mac.Value == endpoint.HeartbeatMac);
-            var peer = new RelayPeer(new MacAddress(endpoint.Mac), StateOf(heard, member));
+            var peer = new RelayPeer(new MacAddress(endpoint.Mac), Judge(heard, member, endpoint.HeartbeatMac));
             if (isOwnLink && heard is null && IPAddress.TryParse(endpoint.Address, out var address))
                 peer = peer with { UnverifiedAddress = address };
-            peers.Add((peer, new DepartedNode(member.Name, heard?.Node.Addresses ?? [])));
+            peers.Add(new ObservedPeer(peer, heard?.Node, member));
         }
 
-        foreach (var heard in heardHere.Where(heard => isOwnLink && includesUnnamed && !named.Contains(heard.Node.Mac.Value)))
-            peers.Add((new RelayPeer(heard.Node.Mac, StateOf(heard, null)), new DepartedNode(null, heard.Node.Addresses)));
+        var unnamed = heardHere.Select(heard => heard.Node.Mac)
+            .Concat(_introduced.Where(path => path.Interface == vips[0].Interface).Select(path => path.Peer));
+        foreach (var mac in unnamed.Where(mac => isOwnLink && includesUnnamed && !named.Contains(mac.Value)))
+        {
+            var heard = heardHere.Find(heard => heard.Node.Mac == mac);
+            peers.Add(new ObservedPeer(new RelayPeer(mac, Judge(heard, null, mac.Value)), heard?.Node, null));
+        }
+
         return [.. peers.DistinctBy(each => each.Peer.Mac).OrderBy(each => each.Peer.Mac.Value)];
+
+        RelayPeerState Judge(Heard? heard, RelayMember? report, ulong heartbeatMac) => StateOf(heard, report) switch
+        {
+            RelayPeerState.Present when heard is { Node.MissesThisNode: true } => RelayPeerState.Indirect,
+            RelayPeerState.Present => RelayPeerState.Present,
+            _ when heardByOthers.Contains(heartbeatMac) => RelayPeerState.Indirect,
+            var state => state,
+        };
     }
 
     private RelayPeerState StateOf(Heard? heard, RelayMember? report)

@@ -10,13 +10,20 @@ namespace HaActors.Net.Relay;
 public sealed record RelayCluster(ImmutableArray<RelayMember> Members, ImmutableHashSet<string> Switching, ImmutableHashSet<string> Foreign)
 {
     public static readonly RelayCluster Empty = new([], [], []);
+
+    /// <summary>The VIPs that require a backend which has failed on this node, but not on their owner.</summary>
+    public ImmutableHashSet<string> Unserved { get; init; } = [];
 }
 
 /// <summary>Another cluster member.</summary>
 /// <param name="Endpoints">Empty if the node does not relay; null until its report has arrived.</param>
 /// <param name="ReportedAt">When its last report arrived, on the relay's monotonic clock.</param>
 public sealed record RelayMember(
-    string Name, ImmutableArray<RelayEndpoint>? Endpoints, bool IsReachable, bool IsStopping, TimeSpan ReportedAt);
+    string Name, ImmutableArray<RelayEndpoint>? Endpoints, bool IsReachable, bool IsStopping, TimeSpan ReportedAt)
+{
+    /// <summary>The names of the VIPs that it owns, drains or spreads; null if they are unknown.</summary>
+    public ImmutableHashSet<string>? Vips { get; init; }
+}
 
 /// <summary>Where a node receives relayed segments on one link. Sent between nodes.</summary>
 /// <param name="FirstVip">A VIP that identifies the link, because interface names differ between nodes.</param>

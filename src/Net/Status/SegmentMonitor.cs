@@ -17,6 +17,9 @@ public sealed class SegmentMonitor(TimeProvider time)
     /// <summary>Raised on the publisher's thread after each new snapshot.</summary>
     public event Action? Changed;
 
+    /// <summary>Raised when another node may have taken a VIP of this node: it has claimed one, or heartbeats were lost.</summary>
+    public event Action? Contested;
+
     public SegmentSnapshot Current => _current;
 
     /// <summary>True during a stall of the engine and briefly afterwards, until its observations have reached the reports.</summary>
@@ -31,6 +34,8 @@ public sealed class SegmentMonitor(TimeProvider time)
             Volatile.Write(ref _resumedAt, now);
         Volatile.Write(ref _polledAt, isIdle ? Never : now);
     }
+
+    public void ReportContest() => Contested?.Invoke();
 
     /// <summary>Replaces the snapshot, and records the time at which each peer and owner entered its current state.</summary>
     public void Publish(SegmentSnapshot view)

@@ -21,6 +21,9 @@ public sealed record SegmentSnapshot(
     /// <summary>For each owned VIP that has a provider, a value that changes whenever another node advertises the VIP, even once.</summary>
     public ImmutableDictionary<string, long> RivalAdverts { get; init; } = [];
 
+    /// <summary>The owned VIPs that the gateway sends to no owner, despite announcements.</summary>
+    public ImmutableArray<string> Misdirected { get; init; } = [];
+
     /// <summary>The interfaces on which neither the peers nor a gateway or other host reply.</summary>
     public ImmutableArray<string> IsolatedInterfaces { get; init; } = [];
 }

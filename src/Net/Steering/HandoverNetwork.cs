@@ -6,6 +6,7 @@ using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Native;
+using HaActors.Net.Steering.Flows;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Net.Steering;

@@ -5,6 +5,7 @@ using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Native;
+using HaActors.Net.Steering.Flows;
 
 namespace HaActors.Net.Steering;
 
@@ -17,6 +18,8 @@ internal sealed class KernelRelay(
 {
     private readonly RelayTables _tables = new(nft, states);
     private readonly LocalRoutes _routes = new();
+    private readonly RelayProbes _probes = new(nft);
+    private ImmutableHashSet<string> _moved = [];
     private Dictionary<string, InterfaceInfo> _interfaces = [];
     private ImmutableArray<RelayLink> _links = [];
 
@@ -53,26 +56,60 @@ internal sealed class KernelRelay(
         _links =
         [
             .. plan.Links.Where(link => own.ContainsKey(link.Interface))
-                .Select(link => link with { Peers = link.Peers.RemoveAll(IsBehindRouter) })
+                .Select(link => link with
+                {
+                    Peers = link.Peers.RemoveAll(IsBehindRouter),
+                    HasStrictRpFilter = ArpScript.HasStrictRpFilter(link.Interface),
+                })
                 .Where(link => !link.Peers.IsEmpty || !plan.LastResorts.IsEmpty),
         ];
         updateCrashGuard();
-        var failures = Held.Select(vip => (vip.Name, Error: Hold(vip))).Where(each => each.Error is not null).ToArray();
+        var failures = Held.Select(vip => (vip.Name, Error: Hold(vip, plan.Moved.Contains(vip.Name))))
+            .Where(each => each.Error is not null).ToArray();
         if (_routes.Addresses.Count > 0)
             states.Add(_routes.State);
         else
             states.Remove(_routes.State.Description);
 
-        var error = _tables.Apply(plan with { Links = _links }, own, hasNewInterface) ?? failures.FirstOrDefault().Error;
+        var active = plan with
+        {
+            Links = _links,
+            IsForwarding = !plan.Moved.IsEmpty && SystemSettings.Read("net/ipv4/ip_forward") != 0,
+            OwnAddresses = [.. _interfaces.Values.SelectMany(OwnAddressesOf)],
+        };
+        var error = _tables.Apply(active, own, hasNewInterface);
+        var probes = error is null ? _probes.Run(_links, _interfaces) : ImmutableDictionary<RelayPath, bool>.Empty;
+        ForgetPortForwards(active);
+        error ??= failures.FirstOrDefault().Error;
         if (plan.Links.FirstOrDefault(link => !own.ContainsKey(link.Interface) && own.ContainsKey(link.Vips[0].Interface)) is { } missing)
             error ??= $"the handover interface {missing.Interface} is missing or is not an Ethernet link";
-        return new RelayResult(own, [.. failures.Select(each => each.Name)], error);
+        return new RelayResult(own, [.. failures.Select(each => each.Name)], error) { Probes = probes };
     }
 
     public void Dispose()
     {
         _routes.Dispose();
         _tables.Dispose();
+        _probes.Dispose();
+    }
+
+    private static IEnumerable<IPAddress> OwnAddressesOf(InterfaceInfo info) =>
+        info.OwnV4.Concat(info.GlobalsV6).Select(address => address.ToIPAddress());
+
+    /// <summary>The new owner adopts them. Their entries would prolong the drain, and be outdated when the VIP returns.</summary>
+    private void ForgetPortForwards(RelayPlan plan)
+    {
+        var released = plan.Moved.Except(_moved);
+        _moved = plan.Moved;
+        if (released.IsEmpty)
+            return;
+
+        foreach (var network in plan.Links.SelectMany(link => GatewayNetwork.FindAll(plan, link)))
+        {
+            ForwardedFlows.Delete(
+                [.. network.Vips.Where(vip => released.Contains(vip.Name)).SelectMany(AddressesOf)],
+                server => network.Prefix.Contains(server) && !plan.OwnAddresses.Contains(server));
+        }
     }
 
     /// <returns>True if an interface was created or replaced.</returns>
@@ -95,13 +132,15 @@ internal sealed class KernelRelay(
     }
 
     /// <returns>Null on success, otherwise the error.</returns>
-    private string? Hold(VipSettings vip)
+    private string? Hold(VipSettings vip, bool hasMoved)
     {
         if (!_interfaces.TryGetValue(vip.Interface, out var info))
             return null;
         var error = arp.Require(vip, info.Index);
         foreach (var address in AddressesOf(vip).Where(address => !_routes.Contains(address, info.Index)))
             error ??= _routes.Add(address, new LocalRoutes.Route(addressesOn(info).Address, info.Index));
+        foreach (var address in AddressesOf(vip))
+            _routes.SetForeign(address, hasMoved ? info.Index : null);
         return error;
     }
 

@@ -13,11 +13,14 @@ namespace HaActors.Net.Steering;
 /// </summary>
 internal sealed class LocalRoutes : IDisposable
 {
+    /// <summary>For IPv4 packets with this DSCP, a drained address is not local; see <see cref="SetForeign"/>.</summary>
+    public const int ForeignDscp = 7;
+
     // From linux/rtnetlink.h.
     private const ushort NewRoute = 24, DeleteRoute = 25, GetRoute = 26;
     private const ushort Destination = 1, OutputInterface = 4, Priority = 6, PreferredSource = 7;
     private const int RouteSize = 12;
-    private const byte MainTable = 254, LocalTable = 255, LocalType = 2;
+    private const byte MainTable = 254, LocalTable = 255, UnicastType = 1, LocalType = 2, LinkScope = 253;
 
     private const byte Origin = 112;
     private const int Loopback = 1;
@@ -28,6 +31,7 @@ internal sealed class LocalRoutes : IDisposable
     private readonly NetlinkSocket _socket = new();
     private readonly byte[] _buffer = new byte[32 * 1024];
     private readonly Dictionary<IPAddress, Route> _routes = [];
+    private readonly HashSet<IPAddress> _foreign = [];
 
     public IReadOnlyCollection<IPAddress> Addresses => _routes.Keys;
 
@@ -61,7 +65,32 @@ internal sealed class LocalRoutes : IDisposable
     public void Remove(IPAddress address)
     {
         _routes.Remove(address);
+        _foreign.Remove(address);
         _ = Send(DeleteRoute, 0, address, null);
+        if (address.AddressFamily == AddressFamily.InterNetwork)
+            SendForeign(DeleteRoute, 0, address, 0);
+    }
+
+    /// <summary>
+    /// Lets the host forward marked packets to the owner of an address, and accept those from it. No routing rule can precede the local
+    /// table, but within that table a route with a TOS takes precedence.
+    /// </summary>
+    /// <param name="interfaceIndex">The interface towards the owner; null to remove the route.</param>
+    public void SetForeign(IPAddress address, int? interfaceIndex)
+    {
+        if (address.AddressFamily != AddressFamily.InterNetwork)
+            return;
+
+        // The kernel removes the route when its interface goes down, so it is replaced each time.
+        if (interfaceIndex is { } index)
+        {
+            _foreign.Add(address);
+            SendForeign(NewRoute, NetlinkMessage.Create | NetlinkMessage.Replace, address, index);
+        }
+        else if (_foreign.Remove(address))
+        {
+            SendForeign(DeleteRoute, 0, address, 0);
+        }
     }
 
     /// <summary>The routes that this or an earlier run has added.</summary>
@@ -104,6 +133,15 @@ internal sealed class LocalRoutes : IDisposable
         return end;
     }
 
+    private void SendForeign(ushort type, int flags, IPAddress address, int interfaceIndex)
+    {
+        var end = Begin(type, NetlinkMessage.Acknowledge | flags, NetlinkMessage.Inet);
+        ReadOnlySpan<byte> route = [NetlinkMessage.Inet, 32, 0, ForeignDscp << 2, LocalTable, Origin, LinkScope, UnicastType];
+        route.CopyTo(_buffer.AsSpan(NetlinkMessage.HeaderSize));
+        end = NetlinkMessage.Append(_buffer, end, Destination, address.GetAddressBytes());
+        _ = Submit(NetlinkMessage.Append(_buffer, end, OutputInterface, BitConverter.GetBytes(interfaceIndex)));
+    }
+
     private int Send(ushort type, int flags, IPAddress address, Route? route, byte table = LocalTable)
     {
         var bytes = address.GetAddressBytes();
@@ -118,6 +156,11 @@ internal sealed class LocalRoutes : IDisposable
         end = NetlinkMessage.Append(_buffer, end, Priority, BitConverter.GetBytes(Metric));
         if (route?.Source is { } source && source.AddressFamily == address.AddressFamily)
             end = NetlinkMessage.Append(_buffer, end, PreferredSource, source.GetAddressBytes());
+        return Submit(end);
+    }
+
+    private int Submit(int end)
+    {
         NetlinkMessage.End(_buffer, end);
         var errno = _socket.Send(_buffer.AsSpan(0, end));
         if (errno != 0)

@@ -19,6 +19,8 @@ internal sealed class RelayExits(IReadOnlyDictionary<string, Neighbour> interfac
     {
         // nft writes "ether" fields only on Ethernet devices, and lo is not one.
         var addresses = $"@ll,0,48 set {peer.Value} @ll,48,48 set {interfaces[device].Mac.Value}";
+        if (ttl == RelayTags.ReturnTtl)
+            addresses = $"{(isV4 ? "ip" : "ip6")} dscp set {RelayTags.ReturnDscp} {addresses}";
         return Add($"{(isV4 ? "ip ttl" : "ip6 hoplimit")} set {ttl} {addresses} fwd to \"{device}\"", isV4);
     }
 

@@ -7,7 +7,7 @@ namespace HaActors.Net.Steering;
 
 /// <summary>The kernel state with which a node passes unknown TCP segments to its peers and keeps its own connections.</summary>
 /// <param name="Held">The VIPs whose packets this node accepts even if their addresses are not on an interface.</param>
-/// <param name="Moved">The names of the held VIPs that a peer owns. New connections of local clients go to that peer.</param>
+/// <param name="Moved">The names of the held VIPs that a peer owns. New flows go to that peer.</param>
 public sealed record RelayPlan(ImmutableArray<RelayLink> Links, ImmutableArray<VipSettings> Held, ImmutableHashSet<string> Moved)
 {
     public static readonly RelayPlan Empty = new([], [], []);
@@ -16,10 +16,28 @@ public sealed record RelayPlan(ImmutableArray<RelayLink> Links, ImmutableArray<V
     /// By VIP name: a machine that has connections but does not return unknown segments. It gets the segments that no peer recognizes.
     /// </summary>
     public ImmutableDictionary<string, Neighbour> LastResorts { get; init; } = ImmutableDictionary<string, Neighbour>.Empty;
+
+    /// <summary>The names of the owned VIPs to which no present peer has connections. The kernel gets all their packets.</summary>
+    public ImmutableHashSet<string> Sole { get; init; } = [];
+
+    /// <summary>Whether the host forwards IPv4.</summary>
+    internal bool IsForwarding { get; init; }
+
+    internal ImmutableArray<IPAddress> OwnAddresses { get; init; } = [];
 }
 
 /// <summary>VIPs whose segments travel between the nodes on one interface.</summary>
-public sealed record RelayLink(string Interface, ImmutableArray<VipSettings> Vips, ImmutableArray<RelayPeer> Peers);
+public sealed record RelayLink(string Interface, ImmutableArray<VipSettings> Vips, ImmutableArray<RelayPeer> Peers)
+{
+    public IEnumerable<RelayPeer> Present => Peers.Where(peer => peer.State == RelayPeerState.Present);
+
+    public bool HasAbsentPeer => Peers.Any(peer => peer.IsAbsent);
+
+    internal bool HasStrictRpFilter { get; init; }
+}
+
+/// <summary>The way to a peer and back.</summary>
+public readonly record struct RelayPath(string Interface, MacAddress Peer);
 
 /// <summary>Another node on a <see cref="RelayLink"/>.</summary>
 public sealed record RelayPeer(MacAddress Mac, RelayPeerState State)
@@ -29,6 +47,12 @@ public sealed record RelayPeer(MacAddress Mac, RelayPeerState State)
 
     /// <summary>If set, the peer may be behind a router, and counts only if this address is on a local network.</summary>
     public IPAddress? UnverifiedAddress { get; init; }
+
+    /// <summary>True to send it a test segment; see <see cref="RelayResult.Probes"/>.</summary>
+    public bool IsProbed { get; init; }
+
+    /// <summary>True if it may have connections, but cannot be expected to return a segment.</summary>
+    public bool IsAbsent => State is RelayPeerState.Silent or RelayPeerState.Indirect;
 }
 
 /// <summary>Whether a node may have connections.</summary>
@@ -41,6 +65,9 @@ public enum RelayPeerState
 
     /// <summary>The node gets no unknown segments. Those that it sends are still returned to it.</summary>
     Left,
+
+    /// <summary>The node is running, but the path to it is cut in at least one direction.</summary>
+    Indirect,
 }
 
 /// <summary>The outcome of applying a <see cref="RelayPlan"/>.</summary>
@@ -53,4 +80,7 @@ public sealed record RelayResult(ImmutableDictionary<string, Neighbour> Interfac
     public static readonly RelayResult Unsupported = new(ImmutableDictionary<string, Neighbour>.Empty, []) { IsSupported = false };
 
     public bool IsSupported { get; private init; } = true;
+
+    /// <summary>For each peer that has just been probed: whether it returned an earlier probe in the last few seconds.</summary>
+    public ImmutableDictionary<RelayPath, bool> Probes { get; init; } = ImmutableDictionary<RelayPath, bool>.Empty;
 }

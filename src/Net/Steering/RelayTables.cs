@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
+using HaActors.Net.Steering.Flows;
 
 namespace HaActors.Net.Steering;
 
@@ -11,7 +12,8 @@ namespace HaActors.Net.Steering;
 /// </summary>
 internal sealed class RelayTables(Nft nft, KernelStateMonitor states) : IDisposable
 {
-    private const string Name = "haactors_relay";
+    public const string Name = "haactors_relay";
+
     private const string Description = $"nftables tables {Name}";
     private const string Netdev = "netdev";
 
@@ -37,12 +39,12 @@ internal sealed class RelayTables(Nft nft, KernelStateMonitor states) : IDisposa
             return "the process lacks CAP_NET_ADMIN";
         return nft.Run($$"""
             add table ip haactors_probe
-            add chain ip haactors_probe in { type nat hook prerouting priority 0; }
-            add rule ip haactors_probe in fib daddr type local limit rate 1/second {{sentinel.IsUnknown}} dup to 127.0.0.1
+            add chain ip haactors_probe relay_in { type nat hook prerouting priority 0; }
+            add rule ip haactors_probe relay_in fib daddr type local limit rate 1/second {{sentinel.IsUnknown}} dup to 127.0.0.1
             delete table ip haactors_probe
             add table netdev haactors_probe
-            add chain netdev haactors_probe in
-            add rule netdev haactors_probe in fwd to "lo"
+            add chain netdev haactors_probe relay_in
+            add rule netdev haactors_probe relay_in fwd to "lo"
             delete table netdev haactors_probe
             """);
     }

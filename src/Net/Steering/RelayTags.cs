@@ -12,6 +12,12 @@ internal static class RelayTags
     /// <summary>The TTL of a segment that a peer returns because it does not recognize it either.</summary>
     public const int ReturnTtl = 153;
 
+    /// <summary>The TTL of a segment that the receiver sends on to its other peers, because the sender cannot reach one of them.</summary>
+    public const int OnwardTtl = 154;
+
+    /// <summary>Marks a returned copy even after a router has changed its TTL. It is from the pool for local use (RFC 2474).</summary>
+    public const int ReturnDscp = 0x2b;
+
     /// <summary>Set by other tables on a segment of a local connection that has neither a socket nor a NAT entry.</summary>
     public const string Recognized = "4840:1";
 
@@ -25,7 +31,10 @@ internal static class RelayTags
     public const string Exits = "4841:0-4841:ffff";
 
     /// <summary>The TTLs of relayed segments, as an nft range.</summary>
-    public static readonly string Ttls = $"{QueryTtl}-{ReturnTtl}";
+    public static readonly string Ttls = $"{QueryTtl}-{OnwardTtl}";
+
+    /// <summary>Also the TTLs that copies have after a detour through routers. Such a packet is never copied again.</summary>
+    public static readonly string RoutedTtls = $"129-{OnwardTtl}";
 
     /// <summary>The tag of a copy that leaves the node by the rule with this number.</summary>
     public static string Exit(int number) => $"4841:{number:x}";

@@ -5,6 +5,7 @@ using System.Text;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
+using HaActors.Net.Steering.Flows;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Steering;

@@ -5,6 +5,7 @@ using HaActors.Net.Link;
 using HaActors.Net.Link.Nftables;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
+using HaActors.Net.Steering.Flows;
 
 namespace HaActors.Net.Steering;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
@@ -35,6 +36,9 @@ public interface IDataPlane : IDisposable
 
     /// <summary>Marks the node as draining or stopping. All clients are still served; rule conditions can test the flag.</summary>
     void SetStopping(bool isStopping);
+
+    /// <summary>Sets the addresses that have moved to another node. The next response asks their HTTP clients to reconnect.</summary>
+    void SetDrainingAddresses(ImmutableArray<IPAddress> addresses);
 
     /// <summary>Ends the matching sessions with RST to both sides.</summary>
     /// <param name="outcome">

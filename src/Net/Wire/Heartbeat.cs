@@ -19,10 +19,17 @@ public readonly ref struct Heartbeat
     /// <summary>The maximum length of a heartbeat frame, in bytes.</summary>
     public const int MaxFrameLength = EthernetHeader.Size + HeaderSize + MaxAddresses * WireAddress.V6Size;
 
+    /// <summary>The maximum number of entries after the addresses.</summary>
+    public const int MaxEntries = MaxAddresses * WireAddress.V6Size / EntrySize;
+
     private const ushort Magic = 0x4841;        // "HA", because other software may use the same EtherType
     private const byte Version = 1;
     private const int HeaderSize = 26;
-    private const int SilentPeerSize = sizeof(ulong);
+    private const int EntrySize = sizeof(ulong);
+
+    // The first bytes of an entry that is not an incarnation. Release 0.3 reads every entry as one, and finds none that it knows.
+    private const ulong TraitMarker = 0x4841_5400_0000_0000, TraitMask = 0xffff_ff00_0000_0000;
+    private const ulong HeardMarker = 0x4848_0000_0000_0000, HeardMask = 0xffff_0000_0000_0000;
 
     /// <summary>The locally administered group address on which all nodes listen.</summary>
     public static readonly MacAddress Group = new(0x0348_4142_4541);
@@ -42,8 +49,8 @@ public readonly ref struct Heartbeat
     /// <summary>The sender's own addresses on the segment in network order, IPv4 first; a view of the frame.</summary>
     private ReadOnlySpan<byte> Addresses { get; init; }
 
-    /// <summary>The bytes after the addresses: the entries of <see cref="AppendSilentPeer"/>, then any Ethernet padding.</summary>
-    private ReadOnlySpan<byte> SilentPeers { get; init; }
+    /// <summary>The bytes after the addresses: entries of eight bytes, then any Ethernet padding.</summary>
+    private ReadOnlySpan<byte> Entries { get; init; }
 
     private int CountV4 { get; init; }
 
@@ -96,13 +103,62 @@ public readonly ref struct Heartbeat
     /// releases ignore the entries as padding.
     /// </summary>
     /// <returns>The new length of the frame.</returns>
-    public static int AppendSilentPeer(Span<byte> frame, int length, ulong incarnation) =>
-        BinaryPrimitives.TryWriteUInt64BigEndian(frame[length..MaxFrameLength], incarnation) ? length + SilentPeerSize : length;
+    public static int AppendSilentPeer(Span<byte> frame, int length, ulong incarnation) => Append(frame, length, incarnation);
+
+    /// <summary>Appends a peer whose heartbeats reach the sender, if the frame has room. It must follow the traits.</summary>
+    /// <returns>The new length of the frame.</returns>
+    public static int AppendHeardPeer(Span<byte> frame, int length, MacAddress peer) => Append(frame, length, HeardMarker | peer.Value);
+
+    /// <summary>Appends the hashes that distinguish clusters with the same name, if the frame has room for all of them.</summary>
+    /// <returns>The new length of the frame.</returns>
+    public static int AppendTraits(Span<byte> frame, int length, ReadOnlySpan<ulong> traits)
+    {
+        if (length + ((traits.Length + 1) * EntrySize) > MaxFrameLength)
+            return length;
+
+        // The marker alone separates the incarnations, which are random, from the entries that follow.
+        length = Append(frame, length, TraitMarker);
+        foreach (var trait in traits)
+            length = Append(frame, length, TraitMarker | (trait & ~TraitMask));
+        return length;
+    }
+
+    /// <summary>True if both the sender and the receiver have traits, and none in common.</summary>
+    public bool HasOnlyOtherTraits(ReadOnlySpan<ulong> own)
+    {
+        var hasTraits = false;
+        for (var rest = FindMarkedEntries(); rest.Length >= EntrySize; rest = rest[EntrySize..])
+        {
+            var entry = BinaryPrimitives.ReadUInt64BigEndian(rest);
+            hasTraits |= (entry & TraitMask) == TraitMarker;
+            foreach (var trait in own)
+            {
+                if (entry == (TraitMarker | (trait & ~TraitMask)))
+                    return false;
+            }
+        }
+
+        return hasTraits && !own.IsEmpty;
+    }
+
+    /// <summary>Copies the peers that the sender hears into a buffer of <see cref="MaxEntries"/>, and returns their number.</summary>
+    public int ReadHeardPeers(Span<MacAddress> peers, MacAddress except)
+    {
+        var count = 0;
+        for (var rest = FindMarkedEntries(); rest.Length >= EntrySize && count < peers.Length; rest = rest[EntrySize..])
+        {
+            var entry = BinaryPrimitives.ReadUInt64BigEndian(rest);
+            if ((entry & HeardMask) == HeardMarker && (entry & ~HeardMask) != except.Value)
+                peers[count++] = new MacAddress(entry & ~HeardMask);
+        }
+
+        return count;
+    }
 
     /// <summary>Whether the sender reports that it no longer receives the heartbeats of the node with the given incarnation.</summary>
     public bool ReportsSilent(ulong incarnation)
     {
-        for (var rest = SilentPeers; rest.Length >= SilentPeerSize; rest = rest[SilentPeerSize..])
+        for (var rest = Entries; rest.Length >= EntrySize; rest = rest[EntrySize..])
         {
             if (BinaryPrimitives.ReadUInt64BigEndian(rest) == incarnation)
                 return true;
@@ -131,8 +187,22 @@ public readonly ref struct Heartbeat
             AdvertRequestId = data[3],
             CountV4 = data[24],
             Addresses = data.Slice(HeaderSize, addresses),
-            SilentPeers = data[(HeaderSize + addresses)..],
+            Entries = data[(HeaderSize + addresses)..],
         };
         return true;
+    }
+
+    private static int Append(Span<byte> frame, int length, ulong entry) =>
+        BinaryPrimitives.TryWriteUInt64BigEndian(frame[length..MaxFrameLength], entry) ? length + EntrySize : length;
+
+    private ReadOnlySpan<byte> FindMarkedEntries()
+    {
+        for (var rest = Entries; rest.Length >= EntrySize; rest = rest[EntrySize..])
+        {
+            if (BinaryPrimitives.ReadUInt64BigEndian(rest) == TraitMarker)
+                return rest[EntrySize..];
+        }
+
+        return [];
     }
 }

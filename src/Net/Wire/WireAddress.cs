@@ -93,6 +93,10 @@ public readonly record struct WireAddress : IComparable<WireAddress>
         return new IPAddress(bytes[..Write(bytes)]);
     }
 
+    /// <summary>Whether another address of the same family has the same first bits.</summary>
+    public bool SharesPrefix(WireAddress other, int length) =>
+        UInt128.LeadingZeroCount(new UInt128(_high ^ other._high, _low ^ other._low)) >= (uint)(((V6Size - Size) * 8) + length);
+
     public int CompareTo(WireAddress other) => _high == other._high ? _low.CompareTo(other._low) : _high.CompareTo(other._high);
 
     public override string ToString() => ToIPAddress().ToString();

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using HaActors.Net.Native;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Failures;
 using HaActors.Proxy.Log;
@@ -32,6 +33,9 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
 
     /// <summary>True while the node is draining or stopping.</summary>
     public bool IsNodeStopping { get; set; }
+
+    /// <summary>The addresses that have moved to another node. Shared by the loops, and never modified.</summary>
+    public HashSet<WireAddress> DrainingAddresses { get; set; } = [];
 
     private IEnumerable<Session> Sessions => TcpSessions.All.Concat(HttpSessions.All).Concat(StreamSessions.All);
 

@@ -3,6 +3,7 @@ using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Tls;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
@@ -81,8 +82,14 @@ internal class HttpSession : Session, IPipelineClient
     /// </summary>
     public HttpFrontend Http => Frontend.Http ?? _transaction.Http;
 
-    /// <summary>True if clients may stay connected: the frontend is open and still in mode http, and the node is not draining.</summary>
-    public bool AllowsKeepAlive => Frontend is { IsClosed: false, Http: not null } && !Loop.Frontends.IsNodeStopping;
+    /// <summary>
+    /// True if the client may stay connected: the frontend is open and still in mode http, and neither node nor address is draining.
+    /// </summary>
+    public bool AllowsKeepAlive => Frontend is { IsClosed: false, Http: not null } && !Loop.Frontends.IsNodeStopping && !HasAddressMoved;
+
+    private bool HasAddressMoved => Loop.Frontends.DrainingAddresses is { Count: > 0 } draining
+        && Sockets.GetLocalName(Client.Fd) is { Family: SocketName.FamilyIPv4 or SocketName.FamilyIPv6 } local
+        && draining.Contains(WireAddress.Read(local.AddressBytes));
 
     public ClientAuthPolicy? ClientAuth => Client.ClientAuth;
 

@@ -26,6 +26,7 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(CommitRevision), nameof(CommitRevision))]
 [JsonDerivedType(typeof(ReplacePool), nameof(ReplacePool))]
 [JsonDerivedType(typeof(SetStopping), nameof(SetStopping))]
+[JsonDerivedType(typeof(SetDrainingAddresses), nameof(SetDrainingAddresses))]
 [JsonDerivedType(typeof(SetClientLists), nameof(SetClientLists))]
 [JsonDerivedType(typeof(SetBans), nameof(SetBans))]
 [JsonDerivedType(typeof(SetTicketKeys), nameof(SetTicketKeys))]
@@ -83,6 +84,8 @@ internal abstract record WorkerRequest
     internal sealed record ReplacePool(ServerPool Pool, bool KeepsHttp, FileSnapshot Files) : Command;
 
     internal sealed record SetStopping(bool IsStopping) : Command;
+
+    internal sealed record SetDrainingAddresses(ImmutableArray<IPAddress> Addresses) : Command;
 
     internal sealed record SetClientLists(ClientLists Lists) : Command;
 

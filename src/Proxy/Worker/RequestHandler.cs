@@ -116,6 +116,9 @@ internal sealed class RequestHandler : IDisposable
                 replace.Files.Replay(() => _plane.ReplacePool(pool));
                 _http[pool.Name] = pool.Http;
                 break;
+            case SetDrainingAddresses draining:
+                _plane.SetDrainingAddresses(draining.Addresses);
+                break;
             case SetStopping stopping:
                 _plane.SetStopping(stopping.IsStopping);
                 break;

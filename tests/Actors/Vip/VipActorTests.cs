@@ -154,6 +154,10 @@ public sealed class VipActorTests : VirtualTimeTest
 
         public void SuspectOwner(string vip) => throw new NotSupportedException();
 
+        public void SetPauseTolerance(string interfaceName, TimeSpan tolerance)
+        {
+        }
+
         public void SetTrack(string track, TrackEffect effect, string detail) => throw new NotSupportedException();
 
         public IDisposable WatchNodes(Action<NodeLiveness> observer) => throw new NotSupportedException();

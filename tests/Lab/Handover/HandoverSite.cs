@@ -6,12 +6,13 @@ using HaActors.Lab.Tests.Redundancy;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Steering;
+using HaActors.Net.Wire;
 using HaActors.Tests.Shared;
 using KernelDriftEvents = HaActors.Net.Link.KernelDriftEvents;
 
 namespace HaActors.Lab.Tests.Handover;
 
-/// <summary>Three machines that reply with their names on one address. The test moves the address between them.</summary>
+/// <summary>Three machines that forward IP and reply with their names on one address. The test moves the address between them.</summary>
 internal sealed class HandoverSite : IDisposable
 {
     public const int Port = 7;
@@ -49,6 +50,7 @@ internal sealed class HandoverSite : IDisposable
         {
             // The host needs a route to the client after the VIP is removed from the interface.
             Ip(host, "addr", "add", $"fd77::1{host[1]}/64", "dev", "eth0", "nodad");
+            Run(host, "sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1");
             NamespaceThread.Start(host, () => Serve(host)).Join();
             NamespaceThread.Start(host, () => _handovers[host] = new HandoverNetwork(
                 "eth0",
@@ -82,6 +84,8 @@ internal sealed class HandoverSite : IDisposable
     /// <summary>The server's end of the latest connection.</summary>
     public Socket LastAccepted => (Socket)_servers[^1];
 
+    public MacAddress MacOf(string host) => _addresses[host].Mac;
+
     public HandoverNetwork On(string host) => _handovers[host];
 
     public string KernelState() => string.Join('\n', Hosts.Select(LabNetwork.DumpHandoverState));
@@ -100,15 +104,23 @@ internal sealed class HandoverSite : IDisposable
     /// <summary>Makes a host pass unknown segments to the other hosts.</summary>
     /// <param name="left">A host that has left the list.</param>
     /// <param name="lastResort">See <see cref="RelayPlan.LastResorts"/>.</param>
-    public void Relay(string host, string? left = null, Neighbour? lastResort = null)
+    public void Relay(string host, string? left = null, Neighbour? lastResort = null) => Relay(
+        host,
+        (name, peer) => name == left ? peer with { State = RelayPeerState.Left } : peer,
+        plan => lastResort is null ? plan : plan with { LastResorts = plan.LastResorts.Add(Vip.Name, lastResort) });
+
+    /// <summary>Gives one of a host's peers another state than present.</summary>
+    public void Relay(string host, string other, RelayPeerState state) =>
+        Relay(host, (name, peer) => name == other ? peer with { State = state } : peer, plan => plan);
+
+    public RelayResult Relay(string host, Func<string, RelayPeer, RelayPeer> changePeer, Func<RelayPlan, RelayPlan> changePlan)
     {
         var peers = Hosts.Where(peer => peer != host)
-            .Select(peer => new RelayPeer(_addresses[peer].Mac, peer == left ? RelayPeerState.Left : RelayPeerState.Present));
+            .Select(peer => changePeer(peer, new RelayPeer(_addresses[peer].Mac, RelayPeerState.Present)));
         var plan = new RelayPlan([new("eth0", [Vip], [.. peers])], _holders.Contains(host) ? [Vip] : [], host == _owner ? [] : [Vip.Name]);
-        if (lastResort is not null)
-            plan = plan with { LastResorts = plan.LastResorts.Add(Vip.Name, lastResort) };
-        var result = On(host).RelayAsync(plan).Result;
+        var result = On(host).RelayAsync(changePlan(plan)).Result;
         Assert.True(result is { IsSupported: true, Error: null }, string.Join('\n', Notices.Prepend(result.Error)));
+        return result;
     }
 
     /// <summary>

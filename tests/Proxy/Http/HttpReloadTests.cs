@@ -1,3 +1,4 @@
+using System.Net;
 using HaActors.Net.Model;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Http.HttpProxyFixture;
@@ -42,6 +43,27 @@ public sealed class HttpReloadTests
         server.Expect(Get);
         server.SendText(Ok);
         Assert.Equal("HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok", client.ReceiveToEnd());
+    }
+
+    [Fact]
+    public void Connection_to_an_address_that_has_moved_closes_after_its_next_response()
+    {
+        using var plane = new HttpProxyFixture();
+        (var client, var server) = plane.CompleteRequest();
+
+        Exchange(draining: IPAddress.Parse("10.77.0.101"));
+        client.Expect(Ok);
+        Exchange(draining: IPAddress.Loopback);
+        Assert.Equal("HTTP/1.1 200 OK\r\nContent-Length: 2\r\nConnection: close\r\n\r\nok", client.ReceiveToEnd());
+
+        void Exchange(IPAddress draining)
+        {
+            plane.Plane.SetDrainingAddresses([draining]);
+            plane.Plane.RunOnEveryLoop((_, _) => { });
+            client.SendText(Get);
+            server.Expect(Get);
+            server.SendText(Ok);
+        }
     }
 
     // Loops never compile expressions: it would hold up their traffic, and one that failed would end the process.

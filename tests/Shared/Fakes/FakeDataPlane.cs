@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Net;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
@@ -94,6 +95,10 @@ public sealed class FakeDataPlane : IDataPlane
     public bool? IsStopping { get; private set; }
 
     public void SetStopping(bool isStopping) => IsStopping = isStopping;
+
+    public ImmutableArray<IPAddress> DrainingAddresses { get; private set; } = [];
+
+    public void SetDrainingAddresses(ImmutableArray<IPAddress> addresses) => DrainingAddresses = addresses;
 
     /// <summary>The open sessions that <see cref="ListSessions"/> filters.</summary>
     public ImmutableArray<SessionInfo> Open { get; set; } = [];

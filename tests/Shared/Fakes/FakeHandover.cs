@@ -59,6 +59,8 @@ public sealed class FakeHandover : IHandoverNetwork
     /// <summary>The error with which plans fail to hold their VIPs, or null.</summary>
     public string? HoldError { get; set; }
 
+    public bool DoPeersReturnProbes { get; set; } = true;
+
     public bool Holds(string vip) => Plan.Held.Any(held => held.Name == vip);
 
     /// <summary>Whether unknown segments are passed to the other node.</summary>
@@ -74,10 +76,14 @@ public sealed class FakeHandover : IHandoverNetwork
         Plan = plan;
         var own = new Neighbour(IPAddress.Parse("10.77.0.11"), null) { Mac = Mac };
         var interfaces = plan.Links.SelectMany(link => new[] { link.Interface, link.Vips[0].Interface }).Distinct();
+        var probed = from link in plan.Links from peer in link.Peers where peer.IsProbed select new RelayPath(link.Interface, peer.Mac);
         return new RelayResult(
             interfaces.ToImmutableDictionary(name => name, _ => own),
             HoldError is null ? [] : [.. plan.Held.Select(vip => vip.Name)],
-            HoldError);
+            HoldError)
+        {
+            Probes = probed.ToImmutableDictionary(path => path, _ => DoPeersReturnProbes),
+        };
     }
 
     /// <summary>The last rules of each spread VIP.</summary>

@@ -147,6 +147,10 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
         return new Subscription(() => NodeChanged -= observer);
     }
 
+    public TimeSpan PauseTolerance { get; private set; }
+
+    public void SetPauseTolerance(string interfaceName, TimeSpan tolerance) => PauseTolerance = tolerance;
+
     public void SetTrack(string track, TrackEffect effect, string detail)
     {
     }

@@ -40,7 +40,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         Receive<HandoverMessages.DrainKeptConnections>(Drain);
         Receive<OutsideOwnerMessages.BeginForwarding>(BeginForwarding);
         Receive<OutsideOwnerMessages.EndForwarding>(ended => _services.Moves.OutsideOwners.Remove(ended.Vip, ended.Keeper));
-        Receive<RelayChanged>(_ => ReplyIfDrained());
+        Receive<RelayChanged>(_ => OnRelayChanged());
         Receive<DrainTimedOut>(_ => _relay.AbortDrains());
         Receive<ClusterMessages.UnreadableMessage>(_ => { });
     }
@@ -56,6 +56,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     {
         _relay.Changed += _onRelayChanged;
         _relay.Configure(_settings.Vips, _settings.Node.SilenceGrace, expectedPeers: _settings.Seeds.Length - 1);
+        _services.DataPlane.SetDrainingAddresses(_relay.DrainingAddresses);
     }
 
     protected override void PostStop() => _relay.Changed -= _onRelayChanged;
@@ -75,7 +76,10 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         _relay.SetCluster(new RelayCluster(
             [.. snapshot.View.Nodes.Values.Where(node => node.Name != NodeName).Select(node => Describe(node, snapshot))],
             [.. switching.Select(vip => vip.Name)],
-            [.. snapshot.ExternalMasters().Keys]));
+            [.. snapshot.ExternalMasters().Keys])
+        {
+            Unserved = [.. FindUnservedVips(snapshot)],
+        });
         foreach (var vip in _awaitingOwner.ToArray())
             PrepareTakeover(vip, awaitOwner: true);
         ReplyIfDrained();
@@ -86,7 +90,19 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         snapshot.Reports.TryGetValue(node.Name, out var report) ? report.Relay ?? [] : null,
         snapshot.HasCurrentReport(node.Name),
         snapshot.IsStopping(node.Name),
-        _services.Time.GetElapsedTime(0, snapshot.ReceivedAt.GetValueOrDefault(node.Name)));
+        _services.Time.GetElapsedTime(0, snapshot.ReceivedAt.GetValueOrDefault(node.Name)))
+    {
+        Vips = report is { Kept: { } kept }
+            ? [.. report.Owned.Select(owned => owned.Vip), .. kept, .. (report.Seats ?? []).Select(seat => seat.Vip)]
+            : null,
+    };
+
+    private IEnumerable<string> FindUnservedVips(ClusterSnapshot snapshot) =>
+        from backend in snapshot.Reports.GetValueOrDefault(NodeName)?.FailedBackends ?? []
+        from vip in _settings.Vips
+        where vip.Requires.Contains(backend) && snapshot.Reports.Values.Any(
+            report => report.Owned.Any(owned => owned.Vip == vip.Name) && !report.FailedBackends.Contains(backend))
+        select vip.Name;
 
     private void OnDisconnected(VipMessages.NodeDisconnected gone)
     {
@@ -130,6 +146,12 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         var requester = Sender;
         var self = Self;
         _relay.WhenApplied(() => requester.Tell(new OutsideOwnerMessages.Forwarding(request.Vip, NodeName), self));
+    }
+
+    private void OnRelayChanged()
+    {
+        _services.DataPlane.SetDrainingAddresses(_relay.DrainingAddresses);
+        ReplyIfDrained();
     }
 
     // Without a successor, no node relays to this one. Connections of other programs then stay open, so that they survive a restart.

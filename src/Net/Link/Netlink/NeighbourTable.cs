@@ -32,8 +32,9 @@ internal static class NeighbourTable
     private const ushort Unresolved = 0x01 | 0x20;      // NUD_INCOMPLETE, NUD_FAILED
 
     /// <summary>Returns one neighbour per MAC address and family, gateways first. May block briefly; allocates.</summary>
+    /// <param name="resolvesGateways">True to make the kernel resolve the missing gateways, so that a later call returns them.</param>
     /// <exception cref="LinuxException">The kernel rejected the request.</exception>
-    public static IReadOnlyList<NeighbourEntry> Read(int interfaceIndex)
+    public static IReadOnlyList<NeighbourEntry> Read(int interfaceIndex, bool resolvesGateways = false)
     {
         using var socket = new NetlinkSocket();
         var gateways = new HashSet<WireAddress>();
@@ -62,6 +63,8 @@ internal static class NeighbourTable
                     new NeighbourEntry(WireAddress.Read(bytes), MacAddress.Read(mac), gateways.Contains(WireAddress.Read(bytes))));
             }
         });
+        foreach (var gateway in resolvesGateways ? gateways.Except(neighbours.Select(neighbour => neighbour.Address)) : [])
+            Resolve(socket, interfaceIndex, gateway);
         return
         [
             .. neighbours.OrderByDescending(neighbour => neighbour.IsGateway)
@@ -93,6 +96,19 @@ internal static class NeighbourTable
         // An entry that has been resolved or removed in the meantime is not an error.
         foreach (var message in deletions)
             _ = socket.Send(message);
+    }
+
+    private static void Resolve(NetlinkSocket socket, int interfaceIndex, WireAddress address)
+    {
+        const byte use = 0x01;      // NTF_USE
+        var message = new byte[NetlinkMessage.HeaderSize + NeighbourSize + 4 + WireAddress.V6Size];
+        var end = NetlinkMessage.Begin(message, NewNeighbour, NetlinkMessage.Request | NetlinkMessage.Create, NeighbourSize);
+        message[NetlinkMessage.HeaderSize] = address.IsV4 ? NetlinkMessage.Inet : NetlinkMessage.Inet6;
+        MemoryMarshal.Write(message.AsSpan(NetlinkMessage.HeaderSize + 4), interfaceIndex);
+        message[NetlinkMessage.HeaderSize + 10] = use;
+        end = NetlinkMessage.Append(message, end, NeighbourAddress, address.ToIPAddress().GetAddressBytes());
+        NetlinkMessage.End(message, end);
+        _ = socket.Send(message.AsSpan(0, end));
     }
 
     private static void Dump(NetlinkSocket socket, ushort requestType, int fixedSize, ushort replyType, Action<ReadOnlySpan<byte>> read)

@@ -35,4 +35,7 @@ public sealed record GarpSettings(int Repeat, TimeSpan Delay, TimeSpan Refresh)
     /// disables it.
     /// </summary>
     public int Verify { get; init; }
+
+    /// <summary>Whether the owner observes where the gateway sends the VIP, and announces it until that is right.</summary>
+    public bool ProbesGateway { get; init; }
 }

@@ -8,17 +8,20 @@ public readonly record struct TrackEffect(bool IsFault, int Priority)
     /// <summary>See keepalived.conf(5).</summary>
     public const int MaxWeight = 253;
 
+    /// <summary>See <see cref="TrackSettings.IsMaintenance"/>. False if there is no effect.</summary>
+    public bool IsMaintenance { get; init; }
+
     /// <summary>
     /// The effect of a script, process or interface track. keepalived adds a positive weight while the track passes. Planned priorities
     /// already use the whole range up to 254, so this program instead subtracts the weight while the track fails. The priority difference
     /// between nodes is the same.
     /// </summary>
-    public static TrackEffect FromResult(TrackSettings track, bool passed) => (passed, track.Weight) switch
+    public static TrackEffect FromResult(TrackSettings track, bool passed) => Of(track, (passed, track.Weight) switch
     {
         (true, _) => default,
         (false, 0) => new(true, 0),
         _ => new(false, -Math.Abs(track.Weight)),
-    };
+    });
 
     /// <summary>
     /// The effect of a file track, computed as the file's number times the track's weight. <c>Reverse</c> negates the number. A product
@@ -27,8 +30,11 @@ public readonly record struct TrackEffect(bool IsFault, int Priority)
     public static TrackEffect FromNumber(TrackSettings track, long number)
     {
         if (track.Weight == 0)
-            return new(number != 0 != track.Reverse, 0);
+            return Of(track, new(number != 0 != track.Reverse, 0));
         var product = Math.Clamp(number, int.MinValue, int.MaxValue) * (track.Reverse ? -track.Weight : track.Weight);
-        return product < -MaxWeight ? new(true, 0) : new(false, (int)Math.Min(product, MaxWeight));
+        return Of(track, product < -MaxWeight ? new(true, 0) : new(false, (int)Math.Min(product, MaxWeight)));
     }
+
+    private static TrackEffect Of(TrackSettings track, TrackEffect effect) =>
+        effect with { IsMaintenance = track.IsMaintenance && effect != default };
 }

@@ -19,7 +19,11 @@ namespace HaActors.Net.Model.Vips;
 /// <param name="Reverse">Swaps success and failure, and negates a file's number.</param>
 /// <param name="InitFail">The track starts as failed until it has passed rise times. If false, the first probe sets its state.</param>
 public sealed record TrackSettings(
-    string Name, TrackTarget Target, TimeSpan Interval, int Rise, int Fall, int Weight, bool Reverse, bool InitFail);
+    string Name, TrackTarget Target, TimeSpan Interval, int Rise, int Fall, int Weight, bool Reverse, bool InitFail)
+{
+    /// <summary>True if a failure means planned work, so that the node keeps its connections when the VIPs leave.</summary>
+    public bool IsMaintenance { get; init; }
+}
 
 /// <summary>The resource that a track monitors.</summary>
 public abstract record TrackTarget;

@@ -175,6 +175,9 @@ public sealed record VipSettings(
     /// </summary>
     public bool MovesConnections => DrainTimeout > TimeSpan.Zero && Spread == VipSpread.None;
 
+    /// <summary>A provider's network does not follow announcements.</summary>
+    public bool ProbesGateway => Garp.ProbesGateway && Provider is null;
+
     /// <summary>Whether a node asks its peers before it resets a TCP segment for this VIP.</summary>
     public bool IsRelayed => DrainTimeout > TimeSpan.Zero && Accept;
 

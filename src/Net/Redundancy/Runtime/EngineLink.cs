@@ -137,6 +137,18 @@ internal sealed class EngineLink
 
     public LinkIsolation Isolation { get; } = new();
 
+    /// <summary>The routers that this node's routes use, as of the last lookup.</summary>
+    public NeighbourEntry[] Gateways { get; set; } = [];
+
+    /// <summary>In ticks.</summary>
+    public long GatewaysLookedUpAt { get; set; }
+
+    /// <summary>The minimum time until the next lookup, in ticks.</summary>
+    public long GatewayLookupInterval { get; set; }
+
+    /// <summary>See <see cref="IRedundancyEngine.SetPauseTolerance"/>. In ticks.</summary>
+    public long PauseTolerance { get; set; }
+
     /// <summary>The node's own addresses on this interface, starting with the IPv4 advert source. Some entries may be empty.</summary>
     public ReadOnlySpan<WireAddress> OwnAddresses => Volatile.Read(ref _own);
 

@@ -40,6 +40,9 @@ internal interface IBackgroundWork
     /// <summary>Looks up the hosts that show whether this node is isolated. Sets <see cref="LinkIsolation.Neighbours"/>.</summary>
     void FindProbeTargets(EngineLink link);
 
+    /// <summary>Looks up the routers. Sets <see cref="EngineLink.Gateways"/>.</summary>
+    void FindGateways(EngineLink link);
+
     /// <summary>Creates the link of a VIP with a virtual MAC. Completes with <see cref="VipLinks.OnLinkCreated"/>.</summary>
     void CreateLink(VipMachine machine);
 

@@ -12,6 +12,9 @@ internal sealed record LoopEnvironment
     /// <summary>The cluster name. Heartbeats of other clusters are ignored.</summary>
     public string Cluster { get; init; } = "";
 
+    /// <summary>See <see cref="RedundancyOptions.Traits"/>.</summary>
+    public ImmutableArray<string> Traits { get; init; } = [];
+
     /// <summary>The monotonic clock. It must have the frequency of the system's clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

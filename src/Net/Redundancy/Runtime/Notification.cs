@@ -59,6 +59,8 @@ internal readonly record struct Notification
 
     public string? Reason { get; init; }
 
+    public bool HasFailedTrack { get; init; }
+
     public long Timestamp { get; init; }
 
     /// <summary>
@@ -79,6 +81,7 @@ internal readonly record struct Notification
         From = from,
         State = machine.State,
         Foreign = machine.ExternalMaster,
+        HasFailedTrack = machine.HasFailedTrack,
         Reason = machine.State.Cause == TransitionCause.LinkDown
             ? machine.Link.UnavailableReason(machine.Vip.IsV6)
             : target is null && IsCausedByCaller(machine.State.Cause) ? machine.Reason : null,
@@ -113,6 +116,7 @@ internal readonly record struct Notification
         Timestamp)
     {
         Trigger = State.Cause,
+        HasFailedTrack = HasFailedTrack,
         IsReturn = State is { State: VipState.Backup, Cause: not TransitionCause.HigherPriority },
         IsGatewaySilent = UnansweredProbe != default,
         Remark = Conflict != default ? $"{Conflict.Address} is also claimed by {Conflict.Mac}, this node has {OwnMac}"

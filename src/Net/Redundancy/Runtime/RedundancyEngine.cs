@@ -54,6 +54,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         _loop = new RedundancyLoop(_table, _notifier, _drops, this, new LoopEnvironment
         {
             Cluster = options.Cluster,
+            Traits = options.Traits,
             Wake = _runner.Wake,
             NodeEnded = options.NodeEnded,
             Wire = options.Wire,
@@ -140,6 +141,9 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     public void SuspectNode(IPAddress address) => _loop.Post(() => _loop.SuspectNode(WireAddress.From(address)));
 
     public void ExpectNodes(int others) => _loop.Post(() => _loop.Throttle.ExpectedPeers = others);
+
+    public void SetPauseTolerance(string interfaceName, TimeSpan tolerance) =>
+        _loop.Post(() => _loop.SetPauseTolerance(interfaceName, tolerance));
 
     public void SetTrack(string track, TrackEffect effect, string detail) => _loop.Post(() => _loop.Vips.SetTrack(track, effect, detail));
 
@@ -239,6 +243,8 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     void IBackgroundWork.FindNeighbours(VipMachine machine) => _links.FindNeighbours(machine);
 
     void IBackgroundWork.FindProbeTargets(EngineLink link) => _notifier.Post(() => _links.FindProbeTargets(link));
+
+    void IBackgroundWork.FindGateways(EngineLink link) => _notifier.Post(() => _links.FindGateways(link));
 
     void IBackgroundWork.CreateLink(VipMachine machine) => _notifier.Post(() => _virtualMacs.Create(machine));
 

@@ -25,6 +25,7 @@ internal sealed class RedundancyLoop
     private readonly AddressRenewal _renewal;
     private readonly StallDemotion _demotion;
     private readonly PacketLossAnnouncer _lossAnnouncer;
+    private readonly GatewayObserver _gateways;
     private readonly HeartbeatMonitor _peers;
     private readonly IsolationDetector _isolation;
     private readonly SyncGroupMonitor _syncGroups;
@@ -47,13 +48,14 @@ internal sealed class RedundancyLoop
         Announcer = new Announcer(_vips, notifier);
         _stepper = new VipStepper(_vips, Sender, addresses, Announcer, background, notifier);
         Receiver = new AdvertReceiver(_stepper, notifier);
-        _conflicts = new AddressConflictDetector(_vips, _stepper, Announcer, notifier);
+        _observer = new SegmentObserver(_vips, notifier, environment.Wire ?? new SegmentMonitor(environment.Time));
+        _conflicts = new AddressConflictDetector(_vips, _stepper, Announcer, notifier) { Claimed = _observer.ReportContest };
         _renewal = new AddressRenewal(_vips, addresses, _stepper, Stalls);
         _lossAnnouncer = new PacketLossAnnouncer(_vips, Announcer);
+        _gateways = new GatewayObserver(_vips, Announcer, background);
         _demotion = new StallDemotion(_vips, _stepper);
-        _peers = new HeartbeatMonitor(_vips, _stepper, Stalls, notifier, environment);
+        _peers = new HeartbeatMonitor(_vips, _stepper, Stalls, notifier, environment) { HeartbeatsLost = _observer.ReportContest };
         _isolation = new IsolationDetector(_vips, _peers.Prober, _peers.Events, background);
-        _observer = new SegmentObserver(_vips, notifier, environment.Wire ?? new SegmentMonitor(environment.Time));
         _syncGroups = new SyncGroupMonitor(_vips, _stepper);
         _soleNode = new SoleNodeMonitor(_vips, _stepper);
         Vips = new VipControl(_vips, _stepper, addresses, Announcer, background, notifier) { Opened = OnVipOpened };
@@ -106,6 +108,10 @@ internal sealed class RedundancyLoop
     /// <param name="address">One of that node's own addresses.</param>
     public void SuspectNode(WireAddress address) => _peers.OnConnectionsClosed(address);
 
+    /// <inheritdoc cref="IRedundancyEngine.SetPauseTolerance"/>
+    public void SetPauseTolerance(string interfaceName, TimeSpan tolerance) =>
+        _vips.Links.Find(link => link.Name == interfaceName)?.PauseTolerance = (long)tolerance.TotalMicroseconds * Ticks.PerMicrosecond;
+
     /// <summary>Starts processing the frames of an interface.</summary>
     public void AddLink(EngineLink link)
     {
@@ -153,6 +159,7 @@ internal sealed class RedundancyLoop
         _syncGroups.Poll();
         _conflicts.ProbeConflicts(now);
         _lossAnnouncer.Poll(now);
+        _gateways.Poll(now);
         _isolation.Poll(now);
         _observer.Poll(now);
     }
@@ -186,7 +193,9 @@ internal sealed class RedundancyLoop
         for (var left = link.Frames.Count; left > 0 && link.Frames.TryRead(out var frame); left--)
         {
             _stepper.CausedAt = link.Frames.ArrivedAt;
-            if (!AddressClaim.TryRead(frame, out var claim))
+            if (GatewayProbe.TryRead(frame, out var probe) && EthernetHeader.TryRead(frame, out var ethernet))
+                _gateways.OnProbe(link, probe, ethernet);
+            else if (!AddressClaim.TryRead(frame, out var claim))
                 link.Drop(Receiver.Receive(link, frame));
             else if (claim.Mac != link.Mac)
                 ProcessClaim(link, claim, MacAddress.Read(frame));
@@ -213,6 +222,8 @@ internal sealed class RedundancyLoop
             if (timer == RedundancyTimer.MasterDown && _syncGroups.TryDeferTakeover(machine, now))
                 continue;
             if (timer == RedundancyTimer.MasterDown && LossyLinkGrace.TryDeferTakeover(machine, _vips.Timers, now))
+                continue;
+            if (timer == RedundancyTimer.MasterDown && PauseGrace.TryDeferTakeover(machine, _vips.Timers, now))
                 continue;
             _stepper.CausedAt = due;
             if (timer == RedundancyTimer.Claim)

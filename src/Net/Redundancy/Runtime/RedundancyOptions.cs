@@ -46,6 +46,12 @@ public sealed record RedundancyOptions
     /// <summary>The cluster name. Nodes with the same name monitor each other.</summary>
     public string Cluster { get; init; } = "";
 
+    /// <summary>
+    /// Values such as seeds and VIPs, of which two nodes of one cluster have at least one in common. They distinguish clusters that have
+    /// the same name.
+    /// </summary>
+    public ImmutableArray<string> Traits { get; init; } = [];
+
     /// <summary>Shared with the other components of this process that change ARP settings.</summary>
     public ArpSettings Arp { get; init; } = new();
 

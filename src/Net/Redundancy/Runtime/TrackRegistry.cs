@@ -25,6 +25,7 @@ internal sealed class TrackRegistry(VipTable vips, VipStepper stepper)
     public void Apply(VipMachine machine, bool isPlanned = false)
     {
         var (weight, fault, worst) = (0, (string?)null, "");
+        var failures = default(TrackEffect);
         foreach (var name in machine.Vip.Track)
         {
             if (!_tracks.TryGetValue(name, out var track))
@@ -32,10 +33,13 @@ internal sealed class TrackRegistry(VipTable vips, VipStepper stepper)
             weight += track.Effect.Priority;
             if (track.Effect.Priority < 0)
                 worst = $"{name}: {track.Detail}";
+            if (!track.Effect.IsMaintenance)
+                failures = new TrackEffect(failures.IsFault || track.Effect.IsFault, failures.Priority + track.Effect.Priority);
             if (track.Effect.IsFault)
                 fault ??= $"{name}: {track.Detail}";
         }
 
+        machine.HasFailedTrack = failures.IsFault || failures.Priority < -OwnerPriority.MaxRankStep;
         if (weight != machine.TrackWeight)
             machine.Reason = $"track weights add {weight} to the priority {machine.PlannedPriority}, {worst}";
         var wasDegraded = machine.IsDegraded;

@@ -176,7 +176,7 @@ internal sealed class VipControl(
         && a.Preempt == b.Preempt
         && a.PreemptDelay == b.PreemptDelay
         && a.AdvertisedAddresses == b.AdvertisedAddresses
-        && a.Garp == b.Garp
+        && a.Garp == b.Garp && a.ProbesGateway == b.ProbesGateway
         && a.Labels.SequenceEqual(b.Labels)
         && a.Together == b.Together && a.Checksum == b.Checksum && a.UnicastMinTtl == b.UnicastMinTtl
         && a.UnicastPeers.SequenceEqual(b.UnicastPeers) && a.Addresses.SequenceEqual(b.Addresses) && a.Track.SequenceEqual(b.Track);

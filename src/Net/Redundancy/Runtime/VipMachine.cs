@@ -17,6 +17,7 @@ internal sealed class VipMachine
 
     private bool _wantsLink;
     private bool _isRemoved;
+    private GatewayPath _gateway;
 
     public VipMachine(VipSettings vip, byte priority, EngineLink link, int slot)
     {
@@ -54,6 +55,9 @@ internal sealed class VipMachine
 
     /// <summary>A track of the VIP has failed.</summary>
     public bool IsFaulted { get; set; }
+
+    /// <summary>See <see cref="VipTransition.HasFailedTrack"/>.</summary>
+    public bool HasFailedTrack { get; set; }
 
     /// <summary>
     /// True if this node was Master during a stall so long that the address expired. Another node may have taken over the VIP.
@@ -205,6 +209,9 @@ internal sealed class VipMachine
 
     /// <summary>Stopwatch time before which announcements wait; see <see cref="AnnouncementDelay"/>.</summary>
     public long AnnounceAfter { get; set; }
+
+    /// <summary>Valid while this node is Master.</summary>
+    public ref GatewayPath Gateway => ref _gateway;
 
     /// <summary>A job for the notifier thread that looks up the neighbours to probe.</summary>
     public Action FindNeighbours { get; set; } = () => { };

@@ -130,6 +130,10 @@ internal static class WarmUp
         {
         }
 
+        public void FindGateways(EngineLink link)
+        {
+        }
+
         public void FindProbeTargets(EngineLink link)
         {
         }

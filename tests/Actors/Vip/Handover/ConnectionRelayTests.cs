@@ -234,7 +234,104 @@ public sealed class ConnectionRelayTests : IDisposable
         Assert.Equal(["abort v1"], _kernel.Calls);
     }
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("v1", false)]
+    public void Owner_stops_asking_a_peer_after_two_reports_without_the_vip(string held, bool isSole)
+    {
+        Report(Member);
+        _engine.Open(Vip, 100);
+
+        ReportLater(held);
+        Assert.Empty(_kernel.Plan.Sole);
+        ReportLater(held);
+
+        Assert.Equal(isSole, _kernel.Plan.Sole.Contains("v1"));
+    }
+
+    [Fact]
+    public void Sole_owner_asks_again_after_a_contest_or_the_return_of_a_peer_but_not_while_it_is_silent()
+    {
+        Report(Member);
+        _engine.Open(Vip, 100);
+        ReportLater();
+        ReportLater();
+
+        _relay.OnContested();
+        Assert.Empty(_kernel.Plan.Sole);
+        Hear(PeerPhase.Dead);
+        Assert.Equal(["v1"], _kernel.Plan.Sole);
+        Hear(PeerPhase.Alive);
+        Assert.Empty(_kernel.Plan.Sole);
+    }
+
+    [Fact]
+    public void Peer_that_a_third_node_hears_gets_its_grace_time_only_when_that_ends()
+    {
+        var third = new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Alive) { Interface = Vip.Interface, Mac = new(13) };
+        _engine.NodeWatcher!(third with { Hears = [new MacAddress(PeerMac)] });
+        Hear(PeerPhase.Dead);
+        _clock.Advance(60);
+        Assert.Equal(RelayPeerState.Indirect, _kernel.Plan.Links[0].Peers[0].State);
+
+        _engine.NodeWatcher(third);
+        _clock.Advance(3.2);
+        Assert.Equal(RelayPeerState.Silent, _kernel.Plan.Links[0].Peers[0].State);
+        _clock.Advance(0.1);
+        Assert.Equal(RelayPeerState.Left, _kernel.Plan.Links[0].Peers[0].State);
+    }
+
+    [Fact]
+    public void Peer_that_returns_no_probes_is_reported_and_not_asked_until_one_returns()
+    {
+        _kernel.DoPeersReturnProbes = false;
+        Report(Member);
+        _clock.Advance(2);
+        Assert.Empty(_problems.Current);
+
+        _clock.Advance(2);
+        Assert.Equal(RelayPeerState.Left, Peer.State);
+        Assert.Contains("filters source addresses", Assert.Single(_problems.Current).Text);
+        Assert.Equal(TimeSpan.FromSeconds(2.5), _engine.PauseTolerance);
+        _kernel.Connections = 1;
+        _engine.Open(Vip, 100);
+        _engine.Close("v1", "test");
+        Assert.Equal(["abort v1"], _kernel.Calls);
+
+        _kernel.DoPeersReturnProbes = true;
+        _clock.Advance(10);
+        Assert.Equal(RelayPeerState.Present, Peer.State);
+        Assert.Empty(_problems.Current);
+        Assert.Equal(TimeSpan.Zero, _engine.PauseTolerance);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Failed_backend_ends_a_drain_unless_this_node_was_just_cut_off(bool wasCutOff)
+    {
+        OwnAndRelease();
+        if (wasCutOff)
+        {
+            Hear(PeerPhase.Dead);
+            Hear(PeerPhase.Alive);
+        }
+
+        _relay.SetCluster(new RelayCluster([Member], [], []) { Unserved = ["v1"] });
+        _clock.Advance(9);
+        Assert.Equal(wasCutOff, _kernel.Holds("v1"));
+
+        _clock.Advance(2);
+        Assert.Equal(["abort v1"], _kernel.Calls);
+    }
+
     public void Dispose() => _relay.Dispose();
+
+    private void ReportLater(params string[] vips)
+    {
+        _clock.Advance(1);
+        Report(Member with { ReportedAt = _clock.GetElapsedTime(0), Vips = [.. vips] });
+    }
 
     private void OwnAndRelease()
     {

@@ -246,6 +246,8 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
 
     void IBackgroundWork.FindProbeTargets(EngineLink link) => link.Isolation.Neighbours = Neighbours;
 
+    void IBackgroundWork.FindGateways(EngineLink link) => link.Gateways = Neighbours;
+
     void IBackgroundWork.CreateLink(VipMachine machine) => LinksRequested.Add(machine);
 
     void IBackgroundWork.DeleteLink(VipMachine machine) => LinksDropped.Add(machine);

@@ -36,6 +36,19 @@ public sealed class TrackLoopTests : IDisposable
             _test.FlushReports());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Release_reports_a_failed_track_unless_it_stands_for_maintenance(bool isMaintenance)
+    {
+        BecomeMaster("uplink");
+
+        _test.Vips.SetTrack("uplink", Fault with { IsMaintenance = isMaintenance }, "");
+
+        _test.FlushReports();
+        Assert.Equal(!isMaintenance, _test.Transitions.Single(step => step.To == VipState.Initialize).HasFailedTrack);
+    }
+
     [Fact]
     public void Track_failure_does_not_affect_a_vip_that_does_not_use_the_track()
     {

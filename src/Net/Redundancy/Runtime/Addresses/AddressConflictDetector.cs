@@ -28,6 +28,9 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
 
     private long _nextProbe;
 
+    /// <summary>Called when another host claims an address that this node holds.</summary>
+    public Action Claimed { get; init; } = () => { };
+
     /// <summary>
     /// Probes addresses with a recent conflict, so that status shows the other host for as long as it replies. Other addresses are not
     /// probed, because a proxy ARP router would answer such probes and look like a conflicting host.
@@ -80,6 +83,7 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
                 continue;
             }
 
+            Claimed();
             if (now < machine.QuietUntil)
                 continue;
             machine.QuietUntil = now + DefendInterval;

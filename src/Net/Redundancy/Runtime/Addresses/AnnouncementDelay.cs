@@ -21,6 +21,9 @@ internal static class AnnouncementDelay
     /// <summary>Longer than the first burst of announcements.</summary>
     private static readonly long TakeoverTime = Ticks.PerSecond;
 
+    /// <summary>For this long after another node's advert, the relay's rules of the advert's family already ask the peers.</summary>
+    private static readonly long ContestTime = 2 * Ticks.PerSecond;
+
     public static bool AppliesTo(VipMachine machine, long now) =>
         now < machine.AnnounceAfter
         // The frames of an isolated node may still arrive, and would draw the clients away from its successor.
@@ -46,16 +49,19 @@ internal static class AnnouncementDelay
     {
         if (machine.State.State == VipState.Master
             && now - machine.LastAdvertAt > MinAbsence
-            && !machine.Link.HasHeardPeerSince(source, now - Delay))
+            && (!machine.Link.HasHeardPeerSince(source, now - Delay) || (machine.IsDualStack && now - machine.LastAdvertAt > ContestTime)))
         {
             machine.AnnounceAfter = now + Delay;
         }
     }
 
-    /// <summary>The announcement of a returning node may arrive before its first advert and its first heartbeat.</summary>
+    /// <summary>Another node's announcement may arrive before its first advert, and before the heartbeat that shows its return.</summary>
     public static void OnClaim(VipMachine machine, MacAddress claimant, long now)
     {
-        if (machine.Link.Peers.Count > 0 && !machine.Link.HasHeardPeerSince(claimant, now - Delay))
+        if (machine.Link.Peers.Count > 0
+            && (now - machine.LastAdvertAt > ContestTime || !machine.Link.HasHeardPeerSince(claimant, now - Delay)))
+        {
             machine.AnnounceAfter = now + Delay;
+        }
     }
 }

@@ -27,16 +27,19 @@ internal sealed class SegmentObserver
     private readonly SegmentMonitor _monitor;
     private readonly Action _publish;
     private readonly Action _publishEmpty;
+    private readonly Action _reportContest;
     private List<SampleEntry> _sample = [];
     private List<SampleEntry> _published = [];
     private volatile bool _isPublishing;
     private bool _isIdle = true;
     private long _nextSample;
+    private long _nextContestReport;
 
     public SegmentObserver(VipTable vips, Notifier notifier, SegmentMonitor monitor)
     {
         (_vips, _notifier) = (vips, notifier);
         _monitor = monitor;
+        _reportContest = monitor.ReportContest;
         _publishEmpty = () => monitor.Publish(SegmentSnapshot.Empty);
         _publish = () =>
         {
@@ -54,6 +57,7 @@ internal sealed class SegmentObserver
         Owner,
         ConflictingHost,
         ConflictingAdvert,
+        Misdirected,
     }
 
     /// <summary>Takes a sample if one is due. Heartbeats wake the thread often enough as long as a VIP is open.</summary>
@@ -83,6 +87,15 @@ internal sealed class SegmentObserver
         _notifier.Post(_publish);
     }
 
+    /// <summary>Raises <see cref="SegmentMonitor.Contested"/>, at most once per sample interval.</summary>
+    public void ReportContest()
+    {
+        if (_vips.Now < _nextContestReport)
+            return;
+        _nextContestReport = _vips.Now + SampleInterval;
+        _notifier.Post(_reportContest);
+    }
+
     private static SegmentSnapshot BuildSnapshot(List<SampleEntry> facts) => new(
         [.. facts.Where(fact => fact.Kind == SampleEntryKind.OwnAddress).Select(fact => $"{fact.Address}")],
         [
@@ -96,6 +109,7 @@ internal sealed class SegmentObserver
     {
         RivalAdverts =
             facts.Where(fact => fact.Kind == SampleEntryKind.ConflictingAdvert).ToImmutableDictionary(fact => fact.Vip, fact => fact.At),
+        Misdirected = [.. facts.Where(fact => fact.Kind == SampleEntryKind.Misdirected).Select(fact => fact.Vip)],
         IsolatedInterfaces = [.. facts.Where(fact => fact.Kind == SampleEntryKind.IsolatedLink).Select(fact => fact.Interface!)],
     };
 
@@ -140,6 +154,8 @@ internal sealed class SegmentObserver
                 _sample.Add(new SampleEntry(SampleEntryKind.Owner, machine.Vip.Name, machine.State.Master));
             else if (machine.State.State == VipState.Master)
                 SampleConflict(machine, now);
+            if (machine is { State.State: VipState.Master, Vip.ProbesGateway: true, Gateway.IsMisdirected: true })
+                _sample.Add(new SampleEntry(SampleEntryKind.Misdirected, machine.Vip.Name, default));
         }
     }
 
@@ -156,6 +172,7 @@ internal sealed class SegmentObserver
             var samples = Math.Min(contest.Samples + 1, MinConflictSamples);
             contest = new CompetingMaster(machine.LastAdvertSource, machine.LastAdvertAt, samples);
             machine.Contest = contest;
+            ReportContest();
         }
 
         if (contest.Samples == MinConflictSamples)

@@ -38,6 +38,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     private static readonly long Interval = PeerFailureDetector.HeartbeatInterval * Ticks.PerMicrosecond;
 
     private readonly ulong _cluster = HashClusterName(environment.Cluster);
+    private readonly ulong[] _traits = [.. environment.Traits.Select(HashClusterName)];
     private readonly ulong _incarnation = environment.Incarnation;
     private readonly byte[] _received = new byte[Heartbeat.MaxFrameLength];
     private readonly ExternalMasterMonitor _externalMasters = new(vips, notifier);
@@ -48,6 +49,9 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
 
     /// <summary>Publishes peer liveness changes.</summary>
     public PeerEvents Events { get; } = new(notifier, environment.NodeEnded);
+
+    /// <summary>Called when a peer's heartbeats have a gap, in which it may have taken a VIP.</summary>
+    public Action HeartbeatsLost { get; init; } = () => { };
 
     public HostProber Prober { get; } = new();
 
@@ -184,6 +188,13 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         // connections, because TCP needs both directions.
         var length = AppendSilentPeers(link, link.Peers, link.HeartbeatFrameLength);
         length = AppendSilentPeers(link, link.FormerPeers, length);
+        length = Heartbeat.AppendTraits(link.HeartbeatFrame, length, _traits);
+        foreach (var peer in link.Peers)
+        {
+            if (peer.State is { Phase: not (PeerPhase.Dead or PeerPhase.Gone), IsStalled: false } && !peer.IsSilent(link.ReadAt))
+                length = Heartbeat.AppendHeardPeer(link.HeartbeatFrame, length, peer.Mac);
+        }
+
         link.Heartbeats!.Send(link.HeartbeatFrame.AsSpan(0, length));
     }
 
@@ -227,7 +238,9 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
 
         while (Prober.TryReceive(link, now, out var sender))
         {
-            link.Isolation.OnReply(now);
+            // A stopped peer may be cut off together with this node, so its kernel does not outweigh a silent gateway.
+            if (link.Isolation.Neighbours is not [{ IsGateway: true } gateway, ..] || gateway.Address == sender || !link.IsPeer(sender))
+                link.Isolation.OnReply(now);
             OnProbeReply(link, sender, start);
         }
     }
@@ -242,10 +255,15 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                 continue;
             var missedThisNode = peer.MissesThisNode;
             peer.MissesThisNode = heartbeat.ReportsSilent(_incarnation);
+            var hearsOthers = peer.UpdateHears(heartbeat, link.Mac);
+            if (unchecked((int)(heartbeat.Sequence - peer.State.Sequence)) > 1)
+                HeartbeatsLost();
             peer.CountGap(heartbeat.Sequence, at);
             Step(link, peer, new PeerEvent(PeerEventKind.Heartbeat, at, heartbeat.Sequence));
             if (missedThisNode && !peer.MissesThisNode)
                 Events.PublishHearsAgain(peer);
+            else if (hearsOthers || missedThisNode != peer.MissesThisNode)
+                Events.Publish(peer);
             var hasMoved = !peer.HasSameAddresses(heartbeat);
             if (hasMoved)
                 peer.UpdateAddresses(heartbeat);
@@ -257,7 +275,8 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
             return;
         }
 
-        AddPeer(link, new Peer(heartbeat, mac, at) { Interface = link.Name });
+        if (!heartbeat.HasOnlyOtherTraits(_traits))
+            AddPeer(link, new Peer(heartbeat, mac, at) { Interface = link.Name });
     }
 
     private void AddPeer(EngineLink link, Peer added)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
@@ -63,6 +64,9 @@ internal sealed class Peer
     /// <summary>True if the peer's last heartbeat reported that the peer no longer receives this node's heartbeats.</summary>
     public bool MissesThisNode { get; set; }
 
+    /// <summary>See <see cref="NodeLiveness.Hears"/>.</summary>
+    public ImmutableArray<MacAddress> Hears { get; private set; } = [];
+
     /// <summary>The value of <see cref="NodeLiveness.IsLinkIsolated"/> that observers were last told.</summary>
     public bool IsLinkIsolated { get; set; }
 
@@ -118,6 +122,18 @@ internal sealed class Peer
         }
 
         return Addresses.Length == heartbeat.Count;
+    }
+
+    /// <param name="own">This node's MAC address.</param>
+    /// <returns>True if <see cref="Hears"/> has changed. Allocates only then.</returns>
+    public bool UpdateHears(in Heartbeat heartbeat, MacAddress own)
+    {
+        Span<MacAddress> heard = stackalloc MacAddress[Heartbeat.MaxEntries];
+        heard = heard[..heartbeat.ReadHeardPeers(heard, except: own)];
+        if (heard.SequenceEqual(Hears.AsSpan()))
+            return false;
+        Hears = [.. heard];
+        return true;
     }
 
     public void UpdateAddresses(in Heartbeat heartbeat)

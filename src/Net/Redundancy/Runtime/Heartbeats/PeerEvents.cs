@@ -70,6 +70,8 @@ internal sealed class PeerEvents(Notifier notifier, Action<ImmutableArray<IPAddr
             Interface = peer.Interface,
             Mac = peer.Mac,
             IsLinkIsolated = peer.IsLinkIsolated,
+            MissesThisNode = peer.MissesThisNode,
+            Hears = peer.Hears,
             IsHeardUnproven = phase == PeerPhase.Unproven && peer.IsHeardUnproven,
         };
     }

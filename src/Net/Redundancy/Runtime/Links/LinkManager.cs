@@ -166,6 +166,20 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
             loop.Post(() => link.Isolation.Neighbours = neighbours);
     }
 
+    /// <summary>Looks up the routers. An empty result keeps the earlier one. Runs on the notifier thread.</summary>
+    public void FindGateways(EngineLink link)
+    {
+        try
+        {
+            if (NeighbourTable.Read(link.Index, resolvesGateways: true).Where(each => each.IsGateway).ToArray() is { Length: > 0 } found)
+                loop.Post(() => link.Gateways = found);
+        }
+        catch (LinuxException)
+        {
+            // The interface has gone.
+        }
+    }
+
     /// <summary>
     /// Makes the kernel immediately retry address resolution for neighbours that it could not resolve while the link was down. Runs on the
     /// notifier thread.

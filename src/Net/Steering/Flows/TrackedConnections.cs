@@ -2,7 +2,7 @@ using HaActors.Net.Link.Netlink;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 
-namespace HaActors.Net.Steering;
+namespace HaActors.Net.Steering.Flows;
 
 /// <summary>
 /// The connections that pass through the calling thread's network namespace, from the kernel's connection tracking

@@ -4,7 +4,7 @@ using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Wire;
 
-namespace HaActors.Net.Steering;
+namespace HaActors.Net.Steering.Flows;
 
 /// <summary>A TCP connection that this node forwards by direct routing.</summary>
 internal readonly record struct DirectFlow(WireAddress Client, int ClientPort, WireAddress Local, int LocalPort);

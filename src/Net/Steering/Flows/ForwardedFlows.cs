@@ -3,7 +3,7 @@ using HaActors.Net.Link;
 using HaActors.Net.Native;
 using HaActors.Net.Wire;
 
-namespace HaActors.Net.Steering;
+namespace HaActors.Net.Steering.Flows;
 
 /// <summary>
 /// Finds the TCP connections to this machine whose destination Linux translates, such as those to a frontend of mode kernel, to a
@@ -35,6 +35,25 @@ internal static class ForwardedFlows
                 IsTranslated = true,
             });
         });
+    }
+
+    /// <summary>Deletes the entries of the connections to these addresses whose servers see the client's own address.</summary>
+    public static void Delete(HashSet<IPAddress> destinations, Func<IPAddress, bool> isServer)
+    {
+        if (destinations.Count == 0)
+            return;
+
+        var found = new List<(byte, byte[])>();
+        VisitAll((in TrackedConnection connection) =>
+        {
+            if (connection.KeepsSource && destinations.Contains(connection.Destination.ToIPAddress())
+                && isServer(connection.Server.ToIPAddress()))
+            {
+                found.Add((connection.Family, connection.Id));
+            }
+        });
+        if (found.Count > 0)
+            TrackedConnections.DeleteEntries(found);
     }
 
     /// <summary>Visits the open forwarded connections, including replicated ones.</summary>

@@ -7,7 +7,7 @@ using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Wire;
 
-namespace HaActors.Net.Steering;
+namespace HaActors.Net.Steering.Flows;
 
 /// <summary>
 /// Queries the kernel for this network namespace's TCP connections to a local address (sock_diag(7), linux/inet_diag.h), including those

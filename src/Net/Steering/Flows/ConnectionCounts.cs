@@ -3,7 +3,7 @@ using System.Diagnostics;
 using HaActors.Net.Model;
 using HaActors.Net.Wire;
 
-namespace HaActors.Net.Steering;
+namespace HaActors.Net.Steering.Flows;
 
 /// <summary>
 /// Counts this host's TCP connections per local address. Many VIPs request counts at the same time, and one scan of the kernel's table

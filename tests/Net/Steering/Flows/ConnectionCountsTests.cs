@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Net;
 using HaActors.Net.Model;
-using HaActors.Net.Steering;
+using HaActors.Net.Steering.Flows;
 using HaActors.Net.Wire;
 
-namespace HaActors.Net.Tests.Steering;
+namespace HaActors.Net.Tests.Steering.Flows;
 
 public sealed class ConnectionCountsTests
 {

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using HaActors.Net.Link.Netlink;
 using HaActors.Net.Wire;
 
-namespace HaActors.Net.Steering;
+namespace HaActors.Net.Steering.Flows;
 
 /// <summary>
 /// A conntrack entry (linux/netfilter/nfnetlink_conntrack.h). Valid only as long as the netlink message that contains it.
@@ -42,6 +42,7 @@ internal readonly ref struct TrackedConnection
         Server = ReadAddress(reply, 1);
         ServerPort = ReadPort(NetlinkMessage.FindAttribute(reply, Ports), 2);
         FollowsDestination = ReadAddress(reply, 2) == Destination && Client != Destination;
+        KeepsSource = ReadAddress(reply, 2) == Client;
         SourcePort = ReadPort(NetlinkMessage.FindAttribute(reply, Ports), 3);
         _state = NetlinkMessage.FindAttribute(
             NetlinkMessage.FindAttribute(NetlinkMessage.FindAttribute(_attributes, ProtocolState), TcpState), 1) is [var state, ..]
@@ -73,6 +74,9 @@ internal readonly ref struct TrackedConnection
 
     /// <summary>True if the server replies to <see cref="Destination"/>, so that both directions reach that address's owner.</summary>
     public bool FollowsDestination { get; }
+
+    /// <summary>True if the server sees the client's own address.</summary>
+    public bool KeepsSource { get; }
 
     /// <summary>True for an established TCP connection that has not closed.</summary>
     public bool IsOpen => Protocol == Tcp && _state is > SynSent and < TimeWait;

@@ -1,0 +1,21 @@
+using System.Collections.Immutable;
+using HaActors.Config;
+
+namespace HaActors.Host.Cli;
+
+/// <summary>
+/// Selects the values by which nodes recognize the heartbeats of their own cluster. The key is not among them, because nodes must keep
+/// hearing each other while it is changed.
+/// </summary>
+internal static class ClusterTraits
+{
+    private const int MaxSeeds = 4;
+
+    public static ImmutableArray<string> Of(HostSettings settings)
+    {
+        var vips = settings.Services.Vips.SelectMany(vip => vip.Addresses).Select(prefix => prefix.Address)
+            .Where(address => !address.IsIPv6LinkLocal).Select(address => $"{address}").Order(StringComparer.Ordinal).ToList();
+        var seeds = settings.Cluster.Seeds.Select(seed => seed.Host).Order(StringComparer.Ordinal).Take(MaxSeeds);
+        return [.. vips.Take(1).Concat(vips.TakeLast(1)).Concat(seeds).Append($"{settings.Services.Node.Address}").Distinct()];
+    }
+}
