@@ -11,9 +11,12 @@ namespace HaActors.Actors.Monitoring;
 /// </summary>
 internal static class ReportedProblems
 {
+    /// <summary>The limit on the problems of one kind in a report, which must fit in a cluster message.</summary>
+    public const int MaxPerKind = 16;
+
     /// <summary>Converts problems for the node report. Returns null if there are none.</summary>
     public static ImmutableArray<StatusMessages.ReportedProblem>? ToReported(ImmutableArray<Problem> problems) => !problems.IsEmpty
-        ? [.. problems.Select(problem => new StatusMessages.ReportedProblem(
+        ? [.. problems.GroupBy(problem => problem.Kind).SelectMany(SelectWorst).Select(problem => new StatusMessages.ReportedProblem(
             problem.Kind, problem.Subject, problem.Severity == ProblemSeverity.Bad, problem.Text, problem.Since.ToUnixTimeMilliseconds()))]
         : null;
 
@@ -31,4 +34,16 @@ internal static class ReportedProblems
         {
             Nodes = nodes,
         };
+
+    /// <summary>If a kind has too many problems, keeps the most severe and the newest, and counts the others in a last one.</summary>
+    private static IEnumerable<Problem> SelectWorst(IEnumerable<Problem> ofOneKind)
+    {
+        if (ofOneKind.Count() <= MaxPerKind)
+            return ofOneKind;
+
+        Problem[] ranked = [.. ofOneKind.OrderByDescending(problem => problem.Severity).ThenByDescending(problem => problem.Since)];
+        var omitted = ranked[(MaxPerKind - 1)..];
+        var text = $"{omitted.Length} more problems of this kind, none worse than those listed. The node's log has each one.";
+        return ranked[..(MaxPerKind - 1)].Append(omitted[0] with { Subject = "", Text = text, Since = omitted.Min(each => each.Since) });
+    }
 }

@@ -9,8 +9,8 @@ namespace HaActors.Net.Status;
 /// </summary>
 public sealed class NodeProblems(TimeProvider time)
 {
-    /// <summary>Limit on the problems of one kind, which keeps reports small. Further subjects of that kind are dropped.</summary>
-    public const int MaxPerKind = 16;
+    /// <summary>Limit on the problems of one kind, above the number of sites that a node can have. Further subjects are dropped.</summary>
+    public const int MaxPerKind = 10_000;
 
     /// <summary>Longer texts and subjects are truncated.</summary>
     public const int MaxTextLength = 300;
@@ -55,9 +55,8 @@ public sealed class NodeProblems(TimeProvider time)
         Problem? before;
         lock (_lock)
         {
-            RemoveExpired();
-            before = _entries.GetValueOrDefault(key)?.Problem;
-            if (before is null && _entries.Keys.Count(other => other.Kind == kind) >= MaxPerKind)
+            before = _entries.GetValueOrDefault(key) is { } entry && !HasExpired(entry) ? entry.Problem : null;
+            if (before is null && IsFull(kind))
                 return;
 
             var problem = new Problem(kind, key.Subject, severity, Truncate(text), before?.Since ?? time.GetUtcNow());
@@ -71,8 +70,12 @@ public sealed class NodeProblems(TimeProvider time)
     /// <summary>Clears a problem. Does nothing if it is not raised.</summary>
     public void Clear(string kind, string subject)
     {
-        var truncated = Truncate(subject);
-        Clear(kind, other => other == truncated);
+        bool removed;
+        lock (_lock)
+            removed = _entries.Remove((kind, Truncate(subject)));
+
+        if (removed)
+            Changed?.Invoke();
     }
 
     /// <summary>Clears the problems of a kind whose subject matches.</summary>
@@ -91,11 +94,21 @@ public sealed class NodeProblems(TimeProvider time)
 
     private static string Truncate(string text) => text.Length > MaxTextLength ? text[..MaxTextLength] : text;
 
+    private bool HasExpired(Entry entry) => time.GetElapsedTime(entry.RaisedAt) >= entry.Lifetime;
+
+    private bool IsFull(string kind)
+    {
+        if (_entries.Count < MaxPerKind)
+            return false;
+        RemoveExpired();
+        return _entries.Keys.Count(other => other.Kind == kind) >= MaxPerKind;
+    }
+
     private void RemoveExpired()
     {
         foreach (var (key, entry) in _entries)
         {
-            if (time.GetElapsedTime(entry.RaisedAt) >= entry.Lifetime)
+            if (HasExpired(entry))
                 _entries.Remove(key);
         }
     }

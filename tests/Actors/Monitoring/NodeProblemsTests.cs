@@ -1,3 +1,4 @@
+using HaActors.Actors.Monitoring;
 using HaActors.Net.Status;
 using HaActors.Tests.Fakes;
 
@@ -53,11 +54,25 @@ public sealed class NodeProblemsTests
     [Fact]
     public void Flood_of_problems_of_one_kind_is_capped_and_does_not_hide_other_kinds()
     {
-        for (var i = 0; i < 100; i++)
+        for (var i = 0; i < NodeProblems.MaxPerKind + 100; i++)
             _problems.Raise("notify", $"s{i}", new string('x', 1000));
         _problems.Raise("disk", "", "");
 
         Assert.Equal(NodeProblems.MaxPerKind + 1, _problems.Current.Length);
         Assert.Equal(NodeProblems.MaxTextLength, _problems.Current.Max(problem => problem.Text.Length));
+    }
+
+    [Fact]
+    public void Report_has_the_worst_problems_of_a_kind_and_counts_the_others()
+    {
+        for (var i = 0; i < 40; i++)
+            _problems.Raise("acme", $"parked{i}", "no name");
+        _problems.Raise("acme", "shop", "expired", ProblemSeverity.Bad);
+
+        var reported = ReportedProblems.ToReported(_problems.Current)!.Value;
+
+        Assert.Equal(41, _problems.Current.Length);
+        Assert.Equal((ReportedProblems.MaxPerKind, "shop"), (reported.Length, reported[0].Subject));
+        Assert.StartsWith("26 more problems", reported[^1].Text);
     }
 }
