@@ -195,7 +195,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             .. NetworkProblems.FindLateReports(seen),
             .. _drained.FindProblems(),
             .. _stalls.FindProblems(seen.Self),
-            .. SkippedRelease.Find(_snapshot.View),
+            .. SkippedRelease.Find(_snapshot),
             .. _configs.FindProblems(seen),
             .. ReportedProblems.BuildRows(_snapshot),
         ];
