@@ -12,8 +12,8 @@ namespace HaActors.Actors.Acme;
 public sealed class AcmeTable(TimeProvider time)
 {
     /// <summary>
-    /// A certificate has at most three entries. If the table grows beyond this limit, the oldest entries are dropped, because they belong
-    /// to earlier configurations.
+    /// The limit on expired certificates and renewal records, of which the oldest are dropped. Accounts and valid certificates are never
+    /// dropped: one that is in use is written only every few months, so it is older than those of removed sites.
     /// </summary>
     public const int MaxEntries = 3000;
 
@@ -85,7 +85,7 @@ public sealed class AcmeTable(TimeProvider time)
 
             if (added.Count == 0)
                 return;
-            var kept = merged.Values.Order(ByAge).TakeLast(MaxEntries).ToList();
+            var kept = SelectKept([.. merged.Values.Order(ByAge)]);
             _entries = kept.ToImmutableDictionary(KeyOf);
             Applying?.Invoke();
             var versions = Encoding.UTF8.GetBytes(string.Join('\n', kept.Select(entry => $"{entry.Id} {entry.Stamp} {entry.Author}")));
@@ -116,6 +116,17 @@ public sealed class AcmeTable(TimeProvider time)
             _digest = _digest with { Stamp = _digest.Stamp + 1, Wanted = ids };
             Changed?.Invoke([]);
         }
+    }
+
+    /// <summary>The newest entry stands in for the clock, so that all nodes keep the same entries.</summary>
+    private static List<AcmeEntry> SelectKept(List<AcmeEntry> oldestFirst)
+    {
+        var now = oldestFirst[^1].Stamp;
+        var dropped = oldestFirst.Where(entry => !IsUsable(entry)).SkipLast(MaxEntries).Select(KeyOf).ToHashSet();
+        return oldestFirst.FindAll(entry => !dropped.Contains(KeyOf(entry)));
+
+        bool IsUsable(AcmeEntry entry) =>
+            entry is AcmeAccount || (entry is AcmeCertificate certificate && certificate.NotAfter.ToUnixTimeMilliseconds() > now);
     }
 
     private static (Type, string) KeyOf(AcmeEntry entry) => (entry.GetType(), entry.Id);

@@ -77,13 +77,25 @@ public sealed class AcmeActorTests : ActorTest
     public void Acme_table_has_a_size_limit_and_the_same_content_for_any_merge_order()
     {
         var entries = Enumerable.Range(0, 3 * AcmeTable.MaxEntries)
-            .Select(i => Account with { Id = $"{i / 2}", Stamp = i / 7, Author = $"h{i % 3}" });
+            .Select(i => new AcmeRenewal($"{i / 2}", 0, []) { Stamp = i / 7, Author = $"h{i % 3}" });
         var other = new AcmeTable(Services.Time);
         Table.Merge(entries);
         foreach (var page in entries.Reverse().Chunk(2001))
             other.Merge(page);
 
         Assert.Equal((AcmeTable.MaxEntries, Table.Digest.Hash), (other.Entries.Count(), other.Digest.Hash));
+    }
+
+    [Fact]
+    public void Full_acme_table_keeps_its_account_and_valid_certificates_although_they_are_the_oldest_entries()
+    {
+        var expired = new AcmeCertificate("expired", new("", ""), default, DateTimeOffset.FromUnixTimeMilliseconds(50)) { Stamp = 2 };
+        var valid = expired with { Id = "valid", NotAfter = DateTimeOffset.FromUnixTimeMilliseconds(200) };
+        Table.Merge([Account, expired, valid]);
+
+        Table.Merge(Enumerable.Range(0, AcmeTable.MaxEntries).Select(i => new AcmeRenewal($"{i}", 0, []) { Stamp = 100 }));
+
+        Assert.Equal(["id", "valid"], Table.Entries.Where(entry => entry is not AcmeRenewal).Select(entry => entry.Id).Order());
     }
 
     private IActorRef Join(ClusterSnapshot snapshot, bool isAuthenticated = true)
