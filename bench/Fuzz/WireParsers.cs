@@ -163,7 +163,8 @@ internal static class WireParsers
 
     private static long FuzzClientHello(Span<byte> bytes)
     {
-        var state = ClientHello.Read(bytes, out var name);
+        Span<byte> joined = stackalloc byte[ClientHello.SpansRecords(bytes) ? ClientHello.MaxJoinedLength : 0];
+        var state = ClientHello.Read(joined.IsEmpty ? bytes : ClientHello.JoinRecords(bytes, joined), out var name);
         if (name.Length > ClientHello.MaxNameLength)
             throw new InvalidOperationException($"a name of {name.Length} bytes");
         return ((int)state * 1000) + name.Length;

@@ -12,7 +12,11 @@ internal static class ClientHello
     /// <summary>The maximum length of a DNS name (RFC 1035 section 2.3.4).</summary>
     public const int MaxNameLength = 255;
 
+    /// <summary>The size of the buffer for <see cref="JoinRecords"/>.</summary>
+    public const int MaxJoinedLength = RecordHeaderLength + MaxRecordLength;
+
     private const int RecordHeaderLength = 5;
+    private const int MessageHeaderLength = 4;
     private const byte Handshake = 22;
     private const byte ClientHelloType = 1;
     private const ushort ServerNameExtension = 0;
@@ -20,6 +24,46 @@ internal static class ClientHello
 
     // RFC 8446 section 5.1: a record has at most 2^14 bytes. Anything longer is not TLS.
     private const int MaxRecordLength = 1 << 14;
+
+    /// <summary>True if the first record is too short for the ClientHello that it begins (RFC 8446 section 5.1).</summary>
+    public static bool SpansRecords(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes is not [Handshake, 3, _, _, _, ClientHelloType, ..])
+            return false;
+        int record = BinaryPrimitives.ReadUInt16BigEndian(bytes[3..]);
+        var message = bytes[RecordHeaderLength..];
+        return record is > 0 and < MessageHeaderLength || (message.Length >= MessageHeaderLength && LengthOf(message) > record);
+    }
+
+    /// <summary>Rewrites a ClientHello that <see cref="SpansRecords"/> as one record, as far as it has arrived.</summary>
+    /// <param name="buffer">At least <see cref="MaxJoinedLength"/> bytes.</param>
+    /// <returns>The input for <c>Read</c>. A malformed or oversized message gives an invalid record.</returns>
+    public static ReadOnlySpan<byte> JoinRecords(ReadOnlySpan<byte> bytes, Span<byte> buffer)
+    {
+        bytes[..RecordHeaderLength].CopyTo(buffer);
+        var message = buffer[RecordHeaderLength..MaxJoinedLength];
+        var joined = 0;
+        var length = MaxRecordLength;
+        while (joined < length && bytes.Length >= RecordHeaderLength)
+        {
+            int record = BinaryPrimitives.ReadUInt16BigEndian(bytes[3..]);
+            if (bytes[0] != Handshake || record == 0)
+            {
+                length = 0;
+                break;
+            }
+
+            var taken = Math.Min(Math.Min(record, bytes.Length - RecordHeaderLength), message.Length - joined);
+            bytes.Slice(RecordHeaderLength, taken).CopyTo(message[joined..]);
+            bytes = bytes[(RecordHeaderLength + taken)..];
+            joined += taken;
+            if (joined >= MessageHeaderLength)
+                length = LengthOf(message) <= MaxRecordLength ? LengthOf(message) : 0;
+        }
+
+        BinaryPrimitives.WriteUInt16BigEndian(buffer[3..], (ushort)length);
+        return buffer[..(RecordHeaderLength + joined)];
+    }
 
     /// <summary>Reads the server name.</summary>
     /// <param name="name">Empty if the client sends none.</param>
@@ -68,6 +112,10 @@ internal static class ClientHello
         protocols = protocols[(1 + protocol.Length)..];
         return true;
     }
+
+    /// <summary>The length of a handshake message with its header.</summary>
+    private static int LengthOf(ReadOnlySpan<byte> message) =>
+        MessageHeaderLength + (BinaryPrimitives.ReadInt32BigEndian(message) & 0xff_ffff);
 
     private static ReadOnlySpan<byte> FindProtocols(ReadOnlySpan<byte> extensions)
     {

@@ -206,7 +206,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
         }
 
         var content = Loop.Memory.Input[..received];
-        var hello = ClientHello.Read(content, out var name, out var protocols);
+        Span<byte> joined = stackalloc byte[ClientHello.SpansRecords(content) ? ClientHello.MaxJoinedLength : 0];
+        var hello = ClientHello.Read(joined.IsEmpty ? content : ClientHello.JoinRecords(content, joined), out var name, out var protocols);
         FirstBytes = (received > 0, hello == PrefaceState.Complete);
         var needsMore = hello == PrefaceState.Incomplete
             || (Frontend.Rules is { HasDeferredRules: false, Inspector: { } inspector } && inspector.NeedsMore(content));

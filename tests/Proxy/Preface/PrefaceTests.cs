@@ -200,6 +200,26 @@ public sealed class PrefaceTests
             Assert.Equal(PrefaceState.Incomplete, ClientHello.Read(hello.AsSpan(0, length), out _));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    [InlineData(100)]
+    public async Task ClientHello_in_several_records_is_routed_by_SNI_and_passed_on_unchanged(int recordLength)
+    {
+        using var plane = new ProxyFixture(loops: 1);
+        var listeners = NamedBackends(plane);
+        var hello = await HelloOf("shop.example.org");
+        byte[] records = [.. hello[5..].Chunk(recordLength).SelectMany(part => (byte[])[22, 3, 1, 0, (byte)part.Length, .. part])];
+        using var client = plane.Connect();
+        client.Send(records);
+        using var server = Accept(listeners["shop"]);
+
+        Assert.Equal(records, server.ReceiveExactly(records.Length));
+        var buffer = new byte[ClientHello.MaxJoinedLength];
+        for (var length = 6; length < records.Length; length++)
+            Assert.Equal(PrefaceState.Incomplete, ClientHello.Read(ClientHello.JoinRecords(records.AsSpan(0, length), buffer), out _));
+    }
+
     [Fact]
     public void Servers_and_binds_may_be_IPv6()
     {
