@@ -22,6 +22,8 @@ internal sealed partial class ReportRedactor
         var tokenFiles = written.Where(value => value.Path.EndsWith(".token-file", StringComparison.Ordinal)).Select(value => value.Value);
         var secrets = written.Zip(Secrets.Hide(written), (value, shown) => FindHiddenParts(value.Value, shown.Value))
             .SelectMany(parts => parts)
+            .Concat(written.Where(IsHiddenWhole).Select(value => value.Value))
+            .Concat(written.SelectMany(value => CredentialPattern().Matches(value.Value), (_, match) => match.Value))
             .Concat(secretFiles.Concat(tokenFiles).Select(ReadSecretFile));
         // The last word is the secret of values such as "Bearer TOKEN" and "USER:PASSWORD".
         _secrets =
@@ -34,7 +36,7 @@ internal sealed partial class ReportRedactor
     public IReadOnlyCollection<WrittenValue> HideInConfig(IReadOnlyCollection<WrittenValue> written) =>
     [
         .. Secrets.Hide(written).Select(value =>
-            value with { Value = ProgramArgumentPattern().IsMatch(value.Path) ? Secrets.Hidden : HideValues(value.Value) }),
+            value with { Value = IsHiddenWhole(value) ? Secrets.Hidden : HideValues(value.Value) }),
     ];
 
     /// <summary>Hides the secrets in free text. The rest of a line is hidden after a name that indicates a secret.</summary>
@@ -49,6 +51,9 @@ internal sealed partial class ReportRedactor
             text = text.Replace(secret, Secrets.Hidden, StringComparison.Ordinal);
         return CredentialPattern().Replace(text, Secrets.Hidden);
     }
+
+    private static bool IsHiddenWhole(WrittenValue value) =>
+        ProgramArgumentPattern().IsMatch(value.Path) || (CheckPathPattern().IsMatch(value.Path) && value.Value.Length > 1);
 
     private static IEnumerable<string> FindHiddenParts(string value, string shown)
     {
@@ -73,6 +78,9 @@ internal sealed partial class ReportRedactor
     // Every item of "arguments", and every item of a command line but the program.
     [GeneratedRegex(@"\.(?:arguments\[|(?:notify[\w-]*|query|claim|dns-program)\[(?!0\]))")]
     private static partial Regex ProgramArgumentPattern();
+
+    [GeneratedRegex(@"\.(?:health|uri)\z")]
+    private static partial Regex CheckPathPattern();
 
     [GeneratedRegex(@"\S+(?: \S+)*")]
     private static partial Regex CellPattern();

@@ -35,6 +35,9 @@ public sealed class ReportTests : CommandTest
     [InlineData("ha.backends.app.notify-down = [/bin/true, \"https://bob:hunter2@chat/\"]")]
     [InlineData("ha.backends.app.acls.a = \"hdr(Authorization) 'Basic hunter2'\"")]
     [InlineData("ha.backends.app.rules = [\"add-header X-Friend hunter2\"]")]
+    [InlineData("ha.backends.app.check { type = program, command = /bin/true, arguments = [-a, hunter2] }")]
+    [InlineData("ha.backends.app.notify-down = [/bin/true, -u, \"bob:hunter2\"]")]
+    [InlineData("ha.backends.app.rules = [\"redirect location https://chat.example/hunter2\"]")]
     public void Configured_secret_is_hidden_wherever_it_is_repeated(string line)
     {
         var secret = line.Contains("tokens", StringComparison.Ordinal) ? string.Concat(Enumerable.Repeat(Secret, 4)) : Secret;
@@ -54,6 +57,8 @@ public sealed class ReportTests : CommandTest
     [InlineData("ha.backends.app.check { type = program, command = /bin/true, arguments = [hunter2] }")]
     [InlineData("ha.backends.app.rules = [\"redirect location https://chat.example/hooks/hunter2\"]")]
     [InlineData("ha.backends.app.rules = [\"redirect location /login?k=hunter2\"]")]
+    [InlineData("ha.backends.app.check { type = http, uri = /ping/hunter2 }")]
+    [InlineData("ha.sites.shop { https = off, to = \"10.0.0.1:80\", health = /ping/hunter2 }")]
     public void Values_that_config_show_displays_are_hidden_if_they_can_be_credentials(string line)
     {
         RunNode(line, "");
