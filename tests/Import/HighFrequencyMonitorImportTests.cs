@@ -141,11 +141,12 @@ public sealed class HighFrequencyMonitorImportTests
     [InlineData("interval = 0; timeout_int = 0;", 1, 1)]
     [InlineData("interval = 30s;", 30, 30)]
     [InlineData("interval = 30s; timeout_int = 5s;", 30, 5)]
+    [InlineData("interval = 2s; timeout_int = 5s;", 2, 5)]
     public void Test_timeout_defaults_to_the_interval(string timing, int inter, int timeout)
     {
         var check =
             Assert.Single(ImportRun.Of(hfm: $"web {{ http {{ test = \"/usr/bin/slow\"; {timing} }} }}").AssertValid().Backends).Check!;
 
-        Assert.Equal((inter, timeout), ((int)check.Inter.TotalSeconds, (int)check.Timeout.TotalSeconds));
+        Assert.Equal((inter, timeout), ((int)check.Inter.TotalSeconds, (int)check.EffectiveTimeout.TotalSeconds));
     }
 }

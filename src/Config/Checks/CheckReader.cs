@@ -11,6 +11,11 @@ internal static class CheckReader
 
     private static readonly TimeSpan MaxDuration = TimeSpan.FromHours(1);
 
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(1);
+
+    // Postfix greets after two name lookups, which take 5 s each if a name server is silent. postscreen delays a new client by 6 s.
+    private static readonly TimeSpan SmtpTimeout = TimeSpan.FromSeconds(12);
+
     private static readonly Dictionary<string, ObserveLayer> Layers = new()
     {
         ["none"] = ObserveLayer.None,
@@ -46,19 +51,27 @@ internal static class CheckReader
     {
         var probe = ProbeReader.Read(section, areDefaults);
         var inter = section.GetDuration("inter", MinDuration, MaxDuration);
+        var timeout = section.GetScalar("timeout") is { Text: not "auto" } written
+            ? section.GetDuration(written, MinDuration, MaxDuration, ", or the word auto")
+            : (TimeSpan?)null;
+        var awaitsGreeting = timeout is null && probe is MailProbeSettings { Protocol: MailProtocol.Smtp };
+        var outlastsInter = section.GetScalar("outlast-inter") is { Text: "auto" }
+            ? timeout > inter || awaitsGreeting
+            : section.GetBool("outlast-inter");
         return new CheckSettings(
             probe,
             inter,
             ReadIntervalOrDefault(section, "fastinter", inter),
             ReadIntervalOrDefault(section, "downinter", inter),
-            section.GetDuration("timeout", MinDuration, MaxDuration),
+            timeout ?? (awaitsGreeting ? SmtpTimeout : DefaultTimeout),
             section.GetInt("rise", 1, 100),
             section.GetInt("fall", 1, 100))
         {
             Host = ReadHost(section),
             Port = section.GetInt("port", 0, 65535),
             SendProxy = section.GetChoice("send-proxy", ProxyHeaders).Header,
-            MayExceedInter = section.GetBool("outlast-inter"),
+            MayExceedInter = outlastsInter,
+            ConnectTimeout = awaitsGreeting ? DefaultTimeout : null,
             StartDelay = section.GetDuration("start-delay", TimeSpan.Zero, MaxDuration),
             Runs = section.GetInt("runs", 0, 65535),
             Status = section.GetChoice("status", Statuses),

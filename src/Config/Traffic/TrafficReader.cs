@@ -7,6 +7,7 @@ using HaActors.Config.Tls;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
+using HaActors.Net.Model.Tls;
 using HaActors.Net.Names;
 using HaActors.Proxy.Log;
 
@@ -203,9 +204,10 @@ internal static class TrafficReader
         var trust = section.GetSection("tls");
         var tls = ServerTlsReader.Read(trust);
         // Health checks inherit the backend's TLS settings, because a server presents the same certificate to checks as to regular traffic.
-        var (check, ownDefaults) = ReadCheck(section, tls is null ? checkDefaults : trust.WithFallback(checkDefaults));
+        var certificate = tls?.Certificate?.Pem;
+        var (check, ownDefaults) = ReadCheck(section, tls is null ? checkDefaults : trust.WithFallback(checkDefaults), certificate);
         var servers = ServerList.Read(section)
-            .SelectMany(entry => ReadServers(entry.Key, serverDefaults.DefaultsFor(entry.Value), ownDefaults)).ToImmutableArray();
+            .SelectMany(entry => ReadServers(entry.Key, serverDefaults.DefaultsFor(entry.Value), ownDefaults, certificate)).ToImmutableArray();
         var http = HttpReader.ReadBackend(section) with { Route = section.Reading.Routes.GetValueOrDefault(name) };
         if (servers.IsEmpty && discovery is null && http is { Folder: null, Route: null, Rules.IsEmpty: true, ErrorFiles.IsEmpty: true })
         {
@@ -229,12 +231,12 @@ internal static class TrafficReader
     }
 
     /// <summary>Reads a section's check, if any, and returns the defaults for checks nested in the section.</summary>
-    private static (CheckSettings? Check, Section DefaultsWithin) ReadCheck(Section section, Section defaults)
+    private static (CheckSettings? Check, Section DefaultsWithin) ReadCheck(Section section, Section defaults, PemPair? certificate)
     {
         if (section.GetBlock("check") is not { } block)
             return (null, defaults);
         var checkSection = defaults.DefaultsFor(block);
-        var check = CheckReader.Read(checkSection);
+        var check = CheckReader.Read(checkSection) with { ClientCertificate = certificate };
         checkSection.RejectUnknownKeys();
         return (check, checkSection);
     }
@@ -279,10 +281,10 @@ internal static class TrafficReader
     }
 
     /// <summary>Reads one server or, with <c>template</c>, several that share a name prefix.</summary>
-    private static IEnumerable<ServerSettings> ReadServers(string name, Section section, Section checkDefaults)
+    private static IEnumerable<ServerSettings> ReadServers(string name, Section section, Section checkDefaults, PemPair? certificate)
     {
         var count = section.Find("template") is null ? 0 : section.GetInt("template", 1, TemplateAssignment.MaxSize);
-        var server = ReadServer(name, section, checkDefaults);
+        var server = ReadServer(name, section, checkDefaults, certificate);
         if (count > 0 && IPAddress.TryParse(server.Host, out _))
         {
             section.Reading.Fail(section.GetScalar("template")!,
@@ -295,7 +297,7 @@ internal static class TrafficReader
                 .Select(number => server with { Name = $"{name}{number}", AddressPosition = number, TemplateSize = count });
     }
 
-    private static ServerSettings ReadServer(string name, Section section, Section checkDefaults)
+    private static ServerSettings ReadServer(string name, Section section, Section checkDefaults, PemPair? certificate)
     {
         var address = section.GetScalar("address");
         HostPort hostPort = default;
@@ -317,7 +319,7 @@ internal static class TrafficReader
         }
 
         var server = ReadServerCommon(section, new ServerSettings(name, hostPort.Host ?? "", hostPort.Port, 0, false));
-        server = server with { Health = server.Health with { Check = ReadCheck(section, checkDefaults).Check } };
+        server = server with { Health = server.Health with { Check = ReadCheck(section, checkDefaults, certificate).Check } };
         section.RejectUnknownKeys();
         return server;
     }

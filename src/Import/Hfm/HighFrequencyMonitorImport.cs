@@ -100,18 +100,11 @@ internal sealed partial class HighFrequencyMonitorImport
 
     private void WriteTiming(HoconBlock check, ImmutableDictionary<string, ConfigField> all)
     {
-        // In hfm the interval and the timeout both default to 0, which means no pause between runs and no timeout. In HaActors a check
-        // fails if it outlasts its interval.
+        // In hfm the interval and the timeout both default to 0, which means no pause between runs and no timeout.
         var inter = Read("interval") is { Ticks: > 0 } interval ? interval : TimeSpan.FromSeconds(1);
         var timeout = Read("timeout_int") is { Ticks: > 0 } given ? given : inter;
         check.Set("inter", ImportDurations.Format(inter));
         check.Set("timeout", ImportDurations.Format(timeout));
-        if (timeout > inter)
-        {
-            _warnings.AddChanged(all["timeout_int"].At, $"timeout_int = {GetText(all, "timeout_int")}",
-                $"a test fails if it takes longer than its interval ({ImportDurations.Format(inter)}).");
-        }
-
         WriteDuration("interval_fail", "downinter", TimeSpan.FromMilliseconds(10));
         WriteDuration("start_delay", "start-delay", TimeSpan.Zero);
         if (Read("timeout_kill") is { } kill && kill - (Read("timeout_int") ?? TimeSpan.Zero) is var after && after > TimeSpan.Zero)

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Native.Network;
@@ -13,6 +14,7 @@ internal abstract class Probe(CheckSettings check, ProbeTarget server, TimeProvi
     private const long MaxCloseTicks = TimeSpan.TicksPerSecond / 2;
 
     private readonly TimeSpan _closeTimeout = TimeSpan.FromTicks(Math.Min(check.Inter.Ticks / 2, MaxCloseTicks));
+    private readonly TimeSpan? _connectTimeout = check.ConnectTimeout;
 
     /// <summary>Runs the protocol's check on an established connection.</summary>
     /// <exception cref="ProbeFailure">The server did not respond as expected.</exception>
@@ -22,7 +24,7 @@ internal abstract class Probe(CheckSettings check, ProbeTarget server, TimeProvi
 
     protected override async Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel)
     {
-        var socket = await server.ConnectAsync(cancel).ConfigureAwait(false);
+        var socket = await ConnectAsync(cancel).ConfigureAwait(false);
         var connection = new ProbeConnection(socket, progress);
         try
         {
@@ -44,6 +46,23 @@ internal abstract class Probe(CheckSettings check, ProbeTarget server, TimeProvi
         {
             // Not awaited: neither the result nor its duration depends on how the server ends the session.
             _ = connection.CloseAsync(_closeTimeout, Time);
+        }
+    }
+
+    private async Task<Socket> ConnectAsync(CancellationToken cancel)
+    {
+        if (_connectTimeout is not { } limit)
+            return await server.ConnectAsync(cancel).ConfigureAwait(false);
+
+        using var timeout = new CancellationTokenSource(limit, Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+        try
+        {
+            return await server.ConnectAsync(linked.Token).ConfigureAwait(false);
+        }
+        catch (Exception) when (timeout.IsCancellationRequested)
+        {
+            throw new ProbeFailure(ProbeCode.L4TOUT, $"no connection within {limit.TotalMilliseconds:0} ms");
         }
     }
 

@@ -359,4 +359,20 @@ public sealed class CheckReaderTests
         Assert.Equal([new StatusRange(204, 204)], http.Statuses.ToArray());
         Assert.True(http.DrainsOn404);
     }
+
+    [Theory]
+    [InlineData("type = tcp", 1000, null)]
+    [InlineData("type = tcp, inter = 300ms", 300, null)]
+    [InlineData("type = tcp, timeout = 10s", 10_000, null)]
+    [InlineData("type = tcp, timeout = 10s, outlast-inter = false", 2000, null)]
+    [InlineData("type = smtp", 12_000, 1000)]
+    [InlineData("type = smtp, timeout = 500ms", 500, null)]
+    public void Timeout_suits_the_protocol_unless_it_is_set(string keys, int milliseconds, int? toConnect)
+    {
+        var text = $"{TestConfig.Node}{TestConfig.App}ha.backends.app.check {{ {keys} }}";
+        var check = TestConfig.ReadValid(text).Services.Backends[0].Check!;
+
+        Assert.Equal(milliseconds, check.EffectiveTimeout.TotalMilliseconds);
+        Assert.Equal(toConnect, (int?)check.ConnectTimeout?.TotalMilliseconds);
+    }
 }

@@ -23,7 +23,7 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
     private static readonly Asn1Tag SimplePassword = new(TagClass.ContextSpecific, 0);
     private static readonly Asn1Tag RequestName = new(TagClass.ContextSpecific, 0);
 
-    private readonly TlsClient? _tls = ldap.Tls is null ? null : new TlsClient(ldap.Tls, server, time);
+    private readonly TlsClient? _tls = ldap.Tls is null ? null : new TlsClient(ldap.Tls, check, server, time);
 
     protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {

@@ -22,7 +22,7 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
     // Login errors that affect every client: ER_CON_COUNT_ERROR, ER_SERVER_SHUTDOWN, ER_HOST_IS_BLOCKED and ER_SERVER_OFFLINE_MODE.
     private static readonly int[] ServerErrors = [1040, 1053, 1129, 3032];
 
-    private readonly TlsClient? _tls = settings.Tls is null ? null : new TlsClient(settings.Tls, server, time);
+    private readonly TlsClient? _tls = settings.Tls is null ? null : new TlsClient(settings.Tls, check, server, time);
 
     protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {

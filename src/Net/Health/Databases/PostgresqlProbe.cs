@@ -26,7 +26,7 @@ internal sealed class PostgresqlProbe(
 
     private const string DefaultDatabase = "postgres";
 
-    private readonly TlsClient? _tls = settings.Tls is null ? null : new TlsClient(settings.Tls, server, time);
+    private readonly TlsClient? _tls = settings.Tls is null ? null : new TlsClient(settings.Tls, check, server, time);
     private string _database = settings.Database ?? DefaultDatabase;
     private bool _mayTryUserDatabase = settings.Database is null && settings.User != DefaultDatabase;
 

@@ -8,7 +8,7 @@ namespace HaActors.Net.Health.Databases;
 internal sealed class RedisProbe(CheckSettings check, RedisProbeSettings redis, ProbeTarget server, RoleCheck? role, TimeProvider time)
     : Probe(check, server, time)
 {
-    private readonly TlsClient? _tls = redis.Tls is null ? null : new TlsClient(redis.Tls, server, time);
+    private readonly TlsClient? _tls = redis.Tls is null ? null : new TlsClient(redis.Tls, check, server, time);
 
     protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {

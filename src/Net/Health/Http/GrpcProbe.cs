@@ -15,7 +15,8 @@ internal sealed class GrpcProbe(CheckSettings check, GrpcProbeSettings grpc, Pro
     private const int MaxFieldOverhead = 16;             // bytes in addition to the name and value
     private const byte ServiceKey = 1 << 3 | 2;     // field 1, string (grpc/health/v1/health.proto, HealthCheckRequest)
 
-    private readonly TlsClient? _tls = grpc.Tls is null ? null : new TlsClient(grpc.Tls, server, time, SslApplicationProtocol.Http2);
+    private readonly TlsClient? _tls =
+        grpc.Tls is null ? null : new TlsClient(grpc.Tls, check, server, time, SslApplicationProtocol.Http2);
 
     private readonly byte[] _request =
     [

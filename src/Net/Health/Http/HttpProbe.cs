@@ -22,7 +22,7 @@ internal sealed class HttpProbe : Probe
         : base(check, server, time)
     {
         _http = http;
-        _tls = http.Tls is null ? null : new TlsClient(http.Tls, server, time);
+        _tls = http.Tls is null ? null : new TlsClient(http.Tls, check, server, time);
         var host = http.Host ?? server.FormatAuthority(_tls is null ? 80 : 443);
         var body = Encoding.UTF8.GetBytes(http.Body);
         // Configured headers override these two defaults.

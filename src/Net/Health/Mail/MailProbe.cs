@@ -12,7 +12,7 @@ internal abstract class MailProbe : Probe
         : base(check, server, time)
     {
         Mail = mail;
-        _tls = mail.Tls is null ? null : new TlsClient(mail.Tls, server, time);
+        _tls = mail.Tls is null ? null : new TlsClient(mail.Tls, check, server, time);
     }
 
     protected MailProbeSettings Mail { get; }

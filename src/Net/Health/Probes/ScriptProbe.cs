@@ -6,7 +6,7 @@ namespace HaActors.Net.Health.Probes;
 internal sealed class ScriptProbe(CheckSettings check, ScriptProbeSettings script, ProbeTarget server, TimeProvider time)
     : Probe(check, server, time)
 {
-    private readonly TlsClient? _tls = script.Tls is null ? null : new TlsClient(script.Tls, server, time);
+    private readonly TlsClient? _tls = script.Tls is null ? null : new TlsClient(script.Tls, check, server, time);
 
     protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {

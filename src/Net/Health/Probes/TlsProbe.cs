@@ -8,7 +8,7 @@ namespace HaActors.Net.Health.Probes;
 internal sealed class TlsProbe(CheckSettings check, TlsProbeSettings settings, ProbeTarget server, TimeProvider time)
     : Probe(check, server, time)
 {
-    private readonly TlsClient _tls = new(settings.Tls, server, time);
+    private readonly TlsClient _tls = new(settings.Tls, check, server, time);
 
     protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {

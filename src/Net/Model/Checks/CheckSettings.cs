@@ -1,3 +1,5 @@
+using HaActors.Net.Model.Tls;
+
 namespace HaActors.Net.Model.Checks;
 
 /// <summary>
@@ -29,6 +31,12 @@ public sealed record CheckSettings(
     /// A probe may take longer than <see cref="Inter"/>. The next one starts when it has ended (HAProxy <c>timeout check</c>).
     /// </summary>
     public bool MayExceedInter { get; init; }
+
+    /// <summary>A shorter limit on connecting, so that a dead host is noticed early despite a long timeout. Null for none.</summary>
+    public TimeSpan? ConnectTimeout { get; init; }
+
+    /// <summary>The backend's client certificate, which a probe with TLS presents as traffic does. Null for none.</summary>
+    public PemPair? ClientCertificate { get; init; }
 
     /// <summary>Where probes connect; null: the server's own host (HAProxy <c>addr</c>).</summary>
     public string? Host { get; init; }

@@ -1,0 +1,41 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using HaActors.Net.Health.Factory;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Proxy;
+
+public sealed class CheckCertificateTests
+{
+    [Theory]
+    [InlineData("check.type = tls")]
+    [InlineData("servers.s1.check.type = tls")]
+    public async Task Check_presents_the_client_certificate_of_its_backend(string check)
+    {
+        using var ca = new TestCa();
+        var own = ca.Issue("client.test");
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var backend = TestConfig.ReadValid($$"""
+            {{TestConfig.Node}}
+            ha.backends.app {
+              servers.s1.address = "{{listener.LocalEndpoint}}"
+              tls { enabled = on, verify = none, certificate = "{{own.Certificate}}", key = "{{own.Key}}" }
+              {{check}}
+            }
+            ha.check-defaults.timeout = 1m
+            """).Services.Backends[0];
+        var server = backend.Servers[0];
+
+        var probing = new ProbeFactory().Create("app", server.Health.Check ?? backend.Check!, server).RunAsync(default);
+        using var certificate = TestCa.SelfSigned("server.test", TimeSpan.FromDays(100));
+        using var accepted = await listener.AcceptTcpClientAsync();
+        await using var tls = new SslStream(accepted.GetStream(), leaveInnerStreamOpen: false, (_, _, _, _) => true);
+        await tls.AuthenticateAsServerAsync(certificate, clientCertificateRequired: true, checkCertificateRevocation: false);
+
+        Assert.Equal("client.test", ((X509Certificate2?)tls.RemoteCertificate)?.GetNameInfo(X509NameType.DnsName, forIssuer: false));
+        Assert.True((await probing).Ok);
+    }
+}
