@@ -12,7 +12,8 @@ internal sealed class LineQueue(TextWriter output, Action<string> onLost)
     /// <summary>In characters.</summary>
     internal const int MaxBacklog = 256 * 1024;
 
-    private static readonly TimeSpan WriteTimeout = TimeSpan.FromMilliseconds(250);
+    public static readonly TimeSpan BriefTimeout = TimeSpan.FromMilliseconds(250);
+
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Queue<string> _lines = [];     // the first is being written
@@ -20,6 +21,9 @@ internal sealed class LineQueue(TextWriter output, Action<string> onLost)
     private int _backlog;
     private bool _isRunning;
     private bool _isBehind;
+
+    /// <summary>How long a caller waits for its line.</summary>
+    public TimeSpan WriteTimeout { get; init; } = BriefTimeout;
 
     /// <summary>The number of the line that is being written; null if there is none.</summary>
     public long? CurrentLine

@@ -16,9 +16,10 @@ internal sealed class ProcessLog : ILoggerFactory
     private readonly TimeProvider _time;
 
     /// <param name="journal">Whether the output is the systemd journal, which reads the level from a line prefix (sd-daemon(3)).</param>
-    public ProcessLog(TextWriter output, bool journal, TimeProvider time)
+    /// <param name="writeTimeout">See <see cref="LineQueue.WriteTimeout"/>. Null for a minute, which suits only a command.</param>
+    public ProcessLog(TextWriter output, bool journal, TimeProvider time, TimeSpan? writeTimeout = null)
     {
-        _output = new LineQueue(output, cause => LineLost?.Invoke(cause));
+        _output = new LineQueue(output, cause => LineLost?.Invoke(cause)) { WriteTimeout = writeTimeout ?? TimeSpan.FromMinutes(1) };
         _isJournal = journal;
         _time = time;
     }
@@ -40,7 +41,7 @@ internal sealed class ProcessLog : ILoggerFactory
     public static ProcessLog CreateForConsole(LogLevel level, ProcessLogFormat format)
     {
         var journal = !string.IsNullOrEmpty(Environment.GetEnvironmentVariable("JOURNAL_STREAM"));
-        return new ProcessLog(Console.Out, journal, TimeProvider.System) { Level = level, Format = format };
+        return new ProcessLog(Console.Out, journal, TimeProvider.System, LineQueue.BriefTimeout) { Level = level, Format = format };
     }
 
     // Loggers are not cached, because category names include actor paths and the cache would grow without bound.
