@@ -30,7 +30,7 @@ internal sealed class SitesOnPage : IDisposable
             ha.frontends { sites-http.bind = "*:8090", sites-https.bind = "*:8443" }
             ha.sites {
               "shop.example.com" { aliases = [store.example.com], certificate = "{{file}}", to = ["10.77.0.11:8081", "10.77.0.13:8081"] }
-              "blog.example.com" { https = off, to = "{{SharedServer}}" }
+              "blog.example.com" { https = off, to = "{{SharedServer}}", backend.server-failover = off }
               "wiki.example.com" { https = off, to = ["{{SharedServer}}", "10.77.0.13:8082"], cache.default-max-age = 1h }
             }
             """);
