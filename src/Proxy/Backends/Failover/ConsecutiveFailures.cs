@@ -1,4 +1,4 @@
-namespace HaActors.Proxy.Backends;
+namespace HaActors.Proxy.Backends.Failover;
 
 /// <summary>
 /// Counts failures since the last success. All loops share one count, because a per-loop count would go stale on a loop with little
