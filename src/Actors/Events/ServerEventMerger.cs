@@ -46,7 +46,7 @@ internal sealed class ServerEventMerger
             passed.Add(Release(key));
         if (!_groups.TryGetValue(key, out group))
         {
-            var users = map.SelectAddress(server.Address)
+            var users = map.ServersAt(server.Address)
                 .Where(each => map.IsKnownByAddress(new(each.Backend, each.Server.Name)) && !map.SharesServers(each.Backend)).ToList();
             var wait = users.Max(each => map.FindBackend(each.Backend)!.CheckOf(each.Server)?.LongestReaction() ?? TimeSpan.Zero);
             var due = now + (wait < MaxWait ? wait : MaxWait);

@@ -17,9 +17,12 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
     /// <summary>True if it belongs to a site, and the nodes at which the site's clients arrive can all serve it.</summary>
     public bool ServesClients { get; init; }
 
-    /// <summary>True if it has servers, and none is usable or may be after its first check.</summary>
-    public bool IsEmpty =>
-        !Servers.IsEmpty && !Servers.Any(server => server.Condition is ServerCondition.Usable or ServerCondition.Starting);
+    /// <summary>True if it has <c>fail-open</c> and a server to send clients to, even one that fails its check.</summary>
+    public bool FailsOpen { get; init; }
+
+    /// <summary>True if it has servers, and none gets clients or may get them after its first check.</summary>
+    public bool IsEmpty => !FailsOpen && !Servers.IsEmpty
+        && !Servers.Any(server => server.Condition is ServerCondition.Usable or ServerCondition.Starting);
 }
 
 /// <summary>A server of one backend as this node sees it.</summary>

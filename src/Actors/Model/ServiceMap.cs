@@ -20,6 +20,7 @@ public sealed class ServiceMap
     private readonly ILookup<string, FrontendSettings> _frontends;
     private readonly Lazy<ILookup<string, VipSettings>> _vips;
     private readonly Lazy<Dictionary<(string Backend, string Server), ServerSettings>> _servers;
+    private readonly Lazy<ILookup<string, (string Backend, ServerSettings Server)>> _addresses;
 
     private ServiceMap(ServiceSettings settings)
     {
@@ -32,6 +33,7 @@ public sealed class ServiceMap
             .SelectMany(frontend => settings.Vips.Where(vip => Accepts(frontend, vip)), (frontend, vip) => (frontend.Name, vip))
             .ToLookup(each => each.Name, each => each.vip));
         _servers = new(() => AllServers.ToDictionary(each => (each.Backend, each.Server.Name), each => each.Server));
+        _addresses = new(() => AllServers.ToLookup(each => each.Server.Address));
     }
 
     private IEnumerable<(string Backend, ServerSettings Server)> AllServers =>
@@ -43,6 +45,9 @@ public sealed class ServiceMap
     public BackendSettings? FindBackend(string name) => _backends.GetValueOrDefault(name);
 
     public ServerSettings? FindServer(string backend, string server) => _servers.Value.GetValueOrDefault((backend, server));
+
+    /// <summary>The servers of all sites and backends that have exactly this address.</summary>
+    public IEnumerable<(string Backend, ServerSettings Server)> ServersAt(string address) => _addresses.Value[address];
 
     /// <summary>Returns null if the backend belongs to no site.</summary>
     public SiteSettings? SiteOf(string backend) => _sites.GetValueOrDefault(backend);

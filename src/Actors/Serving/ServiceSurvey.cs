@@ -70,6 +70,7 @@ internal sealed class ServiceSurvey
         {
             Site = site?.Name ?? "",
             SharesServers = _map.SharesServers(backend),
+            FailsOpen = _map.FindBackend(backend)!.Balancing.FailOpen && _own.GetValueOrDefault(backend) is { Failed: false },
             ServesClients = site is not null && !EntryNodesOf(backend).Any(node => Fails(node, backend)),
         };
     }

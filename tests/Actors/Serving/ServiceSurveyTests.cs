@@ -76,6 +76,19 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
         Assert.Equal(SiteState.Degraded, Survey(Healthy, servers: [dead, dead with { State = HealthState.Up }]).State);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Backend_whose_checks_all_fail_is_empty_unless_it_fails_open(bool failsOpen)
+    {
+        var backends = SampleSites.Settings.Backends.Select(backend => backend with { Balancing = new() { FailOpen = failsOpen } });
+        HealthMessages.BackendServer dead = new(SampleSites.First, "10.0.0.21:80", 100, HealthState.Down, default, default);
+
+        var site = Survey(Healthy, SampleSites.Settings with { Backends = [.. backends] }, [dead]);
+
+        Assert.Equal(!failsOpen, site.Backends[0].IsEmpty);
+    }
+
     private static SiteView Survey(
         ClusterSnapshot snapshot, ServiceSettings? settings = null, HealthMessages.BackendServer[]? servers = null)
     {
