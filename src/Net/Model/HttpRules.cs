@@ -233,6 +233,7 @@ public enum HttpMatch
 [JsonDerivedType(typeof(BasicAuth), nameof(BasicAuth))]
 [JsonDerivedType(typeof(ForwardAuth), nameof(ForwardAuth))]
 [JsonDerivedType(typeof(Redirect), nameof(Redirect))]
+[JsonDerivedType(typeof(RedirectToHttps), nameof(RedirectToHttps))]
 [JsonDerivedType(typeof(SetHeader), nameof(SetHeader))]
 [JsonDerivedType(typeof(AddHeader), nameof(AddHeader))]
 [JsonDerivedType(typeof(ReplaceHeader), nameof(ReplaceHeader))]
