@@ -3,7 +3,6 @@ using System.Net;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
-using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Limits;
 using HaActors.Tests.Fakes;

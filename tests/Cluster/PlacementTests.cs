@@ -12,6 +12,7 @@ public sealed class PlacementTests
         await using var cluster = new TestCluster();
 
         await cluster.StartAsync(3);
+        await cluster.AgreedVipsAsync();
 
         Assert.Equal([2, 2, 2], cluster.Loads().Values);
     }

@@ -139,7 +139,9 @@ public sealed class TestCluster : IAsyncDisposable
 
     public int ImbalanceWithout(string excluded)
     {
-        var loads = _nodes.Keys.Where(name => name != excluded).Select(name => Loads().GetValueOrDefault(name)).ToList();
+        // One reading: several could each see another moment of a move.
+        var current = Loads();
+        var loads = _nodes.Keys.Where(name => name != excluded).Select(name => current.GetValueOrDefault(name)).ToList();
         return loads.Max() - loads.Min();
     }
 
