@@ -1,7 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using HaActors.Config;
-using HaActors.Host.Admin.Management;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
 
@@ -17,10 +15,6 @@ internal sealed partial class ContractNode : IDisposable
 
     private readonly IDisposable _hosts = LabFixture.Hosts((Host, $"{Address}/24"));
     private readonly LabNode _node = new(Host, Address, Programs.Folder);
-
-    private static IEnumerable<PbmCommand> Tables => Palettes.All.Where(command =>
-        command.Level < PbmLevel.Admin && command.Arguments.Contains(Argument.Output)
-        && !command.Arguments.Any(argument => argument.IsRequired));
 
     public void Start(string configuration)
     {
@@ -38,13 +32,13 @@ internal sealed partial class ContractNode : IDisposable
     }
 
     /// <summary>Returns the names of one kind. A table or series appears only after the node's first report on it.</summary>
-    /// <param name="routes">The paths to try for the kind "route".</param>
-    public IEnumerable<string> ReadNames(string kind, IEnumerable<string> routes) => kind switch
+    /// <param name="wanted">Names of that kind. They select the routes and commands to try.</param>
+    public IEnumerable<string> ReadNames(string kind, IEnumerable<string> wanted) => kind switch
     {
-        "route" => routes.Where(route => Get(route).Length > 0),
+        "route" => wanted.Where(route => Get(route).Length > 0),
         "metric" => MetricType().Matches(Get("/metrics")).Select(match => match.Groups[1].Value),
         "label" => ReadLabels().Select(label => $"{label.Metric} {label.Name}"),
-        "json" => ReadJsonKeys(),
+        "json" => ReadJsonKeys(wanted.Select(name => name[..name.LastIndexOf(' ')]).Distinct()),
         "api" => ReadApi(),
         "generated" => ReadGeneratedNames(),
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "not a kind of name"),
@@ -64,9 +58,9 @@ internal sealed partial class ContractNode : IDisposable
         from label in Label().Matches(line)
         select (line.Split('{')[0], label.Groups[1].Value, label.Groups[2].Value);
 
-    private IEnumerable<string> ReadJsonKeys() =>
-        from command in Tables
-        let result = _node.Pbm(command.Palette, command.Name, "-o", "json")
+    private IEnumerable<string> ReadJsonKeys(IEnumerable<string> commands) =>
+        from command in commands
+        let result = _node.Pbm([.. command.Split(' '), "-o", "json"])
         where result.Output.StartsWith('[')
         from row in JsonElement.Parse(result.Output).EnumerateArray()
         from key in row.EnumerateObject()

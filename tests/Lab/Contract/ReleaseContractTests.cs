@@ -13,7 +13,6 @@ namespace HaActors.Lab.Tests.Contract;
 /// the names that sites generate. Each list was recorded from that release with the configuration beside it, so no line may be changed or
 /// removed. See CONTRIBUTING.md, "Releases".
 /// </summary>
-[Trait("Tier", "Quick")]
 public sealed class ReleaseContractTests
 {
     private static readonly string[] KindsOfARunningNode = ["route", "metric", "label", "json", "api", "generated"];
@@ -25,24 +24,17 @@ public sealed class ReleaseContractTests
 
     [Theory]
     [MemberData(nameof(Releases))]
+    [Trait("Tier", "Quick")]
     public void Every_released_key_command_and_switch_still_exists(string release) =>
         AssertOffered(ReadContract(release).Where(line => !KindsOfARunningNode.Contains(KindOf(line))), ListDeclaredNames());
 
-    [SkippableTheory]
-    [MemberData(nameof(Releases))]
-    public void Running_node_shows_every_released_route_JSON_key_metric_and_generated_name(string release)
-    {
-        using var node = new ContractNode();
-        node.Start(File.ReadAllText(PathOf($"release-{release}.conf")));
-        if (release == Recorded)
-            Record(release, node);
+    [SkippableFact]
+    [Trait("Tier", "Quick")]
+    public void Running_node_shows_every_route_JSON_key_metric_and_generated_name_of_the_latest_release() => CheckRunningNode("0.3");
 
-        foreach (var released in ReadContract(release).GroupBy(KindOf).Where(lines => KindsOfARunningNode.Contains(lines.Key)))
-        {
-            if (!SpinWait.SpinUntil(() => !released.Except(Read(node, released.Key, released)).Any(), LabFixture.ResponseTimeout))
-                AssertOffered(released, Read(node, released.Key, released));
-        }
-    }
+    [SkippableTheory]
+    [InlineData("0.1")]
+    public void Running_node_shows_the_names_of_earlier_releases(string release) => CheckRunningNode(release);
 
     /// <summary>The backup is that of a node whose files were all in /srv. Its keys were made for this test.</summary>
     [SkippableTheory]
@@ -64,6 +56,24 @@ public sealed class ReleaseContractTests
         Assert.All(["revision 2", "192.0.2.0/28", "app/s3", "BEGIN CERTIFICATE"], text => Assert.Contains(text, output));
     }
 
+    private static void CheckRunningNode(string release)
+    {
+        using var node = new ContractNode();
+        node.Start(File.ReadAllText(PathOf($"release-{release}.conf")));
+        if (release == Recorded)
+            Record(release, node);
+
+        foreach (var released in ReadContract(release).GroupBy(KindOf).Where(lines => KindsOfARunningNode.Contains(lines.Key)))
+        {
+            // Only the missing names are looked for again.
+            var missing = released.ToList();
+            var isComplete = SpinWait.SpinUntil(
+                () => (missing = [.. missing.Except(Read(node, released.Key, missing))]).Count == 0, LabFixture.ResponseTimeout);
+            if (!isComplete)
+                AssertOffered(missing, Read(node, released.Key, missing));
+        }
+    }
+
     private static void Record(string release, ContractNode node)
     {
         // Some tables and series fill only with the second report.
@@ -73,12 +83,15 @@ public sealed class ReleaseContractTests
             "/", "/alive", "/tables", "/metrics", "/haproxy", "/;csv", "/stats;csv", "/plan.json",
             .. Palettes.All.Select(command => $"/{command.Palette}.json"),
         ];
-        var shown = KindsOfARunningNode.SelectMany(kind => Read(node, kind, routes.Select(route => $"route {route}")));
+        var tables = Palettes.All.Where(command => command.Level < PbmLevel.Admin && command.Arguments.Contains(Argument.Output)
+            && !command.Arguments.Any(argument => argument.IsRequired));
+        string[] wanted = [.. routes.Select(route => $"route {route}"), .. tables.Select(command => $"json {command} KEY")];
+        var shown = KindsOfARunningNode.SelectMany(kind => Read(node, kind, wanted.Where(line => KindOf(line) == kind)));
         File.WriteAllLines(PathOf($"release-{release}.txt"), ListDeclaredNames().Concat(shown).Distinct().Order(StringComparer.Ordinal));
     }
 
     private static IEnumerable<string> Read(ContractNode node, string kind, IEnumerable<string> released) =>
-        node.ReadNames(kind, released.Select(line => line.Split(' ')[1])).Select(name => $"{kind} {name}");
+        node.ReadNames(kind, released.Select(line => line.Split(' ', 2)[1])).Select(name => $"{kind} {name}");
 
     private static void AssertOffered(IEnumerable<string> released, IEnumerable<string> offered)
     {
