@@ -85,7 +85,7 @@ run_in_spare_time() {
 run_tests_that_wait() {
     run Net Proxy
     # Cluster does not run beside Host, whose load would delay its nodes' heartbeats.
-    run Actors >"$tests_log/Actors.log" | run Host
+    run ${beside_host:-} >"$tests_log/Actors.log" | run Host
     cat "$tests_log/Actors.log"
     run Cluster Engine Lab
 }
@@ -96,8 +96,10 @@ rm -rf "$tests_log"
 mkdir -p "$tests_log"
 prepare_tests "$@"
 
+# The tests of Actors that the quick tier leaves out only compute.
+if [ $tier = rest ]; then in_spare_time=Actors; else beside_host=Actors; fi
 # A pipeline, so that Ctrl-C ends both sides.
-run_in_spare_time Import Embedded Config Architecture Sim >"$tests_log/spare-time.log" | run_tests_that_wait
+run_in_spare_time Import Embedded Config Architecture Sim ${in_spare_time:-} >"$tests_log/spare-time.log" | run_tests_that_wait
 cat "$tests_log/spare-time.log"
 
 [ -z "$coverage" ] || report_coverage

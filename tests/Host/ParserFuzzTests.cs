@@ -3,6 +3,7 @@ using HaActors.Bench.Fuzz;
 namespace HaActors.Host.Tests;
 
 /// <summary>Runs the parsers on a sample of the millions of inputs that <c>./ha bench fuzz</c> generates.</summary>
+[Trait("Tier", "Full")]
 public sealed class ParserFuzzTests
 {
     private const int Inputs = 10_000;

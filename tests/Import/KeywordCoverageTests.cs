@@ -5,6 +5,7 @@ using HaActors.Import.Keepalived;
 namespace HaActors.Import.Tests;
 
 /// <summary>Adds each keyword of HAProxy and keepalived to a small file. None may vanish without a trace.</summary>
+[Trait("Tier", "Full")]
 public sealed partial class KeywordCoverageTests
 {
     // <SCOPE> marks where the keywords of a scope go. Features are switched on so that their options take effect.

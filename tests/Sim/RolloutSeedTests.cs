@@ -2,6 +2,7 @@ using HaActors.Sim.Rollouts;
 
 namespace HaActors.Sim.Tests;
 
+[Trait("Tier", "Full")]
 public sealed class RolloutSeedTests
 {
     [Fact]

@@ -4,7 +4,6 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>The short form of <c>./ha lab apply</c>.</summary>
-[Trait("Tier", "Quick")]
 [Trait("Tier", "Timed")]
 public sealed class ConfigApplyTests
 {

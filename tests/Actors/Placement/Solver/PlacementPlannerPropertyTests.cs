@@ -7,6 +7,7 @@ using Xunit.Abstractions;
 namespace HaActors.Actors.Tests.Placement.Solver;
 
 [Collection(LongestFirst.Name)]
+[Trait("Tier", "Full")]
 public sealed class PlacementPlannerPropertyTests(ITestOutputHelper output)
 {
     private const int SmallWorlds = 10_000;
