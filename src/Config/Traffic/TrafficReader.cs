@@ -207,7 +207,8 @@ internal static class TrafficReader
         var certificate = tls?.Certificate?.Pem;
         var (check, ownDefaults) = ReadCheck(section, tls is null ? checkDefaults : trust.WithFallback(checkDefaults), certificate);
         var servers = ServerList.Read(section)
-            .SelectMany(entry => ReadServers(entry.Key, serverDefaults.DefaultsFor(entry.Value), ownDefaults, certificate)).ToImmutableArray();
+            .SelectMany(entry => ReadServers(entry.Key, serverDefaults.DefaultsFor(entry.Value), ownDefaults, certificate))
+            .ToImmutableArray();
         var http = HttpReader.ReadBackend(section) with { Route = section.Reading.Routes.GetValueOrDefault(name) };
         if (servers.IsEmpty && discovery is null && http is { Folder: null, Route: null, Rules.IsEmpty: true, ErrorFiles.IsEmpty: true })
         {

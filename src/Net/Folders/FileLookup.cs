@@ -57,7 +57,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     {
         var fields = Encoding.UTF8.GetString(request).Split('\0');
         knowsCodings = fields.Length > 5;
-        string[] all = knowsCodings ? fields : [.. fields, "", "on", "0"];
+        var all = knowsCodings ? fields : [.. fields, "", "on", "0"];
         if (all is not [var root, var index, var fallback, var relative, var end, var user, var precompressed, var coding])
             return null;
         if (!byte.TryParse(coding, out var wanted) || (relative is not ("" or Hidden) && !relative.Split('/').All(IsPublic)))

@@ -164,5 +164,6 @@ public enum RouteTarget
     Https,
 }
 
+/// <summary>A header that a route sets or removes.</summary>
 /// <param name="Value">Literal text; empty to remove the header.</param>
 public sealed record RouteHeader(string Name, string Value);

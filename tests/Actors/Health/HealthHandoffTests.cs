@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using HaActors.Actors.Health;
 using HaActors.Actors.Messages;
-using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 

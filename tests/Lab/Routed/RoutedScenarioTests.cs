@@ -1,5 +1,4 @@
 using HaActors.Lab.Routed;
-using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Tests.Routed;
 

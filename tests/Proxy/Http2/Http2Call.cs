@@ -1,6 +1,5 @@
 using HaActors.Net.Model;
 using HaActors.Proxy.Tests.Http;
-using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Http2;
 

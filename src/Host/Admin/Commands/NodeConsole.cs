@@ -10,7 +10,6 @@ using HaActors.Host.Peers;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
-using HaActors.Proxy.Limits;
 
 namespace HaActors.Host.Admin.Commands;
 
