@@ -83,7 +83,8 @@ public sealed class ReleaseContractTests
             "/", "/alive", "/tables", "/metrics", "/haproxy", "/;csv", "/stats;csv", "/plan.json",
             .. Palettes.All.Select(command => $"/{command.Palette}.json"),
         ];
-        var tables = Palettes.All.Where(command => command.Level < PbmLevel.Admin && command.Arguments.Contains(Argument.Output)
+        var tables = Palettes.All.Where(command => command.Level < PbmLevel.Admin
+            && command.Arguments.Any(argument => argument.Name == "output")
             && !command.Arguments.Any(argument => argument.IsRequired));
         string[] wanted = [.. routes.Select(route => $"route {route}"), .. tables.Select(command => $"json {command} KEY")];
         var shown = KindsOfARunningNode.SelectMany(kind => Read(node, kind, wanted.Where(line => KindOf(line) == kind)));
