@@ -130,8 +130,9 @@ internal static class SandboxProgram
     {
         const BindingFlags all =
             BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
-        var inWorker = new Regex(@"^HaActors\.Net\.(Proxy|Worker|Passwords|Certificates|Native\.Tls)\b", RegexOptions.Compiled);
-        var methods = typeof(WorkerSandbox).Module.ResolveTypes(inWorker).SelectMany(type => type.GetMethods(all));
+        var inWorker = new Regex(@"^HaActors\.(Proxy|Net\.(Traffic|Passwords|Certificates|Native\.Tls))\b", RegexOptions.Compiled);
+        Module[] modules = [typeof(WorkerSandbox).Module, typeof(Zlib).Module];
+        var methods = modules.SelectMany(module => module.ResolveTypes(inWorker)).SelectMany(type => type.GetMethods(all));
         var compiled = methods.Where(method => !method.ContainsGenericParameters && method.GetMethodBody() is not null).ToList();
         compiled.ForEach(method => RuntimeHelpers.PrepareMethod(method.MethodHandle));
 
