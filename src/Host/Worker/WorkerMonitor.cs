@@ -28,7 +28,8 @@ internal sealed partial class WorkerMonitor
 
     private const int StackSize = 512 * 1024;
 
-    private static readonly TimeSpan ExitTimeout = TimeSpan.FromMilliseconds(200);
+    // On a busy machine, the exit status can follow the end of the sockets by far more than 200 ms.
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(2);
 
     private readonly ChildProcess _child;
     private readonly int _control;
