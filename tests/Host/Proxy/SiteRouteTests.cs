@@ -164,12 +164,20 @@ public sealed class SiteRouteTests : SiteProxyTest
     public async Task Maxconn_of_a_server_holds_for_a_site_and_its_paths_together()
     {
         var release = new TaskCompletionSource();
-        await using var server = new TestServer(_ => release.Task);
+        var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var server = new TestServer(_ =>
+        {
+            arrived.TrySetResult();
+            return release.Task;
+        });
         Configure($$"""
             "a.test" { to = "{{server.Endpoint}}", backend.server-defaults.maxconn = 1, paths."/admin".allow = "127.0.0.1" }
             """);
 
-        var statuses = Task.WhenAll(StatusAsync("a.test/"), StatusAsync("a.test/admin"));
+        // The requests run on the thread pool, because the wait below blocks one of the test runner's few threads.
+        var first = Task.Run(() => StatusAsync("a.test/"));
+        await arrived.Task.WaitAsync(Timeout);
+        var statuses = Task.WhenAll(first, Task.Run(() => StatusAsync("a.test/admin")));
 
         Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Backends.Any(backend => backend.PeakWaiting == 1), Timeout));
         release.SetResult();
