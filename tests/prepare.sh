@@ -22,6 +22,13 @@ install_full() {
 # is_wanted TEXT: false if a filter was given that does not mention the text, so that one test does not need the whole tier's preparation.
 is_wanted() { [[ -z $filter || $filter == *"$1"* ]]; }
 
+# build_package ARCHITECTURE: once per run, and with fast compression; the contents are the same.
+build_package() {
+    [[ ${packaged:=} != *"$1"* ]] || return 0
+    DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 "$root/ha" package "$1"
+    packaged+=" $1"
+}
+
 prepare_release() {
     export HA_TIME_LIMITS=on
     is_chosen Lab || return 0
@@ -36,8 +43,7 @@ prepare_release() {
     if is_wanted Install; then
         need_debian "the package tests" wget=wget debootstrap=debootstrap \
             /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
-        # Fast compression; the contents are the same.
-        DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1 "$root/ha" package
+        build_package "$(dpkg --print-architecture)"
         "$root/ha" package tool
         patiently "making a Debian tree" "$tests_log/debian-12.log" sh tests/Lab/Install/tree.sh "$artifacts/debian-12" \
             "$artifacts"/package/haactors_*_"$(dpkg --print-architecture)".deb || tail -n 5 "$tests_log/debian-12.log" >&2
