@@ -144,6 +144,7 @@ internal static partial class NodeCommand
             var forwarding = new KernelForwarding(
                 driftEvents, logs.CreateLogger("forward"), problems: problems, inherited: inherited?.Forwarding);
             dataPlane = new CompositeDataPlane(proxy, forwarding);
+            reloader.ListQuicPorts = () => proxy.Guard.QuicPorts;
             supervisor.Watch(proxy, reloader.Current.Services.Node, problems);
             if (!TryOpenLog(proxy, reloader, signals, logger, errors))
                 return ExitStatus.StartFailed;

@@ -25,6 +25,15 @@ internal sealed class QuicSocketGroup(IPEndPoint endpoint, int loops, IEnumerabl
     /// <summary>In the kernel's order.</summary>
     public ImmutableArray<int> Descriptors => [.. _sockets];
 
+    /// <summary>Returns why an endpoint cannot be bound, or null.</summary>
+    public static string? FindBindError(IPEndPoint endpoint)
+    {
+        if (Sockets.TryBindUdp(new SocketName(endpoint), shared: false, out var socket) is not 0 and var errno)
+            return ListenSockets.DescribeErrno(errno);
+        _ = FileDescriptor.Close(socket);
+        return null;
+    }
+
     /// <summary>Returns the sockets of a row, and opens those that are missing.</summary>
     /// <param name="isOwn">True if another group of this process has the port, on the wildcard or on an address that it covers.</param>
     /// <exception cref="ListenException">The endpoint cannot be bound.</exception>

@@ -84,6 +84,9 @@ internal sealed partial class Reloader
     /// <summary>Reconfigures the admin listeners. Returns null on success, otherwise an error message.</summary>
     public Func<AdminSettings, string?> ConfigureAdmin { private get; set; } = _ => null;
 
+    /// <summary>Lists the UDP ports that the proxy holds.</summary>
+    public Func<IEnumerable<int>> ListQuicPorts { private get; set; } = () => [];
+
     /// <summary>Receives a problem while the last reload by an operator stands rejected.</summary>
     public NodeProblems? Problems { private get; set; }
 
@@ -171,6 +174,7 @@ internal sealed partial class Reloader
             read = read with { Warnings = [.. read.Warnings, "ha.cluster.seeds: this node runs alone until it starts again"] };
         var errors = read.Settings is { } next
             ? ReloadCheck.FindErrors(_current, next, ChangesTo(read), _interfaces(), Privileges.OfThisProcess())
+                .Concat(Http3Check.FindBindErrors(_current.Services, next.Services, ListQuicPorts()))
             : read.Errors.Select(error => error.ToString());
         return (read, [.. errors]);
     }
