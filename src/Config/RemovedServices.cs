@@ -31,7 +31,6 @@ internal sealed record RemovedServices(IReadOnlyList<string> Guarded, IReadOnlyL
 
     private sealed record Port(string Protocol, IPEndPoint Bind)
     {
-        public bool Covers(Port other) =>
-            this == other || (Protocol == other.Protocol && Bind.IsOnAllAddresses() && Bind.Overlaps(other.Bind));
+        public bool Covers(Port other) => Protocol == other.Protocol && Bind.Covers(other.Bind);
     }
 }

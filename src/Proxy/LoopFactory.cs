@@ -66,7 +66,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
             StreamSessions = new(loop, MemoryCost.Session, () => new StreamSession(loop)),
         });
         Http3LoopState? http3 = null;
-        loop.Frontends.Quic.Start = (socket, frontend) => new QuicListener(http3 ??= new Http3LoopState(loop), socket, frontend);
+        loop.Frontends.Quic.Start = socket => new QuicListener(http3 ??= new Http3LoopState(loop), socket);
         loop.OnMemoryShort = () =>
         {
             if (!Caches.TryShrink() && !Files.TryShrink())

@@ -10,8 +10,8 @@ using HaActors.Proxy.Frontends;
 namespace HaActors.Proxy;
 
 /// <summary>
-/// The UDP sockets of a data plane. Each serves the frontend that has the same TCP endpoint, while that has HTTP/3. Unlike a TCP listener,
-/// a socket outlasts its frontend, because the open connections need it. Not thread-safe.
+/// The UDP sockets of a data plane. A datagram goes to the frontend that would get a TCP connection, if that has HTTP/3. Unlike a TCP
+/// listener, a socket outlasts its frontend, because the open connections need it. Not thread-safe.
 /// </summary>
 internal sealed class QuicRegistry(LoopGroup loops, BindTable binds, TicketKeyRing keys)
 {
@@ -35,7 +35,7 @@ internal sealed class QuicRegistry(LoopGroup loops, BindTable binds, TicketKeyRi
     /// <summary>Opens the missing sockets of a frontend, for a data plane that runs without a node.</summary>
     public void OpenOwn(FrontendSettings frontend)
     {
-        foreach (var endpoint in frontend.QuicBinds.Except(_sockets.Keys).ToList())
+        foreach (var endpoint in frontend.QuicBinds.Where(bind => bind.FindReceiver(_sockets.Keys) is null))
         {
             using var group = new QuicSocketGroup(endpoint, loops.All.Length, []);
             var sockets = group.OpenRow(0, _sockets.Keys.Any(endpoint.Overlaps));
@@ -47,8 +47,13 @@ internal sealed class QuicRegistry(LoopGroup loops, BindTable binds, TicketKeyRi
     /// <summary>Closes the sockets of an endpoint, and any connections that remain.</summary>
     public void Close(IPEndPoint endpoint)
     {
-        if (_sockets.Remove(endpoint, out var sockets))
-            loops.Run((loop, i) => loop.Frontends.Quic.Remove(sockets[i]));
+        if (!_sockets.Remove(endpoint, out var sockets))
+            return;
+        loops.Run((loop, i) =>
+        {
+            loop.Frontends.Quic.Remove(sockets[i]);
+            FollowListeners(loop);
+        });
     }
 
     /// <summary>Call it on a loop whose TCP listeners or their frontends have changed.</summary>
@@ -56,8 +61,13 @@ internal sealed class QuicRegistry(LoopGroup loops, BindTable binds, TicketKeyRi
     {
         foreach (var (endpoint, sockets) in _sockets)
         {
-            var frontend = binds.Find(endpoint) is { } bind ? loop.Frontends.FindByListener(bind.Sockets[loop.Index]) : null;
-            loop.Frontends.Quic.Set(sockets[loop.Index], frontend is { Settings.Http3: true } ? frontend : null);
+            var received =
+                from bind in binds.All
+                where endpoint.Covers(bind.Endpoint) && endpoint.Equals(bind.Endpoint.FindReceiver(_sockets.Keys))
+                orderby bind.Endpoint.IsOnAllAddresses()
+                let frontend = loop.Frontends.FindByListener(bind.Sockets[loop.Index])
+                select new QuicBind(bind.Endpoint, frontend is { Settings.Http3: true } ? frontend : null);
+            loop.Frontends.Quic.Set(sockets[loop.Index], [.. received]);
         }
     }
 

@@ -59,7 +59,10 @@ internal sealed partial class QuicEndpointSet : IDisposable
     /// <summary>Call it after the frontends or the current worker have changed.</summary>
     public void Update()
     {
-        var wanted = _frontends.QuicBinds.ToDictionary(bind => bind.Endpoint, bind => bind.Frontend);
+        // A new socket on one address would take the packets of a wildcard's open connections, so the wildcard serves that bind too.
+        var bound = _endpoints.Where(each => each.Value.IsBound).Select(each => each.Key);
+        var wanted = _frontends.QuicBinds.GroupBy(bind => bind.Endpoint.FindReceiver(bound) ?? bind.Endpoint)
+            .ToDictionary(binds => binds.Key, binds => binds.First().Frontend);
         if (_isDisposed || (wanted.Count == 0 && _endpoints.Count == 0))
             return;
 

@@ -12,6 +12,14 @@ public static class Binds
         one.Port == other.Port && one.AddressFamily == other.AddressFamily
         && (one.Address.Equals(other.Address) || one.IsOnAllAddresses() || other.IsOnAllAddresses());
 
+    /// <summary>Whether a socket on this endpoint can receive all that is sent to the other.</summary>
+    public static bool Covers(this IPEndPoint one, IPEndPoint other) =>
+        one.Equals(other) || (one.IsOnAllAddresses() && one.Overlaps(other));
+
+    /// <summary>Returns the endpoint itself if it is open, or else an open wildcard that covers it, or null.</summary>
+    public static IPEndPoint? FindReceiver(this IPEndPoint endpoint, IEnumerable<IPEndPoint> open) =>
+        open.Where(each => each.Covers(endpoint)).MinBy(IsOnAllAddresses);
+
     /// <summary>Whether a TCP or UDP bind of the frontend has the port.</summary>
     public static bool HasPort(this FrontendSettings frontend, int port) =>
         frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? []).Any(bind => bind.Port == port);

@@ -29,8 +29,6 @@ internal sealed class BindTable
 
     public ImmutableHashSet<int> Ports => [.. _binds.Keys.Select(endpoint => endpoint.Port)];
 
-    public Bind? Find(IPEndPoint endpoint) => _binds.GetValueOrDefault(endpoint);
-
     /// <summary>Opens the endpoints of a frontend on which no frontend listens yet. Does not change the table.</summary>
     /// <exception cref="ListenException">An endpoint cannot be bound. No socket is left open.</exception>
     public List<Bind> OpenMissing(FrontendSettings frontend, BindOpener open)

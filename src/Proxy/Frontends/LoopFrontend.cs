@@ -29,8 +29,8 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
 
     public List<Listener> Listeners { get; } = [];
 
-    /// <summary>The sockets on which it accepts HTTP/3 now.</summary>
-    public List<QuicSocket> QuicSockets { get; } = [];
+    /// <summary>The binds on which it accepts HTTP/3 now.</summary>
+    public List<QuicBind> QuicBinds { get; } = [];
 
     public PendingConnections Pending { get; } = new(limit);
 

@@ -10,30 +10,27 @@ internal sealed class QuicListeners : IDisposable
     private readonly Dictionary<QuicSocket, Entry> _entries = [];
 
     /// <summary>Creates a listener and starts it.</summary>
-    public Func<QuicSocket, LoopFrontend, IQuicListener> Start { get; set; } = null!;
+    public Func<QuicSocket, IQuicListener> Start { get; set; } = null!;
 
-    /// <summary>Adds a socket or changes its frontend; see <see cref="IQuicListener.SetFrontend"/>.</summary>
-    public void Set(QuicSocket socket, LoopFrontend? frontend)
+    /// <summary>Adds a socket or changes its binds; see <see cref="IQuicListener.SetBinds"/>.</summary>
+    public void Set(QuicSocket socket, QuicBind[] binds)
     {
         if (!_entries.TryGetValue(socket, out var entry))
             _entries[socket] = entry = new Entry();
-        if (entry.Frontend == frontend)
+        if (entry.Binds.SequenceEqual(binds))
             return;
 
-        if (entry.Listener is null)
-            entry.Listener = Start(socket, frontend!);
-        else
-            entry.Listener.SetFrontend(frontend);
-        entry.Frontend?.QuicSockets.Remove(socket);
-        entry.Frontend = frontend;
-        frontend?.QuicSockets.Add(socket);
+        if (binds.Any(bind => bind.Frontend is not null))
+            entry.Listener ??= Start(socket);
+        entry.Listener?.SetBinds(binds);
+        entry.Advertise(binds);
     }
 
     public void Remove(QuicSocket socket)
     {
         if (_entries.Remove(socket, out var entry))
         {
-            entry.Frontend?.QuicSockets.Remove(socket);
+            entry.Advertise([]);
             entry.Listener?.Dispose();
         }
 
@@ -69,6 +66,15 @@ internal sealed class QuicListeners : IDisposable
     {
         public IQuicListener? Listener { get; set; }
 
-        public LoopFrontend? Frontend { get; set; }
+        public QuicBind[] Binds { get; private set; } = [];
+
+        public void Advertise(QuicBind[] binds)
+        {
+            foreach (var bind in Binds)
+                bind.Frontend?.QuicBinds.Remove(bind);
+            foreach (var bind in binds)
+                bind.Frontend?.QuicBinds.Add(bind);
+            Binds = binds;
+        }
     }
 }

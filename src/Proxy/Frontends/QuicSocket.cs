@@ -33,8 +33,11 @@ internal sealed record QuicSocket(int Fd, IPEndPoint Endpoint, uint Node, int Po
 /// <summary>Serves the connections of a <see cref="QuicSocket"/> on its loop. Disposal ends them, and leaves the socket open.</summary>
 internal interface IQuicListener : IDisposable
 {
-    /// <summary>Sets the frontend for new connections. With null it refuses them, and asks the open ones to finish.</summary>
-    void SetFrontend(LoopFrontend? frontend);
+    /// <summary>
+    /// A new connection gets the frontend of the first bind that has its address, and is refused without one. An open connection is asked
+    /// to finish if its frontend has changed.
+    /// </summary>
+    void SetBinds(QuicBind[] binds);
 
     /// <summary>Adds its open connections to the counts by local address.</summary>
     void CountConnections(Dictionary<WireAddress, int> counts);

@@ -1,3 +1,4 @@
+using HaActors.Net.Wire;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Pipeline;
@@ -27,20 +28,17 @@ internal static class AltSvc
     /// <summary>Returns the port of the connection if its UDP counterpart accepts clients.</summary>
     private static int? FindPort(Session session)
     {
-        var sockets = session.Frontend.QuicSockets;
+        var binds = session.Frontend.QuicBinds;
         // The usual case needs no system call: all endpoints work, and have the same port.
-        var isUniform = sockets.Count == session.Frontend.Listeners.Count;
-        foreach (var socket in sockets)
-            isUniform &= socket.Endpoint.Port == sockets[0].Endpoint.Port;
+        var isUniform = binds.Count == session.Frontend.Listeners.Count;
+        foreach (var bind in binds)
+            isUniform &= bind.Endpoint.Port == binds[0].Endpoint.Port;
         if (isUniform)
-            return sockets[0].Endpoint.Port;
+            return binds[0].Endpoint.Port;
         var local = session.Client.LocalName;
-        Span<byte> buffer = stackalloc byte[16];
-        foreach (var socket in sockets)
+        foreach (var bind in binds)
         {
-            socket.Endpoint.Address.TryWriteBytes(buffer, out var length);
-            var isWildcard = length == local.AddressBytes.Length && !buffer[..length].ContainsAnyExcept((byte)0);
-            if (socket.Endpoint.Port == local.Port && (isWildcard || local.AddressBytes.SequenceEqual(buffer[..length])))
+            if (bind.Endpoint.Port == local.Port && bind.HasAddress(WireAddress.Read(local.AddressBytes)))
                 return local.Port;
         }
 

@@ -408,7 +408,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
 
     private void WriteConnectionHeaders(scoped ref HeadWriter writer)
     {
-        if (session.Frontend.QuicSockets.Count > 0)
+        if (session.Frontend.QuicBinds.Count > 0)
             AltSvc.Write(ref writer, session, Context);
         if (!ClientKeepAlive)
             writer.Add("Connection: close\r\n"u8);

@@ -24,17 +24,16 @@ internal sealed class QuicListener : IQuicListener, IEventHandler
     private readonly Http3LoopState _shared;
     private readonly QuicSocket _socket;
     private readonly ulong _token;
-    private LoopFrontend? _frontend;
+    private QuicBind[] _binds = [];
     private Allowance _handshakes = new(MaxUnvalidated, interval: 200);
 
     // Resets and version lists. After a host loss, all its clients need a reset at once.
     private Allowance _replies = new(burst: 20_000, interval: 1);
 
-    public QuicListener(Http3LoopState shared, QuicSocket socket, LoopFrontend frontend)
+    public QuicListener(Http3LoopState shared, QuicSocket socket)
     {
         _shared = shared;
         _socket = socket;
-        _frontend = frontend;
         Sender = new DatagramSender(socket.Fd, shared.Datagrams);
         _token = Loop.Handlers.Add(new EventTarget(this));
         Loop.Epoll.Add(socket.Fd, EpollEvents.In, _token);
@@ -46,10 +45,10 @@ internal sealed class QuicListener : IQuicListener, IEventHandler
 
     private IEnumerable<QuicSession> Sessions => _shared.Sessions.All.Cast<QuicSession>().Where(session => session.Listener == this);
 
-    public void SetFrontend(LoopFrontend? frontend)
+    public void SetBinds(QuicBind[] binds)
     {
-        _frontend = frontend;
-        foreach (var session in Sessions.Where(session => session.Frontend != frontend))
+        _binds = binds;
+        foreach (var session in Sessions.Where(session => session.Frontend != FindFrontend(session.LocalAddress)))
             session.BeginShutdown();
     }
 
@@ -124,7 +123,8 @@ internal sealed class QuicListener : IQuicListener, IEventHandler
 
     private void Accept(ReadOnlySpan<byte> datagram, in DatagramPath path, ref QuicSession? session)
     {
-        if (_frontend is not { Http: not null, Tls: not null } frontend || !QuicPackets.TryReadInitial(datagram, out var initial))
+        var frontend = FindFrontend(WireAddress.Read(path.Local.AddressBytes));
+        if (frontend is not { Http: not null, Tls: not null } || !QuicPackets.TryReadInitial(datagram, out var initial))
             return;
         if (frontend.Limits.Guard.IsBanned(path.Remote.AddressBytes))
         {
@@ -145,6 +145,17 @@ internal sealed class QuicListener : IQuicListener, IEventHandler
         session = (QuicSession)_shared.Sessions.Rent();
         if (session.TryStart(this, frontend, initial, path) && session.Receive(datagram, path) == QuicState.NeedsRetry)
             SendRetry(initial, path);
+    }
+
+    private LoopFrontend? FindFrontend(WireAddress local)
+    {
+        foreach (var bind in _binds)
+        {
+            if (bind.HasAddress(local))
+                return bind.Frontend;
+        }
+
+        return null;
     }
 
     private bool TryAcquireSlot(LoopFrontend frontend)

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using HaActors.Lab.Network;
+using HaActors.Lab.Sites;
 using HaActors.Lab.Tests.Platforms;
 using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Handover.HandoverSite;
@@ -24,6 +25,9 @@ public sealed class Http3EventTests(ITestOutputHelper log)
 
         Reload(node, "ha.site-defaults.headers.X-Revision = second");
         _downloads.Add("a reload");
+        Reload(node, $"ha.frontends.sites-https.bind = [\"{V4}:443\", \"[{V6}]:443\"]");
+        _downloads.Add("narrower binds");
+        Assert.Contains("alt-svc", ReadHead(), StringComparison.OrdinalIgnoreCase);
         File.WriteAllText(PathOf("broken.conf"), $$"""
             include "{{node.Config}}"
             ha.frontends.taken { bind = "127.0.0.1:7000", mode = http }
@@ -47,6 +51,11 @@ public sealed class Http3EventTests(ITestOutputHelper log)
         _downloads.AssertProgress("turning HTTP/3 off");
         _downloads.AssertComplete();
         Await("the old workers end and the port is free", () => node.WorkerIds.Count == 1 && Run("a", "ss", "-Hlun", "sport = 443") == "");
+        using (CreateIn("a", () => new UdpClient(443)))
+        {
+            LabSite.Configure("", node);
+            Assert.Contains("http3 = on: UDP *:443: the port is in use", node.Pbm("config", "reload").Error, StringComparison.Ordinal);
+        }
 
         Reload(node, "");
         Downloads.AssertStatelessReset(() => Run("a", "sh", "-c", $"kill -KILL {node.WorkerIds[0]}"));
