@@ -9,13 +9,16 @@ internal sealed record Comparison(Scenario Scenario, int FixedRate, Dictionary<s
     /// <summary>The system calls per request of each contender, from a run of their own; empty at a fixed rate.</summary>
     public Dictionary<string, double> SystemCalls { get; init; } = [];
 
-    /// <summary>The median of a contender's rounds; null if it did not take part.</summary>
-    public double? Median(string contender, Func<RunResult, double> value) =>
-        Runs.TryGetValue(contender, out var runs) ? ProxyReport.Median(runs.Select(value)) : null;
+    /// <summary>Unlike a median, the geometric mean of the rounds' ratios equals the ratio of the contenders' means.</summary>
+    public static double GeometricMean(IEnumerable<double> values) => Math.Exp(values.Average(Math.Log));
 
-    /// <summary>The name of HAProxy or nginx, whichever has the lower median.</summary>
+    /// <summary>The geometric mean of a contender's rounds; null if it did not take part.</summary>
+    public double? Mean(string contender, Func<RunResult, double> value) =>
+        Runs.TryGetValue(contender, out var runs) ? GeometricMean(runs.Select(value)) : null;
+
+    /// <summary>The name of HAProxy or nginx, whichever has the lower mean.</summary>
     public string BestCompetitor(Func<RunResult, double> value) =>
-        new[] { Contender.HaProxyName, Contender.NginxName }.Where(Runs.ContainsKey).MinBy(name => Median(name, value))!;
+        new[] { Contender.HaProxyName, Contender.NginxName }.Where(Runs.ContainsKey).MinBy(name => Mean(name, value))!;
 
     /// <summary>
     /// Returns the ratio of HaActors' value to another contender's for each round. Runs are compared within a round because consecutive

@@ -99,7 +99,7 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
         yield return saturated;
         if (!scenario.HasFixedRate || !options.MeasuresLatency)
             yield break;
-        var capacity = saturated.Median(saturated.BestCompetitor(run => -run.Rate), run => run.Rate)!.Value;
+        var capacity = saturated.Mean(saturated.BestCompetitor(run => 1 / run.Rate), run => run.Rate)!.Value;
         var rate = Math.Max(1, (int)(PartialLoad * capacity / 10)) * 10;
         yield return new Comparison(
             scenario, rate, RunRounds(contenders, proxy => load.RunClient(scenario, proxy, 2 * options.Seconds, 1, rate).Single().Run));

@@ -27,11 +27,11 @@ internal static class ProxyChart
         var y = Top;
         foreach (var row in rows)
         {
-            var unit = row.Median(row.BestCompetitor(run => run.Cost), run => run.Cost)!.Value;
+            var unit = row.Mean(row.BestCompetitor(run => run.Cost), run => run.Cost)!.Value;
             parts.Add(DrawText(10, y + (row.Runs.Count * BarHeight / 2) + 4, row.Name, 12));
             foreach (var (contender, _, colour) in Series)
             {
-                if (row.Median(contender, run => run.Cost) is not { } cost)
+                if (row.Mean(contender, run => run.Cost) is not { } cost)
                     continue;
                 var length = (int)(Math.Min(cost / unit, MaxRatio) * PixelsPerUnit);
                 parts.AddRange([DrawBar(Left, y, length, colour), DrawText(Left + length + 4, y + BarHeight - 2, $"{cost:0.0}", 9)]);

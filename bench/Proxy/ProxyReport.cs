@@ -25,17 +25,17 @@ internal sealed class ProxyReport
     public static string FormatCostRow(Comparison row)
     {
         var toRelay = row.Runs.ContainsKey(Contender.RelayName)
-            ? $"{Median(row.RatiosTo(Contender.RelayName, run => run.Cost)):0.00}"
+            ? $"{Comparison.GeometricMean(row.RatiosTo(Contender.RelayName, run => run.Cost)):0.00}"
             : "-";
         return $"{FormatRow(row, run => run.Cost, row.Scenario.Target)}{toRelay,10}"
-            + $"{row.Median(Contender.Ours, run => run.Cost * run.Rate / 10_000),8:0}";
+            + $"{row.Mean(Contender.Ours, run => run.Cost * run.Rate / 10_000),8:0}";
     }
 
     public void Print()
     {
         PrintTable("µs CPU per request", Comparisons, FormatCostRow, $"{"to relay",10}{"CPU %",8}");
         var saturated = Comparisons.FindAll(row => row.FixedRate == 0);
-        PrintCounts("packets sent per request", saturated, (row, name) => row.Median(name, run => run.Packets));
+        PrintCounts("packets sent per request", saturated, (row, name) => row.Mean(name, run => run.Packets));
         PrintCounts("system calls per request", saturated, (row, name) => row.SystemCalls.TryGetValue(name, out var calls) ? calls : null);
         var atFixedRate = Comparisons.FindAll(row => row.FixedRate > 0);
         PrintTable("p50 latency, µs", atFixedRate, row => FormatRow(row, run => run.Latencies[0], null));
@@ -48,7 +48,8 @@ internal sealed class ProxyReport
         var folder = Directory.CreateDirectory(Path.Combine("artifacts", "bench")).FullName;
         File.WriteAllLines(Path.Combine(folder, "proxy.csv"), FormatCsv());
         File.WriteAllText(Path.Combine(folder, "proxy.svg"), ProxyChart.Draw(Comparisons));
-        Console.WriteLine("Medians; the ratio is to the better of haproxy and nginx. Runs and chart: artifacts/bench/proxy.csv, proxy.svg");
+        Console.WriteLine("Geometric means; the ratio is to the better of haproxy and nginx.");
+        Console.WriteLine("Runs and chart: artifacts/bench/proxy.csv, proxy.svg");
     }
 
     private static void PrintTable(string title, List<Comparison> rows, Func<Comparison, string> line, string moreColumns = "")
@@ -78,10 +79,10 @@ internal sealed class ProxyReport
     private static string FormatRow(Comparison row, Func<RunResult, double> value, double? target)
     {
         var ratios = row.RatiosTo(row.BestCompetitor(value), value);
-        var ratio = Median(ratios);
+        var ratio = Comparison.GeometricMean(ratios);
         var outcome = target is null ? "-" : $"{target:0.00} {(ratio <= target ? "met" : "missed")}";
-        var medians = FormatCells(name => row.Median(name, value));
-        return $"{row.Name,-30}{medians}{ratio,7:0.00}{$"{ratios.Min():0.00}-{ratios.Max():0.00}",12}{outcome,13}";
+        var means = FormatCells(name => row.Mean(name, value));
+        return $"{row.Name,-30}{means}{ratio,7:0.00}{$"{ratios.Min():0.00}-{ratios.Max():0.00}",12}{outcome,13}";
     }
 
     private IEnumerable<string> FormatCsv() =>
