@@ -62,6 +62,7 @@ public sealed class SwitchoverTests(ITestOutputHelper output)
             """,
             site.Node);
         Await("a secondary, and following", () => LogOf("db2"));
+        Await("streaming", () => Sql(First, "SELECT state FROM pg_stat_replication"));
         AwaitStates(site, "up standby standby standby");
 
         Measure(site, "postgresql", "standby up up standby", () =>
