@@ -421,6 +421,7 @@ public sealed partial class ConnectionRelay(
     private RelayLink UpdateNodeList(Link link)
     {
         var observed = Observe(link);
+        observed.ForEach(each => _paths.Update(new RelayPath(link.Interface, each.Peer.Mac), each));
         var known = link.Nodes.Peers;
         if (observed.Exists(each => each.Peer.State == RelayPeerState.Present && !known.Contains(each.Peer)))
             _sole.Doubt(Now);

@@ -14,4 +14,7 @@ internal sealed record ObservedPeer(RelayPeer Peer, NodeLiveness? Heard, RelayMe
 
     /// <summary>Whether frames with the nodes' own addresses pass in both directions, so that a lost probe indicates a filter.</summary>
     public bool IsTestable => Peer.State == RelayPeerState.Present && Heard?.Phase != PeerPhase.Unproven;
+
+    /// <summary>True if it must have its rules. A node sends reports earlier than that.</summary>
+    public bool HasStarted => Report is not null && (Report.IsPaused || Heard?.Phase == PeerPhase.Alive);
 }

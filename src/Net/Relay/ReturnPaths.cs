@@ -9,8 +9,8 @@ internal sealed class ReturnPaths
     /// <summary>The number of failed rounds after which the path to a member counts as blocked.</summary>
     public const int MaxFailures = 6;
 
-    // A node that is known only from its heartbeats may still be starting.
-    private const int MaxFailuresOfUnnamed = 20;
+    // A starting node has no rules yet. Where the network drops heartbeats, every peer looks like one.
+    private const int MaxFailuresWhileStarting = 20;
 
     // A little shorter than the intervals of the relay's timer.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(400);
@@ -25,20 +25,23 @@ internal sealed class ReturnPaths
 
     public void Forget(RelayPath path) => _paths.Remove(path);
 
+    /// <summary>Discards the failures that the peer's state explains. Call it before the other methods use that state.</summary>
+    public void Update(RelayPath path, ObservedPeer peer)
+    {
+        var state = _paths.GetValueOrDefault(path);
+        if (!peer.IsTestable && !state.IsBlocked)
+            _paths.Remove(path);
+        else if (peer.HasStarted && !state.HasStarted)
+            _paths[path] = new PathState { HasStarted = true };
+    }
+
     /// <summary>Returns true if a probe is due, and assumes that it is sent.</summary>
     public bool TryBeginProbe(RelayPath path, ObservedPeer peer, TimeSpan now)
     {
         var state = _paths.GetValueOrDefault(path);
-        if (!peer.IsTestable)
-        {
-            if (!state.IsBlocked)
-                _paths.Remove(path);
+        if (!peer.IsTestable || now < state.NextProbe)
             return false;
-        }
-
-        if (now < state.NextProbe)
-            return false;
-        _paths[path] = state with { NextProbe = now + RetryInterval, Limit = peer.Report is null ? MaxFailuresOfUnnamed : MaxFailures };
+        _paths[path] = state with { NextProbe = now + RetryInterval };
         return true;
     }
 
@@ -59,8 +62,10 @@ internal sealed class ReturnPaths
         return hasChanged;
     }
 
-    private readonly record struct PathState(int Failures, int Limit, TimeSpan NextProbe)
+    private readonly record struct PathState(int Failures, bool HasStarted, TimeSpan NextProbe)
     {
-        public bool IsBlocked => Failures > 0 && Failures >= Limit;
+        public int Limit => HasStarted ? MaxFailures : MaxFailuresWhileStarting;
+
+        public bool IsBlocked => Failures >= Limit;
     }
 }

@@ -310,11 +310,31 @@ public sealed class ConnectionRelayTests : IDisposable
         Assert.Equal(RelayPeerState.Left, _kernel.Plan.Links[0].Peers[0].State);
     }
 
+    [Theory]
+    [InlineData(8, false)]
+    [InlineData(12, true)]
+    public void Probes_that_a_starting_peer_has_missed_cost_no_connection(int seconds, bool isReported)
+    {
+        _kernel.DoPeersReturnProbes = false;
+        Report(Member);
+        _clock.Advance(seconds);
+        Assert.Equal(isReported, _problems.Current.Any());
+
+        Hear(PeerPhase.Alive);
+        Assert.Equal(RelayPeerState.Present, Peer.State);
+        Assert.Empty(_problems.Current);
+        _kernel.Connections = 1;
+        _engine.Open(Vip, 100);
+        _engine.Close("v1", "test");
+        Assert.Empty(_kernel.Calls);
+    }
+
     [Fact]
     public void Peer_that_returns_no_probes_is_reported_and_not_asked_until_one_returns()
     {
         _kernel.DoPeersReturnProbes = false;
         Report(Member);
+        Hear(PeerPhase.Alive);
         _clock.Advance(2);
         Assert.Empty(_problems.Current);
 
