@@ -145,9 +145,10 @@ public sealed class PacketTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Response_in_two_writes_is_not_stalled_by_a_delayed_ACK(bool http)
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void Response_in_two_writes_is_not_stalled_by_a_delayed_ACK(bool http, bool isServerConnectedFirst)
     {
         using var plane = new ProxyFixture(http: http ? new HttpSettings() : null);
         using var listener = plane.Listen();
@@ -157,8 +158,9 @@ public sealed class PacketTests
         for (var i = 0; i < Attempts; i++)
         {
             using var client = plane.Connect();
+            var connected = isServerConnectedFirst ? Accept(listener) : null;
             client.SendText(HttpProxyFixture.Get);
-            using var server = Accept(listener);
+            using var server = connected ?? Accept(listener);
             server.Expect(HttpProxyFixture.Get[..3]);
             var waited = System.Diagnostics.Stopwatch.StartNew();
             server.SendText(HttpProxyFixture.Ok[..^2]);

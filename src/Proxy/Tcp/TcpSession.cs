@@ -172,10 +172,24 @@ internal sealed class TcpSession : Session, IExchangeOwner
                 if (!Client.TryRegister())
                     End(SessionOutcome.NoResources);
                 break;
-            case Phase.Relaying when _tunnel.Process() is { } outcome:
-                End(outcome);
+            case Phase.Relaying:
+                Forward();
                 break;
         }
+    }
+
+    private void Forward()
+    {
+        var hadSent = BytesIn > 0;
+        if (_tunnel.Process() is { } outcome)
+        {
+            End(outcome);
+            return;
+        }
+
+        // Data that is sent soon after the handshake's delayed ACK makes the kernel delay the next ACK too. The server may wait for that.
+        if (!hadSent && BytesIn > 0)
+            _exchange.Connection?.QuickAck();
     }
 
     /// <summary>Peeks at the client's first bytes. Only a PROXY header is consumed.</summary>
@@ -375,7 +389,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
             return;
         // The final ACK of the TCP handshake is normally delayed, to be sent with the client's first bytes. If there are none, send it now:
         // the server may send first, and may hold back its second segment until the first is acknowledged (Nagle's algorithm).
-        server.QuickAck();
+        if (BytesIn == 0)
+            server.QuickAck();
         if (!Client.IsRegistered && !Client.TryRegister())
             End(SessionOutcome.NoResources);
         else
