@@ -48,7 +48,7 @@ internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches)
         foreach (var plan in plans)
         {
             caches.Configure(plan.Pool.Name, plan.Pool.Http.Cache);
-            _active[plan.Pool.Name] = plan;
+            SetActive(plan);
         }
 
         return plans.Length == 0 ? null : loop => Array.ForEach(plans, plan => loop.Backends.Get(plan.Pool.Name).ReplacePool(plan));
@@ -86,10 +86,21 @@ internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches)
         MaglevTable CreateTable(bool overflow) => SharedBackend.CreateHashTable(open.Where(server => server.Overflow == overflow));
     }
 
+    // All pools of a backend share its failover policy, so a staged pool must not change it.
+    private void SetActive(PoolPlan plan)
+    {
+        var now = Environment.TickCount64;
+        if (plan.Failover is { } failover)
+            failover.SetServers([.. plan.Servers.Where(server => !server.OnlyBound).Select(server => server.Load.Record)], now);
+        else
+            _active.GetValueOrDefault(plan.Pool.Name)?.Failover?.SetServers([], now);
+        _active[plan.Pool.Name] = plan;
+    }
+
     // Does not wait for the loops. It is acceptable that a connection arriving meanwhile uses a server of the previous pool.
     private void Activate(PoolPlan plan)
     {
-        _active[plan.Pool.Name] = plan;
+        SetActive(plan);
         loops.Post((loop, _) => loop.Backends.Get(plan.Pool.Name).ReplacePool(plan));
     }
 }

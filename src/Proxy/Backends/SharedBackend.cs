@@ -56,8 +56,6 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
         ];
         ImmutableArray<PlannedServer> restarting = [.. pool.Restarting.Select(server => PlanServer(server, null, true))];
         var failover = pool.Balancing.Failover is null ? null : _failover ??= new FailoverPolicy();
-        _failover?.SetServers(
-            failover is null ? [] : [.. servers.Where(each => !each.OnlyBound).Select(each => each.Load.Record)], Environment.TickCount64);
         var discarded = DiscardRemovedServers(pool);
         if (!discarded.IsEmpty)
             stick?.RetainServers(_servers.Keys.Concat(pool.Members.Select(server => server.Name)).ToHashSet());

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using HaActors.Net.Model;
+using HaActors.Proxy.Backends;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;
@@ -114,6 +115,19 @@ public sealed class RevisionTests : SiteProxyTest
 
         for (var i = 0; i < 8; i++)
             Assert.Equal("B /", (await GetAsync("a.test/")).Summary);
+    }
+
+    [Fact]
+    public void Pool_that_waits_for_its_revision_does_not_begin_an_outage()
+    {
+        Configure("\"a.test\".to = @A");
+        var next = PoolOf(Read("\"a.test\".redirect = \"https://c.test\"").Backends[0]);
+        var outage = Plane.Loops[0].Backends.Get(next.Name).FailoverPolicy!.Outage;
+
+        Plane.BeginRevision();
+        Plane.ReplacePool(next);
+
+        Assert.False(outage.IsOngoing);
     }
 
     private async Task<string> ProbeAsync(int probe)
