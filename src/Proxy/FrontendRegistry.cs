@@ -150,7 +150,6 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
                 foreach (var closed in _frontends.Values.Select(shared => shared.Loops[i]).Where(local => local.IsClosed))
                     closed.KeepBackendRules();
                 replacePools(loop);
-                loop.Frontends.Revision++;
             }
 
             quic.FollowListeners(loop);

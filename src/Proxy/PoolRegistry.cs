@@ -51,7 +51,7 @@ internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches)
             SetActive(plan);
         }
 
-        return plans.Length == 0 ? null : loop => Array.ForEach(plans, plan => loop.Backends.Get(plan.Pool.Name).ReplacePool(plan));
+        return plans.Length == 0 ? null : loop => loop.Backends.SwitchRevision(plans);
     }
 
     private static string NameOf(PlannedServer server) => server.Settings.Name;

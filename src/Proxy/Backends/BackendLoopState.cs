@@ -30,6 +30,17 @@ internal sealed class BackendLoopState(EventLoop loop) : IDisposable
     /// </summary>
     public bool CanKeepIdle => IdleConnections < _maxIdle;
 
+    /// <summary>Counts the switches to another configuration.</summary>
+    public int Revision { get; private set; }
+
+    /// <summary>Replaces the pools that a reload has changed.</summary>
+    public void SwitchRevision(PoolPlan[] plans)
+    {
+        Revision++;
+        foreach (var plan in plans)
+            Get(plan.Pool.Name).ReplacePool(plan);
+    }
+
     /// <summary>
     /// Returns the named backend and creates it on first use, because a frontend may open before its pool is known. Callable from any
     /// thread, but the returned object may be used only on the loop's thread.

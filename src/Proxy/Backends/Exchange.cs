@@ -23,7 +23,7 @@ namespace HaActors.Proxy.Backends;
 /// <item>Connecting, on error or timeout: as for AcquireServer with another server, or Pausing before retrying the same one.</item>
 /// <item>Pausing, on the timer: Connecting.</item>
 /// <item>With server-failover, when no server is left to try: Holding. Holding, on the timer: as for AcquireServer.</item>
-/// <item>Any state, on Release: None.</item>
+/// <item>Any state, on Release or a successful TryRouteAgain: None.</item>
 /// </list>
 /// If the exchange cannot continue, it keeps its state and sets <see cref="Failure"/>.
 /// </remarks>
@@ -281,6 +281,17 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         ReleaseSlot();
     }
 
+    /// <summary>Releases everything if the owner starts over. See <see cref="IExchangeOwner.TryRouteAgain"/>.</summary>
+    public bool TryRouteAgain()
+    {
+        if (!owner.TryRouteAgain())
+            return false;
+        Release();
+        Server = null;
+        Search.Assigned = Search.Connected = -1;
+        return true;
+    }
+
     // The number of attempts made to get a response. Unlike <c>_attempts</c>, which counts only new connections, it also counts an attempt
     // on a reused connection.
     private int RequestAttempts => _attempts + (Connection!.Uses > 0 ? 1 : 0);
@@ -339,6 +350,14 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     private void Connect(LoopServer? server, SessionOutcome ifNone, bool forceNew = false)
     {
         State = server is null && Ticket?.Queue is not null ? ExchangeState.Queued : ExchangeState.Connecting;
+        if (server is not null)
+        {
+            Server = server;
+            HasSlot = true;
+        }
+
+        if (TryRouteAgain())
+            return;
         if (server is null)
         {
             if (State == ExchangeState.Queued)
@@ -348,7 +367,6 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
             return;
         }
 
-        (Server, HasSlot) = (server, true);
         if (Search.Assigned < 0)
             Search.Assigned = Loop.Now;
         // A request that is sent for the last time must not meet a stale connection.

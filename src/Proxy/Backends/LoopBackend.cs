@@ -69,6 +69,9 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     /// <summary>The stick table, or null if there is none.</summary>
     public StickTable? Stick { get; private set; }
 
+    /// <summary>The <see cref="BackendLoopState.Revision"/> in which the configured or discovered servers last changed.</summary>
+    public int MembersRevision { get; private set; }
+
     /// <summary>Sessions in the backend's queue, across all loops.</summary>
     public int Waiting => _queueState?.Count ?? 0;
 
@@ -83,6 +86,8 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
             _backendQueue = new WaitQueue(_queueState, loop.Index);
         }
 
+        if (!plan.Pool.HasSameMembers((ServerPool)Settings))
+            OnMembersChanged();
         Counters = plan.Cells[loop.Index];
         var former = _pool;
         foreach (var server in former)
@@ -348,6 +353,14 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         // Post the handover even if the waiter is on this event loop, because the session that releases the slot has not finished closing.
         there.Backend.Loop.Post(there.GrantSlotCallback);
         return true;
+    }
+
+    private void OnMembersChanged()
+    {
+        MembersRevision = loop.Backends.Revision;
+        foreach (var server in _pool)
+            server.Queue.RouteOutdatedAgain();
+        _backendQueue!.RouteOutdatedAgain();
     }
 
     // Moves the waiters of a removed server to the backend's queue.

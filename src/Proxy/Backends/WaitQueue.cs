@@ -37,6 +37,17 @@ internal sealed class WaitQueue(SharedQueueState shared, int loop)
         return position;
     }
 
+    /// <summary>Offers each waiter <see cref="Exchange.TryRouteAgain"/>, oldest first, so that they return in the same order.</summary>
+    public void RouteOutdatedAgain()
+    {
+        for (var node = _tickets.First; node is not null;)
+        {
+            var exchange = node.Value.Exchange;
+            node = node.Next;
+            exchange.TryRouteAgain();
+        }
+    }
+
     public void Remove(QueueTicket ticket)
     {
         ticket.Queue = null;

@@ -43,9 +43,6 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
 
     private List<LoopPool<Session>> Pools => field ??= [TcpSessions, HttpSessions, StreamSessions];
 
-    /// <summary>Counts the switches to another configuration.</summary>
-    public int Revision { get; set; }
-
     /// <summary>Creates the pool for another kind of session, which can then be listed, killed and evicted.</summary>
     public LoopPool<Session> AddPool(int size, Func<Session> create)
     {

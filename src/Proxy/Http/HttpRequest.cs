@@ -20,6 +20,7 @@ internal sealed class HttpRequest(HttpSession session)
 
     private PooledBuffer _earlyBody;    // the body bytes that arrived with the head; kept until the response begins
     private int _earlyLength;
+    private bool _isHeadCounted;
     private BodyReplay? _replay;        // created for the first body that a server could refuse
     private BodyBuffer? _buffer;        // created for the first buffered body
     private Pump? _subrequest;          // created for the first subrequest
@@ -97,8 +98,17 @@ internal sealed class HttpRequest(HttpSession session)
         early.CopyTo(_earlyBody.Span);
         _earlyLength = early.Length;
         StorePipelinedInput();
+        _isHeadCounted = false;
         CookieServer = null;
         AwaitsContinue = !Body.IsAllRead && available == head.Length;
+    }
+
+    /// <summary>Returns the number of bytes of the head and the body that have not been counted yet.</summary>
+    public int TakeByteCount()
+    {
+        var head = _isHeadCounted ? 0 : Context!.Head.Length;
+        _isHeadCounted = true;
+        return head + Body.TakeByteCount();
     }
 
     /// <summary>Starts to receive the body into memory, for <c>buffer-requests</c>.</summary>
@@ -134,6 +144,22 @@ internal sealed class HttpRequest(HttpSession session)
         if (context.MaxBodySize > 0)
             Body.Limit(context.MaxBodySize);
         return writer.Overflowed ? 431 : StatusOf(Body.State);
+    }
+
+    /// <summary>Undoes <see cref="Serialize"/> or <see cref="BeginSubrequest"/>, so that the request can be routed again.</summary>
+    /// <returns>False if a part of the body has been streamed to a server, which fixes its framing.</returns>
+    public bool TryWithdraw()
+    {
+        if (Body.Replay is not null)
+            return false;
+        var context = Context!;
+        if (!IsSubrequest && context.MaxBodySize > 0)
+            Body.RemoveLimit(context.MaxBodySize);
+        EndSubrequest();
+        CookieServer = null;
+        context.ReleaseResponders();
+        context.Cache = default;
+        return true;
     }
 
     /// <summary>Makes <see cref="Upstream"/> send the subrequest of a stage instead of the client's request.</summary>

@@ -22,7 +22,7 @@ namespace HaActors.Proxy.Http;
 /// <item>Routing: Connecting after the last stage or for a subrequest; otherwise Suspended, Buffering, Tarpit or Responding.</item>
 /// <item>Suspended, on Resume: Routing.</item>
 /// <item>Buffering, when the body is complete or the buffer is full: Routing.</item>
-/// <item>Connecting, once connected: AwaitingResponse.</item>
+/// <item>Connecting, once connected: AwaitingResponse. Routing if a reload has changed the servers meanwhile.</item>
 /// <item>AwaitingResponse: Responding; Connecting for a retry; Routing after a subrequest; Ended on status 101.</item>
 /// <item>Any phase: Responding with an error page on Fail; Ended when the response is complete or on Abort.</item>
 /// </list>
@@ -147,6 +147,15 @@ internal sealed class HttpTransaction : IExchangeOwner
     }
 
     void IExchangeOwner.Process() => _session.Process();
+
+    bool IExchangeOwner.TryRouteAgain()
+    {
+        if (!Context.PredatesServersOf(Exchange.Backend!) || !Request.TryWithdraw())
+            return false;
+        _phase = TransactionPhase.Routing;
+        _session.ScheduleResume();
+        return true;
+    }
 
     /// <summary>Makes as much progress as possible. Returns true once the transaction has ended.</summary>
     public bool Process()
@@ -321,7 +330,7 @@ internal sealed class HttpTransaction : IExchangeOwner
     private void Respond(in LocalResponse response)
     {
         Accounting.LimitDecision = response.Limit;
-        Exchange.CountBytes(Context.Head.Length + Request.Body.TakeByteCount(), 0);
+        Exchange.CountBytes(Request.TakeByteCount(), 0);
         switch (response.Kind)
         {
             case LocalResponseKind.ErrorPage:
@@ -376,7 +385,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         // A client may hold back its body until the head is acknowledged (Nagle's algorithm).
         if (_reuse.IsFirst && !Request.Body.IsAllRead)
             Client.QuickAck();
-        Exchange.CountBytes(Context.Head.Length + Request.Body.TakeByteCount(), 0);
+        Exchange.CountBytes(Request.TakeByteCount(), 0);
         AcquireServer(isRepeatable: Context.Head.IsIdempotent && Request.Body.IsDrained);
     }
 

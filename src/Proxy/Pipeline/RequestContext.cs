@@ -137,12 +137,24 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// </summary>
     public void RestartIfOutdated()
     {
-        if (_revision == loop.Frontends.Revision || ContentSource is not null || Interceptor is not null || Frontend.Http is not { } http)
+        if (_revision == loop.Backends.Revision || ContentSource is not null || Interceptor is not null || Frontend.Http is not { } http)
             return;
         ResetRouting();
         IsRestarted = true;
         head.ParseAgain(_received.Span[..head.Length]);
         UseSettings(http);
+    }
+
+    /// <summary>True if the request was routed before a reload that changed the backend's servers, and can be routed again.</summary>
+    public bool PredatesServersOf(LoopBackend backend) => backend.MembersRevision > _revision && Frontend.Http is not null;
+
+    /// <summary>Gives up the file or the cache's fetch, which would prevent <see cref="RestartIfOutdated"/>.</summary>
+    public void ReleaseResponders()
+    {
+        ContentSource?.Release();
+        ContentSource = null;
+        Interceptor?.Release();
+        Interceptor = null;
     }
 
     /// <summary>Percent-encodes the bytes of the target that are outside ASCII, unless the head would become too large.</summary>
@@ -281,10 +293,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         ResponseFilters.Release();
         _awaited?.Cancel(this);
         _awaited = null;
-        ContentSource?.Release();
-        ContentSource = null;
-        Interceptor?.Release();
-        Interceptor = null;
+        ReleaseResponders();
         BackgroundReceiver?.Release();
         BackgroundReceiver = null;
         ResetRouting();
@@ -301,7 +310,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     private void UseSettings(HttpFrontend http)
     {
         Http = http;
-        _revision = loop.Frontends.Revision;
+        _revision = loop.Backends.Revision;
         head.NormalizesPath = http.Settings.NormalizesPath;
         head.NormalizesHost = http.Settings.NormalizesHost;
         http.Reserved?.RemoveFrom(head, Bytes);
