@@ -62,6 +62,9 @@ internal sealed class Http3Site : IDisposable
     {
         foreach (var (host, address) in Nodes.Select(node => (node.Name, node.Address)).Append(("c", "10.77.0.1")))
             Ip(host, "addr", "add", $"{LabSite.Ipv6Of(address)}/64", "dev", "eth0", "nodad");
+        // A strict reverse-path filter must accept the datagrams that a peer relays.
+        foreach (var node in Nodes)
+            Run(node.Name, "sysctl", "-qw", "net.ipv4.conf.all.rp_filter=1");
         string[] origin = ["python3", "-B", Script("origin.py"), "10.77.0.1", LabNetwork.StateFolder];
         Shell.Start(PathOf("origin.log"), "ip", ["netns", "exec", LabNetwork.NamespaceOf("c"), .. origin]).Dispose();
         WriteCertificate();
