@@ -151,10 +151,11 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             _pending.RemoveBackend(backend);
         }
 
+        // The revision is committed when the listeners have opened again, and they wait for the pools of their backends.
         // Restarts failed listeners too, so that the reload's reply lists everything that could not be applied.
         var ending = new List<IActorRef>();
         foreach (var frontend in _settings.Frontends.Where(each =>
-            command.Backends.Contains(each.Backend) || _failedFrontends.Contains(each.Name)))
+            command.Backends.Overlaps(each.ServedBackends()) || _failedFrontends.Contains(each.Name)))
         {
             if (_listeners.Remove(frontend.Name, out var listener))
                 ending.Add(listener);

@@ -41,6 +41,27 @@ public sealed class BackendReloadTests
     }
 
     [Fact]
+    public async Task Revision_waits_for_a_backend_that_only_a_rule_selects()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(1);
+        var node = cluster["h1"];
+        var frontend = Samples.Frontend with { Http = new HttpSettings { Rules = [new(null, new HttpAction.UseBackend(Other.Name))] } };
+        var before = Samples.Settings(node.Name, cluster.Vips) with { Frontends = [frontend], Backends = [Samples.Backend, Other] };
+        await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(before with { Revision = 2 }));
+        var moved = Other with
+        {
+            Servers = [Other.Servers[0] with { Name = "o2" }],
+            Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) },
+        };
+
+        await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(
+            before with { Revision = 3, Backends = [Samples.Backend, moved], ChangedBackends = [Other.Name] }));
+
+        Assert.Equal("o2", Assert.Single(node.DataPlane.CommittedPools[Other.Name].Members).Name);
+    }
+
+    [Fact]
     public async Task Status_tables_show_the_new_configuration_revision_and_the_added_server_after_a_reload()
     {
         await using var cluster = new TestCluster();

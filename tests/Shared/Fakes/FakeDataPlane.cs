@@ -58,7 +58,14 @@ public sealed partial class FakeDataPlane
 
     public void BeginRevision() => IsRevisionOpen = true;
 
-    public void CommitRevision() => IsRevisionOpen = false;
+    /// <summary>The <see cref="Pools"/> at the last commit.</summary>
+    public ImmutableDictionary<string, ServerPool> CommittedPools { get; private set; } = [];
+
+    public void CommitRevision()
+    {
+        CommittedPools = Pools.ToImmutableDictionary();
+        IsRevisionOpen = false;
+    }
 
     public ClientGuard Guard { get; } = new();
 
