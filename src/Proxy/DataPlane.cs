@@ -186,6 +186,9 @@ public sealed class DataPlane : IDisposable
 
     public void CommitRevision() => ChangeUnlessDisposed(_frontends.CommitRevision);
 
+    /// <summary>Replaces the client lists. In an open revision, they take effect together with its rules.</summary>
+    public void SetClientLists(ClientLists lists) => ChangeUnlessDisposed(() => _frontends.SetClientLists(lists));
+
     public void ReplacePool(ServerPool pool)
     {
         lock (_lock)

@@ -21,7 +21,8 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
     private readonly SessionLimit _sessionLimit = new();
     private Dictionary<string, long> _oldSessions = [];
 
-    public ClientGuard Guard { get; } = new();
+    /// <summary>The guard of the latest revision, which may still be open.</summary>
+    public ClientGuard Guard { get; private set; } = new();
 
     public LimitRegistry Limits { get; } = new();
 
@@ -79,6 +80,14 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
     {
         _binds.IsHolding = true;
         pools.BeginRevision();
+    }
+
+    /// <inheritdoc cref="DataPlane.SetClientLists"/>
+    public void SetClientLists(ClientLists lists)
+    {
+        if (_binds.IsHolding)
+            Guard = new ClientGuard { Bans = Guard.Bans, Ports = Guard.Ports };
+        Guard.ApplyLists(lists);
     }
 
     /// <inheritdoc cref="IDataPlane.CommitRevisionAsync"/>
@@ -149,6 +158,9 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
             {
                 foreach (var closed in _frontends.Values.Select(shared => shared.Loops[i]).Where(local => local.IsClosed))
                     closed.KeepBackendRules();
+                // Also for the frontends that the revision has removed, or could not open.
+                foreach (var shared in _frontends.Values)
+                    shared.Loops[i].Limits?.Guard = Guard;
                 replacePools(loop);
             }
 

@@ -39,8 +39,8 @@ internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches)
             Activate(updated);
     }
 
-    /// <summary>Ends the open revision. Returns the change for each loop, or null if no pool waits.</summary>
-    public Action<EventLoop>? CommitRevision()
+    /// <summary>Ends the open revision. Returns the change for each loop.</summary>
+    public Action<EventLoop> CommitRevision()
     {
         PoolPlan[] plans = [.. _staged.Values];
         _staged.Clear();
@@ -51,19 +51,22 @@ internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches)
             SetActive(plan);
         }
 
-        return plans.Length == 0 ? null : loop => loop.Backends.SwitchRevision(plans);
+        return loop => loop.Backends.SwitchRevision(plans);
     }
 
     private static string NameOf(PlannedServer server) => server.Settings.Name;
 
     /// <summary>
-    /// A revision may wait seconds for first checks. Meanwhile, the servers that both revisions have must still leave and join the active
-    /// pool. Returns null if none does, or if no server would remain.
+    /// A revision may wait seconds for first checks. Meanwhile, the servers that both revisions use alike must still leave and join the
+    /// active pool. Returns null if none does, or if no server would remain.
     /// </summary>
     private static PoolPlan? FollowHealth(PoolPlan active, PoolPlan next)
     {
-        var common = active.Pool.Members.Select(server => server.Identity()).ToHashSet();
-        common.IntersectWith(next.Pool.Members.Select(server => server.Identity()));
+        var common = active.Pool.Members.IntersectBy(next.Pool.Members.Select(server => server.Membership()), server => server.Membership())
+            .Select(server => server.Identity()).ToHashSet();
+        // A backup must not stand in yet for a server that only the next revision takes out of service.
+        if (active.Pool.Servers.Any(server => !common.Contains(server.Identity())))
+            common.ExceptWith(active.Pool.Members.Where(server => server.Backup).Select(server => server.Identity()));
         var known = active.Servers.ToDictionary(NameOf);
         ImmutableArray<PlannedServer> servers =
         [

@@ -34,9 +34,9 @@ public sealed record ServerPool : BackendPolicy
     /// <summary>All servers of the backend, including unusable ones. The data plane may discard the state of any other server.</summary>
     public ImmutableArray<ServerSettings> Members { get; init; } = [];
 
-    /// <summary>True if the <see cref="Members"/> of both pools have the same names and addresses.</summary>
+    /// <summary>True if the <see cref="Members"/> of both pools have the same <see cref="ServerSettings.Membership"/>.</summary>
     public bool HasSameMembers(ServerPool other) =>
-        Members.Select(server => server.Identity()).SequenceEqual(other.Members.Select(server => server.Identity()));
+        Members.Select(server => server.Membership()).SequenceEqual(other.Members.Select(server => server.Membership()));
 
     /// <summary>True if checks select servers by database role. A server that has left the pool may then work in another role.</summary>
     public bool SelectsByRole { get; init; }

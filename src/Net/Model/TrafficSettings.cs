@@ -311,6 +311,10 @@ public record ServerSettings(string Name, string Host, int Port, int Weight, boo
     /// <summary>Identifies the server across reloads. The server keeps its health state as long as these values stay the same.</summary>
     public (string Name, string Host, int Port) Identity() => (Name, Host, Port);
 
+    /// <summary>The <see cref="Identity"/> and the settings that decide whether the server gets new sessions.</summary>
+    public (string Name, string Host, int Port, bool Backup, bool IsUnused) Membership() =>
+        (Name, Host, Port, Backup, Disabled || Weight == 0);
+
     /// <summary>Concurrent sessions per node, 1-1000000; further sessions are queued (HAProxy <c>maxconn</c>). 0 means no limit.</summary>
     public int MaxConnections { get; init; }
 

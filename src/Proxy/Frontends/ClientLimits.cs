@@ -11,7 +11,6 @@ namespace HaActors.Proxy.Frontends;
 /// <summary>Applies a frontend's limits on one loop. Allocates nothing. May be created on any thread.</summary>
 internal sealed class ClientLimits
 {
-    private readonly ClientGuard _guard;
     private readonly Limit[] _limits;
     private readonly Dictionary<string, Limit> _bySite;
     private readonly bool _countsErrors;
@@ -19,7 +18,7 @@ internal sealed class ClientLimits
 
     public ClientLimits(ClientGuard guard, ImmutableArray<LimitTable> limits, bool isHttp, EventLoop loop)
     {
-        _guard = guard;
+        Guard = guard;
         _limits = [.. limits.Where(table => !table.Settings.IsOfSite).Select(table => new Limit(table, isHttp, loop))];
         _bySite = limits.Where(table => table.Settings.IsOfSite)
             .ToDictionary(table => table.Settings.Name, table => new Limit(table, isHttp, loop));
@@ -27,7 +26,7 @@ internal sealed class ClientLimits
         _countsBytes = limits.Any(table => table.Settings.Count == LimitCount.BytesOut);
     }
 
-    public ClientGuard Guard => _guard;
+    public ClientGuard Guard { get; set; }
 
     /// <summary>True if there are no limits, so requests need no check.</summary>
     public bool IsEmpty => _limits.Length == 0 && _bySite.Count == 0;
@@ -40,7 +39,7 @@ internal sealed class ClientLimits
     {
         entered = 0;
         var client = session.Source;
-        if (_guard.IsBanned(client.AddressBytes))
+        if (Guard.IsBanned(client.AddressBytes))
             return LimitDecision.Banned;
         var now = session.Connection.Loop.Now;
         var decision = default(LimitDecision);
@@ -56,7 +55,7 @@ internal sealed class ClientLimits
                 limit.Table.Count(source, now, 1);
             else if (limit.Settings.Count == LimitCount.OpenConnections && limit.Table.TryAddConnection(source))
                 entered |= 1u << i;
-            if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !_guard.IsAllowed(client.AddressBytes))
+            if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !Guard.IsAllowed(client.AddressBytes))
                 decision = limit.Refuse(source, now, session.Trace);
         }
 
@@ -115,7 +114,7 @@ internal sealed class ClientLimits
             trace.Count(limit);
         else if (limit.Settings.Count == LimitCount.Requests)
             limit.Table.Count(source, now, 1);
-        if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !_guard.IsAllowed(client.AddressBytes))
+        if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !Guard.IsAllowed(client.AddressBytes))
             decision = limit.Refuse(source, now, session.Trace);
     }
 

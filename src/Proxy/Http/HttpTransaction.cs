@@ -287,6 +287,8 @@ internal sealed class HttpTransaction : IExchangeOwner
     private void Route()
     {
         var result = Client.Loop.Pipeline.Run(Context);
+        if (Context.IsRestarted)
+            Http = _session.Http;
         Exchange.Backend = Context.SubrequestBackend ?? Context.Backend;
         if (result == StageResult.Continue)
             SendToBackend();

@@ -135,7 +135,7 @@ internal sealed class RequestHandler : IDisposable
                 _plane.SetStopping(stopping.IsStopping);
                 break;
             case SetClientLists clients:
-                _plane.Guard.ApplyLists(clients.Lists);
+                _plane.SetClientLists(clients.Lists);
                 break;
             case SetBans bans:
                 foreach (var ban in bans.Bans)

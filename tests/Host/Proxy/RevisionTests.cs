@@ -130,6 +130,71 @@ public sealed class RevisionTests : SiteProxyTest
         Assert.False(outage.IsOngoing);
     }
 
+    [Theory]
+    [InlineData("", "backup = on", "backup = on", "")]
+    [InlineData("", "disabled = on", "disabled = on", "")]
+    [InlineData("", "weight = 0", "weight = 0", "")]
+    [InlineData("", "backup = on", "disabled = on", "backup = on")]
+    public async Task Server_that_a_revision_puts_into_service_waits_for_its_rules(string a, string b, string nextA, string nextB)
+    {
+        Configure("\"b.test\".to = @A", BackendWith(a, b));
+
+        Prepare("\"b.test\".to = @A", $"{BackendWith(nextA, nextB)}\nha.backends.app.rules = [\"deny 410\"]");
+        Plane.RunOnEveryLoop((_, _) => { });
+
+        for (var i = 0; i < 4; i++)
+            Assert.Equal("A /", (await GetAsync("a.test/")).Summary);
+
+        static string BackendWith(string first, string second) => "ha.frontends.sites-http.backend = app\n"
+            + $"ha.backends.app.servers {{ a {{ address = @A\n{first} }}, b {{ address = @B\n{second} }} }}";
+    }
+
+    [Fact]
+    public async Task Client_lists_change_together_with_the_rules()
+    {
+        const string forwarded = "X-Forwarded-For: 192.0.2.1";
+        Configure("\"a.test\" { to = @A, allow = \"127.0.0.1\" }");
+
+        Prepare("\"a.test\" { to = @B, allow = \"192.0.2.1\" }", "ha.clients.trusted-proxies = [\"127.0.0.1\"]");
+        Assert.Equal("A /", (await GetAsync("a.test/", forwarded)).Summary);
+
+        Plane.CommitRevision();
+        Assert.Equal("B /", (await GetAsync("a.test/", forwarded)).Summary);
+    }
+
+    [Fact]
+    public async Task Frontend_that_a_revision_could_not_replace_gets_its_client_lists()
+    {
+        Configure("\"a.test\" { to = @A, allow = \"192.0.2.1\" }");
+
+        Plane.BeginRevision();
+        Plane.SetClientLists(ClientLists.None with { TrustedProxies = [new(Endpoint.Address, 32)] });
+        Plane.CommitRevision();
+
+        Assert.Equal(200, await StatusAsync("a.test/", "X-Forwarded-For: 192.0.2.1"));
+    }
+
+    [Fact]
+    public async Task Request_that_waits_for_a_login_is_routed_again_if_no_backend_keeps_its_name()
+    {
+        var reloaded = new TaskCompletionSource();
+        await using var login = new TestServer(_ => reloaded.Task);
+        Configure("", $$"""
+            ha.backends { login.servers = ["{{login.Endpoint}}"], blue.servers = [@A] }
+            ha.frontends.sites-http { mode = http, backend = blue, rules = ["forward-auth login /"] }
+            """);
+        var status = StatusAsync("a.test/");
+        Assert.True(SpinWait.SpinUntil(() => !login.Requests.IsEmpty, Timeout));
+
+        Configure("", """
+            ha.backends.green.servers = [@B]
+            ha.frontends.sites-http { mode = http, backend = green, rules = ["deny 410"] }
+            """);
+        reloaded.SetResult();
+
+        Assert.Equal(410, await status);
+    }
+
     private async Task<string> ProbeAsync(int probe)
     {
         var reply = await GetAsync(Probes[probe].Url, Probes[probe].Login);

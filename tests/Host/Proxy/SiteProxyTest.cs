@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using HaActors.Actors.Traffic.Backends;
+using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Proxy;
 using HaActors.Tests.Shared;
@@ -40,8 +42,11 @@ public abstract class SiteProxyTest : IAsyncLifetime
         Assert.Empty(Plane.Faults.Take());
     }
 
-    private protected static ServerPool PoolOf(BackendSettings backend) =>
-        new(backend, [.. backend.Servers.Select(server => new PoolServer(server, IPAddress.Loopback))]) { Members = backend.Servers };
+    private protected static ServerPool PoolOf(BackendSettings backend) => PoolBuilder.Build(
+        backend,
+        backend.Servers.Select(server => new ServerCandidate(
+            server, HealthState.Up, IPAddress.Loopback, server.Disabled ? AdminState.Maint : AdminState.Ready, server.Weight)),
+        IPAddress.Loopback);
 
     private protected ServiceSettings Read(string sites, string more = "") => TestConfig.ReadValid(TextOf(sites, more)).Services;
 
@@ -55,14 +60,20 @@ public abstract class SiteProxyTest : IAsyncLifetime
     /// <summary>Starts the proxy, or reloads it.</summary>
     private protected void Configure(string sites, string more = "")
     {
+        Prepare(sites, more);
+        Plane.CommitRevision();
+    }
+
+    /// <summary>Does everything that precedes the commit of a revision.</summary>
+    private protected void Prepare(string sites, string more = "")
+    {
         var services = Read(sites, more);
         Plane.BeginRevision();
-        Plane.Guard.ApplyLists(services.Clients);
+        Plane.SetClientLists(services.Clients);
         foreach (var backend in services.Backends)
             Plane.ReplacePool(PoolOf(backend));
         foreach (var frontend in services.Frontends)
             Plane.OpenFrontend(frontend);
-        Plane.CommitRevision();
     }
 
     /// <param name="url">The host and the target, which is sent exactly as it is.</param>

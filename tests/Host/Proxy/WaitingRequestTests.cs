@@ -58,6 +58,37 @@ public sealed class WaitingRequestTests : SiteProxyTest
     }
 
     [Fact]
+    public async Task Queued_request_is_routed_again_if_a_backup_takes_over()
+    {
+        await using var busy = CreateBusyServer();
+        const string frontend = "ha.frontends.sites-http.backend = app";
+        var app = $"{frontend}\nha.backends.app {{ timeout-queue = 5m, servers.a {{ address = \"{busy.Endpoint}\", maxconn = 1 }}\n"
+            + "servers.b { address = @B, backup = on }";
+        Configure("\"b.test\".to = @A", $"{app} }}");
+        var (first, queued) = SendTwoRequests(busy);
+
+        Configure("\"b.test\".to = @A", $"{app}, servers.a.disabled = on, rules = [\"deny 410\"] }}");
+
+        Assert.Equal("410", (await queued).Summary);
+        _reloaded.SetResult();
+        await first;
+    }
+
+    [Fact]
+    public async Task Request_that_is_routed_again_gets_the_new_error_page()
+    {
+        await using var busy = CreateBusyServer();
+        var (first, queued) = FillQueue(busy);
+        var page = Files.Write("403.html", "<html>closed</html>");
+
+        Configure("\"a.test\" { to = @B, allow = \"192.0.2.1\" }", $"ha.frontends.sites-http.error-files.403 = \"{page}\"");
+
+        Assert.Equal("<html>closed</html>", (await queued).Body);
+        _reloaded.SetResult();
+        await first;
+    }
+
+    [Fact]
     public async Task Queued_request_keeps_its_place_and_its_rules_if_the_servers_stay()
     {
         await using var busy = CreateBusyServer();
@@ -137,6 +168,11 @@ public sealed class WaitingRequestTests : SiteProxyTest
     private (Task<Reply> First, Task<Reply> Queued) FillQueue(TestServer busy)
     {
         ConfigureSite(WithOneSlot(busy));
+        return SendTwoRequests(busy);
+    }
+
+    private (Task<Reply> First, Task<Reply> Queued) SendTwoRequests(TestServer busy)
+    {
         var first = GetAsync("a.test/first");
         Assert.True(SpinWait.SpinUntil(() => !busy.Requests.IsEmpty, Timeout));
         var queued = GetAsync("a.test/");

@@ -14,7 +14,7 @@ public sealed class ClientGuard
     public ClientLists Lists => _lists.Source;
 
     /// <summary>The temporary bans.</summary>
-    public BanTable Bans { get; } = new();
+    public BanTable Bans { get; init; } = new();
 
     /// <summary>The ports on which frontends listen.</summary>
     public ImmutableHashSet<int> Ports { get; internal set; } = [];
