@@ -63,7 +63,7 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentHolder intent, Eve
             _inService = node;
             AttachNodeToPbm(node);
             _pages?.Console = node.Console;
-            _socket?.Server.Console = node.Console;
+            _socket?.Server.Attach(node.Console);
         }
     }
 
@@ -83,7 +83,8 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentHolder intent, Eve
         _socket = null;
         if (settings is not null)
             _socket = (settings, StatsSocketServer.Start(settings, _name, tally));
-        _socket?.Server.Console = _inService?.Console;
+        if (_inService is { } node)
+            _socket?.Server.Attach(node.Console);
     }
 
     private void ConfigurePages(StatusPageSettings? settings)

@@ -20,15 +20,9 @@ internal sealed class StatsSocketContext(string node)
 
     public string Node => node;
 
-    /// <summary>Null while the node is not in service.</summary>
-    public NodeConsole? Console
-    {
-        get => _console;
-        set => _console = value?.WithIssuer("HAProxy's socket");
-    }
+    public NodeConsole RequiredConsole => _console ?? throw new InvalidOperationException("no console is attached");
 
-    /// <exception cref="StatsSocketCommandException">The node is not in service yet.</exception>
-    public NodeConsole RequiredConsole => _console ?? throw new StatsSocketCommandException("This node is not in service yet.");
+    public void Attach(NodeConsole console) => _console = console.WithIssuer("HAProxy's socket");
 
     /// <summary>Reads the statistics. Counters show the increase since the last call of <see cref="ClearCountersAsync"/>.</summary>
     public async Task<AdminMessages.TrafficCsv> ReadStatsAsync()

@@ -23,6 +23,7 @@ internal sealed class StatsSocketServer : IDisposable
     private readonly PbmLevel _level;
     private readonly EventTally _tally;
     private readonly CancellationTokenSource _stop = new();
+    private Task? _accepting;
     private int _clients;
 
     private StatsSocketServer(HaproxySocketSettings? settings, string node, EventTally tally)
@@ -33,19 +34,23 @@ internal sealed class StatsSocketServer : IDisposable
         if (settings is null)
             return;
         _listener = StatsSocketListener.Open(settings);
-        _ = AcceptAsync(_listener.Socket);
-    }
-
-    /// <summary>Executes the commands. Null while the node is not in service.</summary>
-    public NodeConsole? Console
-    {
-        set => _source.Console = value;
     }
 
     /// <param name="settings">Null turns the socket off.</param>
     /// <param name="tally">Counts rejected clients.</param>
     /// <exception cref="IOException">The endpoint is in use or not available.</exception>
     public static StatsSocketServer Start(HaproxySocketSettings? settings, string node, EventTally tally) => new(settings, node, tally);
+
+    /// <summary>
+    /// Directs commands to the console. Until the first call, clients wait in the backlog: the protocol has no error status, so a tool
+    /// would take a refusal for statistics.
+    /// </summary>
+    public void Attach(NodeConsole console)
+    {
+        _source.Attach(console);
+        if (_listener is not null)
+            _accepting ??= Task.Run(() => AcceptAsync(_listener.Socket));
+    }
 
     public void Dispose()
     {

@@ -33,8 +33,11 @@ internal sealed class SocketUnderTest : IDisposable
         Path = System.IO.Path.Combine(_files.Folder, "ha.sock");
         _socket = StatsSocketServer.Start(Settings(Path) with { Level = level }, "h1", Tally);
         var guardian = _system.ActorOf(Props.Create(() => new Guardian(Commands, Events)));
-        _socket.Console = new NodeConsole(guardian, TimeSpan.FromSeconds(20), TestReloader.Create());
+        Console = new NodeConsole(guardian, TimeSpan.FromSeconds(20), TestReloader.Create());
+        _socket.Attach(Console);
     }
+
+    public NodeConsole Console { get; }
 
     public string Path { get; }
 

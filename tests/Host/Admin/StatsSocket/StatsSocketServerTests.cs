@@ -56,7 +56,7 @@ public sealed class StatsSocketServerTests : IDisposable
     }
 
     [Fact]
-    public void Node_that_is_not_in_service_yet_replies_with_an_error()
+    public void Client_waits_until_the_node_is_in_service()
     {
         using var files = new TempFiles();
         var path = Path.Combine(files.Folder, "early.sock");
@@ -64,8 +64,12 @@ public sealed class StatsSocketServerTests : IDisposable
         using var client = new Socket(AddressFamily.Unix, SocketType.Stream, 0);
         client.Connect(new UnixDomainSocketEndPoint(path));
         using var stream = new NetworkStream(client);
-        stream.Write("show info\n"u8);
-        Assert.Equal("This node is not in service yet.\n\n", ReadToEnd(stream));
+        stream.Write("show backend\n"u8);
+        Assert.False(client.Poll(TimeSpan.FromMilliseconds(200), SelectMode.SelectRead));
+
+        early.Attach(_node.Console);
+
+        Assert.Equal("# name\napp\n\n", ReadToEnd(stream));
     }
 
     [Fact]
