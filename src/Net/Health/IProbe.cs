@@ -72,7 +72,7 @@ public enum ProbeCode
     /// <summary>The server works but asks for no new sessions.</summary>
     L7OKC,
 
-    /// <summary>This host lacks a descriptor, port or memory for the connection. The server's state is unknown.</summary>
+    /// <summary>This host lacks a descriptor, port, memory or CPU time for the probe. The server's state is unknown.</summary>
     SOCKERR,
 
     /// <summary>The database works, but its replication role is not the one that the check requires. HAProxy has no such code.</summary>

@@ -268,9 +268,9 @@ public sealed class SpreadTests
         && site.Lab.Nodes.All(each =>
             shares.Contains($"{each.Name} ", StringComparison.Ordinal) && !shares.Contains($"{each.Name} 0", StringComparison.Ordinal));
 
-    /// <summary>Returns the nodes' recent log lines about VIPs.</summary>
-    private static string Diagnostics(SiteUnderTest site) => string.Join('\n', site.Lab.Nodes.SelectMany(node =>
-        File.ReadLines(node.Log).Where(line => line.Contains("ha/vips", StringComparison.Ordinal)).TakeLast(30).Prepend(node.Name)));
+    /// <summary>Returns the nodes' recent log lines.</summary>
+    private static string Diagnostics(SiteUnderTest site) =>
+        string.Join('\n', site.Lab.Nodes.SelectMany(node => File.ReadLines(node.Log).TakeLast(50).Prepend(node.Name)));
 
     private static string? LatestSlotLogLine(LabNode node) =>
         File.ReadLines(node.Log).LastOrDefault(line => line.Contains("slots per node", StringComparison.Ordinal));

@@ -51,6 +51,9 @@ public sealed class CheckScheduler : ICheckScheduler
     /// </summary>
     internal long UnchangedReportInterval => Math.Max(MinUnchangedReportInterval, _all.Count * UnchangedReportSpacing);
 
+    /// <summary>How long the probes of a check may all outlast their own timeout before that counts against the server.</summary>
+    internal TimeSpan MaxOverrun { get; init; } = TimeSpan.FromSeconds(10);
+
     internal ConnectSocketPool Sockets { get; }
 
     internal TimerWheel Wheel { get; }

@@ -4,8 +4,8 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Net.Health.Schedule;
 
 /// <summary>
-/// A check whose probes run as tasks on the thread pool. A probe that outlasts its timeout counts as failed, and the next probe starts only
-/// after the overdue one has ended.
+/// A check whose probes run as tasks on the thread pool. The result of a probe that outlasts its timeout is discarded, and the next probe
+/// starts only after the overdue one has ended.
 /// </summary>
 internal sealed class TaskCheck : ScheduledCheck
 {
@@ -18,6 +18,7 @@ internal sealed class TaskCheck : ScheduledCheck
     private readonly IProbe _probe;
     private readonly CancellationTokenSource _abort = new();
     private long _probeStartedAt = NotStarted;
+    private long? _overrunSince;    // null if the last probe ended in time
     private bool _isLate;
     private bool _isBusy;
     private int _attempt;
@@ -29,8 +30,8 @@ internal sealed class TaskCheck : ScheduledCheck
     {
         if (_isBusy)
         {
-            // The previous probe has timed out but is still running, so this probe cannot start and fails too.
-            FailWithTimeout();
+            // The previous probe has timed out but is still running, so this probe cannot start.
+            CompleteAsOverdue();
             return;
         }
 
@@ -45,7 +46,7 @@ internal sealed class TaskCheck : ScheduledCheck
         // Thread pool starvation is not the server's fault, so the timeout starts when the probe gets a thread.
         StartTimeoutAt(Math.Min(Volatile.Read(ref _probeStartedAt), Scheduler.Now));
         if (Deadline <= Scheduler.Now)
-            FailWithTimeout();
+            CompleteAsOverdue();
     }
 
     private void StartTimeoutAt(long begin)
@@ -54,9 +55,17 @@ internal sealed class TaskCheck : ScheduledCheck
         WaitForDeadline();
     }
 
-    private void FailWithTimeout()
+    private void CompleteAsOverdue()
     {
         _isLate = true;
+        _overrunSince ??= Scheduler.Now;
+        // A probe of a silent server ends itself. If it has not even done that, this process got no time to read a response either.
+        if (_probe is not ProgramProbe && Scheduler.Now - _overrunSince < Scheduler.MaxOverrun.TotalMilliseconds)
+        {
+            CompleteProbe(ProbeCode.SOCKERR, "this node was too busy to complete the probe");
+            return;
+        }
+
         var code = _probe is ProgramProbe ? ProbeCode.PROCTOUT : ProbeCode.L7TOUT;
         CompleteProbe(code, $"timed out after {ProbeTimeout.TotalMilliseconds:0} ms", LateResponse.Awaited);
     }
@@ -79,7 +88,9 @@ internal sealed class TaskCheck : ScheduledCheck
         if (attempt != _attempt)
             return;
         _isBusy = false;
-        if (IsRunning && !_isLate)
-            CompleteProbe(result);
+        if (!IsRunning || _isLate)
+            return;
+        _overrunSince = null;
+        CompleteProbe(result);
     }
 }

@@ -92,13 +92,27 @@ public sealed class CheckSchedulerTests : IDisposable
     }
 
     [Fact]
-    public void Slow_probe_counts_as_failed_and_probes_never_overlap()
+    public void Probe_that_gets_no_time_to_run_does_not_count_against_the_server()
     {
+        using var scheduler = new CheckScheduler { MaxOverrun = TimeSpan.FromHours(1) };
         using var probes = new Probes { IsHeld = true };
-        using var check = Start(Slow with { Timeout = Milliseconds(100) }, probes);
+        using var check = scheduler.Start(Quick, probes, Immediately with { Counter = new HealthCounter(Up, 0) }, _reports.Add);
 
-        var first = NextReport();
-        Assert.Equal((Starting, ProbeCode.L7TOUT), (first.State, first.Last.Code));
+        Assert.True(SpinWait.SpinUntil(() => scheduler.Probes > Quick.Fall, TestTimeout));
+
+        Assert.Equal([(Up, ProbeCode.SOCKERR)], _reports.Select(report => (report.State, report.Last.Code)).Distinct());
+    }
+
+    [Fact]
+    public void Probe_that_stays_overdue_counts_as_failed_and_probes_never_overlap()
+    {
+        using var scheduler = new CheckScheduler { MaxOverrun = Milliseconds(1) };
+        using var probes = new Probes { IsHeld = true };
+        using var check = scheduler.Start(Slow with { Fall = 1000 }, probes, Immediately, _reports.Add);
+
+        Assert.Equal(ProbeCode.SOCKERR, NextReport().Last.Code);
+        var failure = NextReport();
+        Assert.Equal((Starting, ProbeCode.L7TOUT), (failure.State, failure.Last.Code));
         Assert.Equal(1, probes.Started);
         probes.IsHeld = false;
         Assert.Equal(Up, NextReport().State);
