@@ -8,7 +8,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en M
 # The analyzers take most of a build's time, so only ./ha format runs them.
 build_options=(-c Release -v minimal -tl:off -p:RunAnalyzers=false)
 # A rolling upgrade must work from this commit.
-previous_release=4379353b
+previous_release=e4fff1e1
 
 usage() {
     cat <<'TEXT'

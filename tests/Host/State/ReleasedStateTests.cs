@@ -38,6 +38,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.1")]
     [InlineData("0.2")]
     [InlineData("0.3")]
+    [InlineData("0.4")]
     public void Bans_are_kept(string release)
     {
         using var state = Open(release);
@@ -51,6 +52,8 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.2", "drain h3=drained", "pin v1=h2", "server app/s3=s3 10.93.0.22:8080", "server-state app/s1=maint")]
     [InlineData("0.3", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint",
         "server-state site-shop_test_admin/10_93_0_21_8080=drain")]
+    [InlineData("0.4", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint",
+        "server-state site-blog_test/10_93_0_23_8080=drain", "server-state site-wiki_test/10_93_0_23_8080=drain")]
     public void Operator_commands_and_servers_are_kept(string release, params string[] commands)
     {
         using var state = Open(release);
@@ -67,6 +70,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData("0.2")]
     [InlineData("0.3")]
+    [InlineData("0.4")]
     public void Acme_account_and_certificate_are_found_for_the_same_configuration(string release)
     {
         using var state = Open(release);
@@ -81,7 +85,8 @@ public sealed class ReleasedStateTests : IDisposable
 
         var certificate = table.Find<AcmeCertificate>(acme.Id)!;
         Assert.Equal(new(_certificate.ExportCertificatePem(), Key), certificate.Pem);
-        Assert.Equal(certificate.Stamp, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
+        // The node of 0.4 was stopped before it had replaced the entry of its first order.
+        Assert.Equal(release == "0.4" ? 0 : certificate.Stamp, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
         Assert.Equal(Key, table.Find<AcmeAccount>(acme.AccountId)!.Key);
         Assert.Contains("/my-account/", table.Find<AcmeAccount>(acme.AccountId)!.Url);
     }
@@ -89,6 +94,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData("0.2", "ca0a6d6721d0", "e76581cc39d1")]
     [InlineData("0.3", "c887b0dfa401", "c265c669877f")]
+    [InlineData("0.4", "099a126f04f9", "76dbbc1b8377")]
     public void Revisions_have_an_ancestry_and_load_with_their_files(string release, string first, string second)
     {
         using var state = Open(release);
@@ -106,6 +112,28 @@ public sealed class ReleasedStateTests : IDisposable
             [("first", first, "", first), ("second", second, first, first)],
             store.History.Revisions.Select(each => (each.Comment, each.Id, each.Parent, each.Site)));
         Assert.NotNull(store.Unpack(store.History.Previous!.Bundle));
+    }
+
+    [Theory]
+    [InlineData("0.4")]
+    public void Members_are_kept(string release)
+    {
+        using var state = Open(release);
+
+        var list = new MemberFormat().Decode(File.ReadAllBytes($"{_files.Folder}/members.json"));
+
+        Assert.Equal(["h1 10.93.0.11:4053", "h2 10.93.0.12:4053"], list.Members.Select(member => $"{member.Name} {member.Endpoint}"));
+    }
+
+    [Theory]
+    [InlineData("0.4")]
+    public void Stale_primaries_are_kept(string release)
+    {
+        using var state = Open(release);
+
+        var stale = Assert.Single(new StalePrimaryFormat().Decode(File.ReadAllBytes($"{_files.Folder}/primaries.json")));
+
+        Assert.Equal(("db", "10_93_0_21_6379", "10_93_0_22_6379"), (stale.Backend, stale.Server, stale.Successor));
     }
 
     private StoredState Open(string release)
