@@ -89,10 +89,12 @@ internal static class CheckCommand
 
     private static void ReportChanges(ConfigResult result, string? since, TextWriter errors)
     {
-        if (since != ReleaseChanges.Previous)
+        if (!ReleaseChanges.Releases.Contains(since))
             return;
+        if (since != ReleaseChanges.Previous)
+            errors.WriteLine($"warning: upgrade all nodes to {ReleaseChanges.Previous} first; its check names the changes since {since}");
         foreach (var change in new ReleaseChanges(result).Describe())
-            errors.WriteLine($"changed since {since}: {change}");
+            errors.WriteLine($"changed since {ReleaseChanges.Previous}: {change}");
         errors.WriteLine($"note: CHANGELOG.md lists all changes since {since}, including those of commands, status and logs");
     }
 

@@ -128,7 +128,7 @@ internal static class HostCommands
         var since = new Option<string>("--since")
         {
             Description = "List the changes since this release that affect the file. This is the default while its node runs that release.",
-        }.AcceptOnlyFromAmong(ReleaseChanges.Previous);
+        }.AcceptOnlyFromAmong(ReleaseChanges.Releases);
         var file = new Argument<string?>("FILE") { Description = "The same as --config FILE.", Arity = ArgumentArity.ZeroOrOne };
         var check = CreateCommand("check", "Validates a configuration and reports all errors.", (config, parsed) => parsed.GetValue(offline)
             ? CheckCommand.RunOffline(parsed.GetValue(file) ?? config, output, errors, parsed.GetValue(since))

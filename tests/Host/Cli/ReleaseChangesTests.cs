@@ -16,31 +16,26 @@ public sealed class ReleaseChangesTests
     private const string Vip = "ha.vips.web.addresses = [\"10.9.0.100/24\"]\n";
 
     [Theory]
-    [InlineData(Site + "paths.\"/files\".root = /tmp", "shop: files are read as www-data")]
-    [InlineData(Site + "allow += \"10.0.0.0/8\"", "node.conf:5: += extends")]
-    [InlineData(Site + "paths.\"/admin\".allow = [\"10.0.0.0/8\"]", "shop: the guards of a path")]
-    [InlineData(Site + "paths.\"/app\" { root = /tmp, strip-prefix = on }", "shop: an allow rule")]
-    [InlineData(Site + "aliases = []", "frontend sites-http: sites also listen on IPv6")]
-    [InlineData(Site + "aliases = []", "shop: a failed GET")]
-    [InlineData("ha.backends.db.check { type = redis, role = primary }", "backend db: writes follow")]
-    [InlineData("ha.backends.db.check { inter = 2s, timeout = 5s }", "backend db: a check may wait")]
-    [InlineData(Vip + "ha.vips.web.requires = [db]", "VIP web: connections are reset")]
+    [InlineData(Site + "forward-auth = \"http://sso.test/\"", "shop: the login service gets")]
     public void Change_is_named_with_what_it_affects(string setting, string message)
     {
-        Assert.Contains(message, Check(Plain + setting, "--since", "0.3"));
+        Assert.Contains(message, Check(Plain + setting, "--since", "0.4"));
         Assert.DoesNotContain("changed", Check(Plain + setting));
     }
 
     [Fact]
     public void Unaffected_file_gets_only_the_pointer_to_the_changelog() =>
-        Assert.Contains("CHANGELOG.md", Assert.Single(Check(Plain, "--since", "0.3").Split('\n'), line => line.Contains("since 0.3")));
+        Assert.Contains("CHANGELOG.md", Assert.Single(Check(Plain, "--since", "0.4").Split('\n'), line => line.Contains("since 0.4")));
+
+    [Fact]
+    public void Older_release_is_sent_to_the_previous_one() => Assert.Contains("to 0.4 first", Check(Plain, "--since", "0.3"));
 
     [Fact]
     public void Many_sites_are_counted()
     {
-        var sites = Enumerable.Range(1, 9).Select(number => $"ha.sites.s{number} {{ https = off, root = /tmp }}\n");
+        var sites = Enumerable.Range(1, 9).Select(number => $"ha.sites.s{number} {{ https = off, to = \"10.9.0.6:80\" }}\n");
 
-        Assert.Contains("s1, s2, s3 and 6 more: files are read", Check(Plain + string.Concat(sites), "--since", "0.3"));
+        Assert.Contains("s1, s2, s3 and 6 more: servers no longer get", Check(Plain + string.Concat(sites), "--since", "0.4"));
     }
 
     private static string Check(string text, params string[] options)
