@@ -1,16 +1,18 @@
-using System.Diagnostics;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Scenarios;
 
-/// <summary>A step in which a web server freezes but still passes its TCP check, and no client gets an error.</summary>
+/// <summary>A step in which a web server freezes but still passes its TCP check, and new requests avoid it.</summary>
 internal static class FrozenServer
 {
     private const string Backend = "pages";
     private const int Port = 8080;
     private const int Requests = 60;
+
+    // Half of its share.
+    private const int MaxDelayed = Requests / 6;
 
     private static readonly TimeSpan RequestInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
@@ -29,10 +31,11 @@ internal static class FrozenServer
         });
 
         var server = LabNetwork.ListProcesses(host.Name).Single(IsWebServer);
+        List<Task<string?>> pending;
         LabNative.Signal(server, LabNative.SigStop);
         try
         {
-            SendRequests(reporter, address);
+            pending = SendRequests(address);
             reporter.Await(Timeout, "the server is named as a suspect, although its check passes", () =>
                 ReadRows(site, host).Any(row => row["suspect"] == "unresponsive" && row["state"] == "up"));
         }
@@ -41,7 +44,13 @@ internal static class FrozenServer
             LabNative.Signal(server, LabNative.SigContinue);
         }
 
-        reporter.Await(Timeout, "the server resumes, passes its trials and is trusted again", () =>
+        var hosts = Task.WhenAll(pending).GetAwaiter().GetResult();
+        var failed = hosts.Count(name => name is null);
+        var delayed = hosts.Count(name => name == host.Name);
+        reporter.Check(failed == 0, $"{failed} of {Requests} requests failed");
+        reporter.Check(delayed is > 0 and <= MaxDelayed, $"{delayed} had reached the server and waited for it; the others avoided it");
+        reporter.RecordMeasurement($"{failed} of {Requests} requests failed, {delayed} waited for the server");
+        reporter.Await(Timeout, "the server has resumed and is trusted again", () =>
             Enumerable.Range(0, 6).Select(_ => Fetch(address)).ToList().Contains(host.Name)
             && ReadRows(site, host).All(row => row["suspect"].Length == 0));
     }
@@ -56,26 +65,17 @@ internal static class FrozenServer
         reporter.Check(site.Nodes.All(node => node.Pbm("config", "reload").Status == 0), "a reload adds a backend with server-failover");
     }
 
-    private static void SendRequests(ScenarioReporter reporter, string address)
+    private static List<Task<string?>> SendRequests(string address)
     {
-        var pending = new List<Task<(string? Host, TimeSpan Time)>>();
+        var pending = new List<Task<string?>>();
         for (var i = 0; i < Requests; i++)
         {
-            var start = Stopwatch.GetTimestamp();
             pending.Add(Task.Factory.StartNew(
-                () => (Fetch(address), Stopwatch.GetElapsedTime(start)),
-                CancellationToken.None,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default));
+                () => Fetch(address), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
             Thread.Sleep(RequestInterval);
         }
 
-        var results = Task.WhenAll(pending).GetAwaiter().GetResult();
-        var failed = results.Count(result => result.Host is null);
-        var slow = results.Count(result => result.Time > TimeSpan.FromSeconds(1));
-        reporter.Check(failed == 0, $"{failed} of {Requests} requests failed");
-        reporter.Log($"{slow} took more than 1 s, the longest {results.Max(result => result.Time).TotalSeconds:0.0} s");
-        reporter.RecordMeasurement($"{failed} of {Requests} requests failed, {slow} took more than 1 s");
+        return pending;
     }
 
     /// <summary>Returns the machine whose server has responded, or null after an error.</summary>

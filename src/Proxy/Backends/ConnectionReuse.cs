@@ -9,14 +9,23 @@ namespace HaActors.Proxy.Backends;
 /// </summary>
 internal sealed class ConnectionReuse
 {
+    // Servers close idle connections after a second at the earliest, so a younger one does not close just as it is reused.
+    private const long RecentMilliseconds = 500;
+
     /// <summary>The connections of the client connection that sent the request.</summary>
     public PrivateConnections Private { get; set; } = new();
 
     /// <summary>True if the request has credentials that authenticate the server connection (NTLM, Negotiate).</summary>
     public bool AuthenticatesConnection { get; set; }
 
-    /// <summary>True if the request may safely be sent twice.</summary>
-    public bool IsRepeatable { get; set; }
+    /// <summary>True if the method is idempotent and the proxy has the whole request, so that <c>retry-on</c> applies.</summary>
+    public bool IsIdempotent { get; set; }
+
+    /// <summary>True if neither the proxy nor the client should send the request again after a stale connection.</summary>
+    public bool IsSentOnce { get; set; }
+
+    /// <summary>True if the proxy may send the request again after a stale connection.</summary>
+    public bool IsRepeatable => IsIdempotent && !IsSentOnce;
 
     /// <summary>True for the client's first request.</summary>
     public bool IsFirst { get; set; }
@@ -38,7 +47,8 @@ internal sealed class ConnectionReuse
             return pool.ServerClose || server.IsPrivate || AuthenticatesConnection ? null : server.OpenStream(user);
         if (pool.ServerClose || server.IsPrivate || (IsFirst && !IsRepeatable && pool.Reuse != HttpReuse.Always))
             return null;
-        while (server.Idle.TakeNewest() is { } idle)
+        var usedSince = IsSentOnce && pool.Reuse != HttpReuse.Always ? server.Backend.Loop.Now - RecentMilliseconds : long.MinValue;
+        while (server.Idle.TakeNewest(usedSince) is { } idle)
         {
             if (AttachAndCheckIdle(idle, user))
                 return idle;

@@ -19,8 +19,8 @@ namespace HaActors.Proxy.Backends;
 /// <list type="bullet">
 /// <item>None, on AcquireServer: Connecting; Open if a connection is reused; Queued if all servers are full.</item>
 /// <item>Queued, on a free slot: as for AcquireServer.</item>
-/// <item>Connecting, once connected: Open.</item>
-/// <item>Connecting, on error or timeout: as for AcquireServer with another server, or Pausing before retrying the same one.</item>
+/// <item>Connecting, once connected: Open, or first Settling if the server may be restarting.</item>
+/// <item>Connecting, Settling or Open, on TryAgain: as for AcquireServer, or Pausing before retrying the same server.</item>
 /// <item>Pausing, on the timer: Connecting.</item>
 /// <item>With server-failover, when no server is left to try: Holding. Holding, on the timer: as for AcquireServer.</item>
 /// <item>Any state, on Release or a successful TryRouteAgain: None.</item>
@@ -39,6 +39,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     private ushort _attempts;       // a small type, like other fields, to reduce the memory of idle sessions
     private bool _isCounted;        // counted as a session of the server
     private bool _usesFailover;
+    private bool _wasRefused;       // a server has refused a stream of this request
     private SessionOutcome _lastFailure;    // reported if server-failover finds no other server
 
     public IExchangeClient Session => session;
@@ -75,6 +76,9 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
 
     /// <summary>True if the request has reached a server before this attempt, and was sent again without <c>retry-on</c>.</summary>
     public bool IsResent { get; private set; }
+
+    /// <summary>The attempts that count against <c>retries</c>, including the current one if it reuses a connection.</summary>
+    public int Attempts => _attempts + (Connection is { Uses: > 0 } ? 1 : 0);
 
     /// <summary>True while the exchange waits for a server, and has none of its own.</summary>
     public bool IsWaiting => State is ExchangeState.Queued or ExchangeState.Holding;
@@ -113,7 +117,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     {
         Hash = hash;
         _attempts = 0;
-        IsResent = false;
+        IsResent = _wasRefused = false;
         _tried?.Clear();
         bound ??= reuse?.Private.FindPinnedServer(Backend!) ?? _stick?.Server;
         _usesFailover = Backend!.FailoverPolicy is not null;
@@ -158,11 +162,11 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     {
         try
         {
-            // The slots of a frozen server become free as its requests move away. A sticky client must take the slot: it could select the
+            // The slots of a frozen server become free as its clients give up. A sticky client must take the slot: it could select the
             // same server again, and two such clients would pass the slot to each other for ever.
             if (Failover is { IsSticky: false }
                 && server.Record.Fault == ServerFault.Unresponsive
-                && Backend!.FindTrustedServer(server, Tried) is not null)
+                && Backend!.HasTrustedServer(server, Tried))
             {
                 server.ReleaseSlot();
                 SelectWithFailover();
@@ -196,52 +200,67 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
             RetryAfterPause(Server!);
         else if (State == ExchangeState.Holding)
             SelectWithFailover();
+        else if (State == ExchangeState.Settling)
+            Open(connectTime: -1);
         else if (_connectingSince + this.ConnectTimeout() - Loop.Now is > 0 and var left && !HasBetterServer())
             SetTimer(left);
         else
-            RetryOrFail(SessionOutcome.ConnectTimeout);
+            OnConnectFailed(SessionOutcome.ConnectTimeout);
         owner.Process();
     }
 
-    /// <summary>Opens a new connection after the server has refused a request without processing it.</summary>
-    public void Reconnect()
+    /// <summary>Starts the next attempt, if <see cref="RetryPolicy"/> allows one. Otherwise it changes nothing and returns false.</summary>
+    /// <param name="outcome">Reported if there is no server for the next attempt.</param>
+    /// <param name="status">Only for <see cref="AttemptFailure.Status"/>.</param>
+    public bool TryAgain(AttemptFailure failure, SessionOutcome outcome, int status = 0)
     {
+        var next = RetryPolicy.Decide(this, Backend!, failure, status);
+        if (next == NextAttempt.None)
+            return false;
+        if (failure != AttemptFailure.NotConnected)
+            owner.Rewind();
+        if (next is NextAttempt.Elsewhere or NextAttempt.SameServer)
+            _attempts = (ushort)Attempts;
+        else
+            IsResent |= failure is not (AttemptFailure.NotConnected or AttemptFailure.Refused);
         CloseConnection();
-        Connect(Server, SessionOutcome.NoServer, forceNew: true);
+        var failed = Server!;
+        switch (next)
+        {
+            case NextAttempt.Reconnect:
+                if (failure == AttemptFailure.Closed)
+                    CountRetry(failed, isElsewhere: false);
+                Connect(failed, outcome, forceNew: true);
+                break;
+            case NextAttempt.FailOver:
+                ReleaseSlot();
+                (_tried ??= []).Add(failed);
+                _lastFailure = outcome;
+                SelectWithFailover();
+                break;
+            case NextAttempt.Elsewhere:
+                Redispatch(failed, outcome);
+                break;
+            default:
+                Pause(failed, outcome);
+                break;
+        }
+
+        return true;
     }
 
-    /// <summary>
-    /// Opens a new connection after a reused one has closed. The request may have crashed the server, so this is allowed only while
-    /// <see cref="IsResent"/> is false.
-    /// </summary>
-    public void ResendAfterStaleConnection()
+    /// <summary>Handles a stream that the server has refused. The first refusal is routine; later ones are failures to connect.</summary>
+    public void OnStreamRefused()
     {
-        IsResent = true;
-        Reconnect();
-    }
+        if (_wasRefused)
+        {
+            owner.Rewind();
+            OnConnectFailed(SessionOutcome.ConnectFailed);
+            return;
+        }
 
-    /// <summary>Abandons the open connection for the second attempt that <see cref="Failover"/> has allowed.</summary>
-    public void Repeat()
-    {
-        IsResent = true;
-        _lastFailure = SessionOutcome.NoServer;
-        CloseConnection();
-        ReleaseSlot();
-        // A sticky client stays if its server has merely closed the connection.
-        if (_failover!.HasAlternative() && (!_failover.IsSticky || Server!.Record.Fault == ServerFault.Unresponsive))
-            (_tried ??= []).Add(Server!);
-        SelectWithFailover();
-    }
-
-    /// <summary>True if the request on the open connection may safely be sent again, and the retries are not used up.</summary>
-    public bool CanRetryRequest => reuse!.IsRepeatable && RequestAttempts <= Backend!.Settings.Balancing.Retries;
-
-    /// <summary>Abandons the open connection and makes the next attempt. Requires <see cref="CanRetryRequest"/>.</summary>
-    public void RetryRequest(SessionOutcome outcome)
-    {
-        _attempts = (ushort)RequestAttempts;
-        CloseConnection();
-        StartNextAttempt(Server!, outcome);
+        _wasRefused = true;
+        TryAgain(AttemptFailure.Refused, SessionOutcome.NoServer);
     }
 
     /// <summary>Counts bytes from and to the client.</summary>
@@ -292,13 +311,14 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         return true;
     }
 
-    // The number of attempts made to get a response. Unlike <c>_attempts</c>, which counts only new connections, it also counts an attempt
-    // on a reused connection.
-    private int RequestAttempts => _attempts + (Connection!.Uses > 0 ? 1 : 0);
-
     private EventLoop Loop { get; } = session.Client.Loop;
 
     private ReadOnlySpan<LoopServer> Tried => CollectionsMarshal.AsSpan(_tried);
+
+    // A TLS handshake already shows that the application runs.
+    private bool MustSettle =>
+        reuse is not null && Failover is { RetriesConnections: true } && Server is { Tls: null } server
+        && (server.Record.MayBeRestarting || Connection is { HungUp: true });
 
     /// <summary>Connects to the best server that has not been tried, holds the exchange if there is none, or fails.</summary>
     private void SelectWithFailover()
@@ -332,7 +352,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     private bool HasBetterServer() =>
         _usesFailover
         && (!Server!.InPool
-            || Backend!.FindTrustedServer(Server, Tried) is not null
+            || Backend!.HasTrustedServer(Server, Tried)
             || (Server.Record.Fault == ServerFault.Unreachable && Backend.FindSpare(Tried) is not null));
 
     private void CountRetry(LoopServer failed, bool isElsewhere)
@@ -375,8 +395,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         if (Connection is not null)
         {
             server.CountReuse();
-            _connectingSince = -1;
-            ContinueConnect(ConnectResult.Connected);
+            Open(connectTime: -1);
             return;
         }
 
@@ -401,42 +420,53 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     {
         switch (result)
         {
+            case ConnectResult.Connected when MustSettle:
+                State = ExchangeState.Settling;
+                // The last packet of the handshake would otherwise wait for the request.
+                Connection!.QuickAck();
+                SetTimer(RequestFailover.SettleMilliseconds);
+                break;
             case ConnectResult.Connected:
-                if (reuse is { AuthenticatesConnection: true })
-                    Connection!.PinToClient();
-                if (reuse is not null && Server!.UsesHttp2 && !Connection!.IsStream)
-                    Connection = Connection.StartHttp2(this);
-                State = ExchangeState.Open;
-                Search.Connected = Connection!.LastActive = Loop.Now;
-                Loop.Wheel.Cancel(this);
-                if (HasSlot && !_isCounted)
-                {
-                    _isCounted = true;
-                    Server!.CountSession(Loop.Now);
-                    Server.CountBytes(_earlyBytes, 0);
-                }
-
-                _stick?.RecordServer(Server!);
-                Failover?.OnConnected(Server!, _connectingSince < 0 ? -1 : Loop.Now - _connectingSince);
-                owner.OnConnected();
+                Open(Loop.Now - _connectingSince);
                 break;
             case ConnectResult.Refused:
-                RetryOrFail(SessionOutcome.ConnectFailed);
+                OnConnectFailed(SessionOutcome.ConnectFailed);
                 break;
             case ConnectResult.HandshakeFailed:
-                RetryOrFail(SessionOutcome.ServerHandshakeFailed);
+                OnConnectFailed(SessionOutcome.ServerHandshakeFailed);
                 break;
             case ConnectResult.NoResources:
                 Fail(SessionOutcome.NoResources);
                 break;
             case ConnectResult.NoPort:
-                RetryOrFail(SessionOutcome.NoResources);
+                OnConnectFailed(SessionOutcome.NoResources);
                 break;
         }
     }
 
-    /// <summary>Handles a failed attempt: tries another server, retries the same one after a pause, or fails.</summary>
-    private void RetryOrFail(SessionOutcome outcome)
+    /// <param name="connectTime">Negative if it was not measured.</param>
+    private void Open(long connectTime)
+    {
+        if (reuse is { AuthenticatesConnection: true })
+            Connection!.PinToClient();
+        if (reuse is not null && Server!.UsesHttp2 && !Connection!.IsStream)
+            Connection = Connection.StartHttp2(this);
+        State = ExchangeState.Open;
+        Search.Connected = Connection!.LastActive = Loop.Now;
+        Loop.Wheel.Cancel(this);
+        if (HasSlot && !_isCounted)
+        {
+            _isCounted = true;
+            Server!.CountSession(Loop.Now);
+            Server.CountBytes(_earlyBytes, 0);
+        }
+
+        _stick?.RecordServer(Server!);
+        Failover?.OnConnected(Server!, connectTime);
+        owner.OnConnected();
+    }
+
+    private void OnConnectFailed(SessionOutcome outcome)
     {
         var failed = Server!;
         CloseConnection();
@@ -457,42 +487,29 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
             Failover?.OnConnectFailed(failed);
         }
 
-        if (Failover is not { RetriesConnections: true })
-        {
-            StartNextAttempt(failed, outcome);
-            return;
-        }
-
-        ReleaseSlot();
-        (_tried ??= []).Add(failed);
-        _lastFailure = outcome;
-        SelectWithFailover();
+        if (!TryAgain(AttemptFailure.NotConnected, outcome))
+            Fail(outcome);
     }
 
-    private void StartNextAttempt(LoopServer failed, SessionOutcome outcome)
+    private void Redispatch(LoopServer failed, SessionOutcome outcome)
     {
-        var next = Backend!.Settings.Balancing.NextAttemptAfter(_attempts);
-        if (next == NextAttempt.None)
+        ReleaseSlot();
+        var avoided = AvoidServer(failed);
+        var other = Backend!.TryAcquireSlot(Hash, avoided, null, out var wanted) ?? Backend.EnqueueOrAcquire(this, avoided, wanted);
+        if (ReferenceEquals(other, failed))
         {
-            Fail(outcome);
+            HasSlot = true;
+            Pause(failed, outcome);
             return;
         }
-        else if (next == NextAttempt.Elsewhere)
-        {
-            ReleaseSlot();
-            var avoided = AvoidServer(failed);
-            var other = Backend.TryAcquireSlot(Hash, avoided, null, out var wanted) ?? Backend.EnqueueOrAcquire(this, avoided, wanted);
-            if (!ReferenceEquals(other, failed))
-            {
-                if (other is not null)
-                    CountRetry(failed, isElsewhere: true);
-                Connect(other, outcome);
-                return;
-            }
 
-            HasSlot = true;
-        }
+        if (other is not null)
+            CountRetry(failed, isElsewhere: true);
+        Connect(other, outcome);
+    }
 
+    private void Pause(LoopServer failed, SessionOutcome outcome)
+    {
         State = ExchangeState.Pausing;
         CountRetry(failed, isElsewhere: false);
         SetTimer(RetryPolicy.PauseAfter(outcome, this.ConnectTimeout()));
@@ -504,7 +521,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         _tried ??= [];
         _tried.Remove(failed);
         _tried.Add(failed);
-        if (_usesFailover && Backend!.FindTrustedServer(failed, Tried) is not null)
+        if (_usesFailover && Backend!.HasTrustedServer(failed, Tried))
             AvoidSuspects(_tried);
         _tried.RemoveAll(static server => !server.AcceptsNewSessions);
         if (_tried.Count > 0 && _tried.Count == Backend!.ServerCount)

@@ -18,6 +18,12 @@ internal enum ExchangeState : byte
     /// <summary>Connecting to the server, including the TLS handshake.</summary>
     Connecting,
 
+    /// <summary>
+    /// Connected to a server that may be restarting, with the request still unsent. A port forwarder such as Docker's accepts connections
+    /// and closes them until the application listens. Such a close counts as a refusal.
+    /// </summary>
+    Settling,
+
     /// <summary>The owner may use the server connection.</summary>
     Open,
 }
@@ -49,6 +55,11 @@ internal interface IExchangeOwner
     /// Called when the server connection is ready, so the owner can send its initial data. A call of <see cref="Process"/> follows.
     /// </summary>
     void OnConnected();
+
+    /// <summary>Called before an open connection is given up for another attempt. The owner must schedule its own processing.</summary>
+    void Rewind()
+    {
+    }
 
     /// <summary>
     /// Makes as much progress as possible. Called when the exchange advances or fails, or its server connection has an event.

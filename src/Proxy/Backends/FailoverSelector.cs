@@ -5,8 +5,9 @@ using HaActors.Proxy.Backends.Failover;
 namespace HaActors.Proxy.Backends;
 
 /// <summary>
-/// Selects servers for a backend with <c>server-failover</c>. The order is: trusted servers, suspects that respond, unreachable ones,
-/// backups, servers that may have restarted since their check, and unresponsive ones. Used only on the loop's thread.
+/// Selects servers for a backend with <c>server-failover</c>. A request goes to the server that it is bound to or whose turn it is, or to
+/// a substitute. After that, the order is: trusted servers, suspects that respond, unreachable ones, backups, servers that may have
+/// restarted since their check, and unresponsive ones. Used only on the loop's thread.
 /// </summary>
 internal sealed class FailoverSelector(LoopBackend backend)
 {
@@ -18,7 +19,7 @@ internal sealed class FailoverSelector(LoopBackend backend)
 
     /// <summary>Acquires a slot, or queues the exchange for one.</summary>
     /// <param name="tried">The servers that have failed since the request was last held.</param>
-    /// <param name="mustWait">True if there is a server, but the request has to wait for it to respond again.</param>
+    /// <param name="mustWait">True during an outage, if another request has just tried the servers.</param>
     /// <returns>Null if the exchange is queued, must wait or has no server left.</returns>
     public LoopServer? Select(Exchange exchange, RequestFailover request, ReadOnlySpan<LoopServer> tried, out bool mustWait)
     {
@@ -31,47 +32,64 @@ internal sealed class FailoverSelector(LoopBackend backend)
             return null;
         }
 
-        if (tried.IsEmpty && request.IsSticky && FindHome(exchange, request) is { } home)
+        if (tried.IsEmpty && request.Bound is { InPool: true } bound)
+            return Acquire(exchange, [], bound);
+        if (tried.IsEmpty && backend.ServerCount > 0)
         {
-            if (home.Record.Fault != ServerFault.Unresponsive)
-                return Acquire(exchange, [], home);
-            // A short pause must not end the client's session, and a request that has not been sent cannot be lost.
-            if (now - home.Record.SilentSince < FailoverPolicy.LongSilenceMilliseconds)
-            {
-                mustWait = request.CanHold;
-                return mustWait ? null : Acquire(exchange, [], home);
-            }
-        }
-        else if (tried.IsEmpty && !policy.HasSuspects && backend.ServerCount > 0)
-        {
-            var next = Acquire(exchange, [], null);
-            if (next is null || request.IsSticky || !policy.IsStalled(next.Record, now))
-                return next;
-            next.ReleaseSlot();
+            if (request.IsSticky)
+                return Acquire(exchange, [], null);
+            if (TryAcquireInTurn(exchange, request) is { } server)
+                return server;
         }
 
         return tried.Length < MaxAttempts ? SelectByRank(exchange, request, tried) : null;
     }
 
-    private LoopServer? FindHome(Exchange exchange, RequestFailover request)
+    /// <summary>Returns null if the servers are full, or if it is the turn of a suspect that has no substitute.</summary>
+    private LoopServer? TryAcquireInTurn(Exchange exchange, RequestFailover request)
     {
-        if (request.Bound is { } bound)
-            return bound.InPool ? bound : null;
-        return request.Policy.HasSuspects ? backend.FindByHash(exchange.Hash) : null;
+        if (backend.TryAcquireSlot(exchange.Hash, [], null, out _) is not { } next)
+            return null;
+        var now = backend.Loop.Now;
+        var isPreferred = request.Policy.RankOf(next.Record, request.TrialUse, now) == ServerRank.Preferred;
+        var isDoubtful = !isPreferred || next.Record.Silence.HasBacklog(next.OpenSessions - 1, now);
+        var chosen = isDoubtful ? TryAcquireSubstitute(exchange, next, needsLessLoad: isPreferred) : null;
+        if (chosen is null && (isPreferred || next.Record.Fault == ServerFault.None))
+            chosen = next;
+        else
+            next.ReleaseSlot();
+        if (chosen is not null)
+            request.Policy.OnSelected(chosen.Record, request.TrialUse, now);
+        return chosen;
+    }
+
+    /// <param name="needsLessLoad">True to accept only a server with less than half the load, so that long polls stay balanced.</param>
+    private LoopServer? TryAcquireSubstitute(Exchange exchange, LoopServer skipped, bool needsLessLoad)
+    {
+        _avoided.Clear();
+        foreach (var server in backend.ActiveServers)
+        {
+            var hasLessLoad = 2 * (server.OpenSessions + 1) * skipped.Weight < skipped.OpenSessions * server.Weight;
+            if (server == skipped || !FailoverPolicy.CanSubstitute(server.Record) || (needsLessLoad && !hasLessLoad))
+                _avoided.Add(server);
+        }
+
+        return _avoided.Count < backend.ServerCount
+            ? backend.TryAcquireSlot(exchange.Hash, CollectionsMarshal.AsSpan(_avoided), null, out _)
+            : null;
     }
 
     private LoopServer? SelectByRank(Exchange exchange, RequestFailover request, ReadOnlySpan<LoopServer> tried)
     {
         var policy = request.Policy;
-        var use = tried.IsEmpty && !exchange.IsResent ? request.TrialUse : TrialUse.Never;
-        for (var rank = ServerRank.Preferred; rank < ServerRank.Unresponsive && tried.Length < MaxRegularAttempts; rank++)
+        var use = tried.IsEmpty ? request.TrialUse : TrialUse.Never;
+        // A first attempt that finds all servers full waits for any trusted one, because a full server is often silent.
+        var best = tried.IsEmpty ? ServerRank.Silent : ServerRank.Preferred;
+        for (var rank = best; rank < ServerRank.Unresponsive && tried.Length < MaxRegularAttempts; rank++)
         {
             if (!AvoidWorseThan(rank, policy, use, tried))
                 continue;
-            var avoided = CollectionsMarshal.AsSpan(_avoided);
-            var server = backend.TryAcquireSlot(exchange.Hash, avoided, null, out var wanted)
-                ?? (wanted is null ? TryAcquireSlowServer(tried) : null)
-                ?? backend.EnqueueOrAcquire(exchange, avoided, wanted);
+            var server = Acquire(exchange, CollectionsMarshal.AsSpan(_avoided), null);
             if (server is not null)
                 policy.OnSelected(server.Record, use, backend.Loop.Now);
             return server;
@@ -103,18 +121,6 @@ internal sealed class FailoverSelector(LoopBackend backend)
         }
 
         return _avoided.Count < backend.ServerCount;
-    }
-
-    // While the better servers are at their maxconn, a slow server is better than the queue.
-    private LoopServer? TryAcquireSlowServer(ReadOnlySpan<LoopServer> tried)
-    {
-        foreach (var server in _avoided)
-        {
-            if (server.Record.Fault is ServerFault.Slow or ServerFault.None && !tried.Contains(server) && server.TryAcquireSlot())
-                return server;
-        }
-
-        return null;
     }
 
     private LoopServer? Acquire(Exchange exchange, ReadOnlySpan<LoopServer> avoided, LoopServer? only) =>

@@ -20,10 +20,10 @@ internal sealed class IdleConnectionPool(LoopBackend backend) : WheelTimer
             backend.Loop.Wheel.Set(this, ExpiryOf(connection));
     }
 
-    /// <summary>Removes the newest connection. Returns null if the pool is empty.</summary>
-    public ServerConnection? TakeNewest()
+    /// <summary>Removes the newest connection. Returns null if none has been used since the given loop time.</summary>
+    public ServerConnection? TakeNewest(long usedSince = long.MinValue)
     {
-        if (_all.Last is not { } newest)
+        if (_all.Last is not { } newest || newest.Value.LastActive < usedSince)
             return null;
         Remove(newest.Value);
         return newest.Value;

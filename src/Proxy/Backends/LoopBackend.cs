@@ -171,25 +171,16 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         return null;
     }
 
-    /// <summary>The server that a hashing algorithm selects, or null if there is none.</summary>
-    public LoopServer? FindByHash(ulong hash) => (LoopServer?)_balancer?.Pick(hash, []);
-
-    /// <summary>Returns a server that accepts new sessions and is not a suspect, or null.</summary>
-    public LoopServer? FindTrustedServer(LoopServer except, ReadOnlySpan<LoopServer> tried)
+    /// <summary>True if another server accepts new sessions and is not a suspect.</summary>
+    public bool HasTrustedServer(LoopServer except, ReadOnlySpan<LoopServer> tried)
     {
-        LoopServer? best = null;
         foreach (var server in ActiveServers)
         {
-            if (server == except || server.Record.Fault != ServerFault.None || tried.Contains(server))
-                continue;
-            // A server with unanswered requests may be about to become a suspect too.
-            if (server.Record.Unanswered == 0)
-                return server;
-            if (best is null || server.Record.RespondedAt > best.Record.RespondedAt)
-                best = server;
+            if (server != except && server.Record.Fault == ServerFault.None && !tried.Contains(server))
+                return true;
         }
 
-        return best;
+        return false;
     }
 
     /// <summary>Returns the server that stands in while no regular one accepts connections, or null.</summary>

@@ -7,30 +7,27 @@ using HaActors.Proxy.Core;
 namespace HaActors.Proxy.Backends;
 
 /// <summary>
-/// Applies a backend's <see cref="FailoverPolicy"/> to one <see cref="Exchange"/>: reports its results, and decides whether it is held or
-/// gets a second attempt. Reused for successive requests. Used only on the loop's thread.
+/// Applies a backend's <see cref="FailoverPolicy"/> to one <see cref="Exchange"/>: reports its results, and keeps its limits for holding
+/// and for a second attempt. Reused for successive requests. Used only on the loop's thread.
 /// </summary>
 internal sealed class RequestFailover(Exchange exchange)
 {
     /// <summary>The time between the attempts of a request that is held.</summary>
     public const long HoldIntervalMilliseconds = 250;
 
+    /// <summary>How long an exchange is <see cref="ExchangeState.Settling"/>.</summary>
+    public const long SettleMilliseconds = 100;
+
     private const long MaxHoldMilliseconds = 10_000;
 
     // As long as the default retries of a refused connection take.
     private const long BriefHoldMilliseconds = 3 * RetryPolicy.PauseMilliseconds;
 
-    // An overdue request checks this often for evidence that is about to arrive.
-    private const long QuickCheckMilliseconds = 50;
-
     private FailoverSettings _settings = null!;
     private RequestTraits _traits;
     private Attempt _attempt;
     private Attempt? _repeated;     // the first attempt, while the second one counts against the budget
-    private ServerFault _repeatCause;
     private long _beganAt;
-    private bool _isOverdue;
-    private bool _wasHeld;
 
     public FailoverPolicy Policy { get; private set; } = null!;
 
@@ -43,9 +40,16 @@ internal sealed class RequestFailover(Exchange exchange)
     /// <summary>True if failed connection attempts are retried by this class's rules instead of <c>retries</c>.</summary>
     public bool RetriesConnections => _settings.RetriesConnections;
 
-    public TrialUse TrialUse => CanRepeat ? TrialUse.Safe : TrialUse.Unsafe;
+    public bool WasHeld { get; private set; }
 
-    /// <summary>The loop time at which to call <see cref="CheckOverdue"/>, while there is no response.</summary>
+    public TrialUse TrialUse => _traits.IsSafe switch
+    {
+        _ when exchange.IsResent => TrialUse.Never,
+        true => TrialUse.Safe,
+        false => TrialUse.Unsafe,
+    };
+
+    /// <summary>The loop time at which to call <see cref="TryBeginProbe"/>, while there is no response.</summary>
     public long NextCheck { get; private set; }
 
     /// <summary>True if the request may wait for a server to return.</summary>
@@ -67,8 +71,6 @@ internal sealed class RequestFailover(Exchange exchange)
         }
     }
 
-    private bool CanRepeat => _traits.IsSafe && _settings.RepeatsRequests && !exchange.IsResent;
-
     private long Now => exchange.Backend!.Loop.Now;
 
     public void Begin(FailoverPolicy policy, LoopServer? bound, RequestTraits traits)
@@ -81,10 +83,10 @@ internal sealed class RequestFailover(Exchange exchange)
         _traits = traits;
         _repeated = null;
         _beganAt = Now;
-        _wasHeld = false;
+        WasHeld = false;
     }
 
-    public void OnHeld() => _wasHeld = true;
+    public void OnHeld() => WasHeld = true;
 
     /// <param name="duration">The time to connect; negative for a connection that is reused.</param>
     public void OnConnected(LoopServer server, long duration)
@@ -96,10 +98,9 @@ internal sealed class RequestFailover(Exchange exchange)
             return;
         }
 
-        FailoverPolicy.OnSent(server.Record, isAlone: server.Load.Open <= 1, Now);
+        Policy.OnSent(server.Record, Now);
         _attempt = new Attempt(server.Record, _traits.Class, Now);
-        _isOverdue = false;
-        NextCheck = Now + Policy.OverdueAfter;
+        NextCheck = Now + ServerSilence.OverdueMilliseconds;
     }
 
     public void OnConnectFailed(LoopServer server)
@@ -112,74 +113,47 @@ internal sealed class RequestFailover(Exchange exchange)
     public void OnUploadProgress()
     {
         _attempt = _attempt with { SentAt = Now };
-        NextCheck = Now + Policy.OverdueAfter;
+        NextCheck = Now + ServerSilence.OverdueMilliseconds;
     }
 
-    /// <summary>Handles the final head of a response. Returns true if the request must be sent again instead.</summary>
-    public bool OnResponse(int status)
+    /// <summary>Handles the final head of a response.</summary>
+    public void OnResponse(int status)
     {
-        // Another server would hardly do better with 501 or 505, and 504 says that the work has already taken too long.
-        if (status is 500 or 502 or 503)
+        if (FailoverPolicy.IsFailure(status))
         {
-            OnFailure(hasResponded: true);
-            return !IsSticky && HasAlternative() && TryBeginRepeat(ServerFault.Errors);
+            EndRepeat(hasSucceeded: false);
+            Policy.OnResponse(_attempt, status, Now);
+            return;
         }
 
-        if (status == 504)
-        {
-            OnFailure(hasResponded: true);
-            return false;
-        }
-
-        Policy.OnSuccess(_attempt, Now);
+        Policy.OnResponse(_attempt, status, Now);
         EndRepeat(hasSucceeded: true);
         CountIfSaved();
-        return false;
     }
 
-    /// <summary>Handles a connection that closed without a response. Returns true if the request must be sent again.</summary>
-    public bool OnClosed()
-    {
-        OnFailure(hasResponded: false);
-        return TryBeginRepeat(ServerFault.Errors);
-    }
-
-    public void OnFailure(bool hasResponded)
+    /// <summary>Handles an attempt that has ended without a valid response.</summary>
+    public void OnFailure()
     {
         EndRepeat(hasSucceeded: false);
-        Policy.OnFailure(_attempt, hasResponded, Now);
+        Policy.OnFailure(_attempt, Now);
     }
 
-    /// <summary>Handles a response that is overdue, and sets <see cref="NextCheck"/>.</summary>
-    public OverdueAction CheckOverdue()
+    /// <summary>Returns true if the caller must probe the server of this overdue request. Sets <see cref="NextCheck"/>.</summary>
+    public bool TryBeginProbe()
     {
-        var server = _attempt.Server;
-        if (!_isOverdue)
-            Policy.OnOverdue(_attempt, Now);
-        _isOverdue = true;
-        var action = OverdueAction.Wait;
-        if (CanRepeat && Policy.MayMove(_attempt, IsSticky, Now) && HasAlternative() && TryBeginRepeat(server.Fault))
-            action = OverdueAction.Repeat;
-        else if (Policy.TryBeginProbe(_attempt, Now))
-            action = OverdueAction.Probe;
-
-        // The interval grows with the wait, so that thousands of long polls cost little.
-        var waited = Now - _attempt.SentAt;
-        var expectsEvidence = CanRepeat && (server.IsBeingProbed || server.Fault != ServerFault.None);
-        NextCheck = Now + Math.Max(QuickCheckMilliseconds, waited / (expectsEvidence ? 32 : 2));
-        return action;
+        var silence = _attempt.Server.Silence;
+        var isNeeded = !silence.IsSilent && !silence.HasRespondedAfter(_attempt.SentAt) && exchange.Backend!.ServerCount > 1;
+        NextCheck = isNeeded ? Now + ServerSilence.OverdueMilliseconds : long.MaxValue;
+        return isNeeded && silence.TryBeginProbe(Now);
     }
 
-    /// <summary>True if a trusted server other than the current one accepts new sessions.</summary>
-    public bool HasAlternative() => exchange.Backend!.FindTrustedServer(except: exchange.Server!, []) is not null;
-
-    private bool TryBeginRepeat(ServerFault cause)
+    /// <summary>Takes the only second attempt of a safe request from the backend's budget.</summary>
+    public bool TryBeginRepeat()
     {
-        if (!CanRepeat || !Policy.TryBeginRepeat(_attempt, Now))
+        if (!_traits.IsSafe || !_settings.RepeatsRequests || exchange.IsResent || !Policy.TryBeginRepeat(_attempt, Now))
             return false;
         _repeated = _attempt;
-        _repeatCause = cause;
-        RecordFault(cause);
+        RecordFault(ServerFault.Errors);
         return true;
     }
 
@@ -188,7 +162,7 @@ internal sealed class RequestFailover(Exchange exchange)
         if (_repeated is not { } first)
             return;
         _repeated = null;
-        Policy.OnRepeatEnded(first, _repeatCause, _attempt.Server, hasSucceeded, Now);
+        Policy.OnRepeatEnded(first, _attempt.Server, hasSucceeded, Now);
     }
 
     private void RecordFault(ServerFault fault)
@@ -202,7 +176,7 @@ internal sealed class RequestFailover(Exchange exchange)
     // A request that was held while no server was usable counts for the server that it has waited for.
     private void CountIfSaved()
     {
-        if (_wasHeld)
+        if (WasHeld)
             RecordFault(ServerFault.Unreachable);
         exchange.Search.FailedServer?.Counters.Add(ServerCounter.Saved, 1);
     }
@@ -213,19 +187,10 @@ internal sealed class RequestFailover(Exchange exchange)
 /// <param name="IsSafe">True if the method is safe (RFC 9110 section 9.2.1), and the proxy has the whole request.</param>
 internal readonly record struct RequestTraits(uint Class, bool IsSafe)
 {
+    /// <summary>The subrequest of a stage, which is a GET whatever the client has sent.</summary>
+    public static RequestTraits Subrequest { get; } = new(RequestClasses.Classify((int)RequestMethod.Get, [], []), IsSafe: true);
+
     public static RequestTraits Of(RequestHead head, ReadOnlySpan<byte> bytes, bool isRepeatable) => new(
         RequestClasses.Classify((int)head.Method, head.Path(bytes), head.Query(bytes)),
         isRepeatable && head.Method is RequestMethod.Get or RequestMethod.Head or RequestMethod.Options);
-}
-
-/// <summary>What to do about a request whose response is overdue.</summary>
-internal enum OverdueAction
-{
-    Wait,
-
-    /// <summary>Probe its server, and continue to wait.</summary>
-    Probe,
-
-    /// <summary>Send it to another server.</summary>
-    Repeat,
 }

@@ -3,7 +3,29 @@ using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Proxy.Backends;
 
-/// <summary>The action after a failed connection attempt.</summary>
+/// <summary>How an attempt has failed.</summary>
+internal enum AttemptFailure
+{
+    /// <summary>No connection was opened, so nothing was sent.</summary>
+    NotConnected,
+
+    /// <summary>The server has refused a stream without processing it, so any method may be sent again (RFC 9113 section 8.7).</summary>
+    Refused,
+
+    /// <summary>A reused connection has closed without a response. The server has probably closed it for being idle.</summary>
+    Stale,
+
+    /// <summary>The server has closed the connection without a response.</summary>
+    Closed,
+
+    /// <summary>The response has a status of 400 or more.</summary>
+    Status,
+
+    /// <summary>No response has begun within the server timeout.</summary>
+    Timeout,
+}
+
+/// <summary>The action after a failed attempt.</summary>
 internal enum NextAttempt
 {
     /// <summary>Give up.</summary>
@@ -14,15 +36,43 @@ internal enum NextAttempt
 
     /// <summary>Retry the same server after at most <see cref="RetryPolicy.PauseMilliseconds"/>.</summary>
     SameServer,
+
+    /// <summary>Open a new connection to the same server immediately.</summary>
+    Reconnect,
+
+    /// <summary>Let the <see cref="FailoverSelector"/> choose another server, and hold the request if there is none.</summary>
+    FailOver,
 }
 
-/// <summary>Decides whether a session retries a failed connection attempt, and on which server.</summary>
+/// <summary>Makes every decision to try a session or a request again. <see cref="Exchange.TryAgain"/> performs it.</summary>
 internal static class RetryPolicy
 {
     /// <summary>
     /// HAProxy waits one second before retrying a server that has just refused a connection (doc/configuration.txt, "retries").
     /// </summary>
     public const long PauseMilliseconds = 1000;
+
+    /// <param name="status">Only for <see cref="AttemptFailure.Status"/>.</param>
+    public static NextAttempt Decide(Exchange exchange, LoopBackend backend, AttemptFailure failure, int status)
+    {
+        var failover = exchange.Failover;
+        var configured = backend.Settings.Balancing.NextAttemptAfter(exchange.Attempts);
+        switch (failure)
+        {
+            case AttemptFailure.Refused:
+            case AttemptFailure.Stale when exchange is { IsResent: false, Reuse.IsRepeatable: true }:
+                return NextAttempt.Reconnect;
+            case AttemptFailure.NotConnected:
+                return failover is { RetriesConnections: true } ? NextAttempt.FailOver : configured;
+            case AttemptFailure.Closed when failover?.TryBeginRepeat() == true:
+                return CanMove(exchange, backend) ? NextAttempt.FailOver : NextAttempt.Reconnect;
+            // After 500 or 504, the application has probably run the request.
+            case AttemptFailure.Status when status is 502 or 503 && CanMove(exchange, backend) && failover?.TryBeginRepeat() == true:
+                return NextAttempt.FailOver;
+            default:
+                return exchange.Reuse is { IsIdempotent: true } && IsInRetryOn(backend, failure, status) ? configured : NextAttempt.None;
+        }
+    }
 
     /// <summary>The milliseconds before the same server is retried. An attempt that timed out has already waited.</summary>
     public static long PauseAfter(SessionOutcome outcome, long connectTimeout) =>
@@ -35,5 +85,15 @@ internal static class RetryPolicy
         Redispatch.Each => NextAttempt.Elsewhere,
         Redispatch.Last when attempts == settings.Retries => NextAttempt.Elsewhere,
         _ => NextAttempt.SameServer,
+    };
+
+    private static bool CanMove(Exchange exchange, LoopBackend backend) =>
+        exchange is { Failover.IsSticky: false, Server: { } failed } && backend.HasTrustedServer(except: failed, []);
+
+    private static bool IsInRetryOn(LoopBackend backend, AttemptFailure failure, int status) => failure switch
+    {
+        AttemptFailure.Status => backend.Settings.Http.RetryStatuses.Contains(status),
+        AttemptFailure.Timeout => backend.Settings.Http.RetriesResponseTimeout,
+        _ => backend.Settings.Http.RetriesEmptyResponse,
     };
 }

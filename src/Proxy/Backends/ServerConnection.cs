@@ -343,6 +343,8 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
                 !isEstablished ? ConnectResult.Refused : _server!.Tls is { } peer ? ContinueHandshake(peer) : ConnectResult.Connected);
         }
 
+        if (user.State == ExchangeState.Settling && user.Connection is { HungUp: true })
+            user.ContinueConnect(ConnectResult.Refused);
         user.Owner.Process();
     }
 

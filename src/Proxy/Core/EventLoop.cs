@@ -77,6 +77,9 @@ internal sealed class EventLoop
     /// <summary>Milliseconds on the system's coarse monotonic clock, read once per iteration.</summary>
     public long Now { get; private set; } = Environment.TickCount64;
 
+    /// <summary>The source of <see cref="Now"/>. A replacement, such as virtual time, must continue from the current value.</summary>
+    public Func<long> Clock { get; set; } = static () => Environment.TickCount64;
+
     public void Start() => _thread.Start();
 
     /// <summary>Runs a change on the loop's thread. May be called from any thread.</summary>
@@ -151,7 +154,7 @@ internal sealed class EventLoop
     private void RunIteration()
     {
         var count = WaitForEvents();
-        Now = Environment.TickCount64;
+        Now = Clock();
         for (var i = 0; i < count; i++)
             Dispatch(Epoll.TokenAt(i), Epoll.EventsAt(i));
         ResumeYielded();

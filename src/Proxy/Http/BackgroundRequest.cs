@@ -1,5 +1,6 @@
 using HaActors.Net.Common;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
@@ -84,7 +85,7 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
     {
         running.Add(this);
         _endpoints.Set(request.Client.Source, request.Client.Destination);
-        _exchange = new Exchange(this, this, new ConnectionReuse { IsRepeatable = true });
+        _exchange = new Exchange(this, this, new ConnectionReuse { IsIdempotent = true });
         _exchange.Reset();
         _exchange.Backend = request.Backend;
         ScheduleResume();
@@ -120,6 +121,8 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
         _request.Deliver(default, message);
         loop.Wheel.Set(this, loop.Now + _exchange.ServerTimeout());
     }
+
+    public void Rewind() => ScheduleResume();
 
     public void Resume()
     {
@@ -229,20 +232,14 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
     /// <summary>An idle connection may close just as it is reused. That is not a server error.</summary>
     private void OnServerClosed()
     {
-        if (_hasBegun || Server.Uses == 0 || (_exchange.IsResent && !Server.WasRefused))
-        {
+        if (_hasBegun || Server.Uses == 0)
             OnBadResponse();
-            return;
-        }
-
-        if (message.Length == 0)
-        {
+        else if (message.Length == 0)
             End();
-            return;
-        }
-
-        ScheduleResume();
-        _exchange.ResendAfterStaleConnection();
+        else if (Server.WasRefused)
+            _exchange.OnStreamRefused();
+        else if (!_exchange.TryAgain(AttemptFailure.Stale, SessionOutcome.ServerReset))
+            OnBadResponse();
     }
 
     private void OnBadResponse()

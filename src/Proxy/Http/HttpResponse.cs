@@ -1,3 +1,4 @@
+using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Compressors;
@@ -11,7 +12,7 @@ namespace HaActors.Proxy.Http;
 /// <summary>The state of a server's response.</summary>
 internal enum ResponseState
 {
-    /// <summary>The head is not complete yet.</summary>
+    /// <summary>The head is not complete yet, or the request is being sent again.</summary>
     Pending,
 
     /// <summary>The head is being sent to the client, and the body follows.</summary>
@@ -37,14 +38,6 @@ internal enum ResponseState
 
     /// <summary>The head exceeds a limit of the proxy, before or after it was rewritten. The server is not at fault.</summary>
     TooLarge,
-
-    /// <summary>
-    /// The status is listed in the <c>retry-on</c> setting, and the request can be sent again. The response is not forwarded.
-    /// </summary>
-    Retryable,
-
-    /// <summary>The status is a failure, and <c>server-failover</c> allows a second attempt. The response is not forwarded.</summary>
-    Repeatable,
 }
 
 /// <summary>
@@ -250,16 +243,13 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             server.PinToClient();
         var settings = server.Server.Backend.Settings.Http;
         ServerKeepAlive = head.KeepsAlive && head.Body != BodyKind.UntilClose && !settings.ServerClose;
-        if (exchange.Failover?.OnResponse(head.Status) == true)
+        var responder = server.Server;
+        var status = head.Status;
+        exchange.Failover?.OnResponse(status);
+        if (status >= 400 && exchange.TryAgain(AttemptFailure.Status, SessionOutcome.NoServer, status))
         {
-            server.Server.RecordResponse(head.Status);
-            return ResponseState.Repeatable;
-        }
-
-        if (head.Status >= 400 && settings.RetryStatuses.Contains(head.Status) && exchange.CanRetryRequest)
-        {
-            server.Server.RecordResponse(head.Status);
-            return ResponseState.Retryable;
+            responder.RecordResponse(status);
+            return ResponseState.Pending;
         }
 
         if (Context.Interceptor is { } interceptor && !request.IsSubrequest)

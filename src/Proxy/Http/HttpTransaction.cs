@@ -106,6 +106,8 @@ internal sealed class HttpTransaction : IExchangeOwner
     /// <summary>Null if the proxy generates the response.</summary>
     private ServerConnection? Server => Exchange.Connection;
 
+    private bool WasHeld => Exchange.Failover is { WasHeld: true };
+
     private TransactionDeadlines Deadlines => new(this, _session);
 
     /// <summary>Prepares for the first request of a new client.</summary>
@@ -170,6 +172,9 @@ internal sealed class HttpTransaction : IExchangeOwner
             Fail(failure == SessionOutcome.NoResources ? 500 : 503, failure);
         if (_phase == TransactionPhase.Connecting && Exchange.IsAbandoned)
             Abort(SessionOutcome.ClientReset);
+        // A client that has given up may send the request again. One that has only closed its sending side reads the response.
+        if (_phase == TransactionPhase.Connecting && WasHeld && Client.HungUp && Client.Protocol.IsPersistent)
+            Fail(503, SessionOutcome.ClientReset);
         if (_phase is TransactionPhase.AwaitingResponse or TransactionPhase.Responding && Server is not null && !Request.Upstream.IsDone)
             ForwardRequest();
         if (_phase == TransactionPhase.AwaitingResponse)
@@ -261,6 +266,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         _phase = TransactionPhase.AwaitingResponse;
         Client.LastActive = Client.Loop.Now;
         Response.Reset();
+        Request.Body.NeedsOpenSource |= WasHeld;
         Request.SendTo(Server!);
         if (Request.Upstream.State != PumpState.SinkBroken)
             return;
@@ -275,9 +281,16 @@ internal sealed class HttpTransaction : IExchangeOwner
     private bool HasClientLeft()
     {
         if (_phase is not (TransactionPhase.Connecting or TransactionPhase.AwaitingResponse or TransactionPhase.Responding)
-            || !Request.Body.IsAllRead || !Client.Protocol.IsPersistent || IsResponseComplete
+            || !Client.Protocol.IsPersistent || IsResponseComplete
             || Exchange.Backend?.Settings is not ({ Http.Route: not null } or { Balancing.AbortOnClose: true }))
         {
+            return false;
+        }
+
+        // The wait for the response begins after the upload. While there is no server, even a complete body may be unread.
+        if (!Request.Body.IsAllRead && _phase != TransactionPhase.Connecting)
+        {
+            _departure = default;
             return false;
         }
 
@@ -441,17 +454,11 @@ internal sealed class HttpTransaction : IExchangeOwner
                 ReleaseServer(keepsClient: true);
                 SendReplacement(Accounting.Record.Status, SessionOutcome.ClientClosed);
                 break;
-            case ResponseState.Retryable:
-                _attempts.Retry(SessionOutcome.NoServer);
-                break;
-            case ResponseState.Repeatable:
-                _attempts.Repeat();
-                break;
             case ResponseState.ClientFailed:
                 Abort(SessionOutcome.ClientReset);
                 break;
             case ResponseState.Invalid:
-                Exchange.Failover?.OnFailure(hasResponded: true);
+                Exchange.Failover?.OnFailure();
                 Fail(502, SessionOutcome.BadResponse);
                 break;
             case ResponseState.TooLarge:

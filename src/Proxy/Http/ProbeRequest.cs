@@ -6,21 +6,6 @@ using HaActors.Proxy.Relay;
 
 namespace HaActors.Proxy.Http;
 
-/// <summary>The progress of a <see cref="ProbeRequest"/>.</summary>
-internal enum ProbeState
-{
-    Waiting,
-
-    /// <summary>The server has begun a response, of any status.</summary>
-    Responded,
-
-    /// <summary>The server has closed the connection without a response.</summary>
-    Closed,
-
-    /// <summary>No connection could be opened.</summary>
-    Refused,
-}
-
 /// <summary>
 /// Sends one request to one server on a new connection. Like a health check, it takes no slot and is neither counted nor logged. Used only
 /// on the loop's thread.
@@ -41,11 +26,9 @@ internal sealed class ProbeRequest : IExchangeClient, IExchangeOwner
         _endpoints.Set(probe.Source, probe.Destination);
         _exchange = new Exchange(this, this, new ConnectionReuse());
         _exchange.Probe(server);
-        if (_exchange.Failure is not null)
-            State = ProbeState.Refused;
     }
 
-    public ProbeState State { get; private set; }
+    public bool IsWaiting => _exchange is { Failure: null, State: not ExchangeState.None };
 
     /// <summary>Has no socket.</summary>
     public Connection Client { get; }
@@ -66,16 +49,12 @@ internal sealed class ProbeRequest : IExchangeClient, IExchangeOwner
 
     public void Process()
     {
-        if (State != ProbeState.Waiting)
-            return;
-        State = ReadState();
-        if (State == ProbeState.Waiting)
+        if (_exchange.State == ExchangeState.None || (IsWaiting && !HasServerReacted()))
             return;
         // Without a reset, which servers would log as an error.
         if (_exchange.Connection is { IsStream: false })
             _exchange.Disconnect(abort: false);
-        End();
-        _probe.OnProgress();
+        _probe.End();
     }
 
     public void OnFault() => _probe.OnFault();
@@ -86,19 +65,7 @@ internal sealed class ProbeRequest : IExchangeClient, IExchangeOwner
         _exchange.Release();
     }
 
-    private ProbeState ReadState()
-    {
-        if (_exchange.Failure is not null)
-            return ProbeState.Refused;
-        if (_exchange.State != ExchangeState.Open)
-            return ProbeState.Waiting;
-        if (_request.Run() == PumpState.SinkBroken)
-            return ProbeState.Closed;
-        return _input.Receive(_exchange.Connection!, out _) switch
-        {
-            ReceiveResult.Nothing => ProbeState.Waiting,
-            ReceiveResult.Bytes => ProbeState.Responded,
-            _ => ProbeState.Closed,
-        };
-    }
+    private bool HasServerReacted() =>
+        _exchange is { State: ExchangeState.Open, Connection: { } server }
+        && (_request.Run() == PumpState.SinkBroken || _input.Receive(server, out _) != ReceiveResult.Nothing);
 }

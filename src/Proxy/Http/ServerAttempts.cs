@@ -1,17 +1,16 @@
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Backends;
+using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Http;
 
 /// <summary>
-/// Decides whether a transaction sends its request again when a server fails, or reports the failure. Used only on the loop's thread.
+/// Reports a transaction's failed attempts to its exchange, and the last one to the client. Used only on the loop's thread.
 /// </summary>
 internal sealed class ServerAttempts(HttpTransaction transaction, HttpSession session)
 {
-    private int _refusals;     // how often servers have refused the request without processing it
-
     private HttpRequest Request => transaction.Request;
 
     private RequestContext Context => Request.Context!;
@@ -27,43 +26,33 @@ internal sealed class ServerAttempts(HttpTransaction transaction, HttpSession se
     /// <summary>Makes the first attempt.</summary>
     public void Begin(bool isRepeatable)
     {
-        _refusals = 0;
-        Reuse.IsRepeatable = isRepeatable;
-        Reuse.AuthenticatesConnection = ForwardedRequest.AuthenticatesConnection(Context);
         var backend = Exchange.Backend!;
-        Exchange.AcquireServer(
-            backend.HashRequest(session.Source, Context.Head, Context.Bytes),
-            Request.CookieServer,
-            backend.FailoverPolicy is null ? default : RequestTraits.Of(Context.Head, Context.Bytes, isRepeatable));
+        // Other backends treat a stale connection as HAProxy does.
+        var protectsWrites = backend.FailoverPolicy is not null || backend.Settings.Http.Route is not null;
+        var traits = default(RequestTraits);
+        if (protectsWrites)
+            traits = Request.IsSubrequest ? RequestTraits.Subrequest : RequestTraits.Of(Context.Head, Context.Bytes, isRepeatable);
+        Reuse.IsIdempotent = isRepeatable;
+        Reuse.IsSentOnce = protectsWrites && !traits.IsSafe;
+        Reuse.AuthenticatesConnection = ForwardedRequest.AuthenticatesConnection(Context);
+        Exchange.AcquireServer(backend.HashRequest(session.Source, Context.Head, Context.Bytes), Request.CookieServer, traits);
     }
 
     public void OnOverdue(RequestFailover failover, bool awaitsUpload)
     {
         if (awaitsUpload)
-        {
             failover.OnUploadProgress();
-            return;
-        }
-
-        switch (failover.CheckOverdue())
-        {
-            case OverdueAction.Probe:
-                new ServerProbe(Exchange.Server!, failover.Policy, Context).Start();
-                break;
-            case OverdueAction.Repeat:
-                Server!.Server.RecordBadResponse();
-                Repeat();
-                break;
-        }
+        else if (failover.TryBeginProbe())
+            new ServerProbe(Exchange.Server!, failover.Policy, Context).Start();
     }
 
     public void OnServerTimeout()
     {
         if (!transaction.IsResponseComplete)
             Server!.Server.RecordBadResponse();
-        if (!Response.HasBegun && Exchange.Backend!.Settings.Http.RetriesResponseTimeout && Exchange.CanRetryRequest)
-            Retry(SessionOutcome.ServerTimeout);
-        else
+        if (!Response.HasBegun)
+            Exchange.Failover?.OnFailure();
+        if (Response.HasBegun || !Exchange.TryAgain(AttemptFailure.Timeout, SessionOutcome.ServerTimeout))
             transaction.Interrupt(SessionOutcome.ServerTimeout, 504);
     }
 
@@ -75,81 +64,43 @@ internal sealed class ServerAttempts(HttpTransaction transaction, HttpSession se
         if (server.IsWebSocketDenied)
             transaction.Fail(502, SessionOutcome.ServerReset);
         else if (wasRefused && Request.CanReplay)
-            Resend();
+            Exchange.OnStreamRefused();
         // The proxy cannot replay the body, but the client can.
         else if (wasRefused && session.Client.Protocol.TryRefuse())
             transaction.Abort(SessionOutcome.ServerReset);
-        else if (!Response.HasBegun && server.Uses > 0)
-            OnStaleConnection();
+        else if (!Response.HasBegun && server.Uses > 0 && !Exchange.IsResent)
+            OnStaleConnection(server.Server);
         else
             OnServerFailed(server.Server);
-    }
-
-    /// <summary>An idle connection may close just as it is reused. That is not a server error.</summary>
-    private void OnStaleConnection()
-    {
-        if (Reuse.IsRepeatable && Exchange.IsResent)
-        {
-            OnServerFailed(Exchange.Server!);
-        }
-        else if (Reuse.IsRepeatable)
-        {
-            transaction.Rewind();
-            Exchange.ResendAfterStaleConnection();
-        }
-        else if (!Reuse.IsFirst && session.Client.Protocol.IsPersistent)
-        {
-            // Close the client connection: the client sees a stale keep-alive connection and knows how to recover, whereas a 502 would be
-            // shown to the user. HAProxy does the same (http_ana.c, abort_keep_alive).
-            transaction.Abort(SessionOutcome.ServerReset, AfterTransaction.Close);
-        }
-        else
-        {
-            transaction.Fail(502, SessionOutcome.ServerReset);
-        }
-    }
-
-    private void OnServerFailed(LoopServer server)
-    {
-        if (!Response.HasBegun)
-            server.RecordConnectionError();
-        server.RecordBadResponse();
-        if (!Response.HasBegun && Exchange.Failover?.OnClosed() == true)
-            Repeat();
-        else if (!Response.HasBegun && server.Backend.Settings.Http.RetriesEmptyResponse && Exchange.CanRetryRequest)
-            Retry(SessionOutcome.ServerReset);
-        else
-            transaction.Fail(502, SessionOutcome.ServerReset);
     }
 
     /// <summary>The server may have responded before the write failed. Marks the connection readable, so that this is noticed.</summary>
     public void OnServerWriteFailed() => Server!.Readable = Server.HungUp = true;
 
-    /// <summary>Sends the request again because of <c>retry-on</c>.</summary>
-    /// <param name="outcome">Reported if there is no server for the next attempt.</param>
-    public void Retry(SessionOutcome outcome)
+    /// <summary>An idle connection may close just as it is reused. That is not a server error.</summary>
+    private void OnStaleConnection(LoopServer server)
     {
-        transaction.Rewind();
-        Exchange.RetryRequest(outcome);
-    }
-
-    /// <summary>Makes the second attempt of <c>server-failover</c>.</summary>
-    public void Repeat()
-    {
-        transaction.Rewind();
-        Exchange.Repeat();
-    }
-
-    /// <summary>
-    /// Resends a request that a server refused without processing it, which is safe for any method (RFC 9113 section 8.7). After the first
-    /// refusal, which is routine, the request is sent on a new connection. Later refusals count as failed connection attempts.
-    /// </summary>
-    private void Resend()
-    {
-        transaction.Rewind();
-        if (_refusals++ == 0)
-            Exchange.Reconnect();
+        FailoverPolicy.OnDropped(server.Record);
+        if (Exchange.TryAgain(AttemptFailure.Stale, SessionOutcome.ServerReset))
+            return;
+        // After a close, most clients send the request again, whatever its method. HAProxy relies on that (http_ana.c, abort_keep_alive).
+        if (!Reuse.IsSentOnce && !Reuse.IsFirst && session.Client.Protocol.IsPersistent)
+            transaction.Abort(SessionOutcome.ServerReset, AfterTransaction.Close);
         else
-            Exchange.ContinueConnect(ConnectResult.Refused);
+            transaction.Fail(502, SessionOutcome.ServerReset);
+    }
+
+    private void OnServerFailed(LoopServer server)
+    {
+        server.RecordBadResponse();
+        if (!Response.HasBegun)
+        {
+            server.RecordConnectionError();
+            FailoverPolicy.OnDropped(server.Record);
+            Exchange.Failover?.OnFailure();
+        }
+
+        if (Response.HasBegun || !Exchange.TryAgain(AttemptFailure.Closed, SessionOutcome.ServerReset))
+            transaction.Fail(502, SessionOutcome.ServerReset);
     }
 }

@@ -1,4 +1,5 @@
 using HaActors.Net.Model;
+using HaActors.Net.Native.Network;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Messages;
@@ -57,6 +58,12 @@ internal sealed class Pump
     /// <summary>True if the sink is shut down right after this body, in the same loop iteration. Set after <see cref="Begin"/>.</summary>
     public bool IsLast { get; set; }
 
+    /// <summary>
+    /// True to withhold the end of the body if the source has closed its socket. That close stays hidden until a body that exceeds the
+    /// socket's buffer has been read. Set after <see cref="Begin"/>.
+    /// </summary>
+    public bool NeedsOpenSource { get; set; }
+
     /// <summary>Records the body, so it can be resent after <see cref="Rewind"/>. Set after <see cref="Begin"/>.</summary>
     public BodyReplay? Replay { get; set; }
 
@@ -94,7 +101,7 @@ internal sealed class Pump
         Replay = null;
         Buffer = null;
         State = PumpState.Waiting;
-        IsLast = false;
+        IsLast = NeedsOpenSource = false;
     }
 
     /// <summary>Begins a body that is in memory. It may be larger than a buffer.</summary>
@@ -407,6 +414,7 @@ internal sealed class Pump
 
         _fullReads = received == Memory.BufferSize ? _fullReads + 1 : 0;
         var data = ConsumeInput(LoopMemory.BufferMargin, received);
+        StopIfAbandoned();
         if (IsDone)
             return;
         Replay?.Record(data);
@@ -474,6 +482,13 @@ internal sealed class Pump
         Source.LastActive = Source.Loop.Now;
         _moved += received;
         _input.Skip(received);
+        StopIfAbandoned();
+    }
+
+    private void StopIfAbandoned()
+    {
+        if (NeedsOpenSource && _input.IsAllRead && !Source.IsStream && Sockets.HasPeerClosed(Source.Fd))
+            State = PumpState.SourceBroken;
     }
 
     private void OnEmptyRead(int received)

@@ -30,6 +30,7 @@ internal static unsafe partial class Sockets
     private const int NoDelay = 1;              // TCP_NODELAY, include/uapi/linux/tcp.h
     private const int DeferAccept = 9;          // TCP_DEFER_ACCEPT
     private const int Info = 11;                // TCP_INFO
+    private const int StateEstablished = 1;     // TCP_ESTABLISHED
     private const int StateListen = 10;         // TCP_LISTEN, include/net/tcp_states.h
     private const int QuickAck = 12;            // TCP_QUICKACK
     private const int PeekOnly = 2;             // MSG_PEEK
@@ -217,6 +218,14 @@ internal static unsafe partial class Sockets
     {
         byte next;
         return recv(fd, &next, 1, PeekOnly) < 0 && Marshal.GetLastSystemError() == Errno.Again;
+    }
+
+    /// <summary>True if a TCP peer's FIN or RST has arrived, even if data before it is unread.</summary>
+    public static bool HasPeerClosed(int fd)
+    {
+        int info;
+        uint size = sizeof(int);
+        return getsockopt(fd, LevelTcp, Info, &info, &size) == 0 && *(byte*)&info != StateEstablished;
     }
 
     /// <summary>Shuts down the sending side. Data already sent is still delivered.</summary>

@@ -8,13 +8,13 @@ public enum ServerFault : byte
     /// <summary>It refused a connection, or did not complete it in time.</summary>
     Unreachable,
 
-    /// <summary>It responded neither to requests nor to a probe that another server responded to.</summary>
+    /// <summary>It has responded neither to requests nor to probes for 10 s.</summary>
     Unresponsive,
 
     /// <summary>It failed requests that other servers handle.</summary>
     Errors,
 
-    /// <summary>It was late with requests that other servers handle in time.</summary>
+    /// <summary>It was late with requests. Only a worker of release 0.4 reports this, after an upgrade in place.</summary>
     Slow,
 }
 

@@ -3,37 +3,33 @@ using HaActors.Net.Traffic.Stats;
 namespace HaActors.Proxy.Backends.Failover;
 
 /// <summary>
-/// Decides from the results of requests which servers of a backend are suspects, when they get trials, and when a request that waits for a
-/// response may move. It has no clock and no I/O; times are loop time in milliseconds. All loops share it. Only evidence of a fault takes
-/// the lock. Healthy traffic updates estimates without one, because a lost update does no harm.
+/// Decides from the results of requests which servers of a backend are suspects, and when they get trials. It has no clock and no I/O;
+/// times are loop time in milliseconds. All loops share it. Only evidence of a fault takes the lock. Healthy traffic updates the records
+/// without one, because a lost update does no harm.
 /// </summary>
 internal sealed class FailoverPolicy
 {
-    /// <summary>How long a server must be silent before a request that may be the cause, or a sticky client, leaves it.</summary>
-    public const long LongSilenceMilliseconds = 5000;
+    // A shorter silence is normal for a server with few workers, and is not reported.
+    private const long UnresponsiveMilliseconds = 10_000;
 
-    // The same for requests that may take nearly as long on a healthy server.
-    private const long LongestSilenceMilliseconds = 8000;
-
-    private const long MinOverdueMilliseconds = 500;
-    private const long MaxOverdueMilliseconds = 2000;
     private const long MinConnectMilliseconds = 250;
 
     // A good response subtracts 1. Three failures in a row make a suspect, and so do two that another server then handles.
     private const int FailurePoints = 4;
     private const int ComparisonPoints = 6;
     private const int SuspectScore = 12;
-    private const int MaxScore = 16;
+
+    // The score that makes a suspect while the other servers fail some requests too.
+    private const int MaxScore = 40;
+
+    private const int MaxErrorsOfSubstitute = 4;
 
     private const int TrialsToClear = 5;
+    private const long TrialIntervalMilliseconds = 1000;
     private const long MinBackoffMilliseconds = 500;
     private const long MaxBackoffMilliseconds = 8000;
     private const long MaxConnectBackoffMilliseconds = 2000;
     private const long UnsafeTrialDelayMilliseconds = 5000;
-
-    private const int StalledRequests = 4;
-    private const long MinProbeIntervalMilliseconds = 1000;
-    private const long MaxProbeIntervalMilliseconds = 8000;
 
     // Evidence for or against a server lapses after this time.
     private const long EvidenceMilliseconds = 30_000;
@@ -45,18 +41,13 @@ internal sealed class FailoverPolicy
     private readonly RepeatBudget _budget = new();
     private volatile ServerRecord[] _active = [];
     private volatile bool _hasSuspects;
-    private long _typicalResponse = 50;
     private long _typicalConnect;
-    private long _sampledAt = ServerRecord.Never;
     private long _usedAt = ServerRecord.Never;
     private long _safeRequestAt = ServerRecord.Never;
 
     public Outage Outage { get; } = new();
 
     public bool HasSuspects => _hasSuspects;
-
-    /// <summary>The time after which a response is overdue.</summary>
-    public long OverdueAfter => Math.Clamp(4 * _typicalResponse, MinOverdueMilliseconds, MaxOverdueMilliseconds);
 
     /// <summary>The time after which a connection attempt is given up, if there is another server.</summary>
     public long ConnectLimit => Math.Max(MinConnectMilliseconds, 4 * _typicalConnect);
@@ -77,7 +68,11 @@ internal sealed class FailoverPolicy
             }
 
             foreach (var removed in _active.Except(active))
+            {
                 removed.IsActive = false;
+                removed.MayBeRestarting = true;
+            }
+
             foreach (var server in active)
                 server.IsActive = true;
             _active = active;
@@ -90,8 +85,6 @@ internal sealed class FailoverPolicy
     public void OnSecond(long requests, long now)
     {
         _budget.OnSecond(requests);
-        if (requests > 0)
-            _usedAt = now;
         if (_active.Length > 0)
             Outage.ForgetIfUnobserved(now);
         if (_hasSuspects)
@@ -100,29 +93,24 @@ internal sealed class FailoverPolicy
 
     public ServerRank RankOf(ServerRecord server, TrialUse use, long now) => server.Fault switch
     {
-        ServerFault.None => IsStalled(server, now) ? ServerRank.Stalled : ServerRank.Preferred,
+        ServerFault.None => server.Silence.IsSilent ? ServerRank.Silent : ServerRank.Preferred,
         ServerFault.Unresponsive => ServerRank.Unresponsive,
         _ when IsTrialDue(server, use, now) => ServerRank.Preferred,
         ServerFault.Unreachable => ServerRank.Unreachable,
         _ => ServerRank.Responding,
     };
 
-    /// <summary>
-    /// True for a moment after several requests got no response. At a high rate, this keeps hundreds of requests from a server that has
-    /// frozen, until a probe decides.
-    /// </summary>
-    public bool IsStalled(ServerRecord server, long now) =>
-        server.Unanswered >= StalledRequests
-        && now - server.WaitingSince > (2 * _typicalResponse) + 50
-        && now - server.WaitingSince < 3 * OverdueAfter;
+    /// <summary>True if the server may take the turn of another. One that only sends errors is quick, but not better.</summary>
+    public static bool CanSubstitute(ServerRecord server) =>
+        server is { Fault: ServerFault.None, Silence.IsSilent: false, ErrorsInARow: <= MaxErrorsOfSubstitute };
 
     /// <summary>Called when a server has been chosen by its rank.</summary>
     public void OnSelected(ServerRecord server, TrialUse use, long now)
     {
-        if (use == TrialUse.Safe && _safeRequestAt != now)
+        if (_hasSuspects && use == TrialUse.Safe && _safeRequestAt != now)
             _safeRequestAt = now;
         if (server.Fault != ServerFault.None)
-            server.NextTrial = Math.Max(server.NextTrial, now + (2 * OverdueAfter));
+            server.NextTrial = Math.Max(server.NextTrial, now + TrialIntervalMilliseconds);
     }
 
     /// <param name="duration">The time to connect; negative for a connection that is reused.</param>
@@ -131,17 +119,12 @@ internal sealed class FailoverPolicy
         Outage.End();
         if (duration >= 0 && (_typicalConnect + duration) / 2 is var typical && typical != _typicalConnect)
             _typicalConnect = typical;
-        if (server.Fault != ServerFault.Unreachable)
-            return;
-        lock (_lock)
-        {
-            if (server.Fault == ServerFault.Unreachable)
-                Clear(server);
-        }
+        ClearIf(server, ServerFault.Unreachable);
     }
 
     public void OnConnectFailed(ServerRecord server, long now)
     {
+        server.MayBeRestarting = true;
         lock (_lock)
         {
             if (!server.IsActive || server.Fault == ServerFault.Unresponsive)
@@ -151,86 +134,55 @@ internal sealed class FailoverPolicy
         }
     }
 
-    /// <param name="isAlone">True if the server has no other request from this node.</param>
-    public static void OnSent(ServerRecord server, bool isAlone, long now)
+    public void OnSent(ServerRecord server, long now)
     {
-        if (isAlone || server.Unanswered == 0)
-        {
-            server.WaitingSince = now;
-            server.Unanswered = 0;
-        }
-
-        server.Unanswered++;
+        server.Silence.OnSent(now);
+        if (now - _usedAt > 1000)
+            _usedAt = now;
     }
 
-    /// <summary>Handles a response whose status is not a failure.</summary>
-    public void OnSuccess(in Attempt attempt, long now)
+    /// <summary>Handles a response. A status such as 404 counts neither for nor against the server.</summary>
+    public void OnResponse(in Attempt attempt, int status, long now)
     {
         var server = attempt.Server;
-        OnResponded(server, now);
-        var duration = now - attempt.SentAt;
-        if (duration < OverdueAfter)
-        {
-            _classes.OnTimely(attempt.Class, now);
-            SampleResponseTime(duration, now);
-        }
-        else
-        {
-            var wasExpected = !_classes.IsQuick(attempt.Class);
-            if (server.Fault == ServerFault.None)
-                _classes.OnLate(attempt.Class, duration, now);
-            if (!wasExpected)
-                return;
-        }
-
+        server.Silence.OnResponse(now);
+        server.MayBeRestarting = false;
+        server.ErrorsInARow = status < 400 ? 0 : server.ErrorsInARow + 1;
+        ClearIf(server, ServerFault.Unresponsive);
+        if (IsFailure(status))
+            OnFailure(attempt, now);
+        if (status >= 400)
+            return;
+        _classes.OnSuccess(attempt.Class, now);
         server.SucceededAt = now;
         if (server.Score is > 0 and var score)
             server.Score = score - 1;
-        if (server.Fault != ServerFault.None)
+        if (server.Fault == ServerFault.Errors)
             PassTrial(attempt, now);
     }
 
-    /// <summary>Handles a failure status, an invalid response, or a connection that closed without a response.</summary>
-    public void OnFailure(in Attempt attempt, bool hasResponded, long now)
+    /// <summary>501 and 505 concern the request, not the server.</summary>
+    public static bool IsFailure(int status) => status is 500 or 502 or 503 or 504;
+
+    /// <summary>Handles a failure status, an invalid response, a timeout, or a new connection that closed without a response.</summary>
+    public void OnFailure(in Attempt attempt, long now)
     {
-        if (hasResponded)
-            OnResponded(attempt.Server, now);
+        // A page that has not worked anywhere may be broken itself. Only many different ones are evidence against the server.
         if (_classes.Works(attempt.Class, now))
-            Strike(attempt, ServerFault.Errors, FailurePoints, now);
+            Strike(attempt, FailurePoints, now);
+        else if (attempt.Class != attempt.Server.FailedClass)
+            Strike(attempt, FailurePoints / 2, now);
+        attempt.Server.FailedClass = attempt.Class;
     }
 
-    /// <summary>Called once for a request that has had no response for <see cref="OverdueAfter"/>.</summary>
-    public void OnOverdue(in Attempt attempt, long now)
-    {
-        if (_classes.IsQuick(attempt.Class))
-            Strike(attempt, ServerFault.Slow, FailurePoints, now);
-    }
-
-    /// <summary>
-    /// True if the evidence about the server justifies sending an overdue request again. The time that the request has taken never does.
-    /// </summary>
-    public bool MayMove(in Attempt attempt, bool isSticky, long now)
-    {
-        var server = attempt.Server;
-        var longest = _classes.GetLongest(attempt.Class, now);
-        var isQuick = _classes.IsQuick(attempt.Class);
-        var silence = isQuick && longest < 2 * MaxOverdueMilliseconds ? LongSilenceMilliseconds : LongestSilenceMilliseconds;
-        // The server passes probes, but responds neither to this request nor to its trials.
-        if (server.Fault == ServerFault.Slow)
-            return isQuick && !isSticky && server.FailedTrials >= 2 && now - Math.Max(attempt.SentAt, server.RespondedAt) >= silence;
-        if (server.Fault != ServerFault.Unresponsive)
-            return false;
-        // A server with a single worker fails a probe while it works on one slow request. That request was sent before the others.
-        var mayBeCause = attempt.SentAt <= server.SilentSince || !isQuick || longest >= MaxOverdueMilliseconds;
-        return !(mayBeCause || isSticky) || now - Math.Max(attempt.SentAt, server.SilentSince) >= silence;
-    }
+    /// <summary>Handles a new or reused connection that closed without a response.</summary>
+    public static void OnDropped(ServerRecord server) => server.MayBeRestarting = true;
 
     /// <summary>Takes a second attempt from the budget.</summary>
     public bool TryBeginRepeat(in Attempt first, long now) => _budget.TryTake(isDoubtful: _classes.IsBroken(first.Class, now));
 
     /// <summary>Handles the result of an attempt that <see cref="TryBeginRepeat"/> has allowed.</summary>
-    /// <param name="fault">What went wrong in the first attempt.</param>
-    public void OnRepeatEnded(in Attempt first, ServerFault fault, ServerRecord second, bool hasSucceeded, long now)
+    public void OnRepeatEnded(in Attempt first, ServerRecord second, bool hasSucceeded, long now)
     {
         if (!hasSucceeded)
         {
@@ -239,87 +191,39 @@ internal sealed class FailoverPolicy
         }
 
         _budget.Refund();
-        if (fault == ServerFault.Errors && second != first.Server)
-            Strike(first, fault, ComparisonPoints, now);
+        if (second != first.Server)
+            Strike(first, ComparisonPoints, now);
     }
 
-    /// <summary>Returns true if the caller must now probe the server of an overdue request, and report the result.</summary>
-    public bool TryBeginProbe(in Attempt attempt, long now)
-    {
-        var server = attempt.Server;
-        var silence = _classes.IsSlow(attempt.Class) ? 4 * OverdueAfter : OverdueAfter / 2;
-        // The interval doubles while the same request waits, as a long poll does.
-        var interval = Math.Clamp(server.ProbedAt - attempt.SentAt, MinProbeIntervalMilliseconds, MaxProbeIntervalMilliseconds);
-        if (server.Fault == ServerFault.Unresponsive || now - server.RespondedAt < silence || now - server.ProbedAt < interval)
-            return false;
-        lock (_lock)
-        {
-            if (server.IsBeingProbed || !HasControlFor(server, now))
-                return false;
-            server.ProbedAt = now;
-            return server.IsBeingProbed = true;
-        }
-    }
-
-    /// <summary>Handles a probe that the server has ignored while another server responded to it.</summary>
-    public void OnProbeFailed(ServerRecord server, long now)
+    /// <summary>Handles a probe that the server has ignored.</summary>
+    public void OnProbeIgnored(ServerRecord server, long now)
     {
         lock (_lock)
         {
-            server.IsBeingProbed = false;
-            if (server.RespondedAt > server.ProbedAt)
-                return;
-            server.SilentSince = server.Unanswered > 0 ? Math.Min(server.WaitingSince, server.ProbedAt) : server.ProbedAt;
-            Suspect(server, ServerFault.Unresponsive, now);
+            var isLong = server.Silence.IsSilent && now - server.Silence.ProbedAt >= UnresponsiveMilliseconds;
+            if (isLong && (server.Fault == ServerFault.Unresponsive || FindBetterThan(server, now) is not null))
+                Suspect(server, ServerFault.Unresponsive, now);
         }
     }
 
-    /// <summary>Handles a probe that has shown nothing against the server.</summary>
-    public static void OnProbeEnded(ServerRecord server) => server.IsBeingProbed = false;
-
-    /// <summary>Handles a further probe that an unresponsive server has ignored.</summary>
-    public static void OnStillSilent(ServerRecord server, long now) => server.EvidenceAt = now;
-
-    /// <summary>Lets a server that was unresponsive have trials.</summary>
-    public void OnSilenceEnded(ServerRecord server)
+    public void OnProbeEnded(ServerRecord server, long now)
     {
-        lock (_lock)
-        {
-            if (server.Fault == ServerFault.Unresponsive)
-                server.Fault = ServerFault.Slow;
-        }
+        server.Silence.OnProbeEnded(now);
+        ClearIf(server, ServerFault.Unresponsive);
     }
 
     private static bool DoesWell(ServerRecord server, long now) =>
-        server.Fault == ServerFault.None
+        CanSubstitute(server)
         && (server.Score < FailurePoints || now - server.StruckAt > EvidenceMilliseconds)
         && now - server.SucceededAt < EvidenceMilliseconds;
 
     private bool IsTrialDue(ServerRecord server, TrialUse use, long now)
     {
-        if (use == TrialUse.Never || now < server.NextTrial)
+        if (use == TrialUse.Never || now < server.NextTrial || server.Silence.IsSilent)
             return false;
         return use == TrialUse.Safe
             || server.Fault == ServerFault.Unreachable
             || now - Math.Max(_safeRequestAt, server.EvidenceAt) >= UnsafeTrialDelayMilliseconds;
-    }
-
-    private void OnResponded(ServerRecord server, long now)
-    {
-        server.RespondedAt = now;
-        server.Unanswered = 0;
-        if (server.Fault == ServerFault.Unresponsive)
-            OnSilenceEnded(server);
-    }
-
-    // Moves the estimate a step towards the sample, which approximates the median. One sample per tick of the clock is enough.
-    private void SampleResponseTime(long duration, long now)
-    {
-        if (now == _sampledAt)
-            return;
-        _sampledAt = now;
-        var typical = _typicalResponse;
-        _typicalResponse = typical + (Math.Sign(duration - typical) * (1 + (typical / 16)));
     }
 
     private void PassTrial(in Attempt attempt, long now)
@@ -327,78 +231,53 @@ internal sealed class FailoverPolicy
         lock (_lock)
         {
             var server = attempt.Server;
-            if (server.Fault is not (ServerFault.Errors or ServerFault.Slow) || attempt.SentAt <= server.EvidenceAt)
+            if (server.Fault != ServerFault.Errors || attempt.SentAt <= server.EvidenceAt)
                 return;
             server.NextTrial = now;
-            server.FailedTrials = 0;
             if (--server.TrialsLeft == 0)
                 Clear(server);
         }
     }
 
-    private void Strike(in Attempt attempt, ServerFault fault, int points, long now)
+    private void Strike(in Attempt attempt, int points, long now)
     {
         lock (_lock)
         {
             var server = attempt.Server;
             server.Score = Math.Min((now - server.StruckAt > EvidenceMilliseconds ? 0 : server.Score) + points, MaxScore);
             server.StruckAt = now;
-            if (!HasBetterThan(server, now))
-            {
-                // All servers are in trouble, as under overload. The capacity of the slow ones is needed.
-                if (_hasSuspects && server is { Fault: ServerFault.None, Score: >= 2 * FailurePoints })
-                    ClearWhere(static suspect => suspect.Fault == ServerFault.Slow);
-            }
-            else if (server.Fault == ServerFault.None)
-            {
-                if (server.Score >= SuspectScore)
-                    Suspect(server, fault, now);
-            }
-            else if (server.Fault is ServerFault.Errors or ServerFault.Slow && attempt.SentAt > server.EvidenceAt)
-            {
-                server.FailedTrials++;
-                Suspect(server, fault, now);
-            }
+            if (FindBetterThan(server, now) is not { } better)
+                return;
+            var limit = now - better.StruckAt > EvidenceMilliseconds ? SuspectScore : MaxScore;
+            var hasFailedTrial = server.Fault == ServerFault.Errors && attempt.SentAt > server.EvidenceAt;
+            if (hasFailedTrial || (server.Fault == ServerFault.None && server.Score >= limit))
+                Suspect(server, ServerFault.Errors, now);
         }
     }
 
-    private bool HasBetterThan(ServerRecord server, long now)
+    /// <summary>Returns the other server that has done well for the longest time, or null if none does well.</summary>
+    private ServerRecord? FindBetterThan(ServerRecord server, long now)
     {
+        ServerRecord? best = null;
         foreach (var other in _active)
         {
-            if (other != server && DoesWell(other, now))
-                return true;
+            if (other != server && DoesWell(other, now) && (best is null || other.StruckAt < best.StruckAt))
+                best = other;
         }
 
-        return false;
-    }
-
-    // If the other servers are late too, a probe would show nothing and only add to their load.
-    private bool HasControlFor(ServerRecord server, long now)
-    {
-        foreach (var other in _active)
-        {
-            var isWaiting = other.Unanswered > 0 && now - other.WaitingSince > OverdueAfter / 2;
-            var isStruck = other.Score >= FailurePoints && now - other.StruckAt < MinProbeIntervalMilliseconds;
-            if (other != server && other.Fault == ServerFault.None && !isWaiting && !isStruck)
-                return true;
-        }
-
-        return false;
+        return best;
     }
 
     private void Suspect(ServerRecord server, ServerFault fault, long now)
     {
         var isRecent = now - server.EvidenceAt < EvidenceMilliseconds;
-        // A probe confirms the evidence of the request that caused it, so it does not lengthen the pause again.
-        if (!isRecent || fault != ServerFault.Unresponsive)
-            server.Backoff = isRecent ? Math.Min(2 * server.Backoff, MaxBackoffMilliseconds) : MinBackoffMilliseconds;
+        server.Backoff = isRecent ? Math.Min(2 * server.Backoff, MaxBackoffMilliseconds) : MinBackoffMilliseconds;
         server.EvidenceAt = now;
         server.NextTrial = now + server.Backoff;
         server.TrialsLeft = TrialsToClear;
+        server.Score = Math.Min(server.Score, SuspectScore);
         if (server.Fault == ServerFault.None)
         {
-            server.FailedTrials = 0;
             server.Suspicions++;
             _suspects.Add(server);
             _hasSuspects = true;
@@ -407,15 +286,24 @@ internal sealed class FailoverPolicy
         server.Fault = fault;
     }
 
-    private void ClearLapsed(long now) => ClearWhere(server => now - server.EvidenceAt > EvidenceMilliseconds);
+    private void ClearIf(ServerRecord server, ServerFault fault)
+    {
+        if (server.Fault != fault)
+            return;
+        lock (_lock)
+        {
+            if (server.Fault == fault)
+                Clear(server);
+        }
+    }
 
-    private void ClearWhere(Predicate<ServerRecord> matches)
+    private void ClearLapsed(long now)
     {
         lock (_lock)
         {
             for (var i = _suspects.Count - 1; i >= 0; i--)
             {
-                if (matches(_suspects[i]))
+                if (now - _suspects[i].EvidenceAt > EvidenceMilliseconds)
                     Clear(_suspects[i]);
             }
         }

@@ -1,7 +1,7 @@
 namespace HaActors.Proxy.Backends.Failover;
 
 /// <summary>
-/// Remembers how each kind of request usually fares, so that servers are compared on the same work. The table has a fixed size, and a class
+/// Remembers which kinds of request succeed, so that servers are compared on the same work. The table has a fixed size, and a class
 /// that is evicted is unknown again. Loops write it without a lock: a lost update only delays what is learned.
 /// </summary>
 internal sealed class RequestClasses
@@ -9,14 +9,8 @@ internal sealed class RequestClasses
     private const int Size = 256;
     private const int MaxHashedLength = 160;
 
-    // A late response adds LatePoints and a timely one subtracts 1, so a class is slow if more than a fifth of its responses are late.
-    private const int LatePoints = 4;
-    private const int SlowPoints = 12;
-    private const int MaxPoints = 16;
-
     private const long WorksMilliseconds = 30_000;
     private const long BrokenMilliseconds = 30_000;
-    private const long LongestMilliseconds = 600_000;
 
     // Created on first use, because a node may have thousands of backends without traffic.
     private Entry[] Entries => field ??= new Entry[Size];
@@ -59,40 +53,18 @@ internal sealed class RequestClasses
         return hash | 0x8000_0000;
     }
 
-    /// <summary>True if requests of the class usually get a timely response.</summary>
-    public bool IsQuick(uint tag) => Find(tag) is { WasTimely: true, Lateness: < SlowPoints };
-
-    public bool IsSlow(uint tag) => Find(tag).Lateness >= SlowPoints;
-
     /// <summary>True if a request of the class has recently failed on two servers.</summary>
     public bool IsBroken(uint tag, long now) => now < Find(tag).BrokenUntil;
 
     /// <summary>True if the class has recently succeeded and is not broken, so that a failure says something about the server.</summary>
     public bool Works(uint tag, long now) => now < Find(tag).WorksUntil && !IsBroken(tag, now);
 
-    /// <summary>The longest time that a trusted server has recently needed for the class; 0 if none was late.</summary>
-    public long GetLongest(uint tag, long now) => Find(tag) is var entry && now < entry.LongestUntil ? entry.Longest : 0;
-
-    public void OnTimely(uint tag, long now)
+    public void OnSuccess(uint tag, long now)
     {
         ref var entry = ref Claim(tag);
         // Writing only about once a second keeps the entry in the caches of all processors.
-        if (entry.WasTimely && entry.Lateness == 0 && entry.WorksUntil > now + WorksMilliseconds - 1000)
-            return;
-        entry.WasTimely = true;
-        entry.Lateness = Math.Max(entry.Lateness - 1, 0);
-        entry.WorksUntil = now + WorksMilliseconds;
-    }
-
-    public void OnLate(uint tag, long duration, long now)
-    {
-        ref var entry = ref Claim(tag);
-        entry.Lateness = Math.Min(entry.Lateness + LatePoints, MaxPoints);
-        entry.WorksUntil = now + WorksMilliseconds;
-        if (duration < GetLongest(tag, now))
-            return;
-        entry.Longest = duration;
-        entry.LongestUntil = now + LongestMilliseconds;
+        if (entry.WorksUntil < now + WorksMilliseconds - 1000)
+            entry.WorksUntil = now + WorksMilliseconds;
     }
 
     public void OnFailedTwice(uint tag, long now) => Claim(tag).BrokenUntil = now + BrokenMilliseconds;
@@ -114,11 +86,7 @@ internal sealed class RequestClasses
     private struct Entry
     {
         public uint Tag;
-        public int Lateness;
-        public bool WasTimely;
         public long WorksUntil;
         public long BrokenUntil;
-        public long Longest;
-        public long LongestUntil;
     }
 }

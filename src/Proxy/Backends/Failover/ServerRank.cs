@@ -6,10 +6,10 @@ internal enum ServerRank
     /// <summary>Trusted, or a suspect whose trial is due.</summary>
     Preferred,
 
-    /// <summary>Trusted, but it has just left several requests without a response.</summary>
-    Stalled,
+    /// <summary>Trusted, but busy or frozen: see <see cref="ServerSilence.IsSilent"/>.</summary>
+    Silent,
 
-    /// <summary>A suspect that responds, although late or with errors.</summary>
+    /// <summary>A suspect that responds with errors.</summary>
     Responding,
 
     Unreachable,
@@ -24,7 +24,7 @@ internal enum TrialUse
     /// <summary>The request has already failed once.</summary>
     Never,
 
-    /// <summary>A second attempt would hide its failure.</summary>
+    /// <summary>It changes no data, and may get a second attempt.</summary>
     Safe,
 
     /// <summary>Its client would see the failure, unless it is a failure to connect.</summary>

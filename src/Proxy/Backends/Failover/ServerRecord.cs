@@ -20,24 +20,23 @@ internal sealed class ServerRecord
     /// <summary>How often the server has become a suspect.</summary>
     public long Suspicions { get; set; }
 
-    /// <summary>Rises with each failed or overdue request, and falls with each good response.</summary>
+    /// <summary>Rises with each failed request, and falls with each good response.</summary>
     public int Score { get; set; }
 
     public long StruckAt { get; set; } = Never;
 
     public long SucceededAt { get; set; } = Never;
 
-    /// <summary>The time of the last response of any status.</summary>
-    public long RespondedAt { get; set; } = Never;
+    /// <summary>The class of the last request that failed.</summary>
+    public uint FailedClass { get; set; }
 
-    /// <summary>The number of requests sent since the last response.</summary>
-    public int Unanswered { get; set; }
+    /// <summary>The responses with a status of 400 or more since the last other one.</summary>
+    public long ErrorsInARow { get; set; }
 
-    /// <summary>When the first of the <see cref="Unanswered"/> requests was sent.</summary>
-    public long WaitingSince { get; set; }
+    /// <summary>True if the server has been down, or has refused or dropped a connection, since its last response.</summary>
+    public bool MayBeRestarting { get; set; }
 
-    /// <summary>For an unresponsive server: when its silence began.</summary>
-    public long SilentSince { get; set; }
+    public ServerSilence Silence { get; } = new();
 
     /// <summary>When the suspicion was raised or last confirmed.</summary>
     public long EvidenceAt { get; set; } = Never;
@@ -48,11 +47,4 @@ internal sealed class ServerRecord
 
     /// <summary>The successes that would clear the suspicion.</summary>
     public int TrialsLeft { get; set; }
-
-    public int FailedTrials { get; set; }
-
-    public long ProbedAt { get; set; } = Never;
-
-    /// <summary>True from the start of a probe until its result is known.</summary>
-    public bool IsBeingProbed { get; set; }
 }

@@ -117,134 +117,46 @@ public sealed class FailoverPolicyTests
         _policy.OnSecond(rate, _now);
         var attempt = Send(_a, Page);
         Assert.Equal(expected, Enumerable.Range(0, 1000).Count(_ => _policy.TryBeginRepeat(attempt, _now)));
-        _policy.OnRepeatEnded(attempt, ServerFault.Unresponsive, _b, hasSucceeded: true, _now);
+        _policy.OnRepeatEnded(attempt, _b, hasSucceeded: true, _now);
         Assert.True(_policy.TryBeginRepeat(attempt, _now));
         Assert.False(_policy.TryBeginRepeat(attempt, _now));
     }
 
     [Fact]
-    public void Slow_suspect_is_used_again_when_the_others_are_overloaded_too()
+    public void Failures_of_many_different_pages_make_a_suspect()
     {
-        Repeat(3, () => Overdue(_a, Page));
-        Assert.Equal(ServerFault.Slow, _a.Fault);
-        Repeat(2, () =>
-        {
-            Overdue(_b, Page);
-            Overdue(_c, Page);
-        });
+        foreach (var name in "abcdef")
+            Fail(_a, ClassOf($"/article-{name}"));
+        Assert.Equal(ServerFault.Errors, _a.Fault);
+    }
+
+    [Fact]
+    public void Errors_that_all_servers_share_make_no_suspect()
+    {
+        var random = new Random(1);
+        for (var i = 0; i < 5000; i++)
+            _policy.OnResponse(Send(All[i % 3], Page), random.Next(10) == 0 ? 500 : 200, _now);
+        Assert.Equal(0, All.Sum(server => server.Suspicions));
+
+        Repeat(40, () => Serve(_b, Page));
+        Repeat(10, () => Fail(_a, Page));
+        Assert.Equal(ServerFault.Errors, _a.Fault);
+    }
+
+    [Fact]
+    public void Status_404_passes_no_trial()
+    {
+        Repeat(3, () => Fail(_a, Page));
+        Repeat(10, () => _policy.OnResponse(Send(_a, Page), 404, _now));
+        Assert.Equal(ServerFault.Errors, _a.Fault);
+    }
+
+    [Fact]
+    public void Silence_of_all_servers_makes_no_suspect()
+    {
+        Assert.All(All, server => Assert.True(server.Silence.TryBeginProbe(_now + 500)));
+        Array.ForEach(All, server => _policy.OnProbeIgnored(server, _now + 15_000));
         Assert.False(_policy.HasSuspects);
-        Repeat(20, () => Array.ForEach(All, server => Overdue(server, Page)));
-        Assert.False(_policy.HasSuspects);
-    }
-
-    [Fact]
-    public void Slowness_alone_never_moves_a_request_even_behind_a_single_path()
-    {
-        List<Attempt> slow = [];
-        Repeat(10, () => slow.Add(Overdue(_a, Page)));
-        Repeat(60, () =>
-        {
-            _now += 1000;
-            Serve(_a, Page);
-            Assert.DoesNotContain(slow, attempt => MayMove(attempt));
-        });
-
-        var alone = Overdue(_b, Page);
-        _now += 3_600_000;
-        Assert.False(MayMove(alone));
-    }
-
-    [Fact]
-    public void Failed_probe_moves_quick_requests_at_once_and_others_after_a_long_silence()
-    {
-        var first = Send(_a, Page);
-        _now += 100;
-        var second = Send(_a, Page);
-        var unknown = Send(_a, Other);
-        FailProbe(first);
-
-        Assert.Equal(ServerRank.Unresponsive, RankOf(_a));
-        Assert.True(MayMove(second));
-        _now = first.SentAt + 4999;
-        Assert.False(MayMove(first) || MayMove(unknown) || MayMove(second, isSticky: true));
-        _now = second.SentAt + 5000;
-        Assert.True(MayMove(first) && MayMove(second, isSticky: true));
-        Assert.False(MayMove(unknown));
-        _now = unknown.SentAt + 8000;
-        Assert.True(MayMove(unknown));
-    }
-
-    [Fact]
-    public void Reports_that_occupy_all_workers_behind_a_single_path_are_not_moved()
-    {
-        Serve(_b, Page, duration: 6000);
-        var first = Send(_a, Page);
-        _now += 100;
-        var second = Send(_a, Page);
-        FailProbe(first);
-        _now = second.SentAt + 6500;
-        Assert.False(MayMove(first) || MayMove(second));
-    }
-
-    [Fact]
-    public void Any_response_ends_the_silence()
-    {
-        var first = Send(_a, Page);
-        FailProbe(first);
-        _policy.OnSuccess(Send(_a, Page), _now);
-        _now += 6000;
-        Assert.Equal(ServerFault.Slow, _a.Fault);
-        Assert.False(MayMove(first));
-    }
-
-    [Fact]
-    public void Server_that_passes_probes_loses_its_requests_after_it_has_ignored_two_trials()
-    {
-        var first = Overdue(_a, Page);
-        Repeat(3, () => Overdue(_a, Page));
-        _now += 5000;
-        Assert.False(MayMove(first));
-        Overdue(_a, Page);
-        Assert.True(MayMove(first));
-        Assert.False(MayMove(first, isSticky: true));
-    }
-
-    [Fact]
-    public void Overload_of_all_servers_causes_no_probes()
-    {
-        var attempts = Array.ConvertAll(All, server => Send(server, Page));
-        _now += 500;
-        foreach (var attempt in attempts)
-        {
-            _policy.OnOverdue(attempt, _now);
-            Assert.False(_policy.TryBeginProbe(attempt, _now));
-            _policy.OnSuccess(attempt, _now += 100);
-        }
-    }
-
-    [Fact]
-    public void Long_poll_causes_ever_fewer_probes()
-    {
-        var poll = Send(_a, Other);
-        var probes = 0;
-        for (_now += 500; _now < poll.SentAt + 60_000; _now += 100)
-        {
-            probes += _policy.TryBeginProbe(poll, _now) ? 1 : 0;
-            FailoverPolicy.OnProbeEnded(_a);
-        }
-
-        Assert.InRange(probes, 1, 11);
-    }
-
-    [Fact]
-    public void Server_with_several_unanswered_requests_is_avoided_only_for_a_moment()
-    {
-        Repeat(4, () => Send(_a, Page));
-        Assert.Equal(ServerRank.Preferred, RankOf(_a));
-        _now += 250;
-        Assert.Equal(ServerRank.Stalled, RankOf(_a));
-        _now += 1500;
-        Assert.Equal(ServerRank.Preferred, RankOf(_a));
     }
 
     [Fact]
@@ -273,16 +185,11 @@ public sealed class FailoverPolicyTests
     }
 
     [Fact]
-    public void Limits_follow_distant_and_slow_servers()
+    public void Connect_limit_follows_distant_servers()
     {
-        Assert.Equal((250, 500), (_policy.ConnectLimit, _policy.OverdueAfter));
-        Repeat(100, () =>
-        {
-            _policy.OnConnected(_a, 300);
-            Serve(_a, Page, duration: 400);
-        });
+        Assert.Equal(250, _policy.ConnectLimit);
+        Repeat(100, () => _policy.OnConnected(_a, 300));
         Assert.InRange(_policy.ConnectLimit, 1100, 1200);
-        Assert.InRange(_policy.OverdueAfter, 1400, 1800);
     }
 
     private static uint ClassOf(string target)
@@ -299,35 +206,19 @@ public sealed class FailoverPolicyTests
 
     private ServerRank RankOf(ServerRecord server) => _policy.RankOf(server, TrialUse.Safe, _now);
 
-    private bool MayMove(Attempt attempt, bool isSticky = false) => _policy.MayMove(attempt, isSticky, _now);
-
     private Attempt Send(ServerRecord server, uint requestClass)
     {
-        FailoverPolicy.OnSent(server, isAlone: false, ++_now);
+        _policy.OnSent(server, ++_now);
         return new Attempt(server, requestClass, _now);
     }
 
-    private void Serve(ServerRecord server, uint requestClass, long duration = 60) =>
-        _policy.OnSuccess(Send(server, requestClass), _now += duration);
+    private void Serve(ServerRecord server, uint requestClass) => _policy.OnResponse(Send(server, requestClass), 200, _now += 60);
 
     private Attempt Fail(ServerRecord server, uint requestClass)
     {
         var attempt = Send(server, requestClass);
-        _policy.OnFailure(attempt, hasResponded: true, _now);
+        _policy.OnResponse(attempt, 503, _now);
         return attempt;
-    }
-
-    private Attempt Overdue(ServerRecord server, uint requestClass)
-    {
-        var attempt = Send(server, requestClass);
-        _policy.OnOverdue(attempt, _now += _policy.OverdueAfter);
-        return attempt;
-    }
-
-    private void FailProbe(Attempt overdue)
-    {
-        Assert.True(_policy.TryBeginProbe(overdue, _now += 500));
-        _policy.OnProbeFailed(overdue.Server, _now += 300);
     }
 
     /// <returns>False if the budget did not allow the second attempt.</returns>
@@ -336,7 +227,7 @@ public sealed class FailoverPolicyTests
         var attempt = Fail(first, requestClass);
         if (!_policy.TryBeginRepeat(attempt, _now))
             return false;
-        _policy.OnRepeatEnded(attempt, ServerFault.Errors, second, helps, _now);
+        _policy.OnRepeatEnded(attempt, second, helps, _now);
         if (helps)
             Serve(second, requestClass);
         else

@@ -105,6 +105,11 @@ internal sealed class ScriptedServer : IDisposable
 
     public ConcurrentQueue<Message> Received { get; } = [];
 
+    public int Connections => _sockets.Count;
+
+    /// <summary>True to close new connections without reading, as a port forwarder does while its application is down.</summary>
+    public bool DropsConnections { get; set; }
+
     /// <summary>Returns the status for a request's method and target.</summary>
     public Func<string, int> Script { get; set; } = _ => 200;
 
@@ -164,7 +169,7 @@ internal sealed class ScriptedServer : IDisposable
 
     private void Serve(Socket client)
     {
-        while (Message.TryRead(client) is { } request)
+        while (!DropsConnections && Message.TryRead(client) is { } request)
         {
             Received.Enqueue(request);
             if (Script(RequestOf(request)) is not (> Close and var status))

@@ -27,6 +27,67 @@ public sealed class HeldRequestTests
         Assert.Equal((1, null), (site.Counters.Saved, site.Counters.Suspicion));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Held_request_ends_when_its_client_closes(bool isBodySeparate)
+    {
+        using var site = new FailoverSite(1);
+        site.S1.StopListening();
+        var client = site.Send("POST /order", $"Content-Length: {(isBodySeparate ? 3 : 0)}\r\n");
+        ProxyFixture.WaitUntil(() => site.Counters.ConnectErrors > 0, "an attempt");
+        if (isBodySeparate)
+            client.SendText("a=1");
+        client.Shutdown(SocketShutdown.Send);
+        site.S1.Start();
+
+        Assert.StartsWith("503", FailoverSite.Read(client));
+        Assert.Equal("200 s1", site.Fetch("GET /"));
+        Assert.Equal(0, site.Count("POST /order"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Held_upload_that_hides_the_close_is_completed_only_if_its_client_stays(bool stays)
+    {
+        const int length = 300_000;
+        using var site = new FailoverSite(1, pool => pool with { Servers = [], AwaitsRestart = true });
+        var clock = new LoopClock(site.Proxy);
+        var client = site.Send("POST /upload", $"Content-Length: {length}\r\n");
+        client.SendText(new string('#', length));
+        if (!stays)
+            client.Dispose();
+        clock.Advance(500);
+        var listener = site.Proxy.Listen();
+        site.Use(site.Pool with { Servers = ProxyFixture.Pool(0, listener).Servers });
+        clock.Advance(500);
+
+        using var server = ProxyFixture.Accept(listener);
+        var buffer = new byte[length];
+        var received = 0;
+        while (received < length && server.Receive(buffer, SocketFlags.None, out _) is > 0 and var count)
+            received += buffer.AsSpan(0, count).Count((byte)'#');
+        Assert.Equal(stays, received == length);
+    }
+
+    [Fact]
+    public void Requests_wait_for_a_server_that_accepts_and_closes()
+    {
+        using var site = new FailoverSite(1);
+        var clock = new LoopClock(site.Proxy);
+        site.S1.DropsConnections = true;
+        var get = site.Send("GET /");
+        ProxyFixture.WaitUntil(() => site.Counters.ConnectErrors > 0, "a close that counts as a refusal");
+        clock.Advance(100);
+        var post = site.Send("POST /order");
+        ProxyFixture.WaitUntil(() => site.Counters.ConnectErrors > 1, "the attempt of the POST");
+        site.S1.DropsConnections = false;
+        clock.Advance(1000);
+
+        Assert.Equal(("200 s1", "200 s1"), (FailoverSite.Read(get), FailoverSite.Read(post)));
+    }
+
     [Fact]
     public void Server_that_is_still_down_by_its_check_is_tried()
     {
@@ -89,8 +150,8 @@ public sealed class HeldRequestTests
     {
         using var site = new FailoverSite(configure: pool =>
             pool with { Servers = [pool.Servers[0]], BoundOnly = [pool.Servers[1] with { Backup = true, IsSpare = true }] });
-        site.S1.Script = _ => 500;
-        Assert.Equal("500 s1", site.Fetch("GET /"));
+        site.S1.Script = _ => 503;
+        Assert.Equal("503 s1", site.Fetch("GET /"));
 
         site.S1.Dispose();
         Assert.Equal("200 s2", site.Fetch("POST /"));

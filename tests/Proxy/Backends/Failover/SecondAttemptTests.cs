@@ -7,7 +7,6 @@ namespace HaActors.Proxy.Tests.Backends.Failover;
 public sealed class SecondAttemptTests
 {
     [Theory]
-    [InlineData(500)]
     [InlineData(502)]
     [InlineData(503)]
     [InlineData(ScriptedServer.Close)]
@@ -22,10 +21,11 @@ public sealed class SecondAttemptTests
     }
 
     [Theory]
-    [InlineData("POST /a", 500, "500")]
+    [InlineData("POST /a", 503, "503")]
     [InlineData("POST /a", ScriptedServer.Close, "502")]
-    [InlineData("PUT /a", 500, "500")]
+    [InlineData("PUT /a", 502, "502")]
     [InlineData("DELETE /a", 503, "503")]
+    [InlineData("GET /a", 500, "500")]
     [InlineData("GET /a", 504, "504")]
     [InlineData("GET /a", 404, "404")]
     public void Unsafe_methods_and_other_statuses_are_not_repeated(string request, int status, string expected)
@@ -35,6 +35,38 @@ public sealed class SecondAttemptTests
 
         Assert.StartsWith(expected, site.Fetch(request));
         Assert.Equal(1, site.Count(request));
+    }
+
+    [Theory]
+    [InlineData("POST /order")]
+    [InlineData("PUT /order")]
+    [InlineData("DELETE /order")]
+    public void Write_that_is_lost_on_a_reused_connection_gets_502_and_runs_once(string request)
+    {
+        using var site = new FailoverSite();
+        _ = new LoopClock(site.Proxy);
+        site.S1.Script = received => received == request ? ScriptedServer.Close : 200;
+        var client = site.Send("GET /");
+        FailoverSite.Read(client);
+        client.SendText($"{request} HTTP/1.1\r\nHost: a\r\n\r\n");
+
+        Assert.StartsWith("HTTP/1.1 502 ", client.ReceiveToEnd());
+        Assert.Equal((1, 1), (site.Count(request), site.S1.Connections));
+    }
+
+    [Theory]
+    [InlineData("GET", 1)]
+    [InlineData("POST", 2)]
+    public void Write_avoids_a_connection_that_the_server_may_be_about_to_close(string method, int connections)
+    {
+        using var site = new FailoverSite();
+        var clock = new LoopClock(site.Proxy);
+        var client = site.Send("GET /");
+        FailoverSite.Read(client);
+        clock.Advance(1000);
+        client.SendText($"{method} / HTTP/1.1\r\nHost: a\r\n\r\n");
+
+        Assert.Equal(("200 s1", connections), (FailoverSite.Read(client), site.S1.Connections));
     }
 
     [Theory]
@@ -64,7 +96,7 @@ public sealed class SecondAttemptTests
     {
         using var site = new FailoverSite(loops: 4);
         site.WarmUp();
-        site.S1.Script = _ => 500;
+        site.S1.Script = _ => 503;
         for (var i = 0; i < 3; i++)
             Assert.Equal("200 s2", site.Fetch("GET /"));
         Assert.Equal(ServerFault.Errors, site.Counters.Suspicion);
@@ -87,14 +119,14 @@ public sealed class SecondAttemptTests
     {
         using var site = new FailoverSite();
         site.WarmUp();
-        site.S1.Script = request => request == "GET /" ? 500 : 200;
+        site.S1.Script = request => request == "GET /" ? 503 : 200;
         for (var i = 0; i < 3; i++)
             site.Fetch("GET /");
         Assert.Equal(ServerFault.Errors, site.Counters.Suspicion);
 
         site.Use(site.Pool with { Servers = [site.Pool.Servers[0]], BoundOnly = [site.Pool.Servers[1]] });
         Assert.Equal("200 s1", site.Fetch("POST /order"));
-        Assert.Equal("500 s1", site.Fetch("GET /"));
+        Assert.Equal("503 s1", site.Fetch("GET /"));
     }
 
     [Fact]
@@ -102,9 +134,9 @@ public sealed class SecondAttemptTests
     {
         using var site = new FailoverSite();
         site.WarmUp("GET /index.php?page=home");
-        site.S1.Script = site.S2.Script = _ => 500;
+        site.S1.Script = site.S2.Script = _ => 503;
         for (var i = 0; i < 60; i++)
-            Assert.StartsWith("500", site.Fetch("GET /index.php?page=broken"));
+            Assert.StartsWith("503", site.Fetch("GET /index.php?page=broken"));
 
         Assert.InRange(site.Count("GET /index.php?page=broken"), 61, 75);
         Assert.Equal(0, site.Counters.Suspicions);
@@ -114,9 +146,9 @@ public sealed class SecondAttemptTests
     public void Sticky_client_gets_the_error_of_its_own_server()
     {
         using var site = new FailoverSite(configure: pool => pool with { Http = new() { Cookie = new CookieSettings("S") } });
-        site.S1.Script = _ => 500;
+        site.S1.Script = _ => 503;
 
-        Assert.Equal("500 s1", site.Fetch("GET /", "Cookie: S=s1\r\n"));
+        Assert.Equal("503 s1", site.Fetch("GET /", "Cookie: S=s1\r\n"));
         Assert.Empty(site.S2.Received);
     }
 
@@ -128,9 +160,9 @@ public sealed class SecondAttemptTests
             Balancing = new() { Failover = new(RetriesConnections: true, RepeatsRequests: false) },
             Http = new() { RetryStatuses = [404] },
         });
-        site.S1.Script = site.S2.Script = request => request == "GET /missing" ? 404 : 500;
+        site.S1.Script = site.S2.Script = request => request == "GET /missing" ? 404 : 503;
 
-        Assert.Equal("500 s1", site.Fetch("GET /"));
+        Assert.Equal("503 s1", site.Fetch("GET /"));
         Assert.Equal("200 s3", site.Fetch("GET /missing"));
     }
 
