@@ -380,6 +380,8 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         var head = response.Head;
         var cookie = head.IsInterim ? null : server?.Backend.Cookie;
         cookie?.DropFromResponse(response.Bytes, head);
+        if (Context.Site is not null)
+            AltSvc.DropFrom(head, response.Bytes);
         writer.AddFields(response.Bytes, head);
         if (!head.HasDate && !head.IsInterim && response.Changes is not { SetsDate: true })
             writer.Add(Loop.Messages.Date.Get(Loop.Now));

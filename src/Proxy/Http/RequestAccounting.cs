@@ -5,6 +5,7 @@ using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Failures;
 using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Http2;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Top;
 
@@ -23,6 +24,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     private RequestExcerpt _excerpt;
     private TopKey _path;
     private bool _isOpen;
+    private byte _versionCounter;
     private long _headAt;
     private long _responseAt;
     private long _bytesBefore;
@@ -117,6 +119,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var total = (int)(Loop.Now - StartedAt);
         var isDenied = outcome == SessionOutcome.BadRequest && _headAt >= 0;
         session.Frontend.CountRequest(ExchangeCounter.StatusClassOf(_record.Status), outcome, _record.IsLocal, isDenied);
+        session.Frontend.Counters.Add(_versionCounter, 1);
         var backendStatus = _replacedStatus == 0 ? _record.Status : _replacedStatus;
         var backendOutcome = _replacedStatus == 0 ? outcome : _replacedOutcome;
         var statusClass = ExchangeCounter.StatusClassOf(backendStatus);
@@ -171,6 +174,12 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         FailedPhase = SessionPhase.Data;
         _record = new HttpRecord { Status = -1 };
         _bytesBefore = session.BytesOut;
+        _versionCounter = session.Client.Channel switch
+        {
+            null => FrontendCounter.Http1Requests,
+            Http2Stream => FrontendCounter.Http2Requests,
+            _ => FrontendCounter.Http3Requests,
+        };
         exchange.Reset();
     }
 

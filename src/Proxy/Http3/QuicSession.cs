@@ -18,8 +18,12 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
 {
     private const long MaxHandshakeMilliseconds = 10_000;
 
-    // The time for requests that were sent before GOAWAY arrived, and for the client to read its last response.
+    // The time for requests that were sent before GOAWAY arrived.
     private const long GraceMilliseconds = 500;
+
+    // Chromium acknowledges megabytes that a page has not read, and discards them when the connection closes. So the client, or QUIC's
+    // idle timeout, ends a connection that has had a response. This limit is for clients that keep sending pings.
+    private const long UnreadMilliseconds = 600_000;
 
     private enum Shutdown : byte
     {
@@ -82,9 +86,10 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
         _ when _shutdown == Shutdown.Announced => _graceDeadline,
         { Requests: > 0 } => long.MaxValue,
         { HasServed: true, IsEmpty: false } => Client.LastActive + Frontend.ClientTimeout,
+        { HasServed: true } when _shutdown == Shutdown.Final => Client.LastActive + UnreadMilliseconds,
         _ when _shutdown == Shutdown.Final => Client.LastActive + GraceMilliseconds,
         { HasServed: false } => Accepted + Http.RequestTimeout,
-        _ => Client.LastActive + Http.KeepAliveTimeout,
+        _ => Client.LastActive + Math.Max(Http.KeepAliveTimeout, UnreadMilliseconds),
     };
 
     /// <summary>Returns false if the client was rejected.</summary>

@@ -43,7 +43,7 @@ internal sealed class RequestInput(EventLoop loop)
 
         _headFields.Add(loop.Memory, name, value);
         if (name.SequenceEqual(":method"u8))
-            _expectsEnd = value.SequenceEqual("GET"u8) || value.SequenceEqual("HEAD"u8);
+            _expectsEnd = RarelyHasBody(value);
         else if (name.SequenceEqual("content-length"u8))
             _expectsEnd = false;
     }
@@ -96,6 +96,10 @@ internal sealed class RequestInput(EventLoop loop)
         _trailersLength = 0;
         _hasHead = _expectsEnd = _isEndRead = IsEnded = HasMalformedTrailers = false;
     }
+
+    private static bool RarelyHasBody(ReadOnlySpan<byte> method) =>
+        method.SequenceEqual("GET"u8) || method.SequenceEqual("HEAD"u8) || method.SequenceEqual("DELETE"u8)
+        || method.SequenceEqual("OPTIONS"u8);
 
     private bool TryTranslateTrailers()
     {

@@ -1,5 +1,8 @@
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.RegularExpressions;
+using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Http3;
 using HaActors.Proxy.Tests.Tls;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Http3.Http3Site;
@@ -25,6 +28,52 @@ public sealed class Http3MessageTests
         Assert.DoesNotContain("transfer-encoding", log + head);
         Assert.EndsWith("\"GET https://localhost/file HTTP/3.0\"", site.Proxy.NextLogLine().TrimEnd());
         WaitUntil(() => site.Proxy.Www.Sessions == 0, "the end of the connection");
+        Assert.True(site.Proxy.Www is { Http1Requests: 0, Http2Requests: 0, Http3Requests: 1 });
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Client_has_ten_minutes_to_read_an_acknowledged_response(bool isDraining)
+    {
+        using var site = new Http3Site(isLocal: true);
+        _ = site.RequestAsync("-q", staysOpen: true);
+        WaitUntil(IsAcknowledged, "the acknowledgement");
+        var clock = new LoopClock(site.Proxy);
+        if (isDraining)
+            site.Proxy.Plane.CloseFrontend("www");
+
+        clock.Advance(590_000);
+        Assert.True(IsAcknowledged());
+        clock.Advance(20_000);
+        Assert.False(IsAcknowledged());
+
+        bool IsAcknowledged()
+        {
+            var isIdle = false;
+            site.Proxy.Plane.RunOnEveryLoop((loop, _) =>
+                isIdle = loop.Frontends.Sessions.Any(session => session is QuicSession { Wait: SessionWait.NextRequest }));
+            return isIdle;
+        }
+    }
+
+    [Theory]
+    [InlineData("DELETE", false)]
+    [InlineData("OPTIONS", false)]
+    [InlineData("POST", true)]
+    public void Request_that_rarely_has_a_body_waits_for_its_end(string method, bool startsEarly)
+    {
+        using var proxy = new ProxyFixture(loops: 1);
+        proxy.Plane.RunOnEveryLoop((loop, _) =>
+        {
+            var input = new RequestInput(loop);
+            input.AddField(":method"u8, Encoding.ASCII.GetBytes(method));
+            input.EndHead();
+            Assert.Equal(startsEarly, input.IsReady);
+            input.End();
+            Assert.True(input.IsReady);
+            input.Clear();
+        });
     }
 
     [Theory]
@@ -95,18 +144,19 @@ public sealed class Http3MessageTests
     }
 
     [Fact]
-    public void AltSvc_is_sent_only_while_the_port_serves_Http3()
+    public void AltSvc_names_the_port_of_the_visitor_and_is_sent_only_while_the_listener_serves_Http3()
     {
         using var authority = new TestCa();
         using var site = new TlsTestSite(TlsTestSite.Settings(authority.ForBind("localhost")));
         var proxy = site.Plane;
         Assert.DoesNotContain("Alt-Svc", site.Get(""));
         proxy.Plane.OpenFrontend(proxy.Frontend with { Http3 = true });
-        Assert.Contains($"Alt-Svc: h3=\":{proxy.Endpoint.Port}\"; ma=3600\r\n", site.Get(""));
+        Assert.Contains("Alt-Svc: h3=\":443\"; ma=3600\r\n", site.Get(""));
+        Assert.Contains("h3=\":443\"", site.Get("", "[::1]"));
 
         var other = FreePort();
         proxy.Plane.OpenFrontend(proxy.Frontend with { Http3 = true, Binds = [other, proxy.Endpoint] });
-        Assert.Contains($"h3=\":{proxy.Endpoint.Port}\"", site.Get("-tls1_2"));
+        Assert.Contains("h3=\":8443\"", site.Get("-tls1_2", "localhost:8443"));
         proxy.Plane.ChangeQuic(quic => quic.Close(proxy.Endpoint));
         Assert.DoesNotContain("Alt-Svc", site.Get(""));
     }

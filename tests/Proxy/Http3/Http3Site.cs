@@ -35,10 +35,11 @@ internal sealed class Http3Site : IDisposable
     public string PathOf(string file) => Path.Combine(Authority.Folder, file);
 
     /// <summary>Requests /file. Completes with the client's log when its streams or its connection have closed.</summary>
-    public Task<string> RequestAsync(string options = "", string path = "file", IPEndPoint? via = null)
+    public Task<string> RequestAsync(string options = "", string path = "file", IPEndPoint? via = null, bool staysOpen = false)
     {
         var target = via ?? Proxy.Endpoint;
-        var arguments = "--no-quic-dump --no-http-dump --exit-on-all-streams-close --handshake-timeout=60s --timeout=60s "
+        var arguments = "--no-quic-dump --no-http-dump --handshake-timeout=60s --timeout=60s "
+            + (staysOpen ? "" : "--exit-on-all-streams-close ")
             + $"{options} {target.Address} {target.Port} https://localhost/{path}";
         var client = Process.Start(new ProcessStartInfo("gtlsclient", arguments) { RedirectStandardError = true })!;
         _clients.Add(client);

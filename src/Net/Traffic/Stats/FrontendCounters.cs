@@ -49,6 +49,18 @@ public sealed record FrontendCounters(
     [Counter(CounterKind.Total, Cell = FrontendCounter.Requests)]
     public long Requests { get; init; }
 
+    /// <summary>The requests over HTTP/1.0 and HTTP/1.1.</summary>
+    [Counter(CounterKind.Total, Cell = FrontendCounter.Http1Requests)]
+    public long Http1Requests { get; init; }
+
+    /// <summary>The requests over HTTP/2.</summary>
+    [Counter(CounterKind.Total, Cell = FrontendCounter.Http2Requests)]
+    public long Http2Requests { get; init; }
+
+    /// <summary>The requests over HTTP/3.</summary>
+    [Counter(CounterKind.Total, Cell = FrontendCounter.Http3Requests)]
+    public long Http3Requests { get; init; }
+
     /// <summary>Mode http: responses by status class, like <see cref="ExchangeCounters.Answers"/>.</summary>
     [Counter(CounterKind.Total)]
     public ImmutableArray<long> Answers { get; init; } = [0, 0, 0, 0, 0, 0];
@@ -117,8 +129,12 @@ internal static class FrontendCounter
     /// <summary>Clients that timed out while sending a request body.</summary>
     public const int BodyTimeouts = FullPauses + 1;
 
+    public const int Http1Requests = BodyTimeouts + 1;
+    public const int Http2Requests = Http1Requests + 1;
+    public const int Http3Requests = Http2Requests + 1;
+
     /// <summary>The first of the counters indexed by <see cref="Http2Abuse"/>.</summary>
-    public const int Http2Abuses = BodyTimeouts + 1;
+    public const int Http2Abuses = Http3Requests + 1;
     public static readonly int Outcome = Http2Abuses + Enum.GetValues<Http2Abuse>().Length;
     public static readonly int Count = Outcome + Enum.GetValues<SessionOutcome>().Length;
 }

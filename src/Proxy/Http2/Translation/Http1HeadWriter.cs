@@ -133,7 +133,8 @@ internal abstract class Http1HeadWriter(StreamMemory memory, int maxLength) : IF
         var grown = value.Length + 2;
         if (grown > maxLength - Length)
         {
-            Add("; "u8);
+            // The truncated line must be valid, so that the head is rejected for its size.
+            Add("cookie: "u8);
             Add(value);
             return;
         }

@@ -16,11 +16,22 @@ internal static class DeclaredMetrics
         Add<DataPlaneCounters>(text, [(counters, default)]);
         Add<ResourceUsage>(text, [(counters.Resources, default)]);
         Add(text, counters.Frontends.Select(each => (each, new LabelSet(("frontend", each.Frontend)))));
+        text.AddCounter(
+            "haactors_frontend_http_requests_total",
+            "Requests on this node, by the client's major version of HTTP.",
+            counters.Frontends.Where(each => each.Requests > 0).SelectMany(ByVersion));
         Add(text, backends);
         Add(text, backends.Select(each => (each.Counters.Exchanges, each.Labels)));
         Add(text, backends.Where(each => each.Counters.Cache is not null).Select(each => (each.Counters.Cache!, each.Labels)));
         Add(text, servers.Select(each => (each, new LabelSet(("backend", each.Backend), ("server", each.Server)))));
     }
+
+    private static Sample[] ByVersion(FrontendCounters counters) =>
+    [
+        new(counters.Http1Requests, ("frontend", counters.Frontend), ("version", "1")),
+        new(counters.Http2Requests, ("frontend", counters.Frontend), ("version", "2")),
+        new(counters.Http3Requests, ("frontend", counters.Frontend), ("version", "3")),
+    ];
 
     private static void Add<T>(PrometheusText text, IEnumerable<(T Counters, LabelSet Labels)> owners)
         where T : notnull
