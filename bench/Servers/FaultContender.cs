@@ -4,7 +4,7 @@ namespace HaActors.Bench.Servers;
 
 /// <summary>
 /// A proxy and its configuration. Tuned means: least connections, frequent and passive checks, retries of GETs, 0.3 s to connect and 2 s to
-/// respond. HaActors has a site's defaults, and <c>fail-open</c> for the site with a health URL.
+/// respond. HaActors has a site's defaults.
 /// </summary>
 /// <param name="CreateCommand">Writes the configuration into a folder, and returns the command line.</param>
 internal sealed record FaultContender(string Name, Func<IReadOnlyList<FaultSite>, string, string[]> CreateCommand)
@@ -29,8 +29,9 @@ internal sealed record FaultContender(string Name, Func<IReadOnlyList<FaultSite>
         foreach (var site in sites)
         {
             var servers = string.Join(", ", site.Servers.Select(server => $"\"{server.Endpoint}\""));
-            var health = site.Fault.HasHealthUrl ? ", health = \"/health\", backend.fail-open = on" : "";
-            lines.Add($"ha.sites.\"{site.Host}\" {{ to = [{servers}]{health} }}");
+            var health = site.Fault.HasHealthUrl ? ", health = \"/health\"" : "";
+            var sticky = site.Fault.IsSticky ? ", sticky = on" : "";
+            lines.Add($"ha.sites.\"{site.Host}\" {{ to = [{servers}]{health}{sticky} }}");
         }
 
         return ["env", $"STATE_DIRECTORY={folder}", Path.Combine(programs, "haactors"), "node", "--config", Write(folder, lines)];
@@ -52,7 +53,9 @@ internal sealed record FaultContender(string Name, Func<IReadOnlyList<FaultSite>
                 lines.Add("option httpchk GET /health");
             if (isTuned)
                 lines.AddRange(TuneHaproxy(isAlone: site.Servers.Length == 1));
-            lines.AddRange(site.Servers.Select((server, index) => $"server s{index} {server.Endpoint} check"));
+            if (site.Fault.IsSticky)
+                lines.Add("cookie server insert indirect");
+            lines.AddRange(site.Servers.Select((server, index) => $"server s{index} {server.Endpoint} check cookie s{index}"));
         }
 
         return ["haproxy", "-db", "-f", Write(folder, lines)];
@@ -80,7 +83,10 @@ internal sealed record FaultContender(string Name, Func<IReadOnlyList<FaultSite>
         {
             var passiveCheck = isTuned ? " max_fails=3 fail_timeout=3s" : "";
             var servers = string.Concat(site.Servers.Select(server => $"server {server.Endpoint}{passiveCheck}; "));
-            lines.Add($"upstream {site.Host} {{ {(isTuned ? $"least_conn; {servers} keepalive 16;" : servers)} }}");
+            var balance = isTuned ? "least_conn;" : "";
+            if (site.Fault.IsSticky)
+                balance = "hash $http_x_user;";
+            lines.Add($"upstream {site.Host} {{ {balance} {servers} {(isTuned ? "keepalive 16;" : "")} }}");
             lines.Add($"server {{ listen 80; server_name {site.Host}; location / {{ proxy_pass http://{site.Host}; }} }}");
         }
 

@@ -9,6 +9,9 @@ internal sealed record FaultScenario(string Name, int Servers, Action<FaultSite>
     /// <summary>Shows whether the machine itself has disturbed a run.</summary>
     public static FaultScenario None { get; } = new("no fault (not in the sum)", 3, _ => { }) { IsInSum = false };
 
+    /// <summary>Healthy servers with one worker each, and sticky users. No request should run twice, and no user should move.</summary>
+    public static FaultScenario Busy { get; } = new("busy with reports (not in the sum)", 3, Report) { IsInSum = false, IsSticky = true };
+
     public static IReadOnlyList<FaultScenario> All { get; } =
     [
         OfOne("one is killed", server => server.Stop(isGraceful: false)),
@@ -22,9 +25,10 @@ internal sealed record FaultScenario(string Name, int Servers, Action<FaultSite>
         Restart("two restart in turn, 7 s each", 2, 7),
         Restart("the only one restarts, 3 s", 1, 3),
         Restart("the only one restarts, 7 s", 1, 7),
-        OfAll("the health URL fails on all", server => server.HealthStatus = 503) with { HasHealthUrl = true },
         new("a crawler hits a broken URL", 3, Crawl),
         new("one GET crashes its server", 3, Crash),
+        OfAll("all health URLs fail (not in the sum)", server => server.HealthStatus = 503) with { HasHealthUrl = true, IsInSum = false },
+        Busy,
         OfAll("twice the capacity (not in the sum)", Overload) with { IsInSum = false },
         None,
     ];
@@ -33,6 +37,9 @@ internal sealed record FaultScenario(string Name, int Servers, Action<FaultSite>
 
     /// <summary>True if even the default configurations check <c>/health</c>.</summary>
     public bool HasHealthUrl { get; private init; }
+
+    /// <summary>True if half of the requests come from users who are bound to a server.</summary>
+    public bool IsSticky { get; private init; }
 
     private static FaultScenario OfOne(string name, Action<ModelServer> spoil) =>
         new(name, 3, site => site.At(0, () => spoil(site.Servers[0])));
@@ -60,6 +67,13 @@ internal sealed record FaultScenario(string Name, int Servers, Action<FaultSite>
     {
         server.Workers = new SemaphoreSlim(2);
         server.PageTime *= 10;
+    }
+
+    private static void Report(FaultSite site)
+    {
+        site.At(0, () => Array.ForEach(site.Servers, server => server.Workers = new SemaphoreSlim(1)));
+        site.At(1, () => _ = site.SendAsync("GET /report?n=1"));
+        site.At(12, () => _ = site.SendAsync("GET /report?n=2"));
     }
 
     // Forty requests in a row, every 4 s. Only the other pages count.

@@ -14,12 +14,15 @@ internal sealed class FaultSite(int number, FaultScenario fault, Action<double, 
     public const double WarmUpSeconds = 4;
     public const double WatchedSeconds = 20;
 
+    public const int Users = 20;
+
     private const double PostShare = 0.2;
 
     private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SlowTime = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<string, int> _posts = [];
+    private readonly ConcurrentDictionary<string, int> _runs = [];
+    private readonly StickyUser[] _users = [.. Enumerable.Range(0, Users).Select(user => new StickyUser(user))];
     private readonly List<Task<(int Status, TimeSpan Time)>> _watched = [];
 
     public FaultScenario Fault => fault;
@@ -29,7 +32,7 @@ internal sealed class FaultSite(int number, FaultScenario fault, Action<double, 
     public ModelServer[] Servers => field ??=
     [
         .. Enumerable.Range(0, fault.Servers)
-            .Select(index => new ModelServer(new IPEndPoint(IPAddress.Parse($"10.77.9.{10 + (3 * number) + index}"), 8080), _posts)),
+            .Select(index => new ModelServer(new IPEndPoint(IPAddress.Parse($"10.77.9.{10 + (3 * number) + index}"), 8080), _runs)),
     ];
 
     public void At(double seconds, Action action) => schedule(seconds, action);
@@ -44,9 +47,10 @@ internal sealed class FaultSite(int number, FaultScenario fault, Action<double, 
         {
             var isWatched = i >= rate * WarmUpSeconds;
             var request = $"{(random.NextDouble() < PostShare ? "POST" : "GET")} /page?n={i}";
+            var user = fault.IsSticky && i % 2 == 0 ? _users[i / 2 % Users] : null;
             At(random.NextDouble() * (isWatched ? WatchedSeconds : -WarmUpSeconds), () =>
             {
-                var response = SendAsync(request);
+                var response = SendAsync(request, user);
                 if (isWatched)
                     _watched.Add(response);
             });
@@ -60,11 +64,13 @@ internal sealed class FaultSite(int number, FaultScenario fault, Action<double, 
         return new FaultResult(
             results.Count(result => result.Status != 200),
             results.Count(result => result.Status == 200 && result.Time > SlowTime),
-            _posts.Values.Sum(count => count - 1));
+            _runs.Values.Sum(count => count - 1),
+            _runs.Where(each => each.Key.StartsWith("POST", StringComparison.Ordinal)).Sum(each => each.Value - 1),
+            _users.Count(user => user.HasMoved));
     }
 
     /// <summary>Sends a request on a new connection. The status is 0 if there is no response.</summary>
-    public async Task<(int Status, TimeSpan Time)> SendAsync(string request)
+    public async Task<(int Status, TimeSpan Time)> SendAsync(string request, StickyUser? user = null)
     {
         var start = Stopwatch.GetTimestamp();
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -73,9 +79,11 @@ internal sealed class FaultSite(int number, FaultScenario fault, Action<double, 
         try
         {
             await socket.ConnectAsync(IPAddress.Parse(LoopbackNamespace.Address), 80, timeout.Token).ConfigureAwait(false);
-            var message = $"{request} HTTP/1.1\r\nHost: {Host}\r\nContent-Length: 0\r\n\r\n";
+            var hadSession = user is { HasSession: true };
+            var message = $"{request} HTTP/1.1\r\nHost: {Host}\r\n{user?.Headers}Content-Length: 0\r\n\r\n";
             await socket.SendAsync(Encoding.ASCII.GetBytes(message), timeout.Token).ConfigureAwait(false);
             head = await HttpHead.ReadAsync(socket, timeout.Token).ConfigureAwait(false);
+            user?.OnResponse(head ?? "", hadSession);
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
@@ -87,4 +95,4 @@ internal sealed class FaultSite(int number, FaultScenario fault, Action<double, 
 }
 
 /// <param name="Slow">The successful requests that took more than a second.</param>
-internal sealed record FaultResult(int Failed, int Slow, int RepeatedPosts);
+internal sealed record FaultResult(int Failed, int Slow, int Repeated, int RepeatedPosts, int MovedUsers);

@@ -7,9 +7,11 @@ namespace HaActors.Bench.Servers;
 
 /// <summary>
 /// An application server with a fixed number of workers. A page takes 60 ms of a worker, <c>/health</c> needs a free worker,
-/// <c>/broken</c> always fails, and <c>/crash</c> ends the server. Start it on a thread in the benchmark's network namespace.
+/// <c>/report</c> takes 7 s, <c>/broken</c> always fails, and <c>/crash</c> ends the server. Start it on a thread in the benchmark's
+/// network namespace.
 /// </summary>
-internal sealed class ModelServer(IPEndPoint endpoint, ConcurrentDictionary<string, int> posts)
+/// <param name="runs">How often each numbered request has arrived, by method and target.</param>
+internal sealed class ModelServer(IPEndPoint endpoint, ConcurrentDictionary<string, int> runs)
 {
     // The value is true while the connection has a request in progress.
     private readonly ConcurrentDictionary<Socket, bool> _connections = [];
@@ -76,14 +78,15 @@ internal sealed class ModelServer(IPEndPoint endpoint, ConcurrentDictionary<stri
                     return;
                 _connections[connection] = true;
                 var line = head.Split(' ', 3);
-                if (line[0] == "POST")
-                    posts.AddOrUpdate(line[1], 1, (_, count) => count + 1);
+                if (line[1].Contains("?n=", StringComparison.Ordinal))
+                    runs.AddOrUpdate($"{line[0]} {line[1]}", 1, (_, count) => count + 1);
                 if (Hangs(line[1]))
                     continue;
                 var status = await WorkAsync(line[1]).ConfigureAwait(false);
                 keepsAlive = IsRunning && line[2].StartsWith("HTTP/1.1", StringComparison.Ordinal)
                     && !head.Contains("connection: close", StringComparison.OrdinalIgnoreCase);
-                var response = $"HTTP/1.1 {status} -\r\nContent-Length: 0\r\n{(keepsAlive ? "" : "Connection: close\r\n")}\r\n";
+                var close = keepsAlive ? "" : "Connection: close\r\n";
+                var response = $"HTTP/1.1 {status} -\r\nX-Server: {endpoint}\r\nContent-Length: 0\r\n{close}\r\n";
                 await connection.SendAsync(Encoding.ASCII.GetBytes(response)).ConfigureAwait(false);
             }
         }
@@ -110,7 +113,8 @@ internal sealed class ModelServer(IPEndPoint endpoint, ConcurrentDictionary<stri
                 return HealthStatus;
             if (target == "/broken" || Random.Shared.NextDouble() < ErrorShare)
                 return 500;
-            await Task.Delay(PageTime).ConfigureAwait(false);
+            var time = target.StartsWith("/report", StringComparison.Ordinal) ? TimeSpan.FromSeconds(7) : PageTime;
+            await Task.Delay(time).ConfigureAwait(false);
             return 200;
         }
         finally

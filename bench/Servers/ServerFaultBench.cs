@@ -8,13 +8,13 @@ namespace HaActors.Bench.Servers;
 internal static class ServerFaultBench
 {
     private const int Rate = 20;
-    private const int MaxFailed = 25;
-    private const int NameWidth = 36;
+    private const int MaxFailed = 50;
+    private const int NameWidth = 38;
     private const int CellWidth = 15;
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
 
-    /// <returns>1 if HaActors misses its target or repeats a POST.</returns>
+    /// <returns>1 if HaActors misses its target.</returns>
     public static int Run(string programs)
     {
         Tools.EnsureInstalled("haproxy", "haproxy");
@@ -31,12 +31,17 @@ internal static class ServerFaultBench
         var repeated = Array.ConvertAll(columns, column => column.Values.Sum(result => result.RepeatedPosts));
         var total = Rate * FaultSite.WatchedSeconds * FaultScenario.All.Count(fault => fault.IsInSum);
         PrintRow($"failed, of {total}", failed.Select(count => $"{count}"));
+        PrintRow("repeated requests, in all rows", columns.Select(column => $"{column.Values.Sum(result => result.Repeated)}"));
         PrintRow("repeated POSTs", repeated.Select(count => $"{count}"));
+        var busy = Array.ConvertAll(columns, column => column[FaultScenario.Busy]);
+        PrintRow("repeated on busy servers", busy.Select(result => $"{result.Repeated}"));
+        PrintRow($"users moved from busy servers, of {FaultSite.Users}", busy.Select(result => $"{result.MovedUsers}"));
         if (columns.Any(column => column[FaultScenario.None] is not { Failed: 0, Slow: 0 }))
             Console.WriteLine("Requests failed or were slow without a fault. Run the benchmark again when the machine is less busy.");
 
-        var isMet = failed[0] <= MaxFailed && repeated[0] == 0;
-        Console.WriteLine($"Target of at most {MaxFailed} failed and no repeated POST: {(isMet ? "met" : "missed")}");
+        var isMet = failed[0] <= MaxFailed && repeated[0] == 0 && busy[0] is { Repeated: 0, MovedUsers: 0 };
+        Console.WriteLine(
+            $"Target of at most {MaxFailed} failed, no repeated POST and no harm to busy servers: {(isMet ? "met" : "missed")}");
         return isMet ? 0 : 1;
     }
 

@@ -98,7 +98,7 @@ internal static class LogVariables
                     line.Add((byte)'+');
                 line.Add(record.Retries);
             }),
-        new("%failover", "The server that server-failover avoided or waited for, and its fault, or a dash.", "s2:unresponsive",
+        new("%failover", "The server that server-failover avoided or waited for, and its fault, or a dash.", "s2:unreachable",
             (ref line, in record, _, _) =>
             {
                 line.Add(record.FailedServer ?? "-");
