@@ -47,6 +47,10 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
         _ => [value],
     };
 
+    // Several sites may share a login service, so only their defaults apply to it.
+    private ConfigValue? DefaultFailover => ha.Find(["site-defaults", "backend", "server-failover"])
+        ?? ReferenceConf.Tree.Find(["ha", "site-defaults", "backend", "server-failover"]);
+
     private ConfigObject AddEntries()
     {
         var backends = new BlockBuilder(_origin);
@@ -56,8 +60,8 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
             if (backends.Find(name) is { } other)
                 reading.Fail(route.Backend, $"has the same backend name as {other.Path}: {name}; remove or rename one");
             AddBackend(name, route.Settings, route.Backend);
-            if (route.Settings.Login is { } login)
-                backends.Set(login.Backend, route.LoginBackend);
+            if (route.Settings.Login is { } login && route.LoginBackend is { } keys)
+                backends.Set(login.Backend, From(keys).Set("server-failover", DefaultFailover));
         }
 
         var empty = new BlockBuilder(_origin).SetList("rules", []).Build();

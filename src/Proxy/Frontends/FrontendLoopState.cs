@@ -39,7 +39,7 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
     /// <summary>The addresses that have moved to another node. Shared by the loops, and never modified.</summary>
     public HashSet<WireAddress> DrainingAddresses { get; set; } = [];
 
-    private IEnumerable<Session> Sessions => Pools.SelectMany(pool => pool.All);
+    public IEnumerable<Session> Sessions => Pools.SelectMany(pool => pool.All);
 
     private List<LoopPool<Session>> Pools => field ??= [TcpSessions, HttpSessions, StreamSessions];
 

@@ -32,6 +32,16 @@ public sealed class FailoverReaderTests
         ["ha.sites.\"shop.test\".backend", "ha.backend-defaults"],
         block => Assert.Equal(new FailoverSettings(retriesConnections, repeatsRequests), Read($"{block} {{ {keys} }}").Failover));
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("ha.site-defaults.backend.server-failover = off", false)]
+    [InlineData("ha.backend-defaults.server-failover = off", false)]
+    public void Login_service_follows_the_defaults_of_sites(string text, bool isOn)
+    {
+        var login = Read($"ha.sites.\"shop.test\".forward-auth = \"http://10.0.0.5:9091/\"\n{text}", "sites-auth-http-10_0_0_5-9091");
+        Assert.Equal(isOn, login.Failover is not null);
+    }
+
     [Fact]
     public void Fail_open_is_a_separate_key()
     {

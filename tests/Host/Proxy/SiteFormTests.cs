@@ -84,6 +84,14 @@ public sealed class SiteFormTests : SiteProxyTest
         Assert.DoesNotContain(A.Requests.SelectMany(request => request.Headers.Values), value => value.Contains("forged"));
     }
 
+    [Fact]
+    public async Task AltSvc_of_a_server_is_removed_and_that_of_the_site_is_sent()
+    {
+        Configure("\"a.test\".to = @A\n\"b.test\" { to = @A, headers.Alt-Svc = clear }");
+        Assert.Equal("", (await GetAsync("a.test/?h=Alt-Svc:private"))["Alt-Svc"]);
+        Assert.Equal("clear", (await GetAsync("b.test/?h=Alt-Svc:private"))["Alt-Svc"]);
+    }
+
     [Theory]
     [InlineData("http://SERVER/login?a", "/app/login?a")]
     [InlineData("http://SERVER", "/app/")]

@@ -225,12 +225,14 @@ public sealed class StreamRelayTests
         Assert.StartsWith("DATA 1 end ", client.Next());
     }
 
-    [Fact]
-    public void Oversized_request_header_gets_431_and_other_streams_continue()
+    [Theory]
+    [InlineData("x")]
+    [InlineData("cookie")]
+    public void Oversized_request_header_gets_431_and_other_streams_continue(string name)
     {
         using var plane = new HttpProxyFixture();
         var client = new Http2TestPeer(plane.Connect());
-        client.SendRequest(1, isEnd: true, $"x={new string('a', 12_000)}", $"y={new string('a', 12_000)}");
+        client.SendRequest(1, isEnd: true, $"{name}={new string('a', 12_000)}", $"{name}={new string('a', 12_000)}");
         Assert.StartsWith("HEADERS 1 :status=431 ", client.Next());
         Assert.StartsWith("DATA 1 end ", client.Next());
         client.SendRequest(3, isEnd: true);

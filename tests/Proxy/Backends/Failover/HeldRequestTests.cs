@@ -72,6 +72,26 @@ public sealed class HeldRequestTests
     }
 
     [Fact]
+    public void Queued_request_with_an_unread_body_ends_when_its_client_leaves()
+    {
+        using var site = new FailoverSite(1, pool => pool with
+        {
+            Servers = [pool.Servers[0] with { MaxConnections = 1 }],
+            Http = new() { Route = new RouteSettings(RouteTarget.Servers) },
+        });
+        var clock = new LoopClock(site.Proxy);
+        site.S1.Script = _ => site.S1.Hang();
+        site.Send("GET /report");
+        site.S1.Await("GET /report");
+        var client = site.Send("POST /order", "Content-Length: 3\r\n");
+        clock.Advance(2000);
+        client.SendText("a=1");
+        client.Dispose();
+
+        ProxyFixture.WaitUntil(() => site.Proxy.OutcomeCount(SessionOutcome.ClientReset) == 1, "the end of the request");
+    }
+
+    [Fact]
     public void Requests_wait_for_a_server_that_accepts_and_closes()
     {
         using var site = new FailoverSite(1);
