@@ -71,18 +71,10 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
         return null;
     }
 
-    /// <summary>Starts another fetch of the same response, after this one has failed. Returns null if one is already running.</summary>
-    public CacheFetch? TryRepeat()
-    {
-        var next = new CacheFetch(loop, cache, request, stale, requestIdHeader) { LockKey = LockKey, Revalidates = Revalidates };
-        return next.BeginOrJoin() is null ? next : null;
-    }
-
     public bool MayServeStale(CacheResult reason) => !IsPurged && stale?.MayServeStale(reason, loop.Now, cache.Settings) == true;
 
     public void OnHead(ResponseHead head, ReadOnlySpan<byte> bytes)
     {
-        cache.OnResponse();
         stale?.IsSlow = false;
         // RFC 5861 section 4.
         if (head.Status is 500 or (>= 502 and <= 504) && MayServeStale(CacheResult.StaleIfError))

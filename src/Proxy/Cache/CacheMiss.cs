@@ -20,6 +20,7 @@ internal sealed class CacheMiss(
 
     private readonly long _startedAt = loop.Now;
     private bool _isDecided;
+    private bool _isOverdue;
     private bool _isDetached;
 
     public CacheFetch Fetch => fetch;
@@ -27,12 +28,8 @@ internal sealed class CacheMiss(
     // A client with cookies is held while a server restarts, because the anonymous page is only the last resort.
     public bool CanReplaceFailure => !_isDecided && fetch.MayServeStale(CacheResult.StaleIfDown);
 
-    // A personal page may merely be slow. The anonymous one replaces it early only if the servers had already stopped responding.
-    public long Deadline => mayGiveUp && (CanReplaceFailure || (!_isDecided && HadStalled && MayServeAnonymous(CacheResult.StaleIfDown)))
-        ? _startedAt + Timeout
-        : long.MaxValue;
-
-    private bool HadStalled => Cache.UnansweredSince <= _startedAt - Timeout;
+    // A personal page may merely be slow, so the anonymous one never replaces it early.
+    public long Deadline => mayGiveUp && CanReplaceFailure ? _startedAt + Timeout : long.MaxValue;
 
     private ResponseCache Cache => fetch.Cache;
 
@@ -60,12 +57,17 @@ internal sealed class CacheMiss(
             return false;
         var isOverdue = loop.Now >= Deadline;
         _isDecided = true;
-        if (isOverdue)
-            fetch.Stale?.IsSlow = true;
-        fetch.OnFailure();
-        // Forwarding has removed the persistence cookie's header, so only a request whose cookies do not matter can be repeated.
-        if (isOverdue && fetch is { Request: { Audience: Audience.Anonymous, CanFill: true } })
-            context.BackgroundReceiver = fetch.TryRepeat();
+        if (isOverdue && fetch.Stale is { } stale)
+        {
+            stale.IsSlow = true;
+            stale.LastFailure = CacheResult.StaleIfDown;
+            _isOverdue = true;
+        }
+        else
+        {
+            fetch.OnFailure();
+        }
+
         return FindReplacement() is { } replacement && Respond(replacement, CacheResult.StaleIfDown);
     }
 
@@ -74,15 +76,12 @@ internal sealed class CacheMiss(
     {
         var isPromising = !_isDecided && fetch is { LockKey: not null, Request.Audience: Audience.Anonymous }
             && !context.Backend!.Settings.Balancing.AbortOnClose;
-        _isDetached = fetch.IsReceiving || isPromising;
+        _isDetached = fetch.IsReceiving || isPromising || (_isOverdue && fetch.Request.CanFill);
         return _isDetached ? fetch : null;
     }
 
     public void Release()
     {
-        // A client that has left early says nothing about the server.
-        if (!_isDecided && loop.Now < _startedAt + Timeout)
-            Cache.ForgetUnanswered(_startedAt);
         if (!_isDetached)
             fetch.Release();
         context.Cache.NotStored = fetch.NotStored;

@@ -117,7 +117,7 @@ internal sealed class CacheStage(EventLoop loop, CacheRegistry registry) : Reque
             return LookUp(context, cache);
         }
 
-        var canRefresh = (stale ?? anonymous) is not null && CanRefreshInBackground(context, Request);
+        var canRefresh = stale is not null && CanRefreshInBackground(context, Request);
         var isInBackground = isShared && canRefresh && use != CacheResult.None
             && (use == CacheResult.StaleWhileRevalidate || stale!.IsSlow);
         if (isInBackground)

@@ -25,7 +25,6 @@ internal sealed class ResponseCache
     private readonly Dictionary<byte[], CacheFetch> _leaders = new(ByteKeys.Instance);
     private volatile CacheSettings _settings;
     private long _size;
-    private long _unansweredSince = long.MaxValue;
     private bool _isClosed;
 
     public ResponseCache(CacheRegistry registry, CacheSettings settings)
@@ -49,13 +48,6 @@ internal sealed class ResponseCache
     public int Count => _evictionOrder.Count;
 
     public long Evictions { get; private set; }
-
-    /// <summary>The loop time of the first fetch since the servers last responded to one; the maximum if there is none.</summary>
-    public long UnansweredSince => Volatile.Read(ref _unansweredSince);
-
-    public void OnResponse() => Volatile.Write(ref _unansweredSince, long.MaxValue);
-
-    public void ForgetUnanswered(long since) => Interlocked.CompareExchange(ref _unansweredSince, long.MaxValue, since);
 
     public void Apply(CacheSettings settings)
     {
@@ -106,7 +98,6 @@ internal sealed class ResponseCache
             if (!_fetches.TryGetValue(fetch.Url, out var ofUrl))
                 _fetches[fetch.Url] = ofUrl = [];
             ofUrl.Add(fetch);
-            Interlocked.CompareExchange(ref _unansweredSince, now, long.MaxValue);
             return null;
         }
     }

@@ -99,6 +99,9 @@ internal readonly struct ResponsePolicy
             return NotStoredReason.NoFreshness;
         if (_lifetime is null or 0 && !IsCacheableByDefault)
             return NotStoredReason.Status;
+        // A file that was missing during a deployment must not stay missing for default-max-age.
+        if (_lifetime is null && Status >= 400)
+            return NotStoredReason.NoFreshness;
         var hasUse = GetFreshTime(settings) > 0 || _hasValidator || _directives.StaleWhileRevalidate > 0 || _directives.StaleIfError > 0;
         return hasUse ? NotStoredReason.None : NotStoredReason.NoFreshness;
     }

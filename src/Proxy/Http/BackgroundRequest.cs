@@ -35,7 +35,7 @@ internal sealed class BackgroundRequests(EventLoop loop) : IDisposable
         started.Start(request, bound);
     }
 
-    /// <summary>Continues a request whose client has left, if its interceptor still wants the response and there is room.</summary>
+    /// <summary>Continues a request whose client no longer waits, if its interceptor still wants the response and there is room.</summary>
     public void TakeOver(HttpRequest request, HttpResponse response, Exchange exchange)
     {
         var canContinue = exchange is { State: ExchangeState.Open, Connection.IsPrivate: false }

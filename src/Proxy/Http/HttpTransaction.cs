@@ -216,6 +216,8 @@ internal sealed class HttpTransaction : IExchangeOwner
 
         if (status >= 500 && Request.Context?.Interceptor?.TryReplaceFailure() == true)
         {
+            if (outcome == SessionOutcome.ServerTimeout)
+                Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(Request, Response, Exchange);
             Exchange.Release();
             SendReplacement(status, outcome);
             return;

@@ -21,7 +21,7 @@ internal interface IResponseInterceptor
     /// <summary>Called instead of sending an error page, if no server has delivered a valid response.</summary>
     bool TryReplaceFailure();
 
-    /// <summary>Called when the client has left. Returns a receiver if the response is still wanted. The caller releases it.</summary>
+    /// <summary>Called when the client stops waiting. Returns a receiver, for the caller to release, if the response is wanted.</summary>
     IResponseReceiver? Detach();
 
     /// <summary>Called when the request ends, in any state.</summary>

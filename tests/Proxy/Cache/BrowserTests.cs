@@ -74,7 +74,7 @@ public sealed class BrowserTests
     }
 
     [Fact]
-    public void Slow_personal_page_is_replaced_only_after_the_server_has_stopped_responding()
+    public void Slow_personal_page_is_not_replaced_during_a_long_poll()
     {
         using var site = new CacheFixture(Lenient with { LockTimeout = TimeSpan.FromMilliseconds(10) });
         site.Forward(Request(), Response(""));
@@ -82,8 +82,12 @@ public sealed class BrowserTests
         var (server, _) = site.Accept();
         Thread.Sleep(1200);
 
-        Assert.Equal("one", site.Get("/", "Cookie: session=2").Body);
+        var second = site.Send(Request("/", "Cookie: session=2"));
+        var (other, _) = site.Accept();
 
+        Assert.False(second.Poll(TimeSpan.FromMilliseconds(1300), SelectMode.SelectRead));
+        other.SendText(Response("", "second"));
+        Assert.Equal("second", Message.Read(second).Body);
         server.SendText(Response("", "own"));
         Assert.Equal("own", Message.Read(first).Body);
     }
@@ -95,8 +99,8 @@ public sealed class BrowserTests
         site.Forward(Request(), Response(Expired));
 
         Assert.Equal("hit; detail=stale-if-down", site.Get().CacheStatus);
-        site.Accept();
         var (background, request) = site.Accept();
+        site.AssertNoRequest();
         Assert.Equal("\"1\"", request["If-None-Match"]);
         Assert.Equal("one", site.Get().Body);
 

@@ -92,6 +92,13 @@ public sealed class StorageTests
     }
 
     [Fact]
+    public void Default_lifetime_does_not_apply_to_an_error()
+    {
+        using var site = new CacheFixture(new() { DefaultMaxAge = TimeSpan.FromMinutes(10) });
+        Assert.Equal("fwd=miss; detail=no-freshness", site.Forward(Request(), Response("", status: 404)).CacheStatus);
+    }
+
+    [Fact]
     public void Default_lifetime_applies_only_to_requests_without_cookies()
     {
         using var site = new CacheFixture(new() { DefaultMaxAge = TimeSpan.FromMinutes(10) });
