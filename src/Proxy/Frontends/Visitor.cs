@@ -7,7 +7,7 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Proxy.Frontends;
 
 /// <summary>The client for which a trusted proxy has sent a request. Reading it allocates nothing.</summary>
-/// <param name="Address">The proxy's own if it names no client.</param>
+/// <param name="Address">The proxy's own if it sends no X-Forwarded-For, and 0.0.0.0 if it names a client without an address.</param>
 /// <param name="UsesTls">Whether the client's URL has the scheme https.</param>
 internal readonly record struct Visitor(SocketName Address, bool UsesTls)
 {
@@ -38,7 +38,7 @@ internal readonly record struct Visitor(SocketName Address, bool UsesTls)
             for (var list = head.GetValue(bytes, head.Fields[i]); !list.IsEmpty;)
             {
                 if (!TryParse(TakeLast(ref list), out var address))
-                    return found;
+                    return new SocketName([0, 0, 0, 0], 0);
                 found = address;
                 if (!guard.IsTrustedProxy(found.AddressBytes))
                     return found;

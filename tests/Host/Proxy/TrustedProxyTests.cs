@@ -12,7 +12,7 @@ public sealed class TrustedProxyTests : SiteProxyTest
     [InlineData(Trust, "198.51.100.6, 192.0.2.1, 10.9.0.1", "192.0.2.1", "https")]
     [InlineData(Trust, "198.51.100.6\r\nX-Forwarded-For: 192.0.2.1:4711\r\nX_Forwarded_For: 198.51.100.6", "192.0.2.1", "https")]
     [InlineData(Trust, "[2001:db8::1]:4711", "2001:db8::1", "https")]
-    [InlineData(Trust, "198.51.100.6, unknown", "127.0.0.1", "https")]
+    [InlineData(Trust, "198.51.100.6, unknown", "0.0.0.0", "https")]
     [InlineData("", "192.0.2.1", "127.0.0.1", "http")]
     public async Task Server_gets_the_last_address_that_is_not_a_trusted_proxy(string trust, string list, string client, string scheme)
     {
