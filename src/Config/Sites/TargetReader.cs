@@ -78,7 +78,11 @@ internal static class TargetReader
             .Set("tls", new BlockBuilder(text).Set("enabled", url.Scheme == "https" ? "on" : "off")).Build();
         string[] words = ["forward-auth", name, url.PathAndQuery, .. headers.Any() ? headers.Prepend("copy") : []];
         var call = new ActionSyntax(words, RuleKind.BackendRequest, route.Reading.UserLists, _ => { });
-        return (HttpAction.ForwardAuth?)RuleErrors.ParseOrReport(route.Reading, text, () => AuthActions.ParseForwardAuth(call));
+        var login = (HttpAction.ForwardAuth?)RuleErrors.ParseOrReport(route.Reading, text, () => AuthActions.ParseForwardAuth(call));
+        if (login is null || url.HostNameType is UriHostNameType.IPv4 or UriHostNameType.IPv6)
+            return login;
+        // With the visitor's host, a web server would respond from its default site, whose status 200 admits everyone.
+        return login with { Host = url.IsDefaultPort ? url.IdnHost : $"{url.IdnHost}:{url.Port}" };
     }
 
     private static bool IsHttps(ConfigScalar server) => server.Text.StartsWith("https://", StringComparison.Ordinal);

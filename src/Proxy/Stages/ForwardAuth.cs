@@ -26,12 +26,17 @@ internal static class ForwardAuth
     /// <summary>Suspends the request and queries the service.</summary>
     public static StageResult Send(RequestContext request, CompiledRule rule)
     {
+        var login = (HttpAction.ForwardAuth)rule.Action;
+        if (IsRequestFor(login, request))
+            return request.Fail(500, "forward-auth loops: the request to the login service needs that same login");
         var writer = new HeadWriter(request.Memory.HeadBuffer);
         // Use HEAD if the client did. A rejection by the service is forwarded to the client, and a response to HEAD must have no body.
         writer.Add(request.Head.Method == RequestMethod.Head ? "HEAD "u8 : "GET "u8);
-        writer.AddLatin1(((HttpAction.ForwardAuth)rule.Action).Target);
-        writer.Add(" HTTP/1.1\r\n"u8);
-        Describe(ref writer, request.View(), request.Changes.Headers);
+        writer.AddLatin1(login.Target);
+        writer.Add(" HTTP/1.1\r\nX-Login-Service: "u8);
+        writer.AddLatin1(login.Backend);
+        writer.Add("\r\n"u8);
+        Describe(ref writer, request.View(), request.Changes.Headers, login.Host);
         foreach (ref readonly var field in request.Head.Fields)
         {
             var line = request.Bytes[field.Start..field.End];
@@ -39,7 +44,7 @@ internal static class ForwardAuth
                 writer.Add(line);
         }
 
-        writer.Add(request.Changes.Headers.All);
+        AddChanges(ref writer, request.Changes.Headers.All, keepsHost: login.Host is null);
         writer.Add("\r\n"u8);
         return writer.Overflowed
             ? request.Fail(431, "the head for the login service is too large")
@@ -61,15 +66,50 @@ internal static class ForwardAuth
         return !request.Changes.Failed && request.ResponseHeaders.TryAppend(writer.Written[identityLength..]);
     }
 
+    /// <summary>Each request to a service names it in a header. A client that sends this header only fails its own request.</summary>
+    private static bool IsRequestFor(HttpAction.ForwardAuth login, RequestContext request)
+    {
+        var view = request.View();
+        for (var at = 0; view.TryGetNextHeader("x-login-service"u8, ref at, out var list);)
+        {
+            foreach (var item in list.Split((byte)','))
+            {
+                if (Ascii.Equals(HeadSyntax.Trim(list[item]), login.Backend))
+                    return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static void AddChanges(scoped ref HeadWriter writer, ReadOnlySpan<byte> lines, bool keepsHost)
+    {
+        for (; lines.IndexOf((byte)'\n') + 1 is > 0 and var length; lines = lines[length..])
+        {
+            if (keepsHost || !SiteHeaders.HasField(lines[..length], "host:"u8))
+                writer.Add(lines[..length]);
+        }
+    }
+
     /// <param name="added">The headers that earlier rules have set. They replace generated headers of the same name.</param>
-    private static void Describe(scoped ref HeadWriter writer, scoped in MessageView request, FieldLines added)
+    private static void Describe(scoped ref HeadWriter writer, scoped in MessageView request, FieldLines added, string? serviceHost)
     {
         var head = request.Request!;
         head.TryGetValue(request.Bytes, "host"u8, out var host);
         var source = request.Source;
         Span<byte> address = stackalloc byte[AddressText.MaxLength];
         address = address[..AddressText.Write(source.AddressBytes, address)];
-        AddIfMissing(ref writer, added, "Host"u8, host);
+        if (serviceHost is null)
+        {
+            AddIfMissing(ref writer, added, "Host"u8, host);
+        }
+        else
+        {
+            writer.Add("Host: "u8);
+            writer.AddLatin1(serviceHost);
+            writer.Add("\r\n"u8);
+        }
+
         AddIfMissing(ref writer, added, "X-Forwarded-Host"u8, host);
         AddIfMissing(ref writer, added, "X-Forwarded-Method"u8, head.MethodText(request.Bytes));
         AddIfMissing(ref writer, added, "X-Forwarded-Proto"u8, request.IsTls ? "https"u8 : "http"u8);
