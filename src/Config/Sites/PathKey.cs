@@ -14,6 +14,9 @@ internal sealed partial record PathKey(string Text, string? Pattern = null)
 
     public static readonly PathKey WholeSite = new("");
 
+    /// <summary>The text with which every matching path starts, if a slash is appended to the path.</summary>
+    public string LiteralStart => Text is ['~', ..] ? "" : $"{Text}/".Split('*')[0];
+
     /// <exception cref="FormatException">The key is not a path.</exception>
     /// <exception cref="ArgumentException">The regular expression is invalid.</exception>
     public static PathKey Parse(string key)

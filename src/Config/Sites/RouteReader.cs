@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Net;
+using System.Text.RegularExpressions;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
@@ -8,8 +10,12 @@ using static HaActors.Config.Syntax.BlockBuilder;
 namespace HaActors.Config.Sites;
 
 /// <summary>Reads the route of a site or of one of its paths. A path inherits from the path or site that encloses it.</summary>
-internal sealed class RouteReader(string host, PathKey path, ConfigObject block, Section section, bool usesTls, RouteReader? parent)
+internal sealed partial class RouteReader(
+    string host, PathKey path, ConfigObject block, Section section, bool usesTls, RouteReader? parent)
 {
+    /// <summary>The guards that a path replaces, where <c>deny</c> and rules add up.</summary>
+    public static readonly string[] AccessKeys = ["allow", "password-file", "forward-auth"];
+
     private static readonly Dictionary<string, RouteTarget> Targets = new()
     {
         ["to"] = RouteTarget.Servers,
@@ -38,9 +44,24 @@ internal sealed class RouteReader(string host, PathKey path, ConfigObject block,
 
     public PathKey Path => path;
 
-    private string Name => path.ToBackendName(host);
+    public string Name => field ??= path.ToBackendName(host);
 
-    private ConfigObject Block => block;
+    public ConfigObject Block => block;
+
+    public RouteReader? Parent => parent;
+
+    /// <summary>This route and those from which it inherits. The last is the site.</summary>
+    public IEnumerable<RouteReader> Levels => (parent?.Levels ?? []).Prepend(this);
+
+    public PathRole Role { get; private init; } = parent is null || HasTarget(block) ? PathRole.Target : PathRole.Addition;
+
+    public List<PathVariant> Variants { get; } = [];
+
+    public bool SetsAccess =>
+        AccessKeys.Any(key => block.Find(key) is not null) || IsEmpty(block.Find("deny")) || block.Find(["backend", "rules"]) is not null;
+
+    /// <summary>The source of the keys of a <see cref="PathRole.Combination"/>.</summary>
+    private RouteReader? Addition { get; init; }
 
     /// <summary>The nearest level that sets a target.</summary>
     private RouteReader Owner => HasTarget(block) ? this : parent?.Owner ?? this;
@@ -52,11 +73,24 @@ internal sealed class RouteReader(string host, PathKey path, ConfigObject block,
 
     private bool IsPlainPath => path is { Text.Length: > 0, Pattern: null };
 
-    private bool IsGuarded => parent is not null && (parent.IsGuarded || GuardKeys.Any(key => block.Find(key) is { } set && !IsEmpty(set)));
+    private bool IsGuarded => parent is not null
+        && (GuardKeys.Any(key => block.Find(key) is { } set && !IsEmpty(set))
+            || (parent.IsGuarded && (path.Pattern is null || Role == PathRole.Target)));
 
     public static bool HasTarget(ConfigObject block) => Targets.Keys.Any(key => block.Find(key) is not null);
 
     public RouteReader CreateChild(PathKey key, ConfigObject keys) => new(host, key, keys, section.DefaultsFor(keys), usesTls, this);
+
+    /// <param name="keys">Those of the addition that apply to this route.</param>
+    public RouteReader CombineWith(RouteReader addition, ConfigObject keys) =>
+        new(host, new PathKey($"{path.Text} {addition.Path.Text}"), keys, section.DefaultsFor(keys), usesTls, this)
+        {
+            Role = PathRole.Combination,
+            Addition = addition,
+        };
+
+    /// <summary>False for a key that needs another kind of target.</summary>
+    public bool Accepts(string key) => (key == "index" && HasFolder) || Options.All(option => option.Key != key || option.Target == Target);
 
     public SiteRoute Read(Section defaults, AccessReader access)
     {
@@ -78,24 +112,36 @@ internal sealed class RouteReader(string host, PathKey path, ConfigObject block,
         var settings = new RouteSettings(Target is null ? RouteTarget.None : Targets[Target])
         {
             Allowed = access.ReadNetworks(section, "allow"),
-            Denied = access.ReadNetworks(section, "deny") ?? [],
+            Denied = ReadDenied(access),
             Login = TargetReader.ReadLogin(section, out var loginBackend),
-            RequestHeaders = Target == "to" ? ReadHeaders("request-headers", defaults) : [],
+            RequestHeaders = Target == "to" ? ReadHeaders(InheritBlock("request-headers", defaults)) : [],
             Response = Target == "respond" ? TargetReader.ReadResponse(section) : null,
             Users = passwordFile is null ? null : access.ReadUsers(passwordFile),
             SiteRuleCount = rules.Count,
             StrippedPrefix = ReadStrippedPrefix(),
             Location = Target == "redirect" ? TargetReader.ReadLocation(section, mayBeRelative: Owner.IsPlainPath) : "",
-            Headers = ReadHeaders("headers", defaults),
+            Headers = ReadHeaders(InheritBlock("headers", defaults)),
+            Added = Role == PathRole.Addition ? ReadAddedKeys(defaults) : null,
         };
+        var rate = ReadRateLimit();
         if (parent is not null)
             section.RejectUnknownKeys();
-        var part = new SitePath(path.Text, Name) { Pattern = path.Pattern, IsGuarded = IsGuarded };
+        var part = new SitePath(path.Text, Name)
+        {
+            Pattern = path.Pattern,
+            IsGuarded = IsGuarded,
+            Role = Role,
+            HasRateLimit = rate is not null,
+            ReplacesGuards = path.Pattern is not null && SetsAccess,
+            Includes = [.. Levels.Select(level => (level.Addition ?? level).Name)],
+            Variants = [.. Variants],
+        };
         return new SiteRoute(part, settings, SiteEntries.Customize(backend.Build(), overrides, defaults: null))
         {
             Parent = parent?.Name,
             ChangesPool = PoolKeys.Any(key => block.Find(key) is not null)
                 || (block.Find("backend") is ConfigObject own && !own.Fields.All(field => RequestKeys.Contains(field.Key))),
+            RateLimit = rate,
             PasswordFile = passwordFile,
             LoginBackend = loginBackend,
         };
@@ -103,16 +149,49 @@ internal sealed class RouteReader(string host, PathKey path, ConfigObject block,
 
     private static bool IsEmpty(ConfigValue? value) => value is ConfigList { Items.IsEmpty: true } or ConfigScalar { Text: "" };
 
+    [GeneratedRegex(@"^(\d+/\d+[a-z]+)?\z")]
+    private static partial Regex RatePattern();
+
+    // Each limit counts all requests that its entry matches, so none is inherited.
+    private ConfigScalar? ReadRateLimit()
+    {
+        var rate = section.GetMatchingText("rate-limit", RatePattern(), "must be REQUESTS/PERIOD, such as \"100/10s\", or empty");
+        if (parent is not null && (block.Find("rate-limit") is null || Role == PathRole.Combination))
+            return null;
+        if (parent is not null && IsEmpty(block.Find("rate-limit")))
+            section.Reading.Fail(block.Find("rate-limit")!, "must not be empty in a path, because the site's limit always applies");
+        return rate.Length > 0 ? section.GetScalar("rate-limit") : null;
+    }
+
+    /// <summary>A list adds to the inherited one. Only an empty list lifts that.</summary>
+    private ImmutableArray<IPNetwork> ReadDenied(AccessReader access)
+    {
+        var own = access.ReadNetworks(section, "deny");
+        if (parent is null || own is null)
+            return own ?? [];
+        var inherited = parent.ReadDenied(access);
+        return block.Find("deny") is null ? inherited : [.. inherited.Union(own)];
+    }
+
+    private AddedKeys ReadAddedKeys(Section defaults)
+    {
+        var inheritedResponseRules = parent!.InheritList("response-rules", defaults).Count();
+        return new AddedKeys(
+            ReadHeaders(block.Find("headers") as ConfigObject),
+            ReadHeaders(block.Find("request-headers") as ConfigObject),
+            parent.InheritList("rules", defaults).Count(),
+            inheritedResponseRules,
+            InheritList("response-rules", defaults).Count() - inheritedResponseRules,
+            SetsBodySize: block.Find(["backend", "max-body-size"]) is not null,
+            SetsCompression: (block.Find("compress") ?? block.Find(["backend", "compression"])) is not null);
+    }
+
     private void RejectUnusedKeys()
     {
         foreach (var key in Targets.Keys.Where(key => IsOwn(key) && key != Target && !(key == "root" && HasFolder)))
             section.Reading.Fail(block.Find(key)!, $"cannot be combined with {Target}; move one into paths {{ \"/PATH\" {{ ... }} }}");
-        foreach (var (key, target) in Options.Where(option => IsOwn(option.Key) && option.Target != Target))
-        {
-            if (key != "index" || !HasFolder)
-                section.Reading.Fail(block.Find(key)!, $"needs the key \"{target}\" as the only target");
-        }
-
+        foreach (var (key, target) in Options.Where(option => IsOwn(option.Key) && !Accepts(option.Key)))
+            section.Reading.Fail(block.Find(key)!, $"needs the key \"{target}\" as the only target");
         if (IsOwn("backup") && block.Find("to") is null)
             section.Reading.Fail(block.Find("backup")!, "needs the key \"to\" beside it");
         if (IsOwn("strip-prefix") && (parent is null || Owner != this))
@@ -156,10 +235,10 @@ internal sealed class RouteReader(string host, PathKey path, ConfigObject block,
         return strips && Owner.Path.Pattern is null ? Owner.Path.Text : "";
     }
 
-    private ImmutableArray<RouteHeader> ReadHeaders(string key, Section defaults)
+    private ImmutableArray<RouteHeader> ReadHeaders(ConfigObject? written)
     {
         var headers = ImmutableArray.CreateBuilder<RouteHeader>();
-        foreach (var (name, value) in InheritBlock(key, defaults)?.Fields ?? [])
+        foreach (var (name, value) in written?.Fields ?? [])
         {
             if (value is not ConfigScalar scalar)
                 section.Reading.Fail(value, "must be a single value, as in headers { X-Frame-Options = DENY }");

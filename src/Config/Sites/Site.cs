@@ -16,8 +16,6 @@ internal sealed record Site(ImmutableArray<ConfigScalar> Hosts, bool UsesTls, Im
     /// <summary>A <c>tls.acme</c> block; null if the site needs no certificate from a CA.</summary>
     public ConfigObject? Acme { get; init; }
 
-    public ConfigScalar? RateLimit { get; init; }
-
     /// <summary>Its <c>http3</c> key or that of the sites' defaults; null if neither is written, so that the frontend decides.</summary>
     public ConfigValue? Http3 { get; init; }
 
@@ -35,6 +33,8 @@ internal sealed record SiteRoute(SitePath Path, RouteSettings Settings, ConfigOb
 
     /// <summary>True if it sets a key that makes it use its servers differently from <see cref="Parent"/>.</summary>
     public bool ChangesPool { get; init; }
+
+    public ConfigScalar? RateLimit { get; init; }
 
     /// <summary>The keys of the backend of <see cref="RouteSettings.Login"/>.</summary>
     public ConfigObject? LoginBackend { get; init; }

@@ -38,11 +38,13 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigObject written,
         var logins = site.Routes.Select(route => route.Settings.Login).OfType<HttpAction>().Select(login => new HttpRule(null, login));
         var identities = site.Routes.SelectMany(route => _backends[route.Path.Backend].Http.Rules).Concat(logins)
             .SelectMany(rule => rule.IdentityHeaders()).Distinct().ToList();
+        var hasServerTimeout = written.Find(["ha", "frontends", site.Settings.Frontend, "timeout-server"]) is not null
+            || written.Find(["ha", "frontend-defaults", "timeout-server"]) is not null;
         // Each path follows the one that encloses it.
-        foreach (var route in site.Routes.Reverse())
+        foreach (var route in site.Routes.Reverse().OrderBy(route => route.Path.Role == PathRole.Combination))
         {
             var named = _backends[route.Path.Backend] with { Site = site.Settings.Name, Title = site.Settings.Name + route.Path.Prefix };
-            _backends[route.Path.Backend] = WebDefaults.Apply(named, frontend);
+            _backends[route.Path.Backend] = WebDefaults.Apply(named, frontend, hasServerTimeout);
             if (identities.Count > 0)
                 ChangeRoute(route.Path.Backend, settings => settings with { IdentityHeaders = [.. identities] });
             if (route.Parent is not null)

@@ -114,10 +114,14 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
         foreach (var site in served)
         {
             orders.Set(site.Id, site.Acme);
-            if (site.RateLimit is not { } rate)
-                continue;
-            limits.Set(site.Id, new BlockBuilder(rate).Set("over", $"src http-req-rate {rate.Text}").Set("then", "deny 429"));
-            reading.SiteLimits.Add($"ha.frontends.{name}.limits.{site.Id}");
+            foreach (var route in site.Routes)
+            {
+                if (route.RateLimit is not { } rate)
+                    continue;
+                var limit = new BlockBuilder(rate).Set("over", $"src http-req-rate {rate.Text}").Set("then", "deny 429");
+                limits.Set(route.Path.Backend, limit);
+                reading.SiteLimits.Add($"ha.frontends.{name}.limits.{route.Path.Backend}");
+            }
         }
 
         // The first certificate serves the names that no other has.

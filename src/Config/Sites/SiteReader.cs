@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
@@ -6,7 +5,7 @@ using HaActors.Config.Tls;
 namespace HaActors.Config.Sites;
 
 /// <summary>Reads <c>ha.sites</c>. Values that go into a frontend or backend unchanged are validated there.</summary>
-internal static partial class SiteReader
+internal static class SiteReader
 {
     public static List<Site> Read(Section ha)
     {
@@ -58,13 +57,11 @@ internal static partial class SiteReader
             section.Reading.Fail(unusedAcme, "needs https = on, without certificate");
         if (acme?.Find("names") is { } ownNames)
             section.Reading.Fail(ownNames, "is set by the site; add names with aliases = [\"www.example.com\"]");
-        var rate = section.GetMatchingText("rate-limit", RatePattern(), "must be REQUESTS/PERIOD, such as \"100/10s\", or empty");
         var whole = new RouteReader(hosts[0].Text, PathKey.WholeSite, block, section, usesTls, parent: null);
         var site = new Site([.. hosts], usesTls, [.. ReadPaths(section, whole).Select(route => route.Read(defaults, access))])
         {
             Certificates = certificates,
             Acme = usesAcme ? BlockBuilder.From(block with { Fields = acme?.Fields ?? [] }).SetList("names", names).Build() : null,
-            RateLimit = rate.Length > 0 ? section.GetScalar("rate-limit") : null,
             Http3 = section.Find("http3") is { } http3 && !ReferenceConf.IsDefault(http3) ? http3 : null,
             WantsHttp3 = wantsHttp3 && usesTls,
         };
@@ -98,11 +95,9 @@ internal static partial class SiteReader
             prefixes.Insert(0, Create(key, block));
         if (entries.Count == 0 && !whole.Responds)
             site.Reading.Fail(site.Path, null, "needs to = [\"HOST:PORT\"], root = \"/FOLDER\", redirect or respond", site.Source);
-        return [.. entries.Where(entry => entry.Key.Pattern is not null).Select(entry => Create(entry.Key, entry.Block)), .. prefixes];
+        var patterns = entries.Where(entry => entry.Key.Pattern is not null).Select(entry => Create(entry.Key, entry.Block)).ToList();
+        return [.. patterns, .. RouteCombiner.Combine(patterns, prefixes), .. prefixes];
 
         RouteReader Create(PathKey key, ConfigObject block) => prefixes.First(other => other.Path.Encloses(key)).CreateChild(key, block);
     }
-
-    [GeneratedRegex(@"^(\d+/\d+[a-z]+)?\z")]
-    private static partial Regex RatePattern();
 }

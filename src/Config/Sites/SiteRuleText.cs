@@ -11,7 +11,7 @@ internal sealed class SiteRuleText(List<Site> sites)
 {
     private static readonly string[] ForwardingRules =
     [
-        "del-header X-Forwarded-For", "del-header Forwarded", "del-header X-Forwarded-Port",
+        "del-header X-Forwarded-For", "del-header Forwarded", "del-header X-Forwarded-Port", "del-header X-Forwarded-Prefix",
         "set-header X-Forwarded-Host %[host]", "set-header X-Real-IP %[src]",
     ];
 
@@ -72,6 +72,8 @@ internal sealed class SiteRuleText(List<Site> sites)
 
         foreach (var rule in route.Settings.Target == RouteTarget.Servers ? ForwardingRules : [])
             yield return rule;
+        if (route.Settings is { Target: RouteTarget.Servers, StrippedPrefix: [_, ..] prefix })
+            yield return WriteHeader(new RouteHeader("X-Forwarded-Prefix", Patterns.PercentEncode(prefix)));
         foreach (var header in route.Settings.RequestHeaders)
             yield return WriteHeader(header);
     }
@@ -113,10 +115,11 @@ internal sealed class SiteRuleText(List<Site> sites)
     {
         var limits = From((ConfigObject)frontend.Find("limits")!);
         var known = sites.FindAll(site => site.Settings.IsKnownTo(name));
-        foreach (var site in known.Where(site => site.RateLimit is not null))
+        foreach (var (site, path) in known.SelectMany(site => site.Settings.Paths.Where(path => path.HasRateLimit), ValueTuple.Create))
         {
-            var condition = string.Join(" or ", site.Settings.HostNames.Select(host => MatchOnly(host, known)));
-            Edit(limits, site.Id, limit => From(limit).Set("if", condition).Build());
+            var hosts = string.Join(" or ", site.Settings.HostNames.Select(host => MatchOnly(host, known)));
+            var condition = path.Prefix.Length == 0 ? hosts : $"( {hosts} ){MatchPath(path).First()}";
+            Edit(limits, path.Backend, limit => From(limit).Set("if", condition).Build());
         }
 
         return Prepend(From(frontend).Set("limits", limits).Build(), "rules", WriteRoutes(known, name));
@@ -136,8 +139,17 @@ internal sealed class SiteRuleText(List<Site> sites)
                 continue;
             }
 
-            foreach (var path in site.Routes.Select(route => route.Path))
+            var paths = site.Settings.Paths;
+            // One backend cannot add its guards to another, so a guarded pattern keeps its requests here.
+            foreach (var path in paths.Where(path => path.Role != PathRole.Combination)
+                .Where(path => path.Role == PathRole.Target || path.Pattern is null || path.IsGuarded))
             {
+                foreach (var variant in path.Variants)
+                {
+                    var addition = paths.First(other => other.Backend == variant.Addition);
+                    yield return $"use-backend {variant.Backend} if {hosts}{MatchPath(path).First()}{MatchPath(addition).First()}";
+                }
+
                 foreach (var condition in MatchPath(path))
                     yield return $"use-backend {path.Backend} if {hosts}{condition}";
             }

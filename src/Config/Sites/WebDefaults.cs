@@ -7,6 +7,9 @@ namespace HaActors.Config.Sites;
 /// <summary>Gives the backend of a site the defaults of web servers, where hand-written backends have those of HAProxy.</summary>
 internal static class WebDefaults
 {
+    // The default of nginx's proxy_read_timeout, below which applications keep their long polls.
+    private static readonly TimeSpan ServerTimeout = TimeSpan.FromSeconds(60);
+
     // What nginx's recipes for WebSockets commonly set. Caddy has no limit.
     private static readonly TimeSpan TunnelTimeout = TimeSpan.FromHours(1);
 
@@ -20,8 +23,11 @@ internal static class WebDefaults
         "image/vnd.microsoft.icon", "font/ttf", "font/otf",
     ];
 
-    public static BackendSettings Apply(BackendSettings backend, FrontendSettings? frontend)
+    /// <param name="hasServerTimeout">True if the operator has written the frontend's <c>timeout-server</c>.</param>
+    public static BackendSettings Apply(BackendSettings backend, FrontendSettings? frontend, bool hasServerTimeout)
     {
+        if (backend.Timeouts.Server == TimeSpan.Zero && !hasServerTimeout)
+            backend = backend with { Timeouts = backend.Timeouts with { Server = ServerTimeout } };
         if (backend.Timeouts.Tunnel == TimeSpan.Zero && frontend is { Timeouts: var general } && general.Tunnel == TimeSpan.Zero)
         {
             TimeSpan[] limits = [TunnelTimeout, backend.Timeouts.Server, general.Server, general.Client];

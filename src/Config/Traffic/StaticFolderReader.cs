@@ -33,7 +33,8 @@ internal static partial class StaticFolderReader
         return folder;
     }
 
-    private static bool IsOfSite(Section backend) =>
+    /// <summary>True for the backend of a site with servers, which get what its folder lacks.</summary>
+    public static bool IsOfSite(Section backend) =>
         backend.Reading.Routes.GetValueOrDefault(backend.Path.Split('.')[^1]) is { Target: RouteTarget.Servers };
 
     [GeneratedRegex(@"^(/?[\w-][\w.-]*(/[\w-][\w.-]*)*)?\z")]

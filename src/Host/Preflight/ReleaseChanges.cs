@@ -30,6 +30,18 @@ internal sealed class ReleaseChanges(ConfigResult read)
 
     private Change[] ListSecurityFixes() =>
     [
+        new(
+            Backends(backend => backend.Http.Route?.Login?.Host is not null),
+            "the login service gets the name in its URL as Host; write its IP address if it needs the visitor's host"),
+        new(
+            Paths(path => path.IsGuarded),
+            "the guards of a path also cover index, fallback and compressed files, and its deny adds to the site's"),
+        new(
+            Paths(path => path is { Role: PathRole.Addition, Pattern: not null }),
+            "a pattern without a target only adds its keys, and leaves each path its servers or folder"),
+        new(
+            Backends(backend => backend.Http.Route?.Target == RouteTarget.Servers),
+            "servers no longer get a client's X-Forwarded-Prefix, and strip-prefix sets it"),
     ];
 
     private Change[] ListDisruptiveChanges() =>
@@ -39,6 +51,9 @@ internal sealed class ReleaseChanges(ConfigResult read)
     private Change[] ListOtherChanges() =>
     [
     ];
+
+    private IEnumerable<string> Paths(Func<SitePath, bool> isAffected) =>
+        _services.Sites.Where(site => site.Paths.Any(isAffected)).Select(site => site.Name);
 
     private IEnumerable<string> Vips(Func<VipSettings, bool> isAffected) =>
         _services.Vips.Where(isAffected).Select(vip => $"VIP {vip.Name}");

@@ -9,7 +9,7 @@ namespace HaActors.Net.Model;
 /// The site's name and then its aliases, in lower case. <c>*.DOMAIN</c> stands for all names below DOMAIN. If the site has its own port,
 /// each ends with <c>:PORT</c>, and the name of <see cref="AnyHost"/> is empty.
 /// </param>
-/// <param name="Paths">The first match applies: patterns, then prefixes from the longest. The last is the site itself.</param>
+/// <param name="Paths">Patterns in the order of the file, combinations, then prefixes from the longest. The last is the site.</param>
 public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, ImmutableArray<SitePath> Paths)
 {
     /// <summary>The frontend of the sites that use TLS.</summary>
@@ -74,7 +74,52 @@ public sealed record SitePath(string Prefix, string Backend)
 
     /// <summary>True if this path or one that encloses it restricts access, so that its other spellings must be checked too.</summary>
     public bool IsGuarded { get; init; }
+
+    public PathRole Role { get; init; }
+
+    /// <summary>True if the frontend has a limit with the name of <see cref="Backend"/>.</summary>
+    public bool HasRateLimit { get; init; }
+
+    /// <summary>True for a pattern that replaces an access key of the path or site around it.</summary>
+    public bool ReplacesGuards { get; init; }
+
+    /// <summary>The backends of the parts whose keys this one already has, including its own.</summary>
+    public ImmutableArray<string> Includes { get; init; } = [];
+
+    /// <summary>The first of these whose addition matches serves the request instead of this part, with the same target.</summary>
+    public ImmutableArray<PathVariant> Variants { get; init; } = [];
 }
+
+/// <summary>How a <see cref="SitePath"/> takes part in routing.</summary>
+public enum PathRole
+{
+    /// <summary>The site itself, or an entry with a target.</summary>
+    Target,
+
+    /// <summary>An entry without a target. It adds its keys to every request that it matches.</summary>
+    Addition,
+
+    /// <summary>Generated for a <see cref="PathVariant"/>. It matches nothing.</summary>
+    Combination,
+}
+
+/// <summary>A part of a site together with the keys of a <see cref="PathRole.Addition"/>.</summary>
+/// <param name="Addition">The backend of that addition.</param>
+/// <param name="Backend">Has the keys of both.</param>
+public sealed record PathVariant(string Addition, string Backend);
+
+/// <summary>The keys that are written in a <see cref="PathRole.Addition"/> itself, and that apply to a request of any backend.</summary>
+/// <param name="InheritedRuleCount">How many of the backend's first rules come from the enclosing levels.</param>
+/// <param name="InheritedResponseRuleCount">The same for response rules.</param>
+/// <param name="ResponseRuleCount">How many response rules of its own follow those.</param>
+public sealed record AddedKeys(
+    ImmutableArray<RouteHeader> Headers,
+    ImmutableArray<RouteHeader> RequestHeaders,
+    int InheritedRuleCount,
+    int InheritedResponseRuleCount,
+    int ResponseRuleCount,
+    bool SetsBodySize,
+    bool SetsCompression);
 
 /// <summary>Finds the site that serves a host name.</summary>
 public sealed class SiteIndex(ImmutableArray<SiteSettings> sites)
@@ -144,6 +189,9 @@ public sealed record RouteSettings(RouteTarget Target)
 
     /// <summary>The headers to set on every response.</summary>
     public ImmutableArray<RouteHeader> Headers { get; init; } = [];
+
+    /// <summary>Null unless the route is a <see cref="PathRole.Addition"/>.</summary>
+    public AddedKeys? Added { get; init; }
 }
 
 /// <summary>What responds to the requests of a route.</summary>

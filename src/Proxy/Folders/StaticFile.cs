@@ -2,6 +2,7 @@ using System.Text;
 using HaActors.Net.Folders;
 using HaActors.Net.Native;
 using HaActors.Proxy.Content;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Folders;
 
@@ -21,6 +22,18 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
 
     public FileMatch Match => match;
 
+    /// <summary>
+    /// The normalized path below the root of the content, if the request has named it differently: that of an index or fallback file, or
+    /// of the file that a compressed one was made from. Otherwise null.
+    /// </summary>
+    public byte[]? OwnPath { get; } = match switch
+    {
+        FileMatch.Index or FileMatch.Fallback => ToPath(lookup.NameOf(match)),
+        FileMatch.File when Path.GetExtension(lookup.Relative) is ".gz" or ".br" or ".zst" =>
+            ToPath(Path.ChangeExtension(lookup.NameOf(match), null)),
+        _ => null,
+    };
+
     public long CheckedAt => checkedAt;
 
     public FileCodings Siblings { get; init; }
@@ -36,7 +49,7 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
     /// <summary>The loop time at which the next lookup began; 0 if none has.</summary>
     public long RefreshSince => Volatile.Read(ref _refreshSince);
 
-    public int SizeWithoutBody => Bookkeeping + Head.Length + (2 * (lookup.Relative?.Length ?? 0));
+    public int SizeWithoutBody => Bookkeeping + Head.Length + (OwnPath?.Length ?? 0) + (2 * (lookup.Relative?.Length ?? 0));
 
     public static byte[] CreateHead(FileLookup lookup, in FoundFile found, in FileStatus status)
     {
@@ -60,4 +73,6 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
 
     /// <summary>Returns true to the first caller only.</summary>
     public bool TryBeginRefresh(long now) => RefreshSince == 0 && Interlocked.CompareExchange(ref _refreshSince, now, 0) == 0;
+
+    private static byte[] ToPath(string name) => Encoding.ASCII.GetBytes(Patterns.PercentEncode($"/{name}"));
 }

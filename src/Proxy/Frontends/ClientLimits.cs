@@ -74,13 +74,19 @@ internal sealed class ClientLimits
 
     /// <summary>Counts a request and checks its client against the limits.</summary>
     /// <param name="site">The <see cref="SiteSettings.Id"/> of the request's site, or null.</param>
-    public LimitDecision OnRequest(scoped in MessageView request, string? site = null)
+    public LimitDecision OnRequest(scoped in MessageView request, string? site = null, PathMatches? paths = null)
     {
         var decision = default(LimitDecision);
         foreach (var limit in _limits)
             CountRequest(limit, request, ref decision);
         if (site is not null && _bySite.TryGetValue(site, out var own))
             CountRequest(own, request, ref decision);
+        for (var i = 0; i < paths?.Limits.Count; i++)
+        {
+            if (_bySite.TryGetValue(paths.Limits[i].Settings.Backend, out own))
+                CountRequest(own, request, ref decision);
+        }
+
         return decision;
     }
 

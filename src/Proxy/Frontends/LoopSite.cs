@@ -1,5 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
@@ -13,6 +11,8 @@ namespace HaActors.Proxy.Frontends;
 internal sealed class LoopSite
 {
     private readonly LoopPath[] _paths;
+    private readonly Dictionary<string, LoopPath> _byBackend;
+    private readonly bool _checksSpellings;
     private readonly RuleEnvironment _environment;
 
     /// <param name="text">Scratch buffer for regular expressions.</param>
@@ -20,9 +20,10 @@ internal sealed class LoopSite
     {
         Settings = settings;
         _environment = loop.Rules;
-        _paths = [.. settings.Paths.Select(path => new LoopPath(path, loop.Backends.Get(path.Backend), text))];
+        _byBackend = settings.Paths.ToDictionary(path => path.Backend, path => new LoopPath(path, loop.Backends.Get(path.Backend), text));
+        _paths = [.. settings.Paths.Where(path => path.Role != PathRole.Combination).Select(path => _byBackend[path.Backend])];
         IsRedirectedToHttps = settings is { UsesTls: true, Port: 0 };
-        HasGuards = settings.Paths.Any(path => path.IsGuarded);
+        _checksSpellings = _paths[..^1].Any(path => path.Settings.IsGuarded || path.Settings.HasRateLimit);
     }
 
     public SiteSettings Settings { get; }
@@ -30,97 +31,90 @@ internal sealed class LoopSite
     /// <summary>True if a client without TLS is redirected.</summary>
     public bool IsRedirectedToHttps { get; }
 
-    public bool HasGuards { get; }
-
-    /// <summary>Returns the path that serves the request.</summary>
-    public LoopPath Select(RequestHead head, ReadOnlySpan<byte> bytes) =>
-        _paths.Length == 1 ? _paths[0] : FindExact(Normalize(head, bytes), withPatterns: true);
-
-    /// <summary>
-    /// Finds another path whose guards the request must pass too: one that a server could take the request for, or one that matches but
-    /// lost to a pattern. A spelling never selects a path, because on another server it is a different resource, with its own guards.
-    /// </summary>
-    /// <param name="position">Where the search starts. Receives the position of the result.</param>
-    public LoopPath? FindGuard(RequestHead head, ReadOnlySpan<byte> bytes, ref int position)
+    /// <summary>Finds the path that serves the request, and the others that apply to it too.</summary>
+    public LoopPath Select(RequestHead head, ReadOnlySpan<byte> bytes, PathMatches matches)
     {
-        var path = Normalize(head, bytes);
-        var selected = FindExact(path, withPatterns: true);
-        var longest = selected.IsPattern ? FindExact(path, withPatterns: false) : selected;
-        var loose = LoosePath.Write(path, _environment.ConditionBuffer);
-        var servlet = LoosePath.WriteAsServlet(head.Path(bytes), _environment.ActionBuffer);
-        for (; position < _paths.Length; position++)
+        if (_paths.Length == 1)
+            return _paths[0];
+        head.Normalized.Load(head.Path(bytes), head.Query(bytes));
+        var path = head.Normalized.Differs ? head.Normalized.Path : head.Path(bytes);
+        var target = FindTarget(path, withPatterns: true);
+        FindAdditions(path, target, matches);
+        var (addition, selected) = FindVariant(target, matches);
+        matches.Selected = selected;
+        // A variant of a plain path has the access keys of its addition. That of a pattern has only the pattern's.
+        matches.Guarded = target.IsPattern && selected != target ? null : addition;
+        if (_checksSpellings)
+            FindGuards(path, head.Path(bytes), matches);
+        if (addition.Settings.ReplacesGuards && addition != target && ScriptPaths.MayEndEarlier(path, addition.Settings.Prefix))
+            matches.AddGuard(target);
+        return selected;
+    }
+
+    /// <summary>Adds the paths that name the file of a request, if that file is not the one in the URL.</summary>
+    /// <param name="path">The file's own URL path, normalized.</param>
+    public void AddFile(ReadOnlySpan<byte> path, PathMatches matches)
+    {
+        if (matches.Selected is not { } selected)
+            return;
+        FindAdditions(path, selected, matches);
+        FindGuards(path, received: default, matches);
+    }
+
+    private (LoopPath Addition, LoopPath Path) FindVariant(LoopPath target, PathMatches matches)
+    {
+        foreach (var variant in target.Settings.Variants)
         {
-            var other = _paths[position];
-            // A longer path has inherited or replaced the guards of those that enclose it.
-            if (other == selected || !other.Settings.IsGuarded || (other != longest && !other.IsPattern && other.Matches(longest.Prefix)))
-                continue;
-            if (other.MatchesLoosely(loose) || (!servlet.IsEmpty && other.MatchesLoosely(servlet))
-                || (other.IsPattern && other.MatchesLoosely(path)))
-            {
-                return other;
-            }
+            if (matches.Additions.Contains(_byBackend[variant.Addition]))
+                return (_byBackend[variant.Addition], _byBackend[variant.Backend]);
         }
 
-        return null;
+        return (target, target);
     }
 
-    private static ReadOnlySpan<byte> Normalize(RequestHead head, ReadOnlySpan<byte> bytes)
+    private void FindAdditions(ReadOnlySpan<byte> path, LoopPath target, PathMatches matches)
     {
-        head.Normalized.Load(head.Path(bytes), head.Query(bytes));
-        return head.Normalized.Differs ? head.Normalized.Path : head.Path(bytes);
+        var position = 0;
+        foreach (var each in _paths)
+        {
+            var isNew = each.Settings.Role == PathRole.Addition && !target.Includes(each) && !matches.Additions.Contains(each);
+            if (isNew && each.Matches(path))
+                matches.Additions.Insert(position++, each);
+        }
     }
 
-    private LoopPath FindExact(ReadOnlySpan<byte> path, bool withPatterns)
+    /// <summary>
+    /// Finds the paths whose guards and limits the request must pass too: those that match, and those that a server could take the request
+    /// for. A spelling never selects a path, because on another server it is a different resource, with its own guards.
+    /// </summary>
+    private void FindGuards(ReadOnlySpan<byte> path, ReadOnlySpan<byte> received, PathMatches matches)
+    {
+        var longest = FindTarget(path, withPatterns: false);
+        var loose = LoosePath.Write(path, _environment.ConditionBuffer);
+        var servlet = LoosePath.WriteAsServlet(received, _environment.ActionBuffer);
+        foreach (var other in _paths.AsSpan(..^1))
+        {
+            if (!other.Settings.IsGuarded && !other.Settings.HasRateLimit)
+                continue;
+            var isMatch = other.MatchesLoosely(loose) || (!servlet.IsEmpty && other.MatchesLoosely(servlet))
+                || (other.IsPattern && other.MatchesLoosely(path));
+            if (isMatch && other.Settings.HasRateLimit && !matches.Limits.Contains(other))
+                matches.Limits.Add(other);
+            // A longer path has inherited or replaced the guards of those that enclose it.
+            if (isMatch && other.Settings.IsGuarded && (other == longest || !longest.Includes(other)))
+                matches.AddGuard(other);
+        }
+    }
+
+    // A plain path without a target has inherited that of the path around it.
+    private LoopPath FindTarget(ReadOnlySpan<byte> path, bool withPatterns)
     {
         foreach (var each in _paths)
         {
-            if ((withPatterns || !each.IsPattern) && each.Matches(path))
+            if ((!each.IsPattern || (withPatterns && each.Settings.Role == PathRole.Target)) && each.Matches(path))
                 return each;
         }
 
         return _paths[^1];
     }
-}
-
-/// <summary>A <see cref="SitePath"/> on one loop.</summary>
-internal sealed class LoopPath
-{
-    private readonly byte[] _loosePrefix;
-    private readonly Regex? _pattern;
-    private readonly Regex? _loosePattern;
-    private readonly char[] _text;
-
-    public LoopPath(SitePath settings, LoopBackend backend, char[] text)
-    {
-        Settings = settings;
-        Backend = backend;
-        Prefix = Encoding.ASCII.GetBytes(Patterns.PercentEncode(settings.Prefix));
-        _loosePrefix = LoosePath.Write(Prefix, new byte[Prefix.Length + 1]).ToArray();
-        _text = text;
-        if (settings.Pattern is not { } pattern)
-            return;
-        _pattern = Patterns.Compile(pattern, ignoreCase: false);
-        _loosePattern = settings.IsGuarded ? Patterns.Compile(pattern, ignoreCase: true) : null;
-    }
-
-    public SitePath Settings { get; }
-
-    public LoopBackend Backend { get; }
-
-    /// <summary>Normalized.</summary>
-    public byte[] Prefix { get; }
-
-    public bool IsPattern => _pattern is not null;
-
-    /// <param name="path">Normalized.</param>
-    public bool Matches(ReadOnlySpan<byte> path) => _pattern is null ? IsAtOrBelow(path, Prefix) : IsMatch(_pattern, path);
-
-    /// <param name="path">A <see cref="LoosePath"/>.</param>
-    public bool MatchesLoosely(ReadOnlySpan<byte> path) =>
-        _loosePattern is null ? IsAtOrBelow(path, _loosePrefix) : IsMatch(_loosePattern, path);
-
-    private static bool IsAtOrBelow(ReadOnlySpan<byte> path, ReadOnlySpan<byte> prefix) =>
-        path.StartsWith(prefix) && (path.Length == prefix.Length || path[prefix.Length] == '/');
-
-    private bool IsMatch(Regex pattern, ReadOnlySpan<byte> path) => pattern.IsMatch(_text.AsSpan(0, Encoding.Latin1.GetChars(path, _text)));
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
@@ -21,9 +22,6 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     /// <summary>For the cache's stage and the log. It stays valid after <see cref="Release"/>, until the next request begins.</summary>
     public CacheRecord Cache;
-
-    /// <summary>The progress through the guards of other paths of the <see cref="Site"/>.</summary>
-    public int GuardPosition;
 
     private PooledBuffer _received;
     private PooledBuffer _outgoing;
@@ -62,7 +60,10 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>Null if no site has the request's host.</summary>
     public LoopSite? Site { get; set; }
 
-    /// <summary>The headers that <see cref="AddSiteHeaders"/> has yet to add, or null.</summary>
+    /// <summary>The paths of the <see cref="Site"/> that apply.</summary>
+    public PathMatches Paths { get; } = new();
+
+    /// <summary>The headers of the path that serves the request, or null.</summary>
     public SiteHeaders? SiteHeaders { get; set; }
 
     /// <summary>Null until it has been selected.</summary>
@@ -190,8 +191,25 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>Adds the site's headers to <see cref="ResponseHeaders"/>, for a response that passes no response rules.</summary>
     public void AddSiteHeaders(ReadOnlySpan<byte> response)
     {
-        SiteHeaders?.AppendMissing(response, ResponseHeaders);
-        SiteHeaders = null;
+        // A login service's redirect must not be cached in place of the page either.
+        var isError = SubrequestBackend is not null || response["HTTP/1.1 ".Length] >= '4';
+        foreach (var addition in Paths.Additions)
+            RulesOf(addition)?.Added?.Headers?.AppendMissing(response, ResponseHeaders, isError);
+        SiteHeaders?.AppendMissing(response, ResponseHeaders, isError);
+    }
+
+    public HttpRules? RulesOf(LoopPath path) => Http.RulesOf(path.Backend);
+
+    /// <summary>Returns the rules of the first addition that sets a key, or else those of the backend.</summary>
+    public HttpRules? FindRules(Func<AddedKeys, bool> setsKey)
+    {
+        foreach (var addition in Paths.Additions)
+        {
+            if (RulesOf(addition) is { Added: { } added } rules && setsKey(added.Keys))
+                return rules;
+        }
+
+        return BackendRules;
     }
 
     /// <summary>Returns the request as the input of conditions and templates.</summary>
@@ -323,7 +341,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         ResponseHeaders.Clear();
         HasLogin = false;
         Rules = default;
-        StageIndex = GuardPosition = 0;
+        StageIndex = 0;
+        Paths.Clear();
         MaxBodySize = 0;
         Site = null;
         SiteHeaders = null;

@@ -14,7 +14,7 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
 {
     public RuleSet Rules { get; } = new(RouteRules.ForRequests(settings), environment, seesChanges);
 
-    public RuleSet ResponseRules { get; } = new(RouteRules.ForResponses(settings), environment, seesChanges);
+    public RuleSet ResponseRules { get; } = new(settings.ResponseRules, environment, seesChanges);
 
     /// <summary>The headers that are removed from every request before the rules run, or null.</summary>
     public ReservedHeaders? Reserved { get; protected init; } = ReservedHeaders.CreateIfAny(settings, []);
@@ -23,15 +23,18 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     public RuleSet? Guards { get; private set; }
 
     /// <summary>Null unless the backend belongs to a site with headers.</summary>
-    public SiteHeaders? SiteHeaders { get; } = SiteHeaders.CreateIfAny((settings as HttpPoolSettings)?.Route);
+    public SiteHeaders? SiteHeaders { get; } = SiteHeaders.CreateIfAny((settings as HttpPoolSettings)?.Route?.Headers, environment);
 
-    /// <summary>The normalized <see cref="RouteSettings.StrippedPrefix"/>; null unless the backend has the servers of a site.</summary>
-    public byte[]? StrippedPrefix { get; } = settings is HttpPoolSettings { Route: { Target: RouteTarget.Servers } route }
-        ? Encoding.ASCII.GetBytes(Patterns.PercentEncode(route.StrippedPrefix))
-        : null;
+    /// <summary>Null unless the backend belongs to a path without a target.</summary>
+    public AddedRules? Added { get; } =
+        settings is HttpPoolSettings { Route.Added: { } keys } own ? new AddedRules(own, keys, environment) : null;
+
+    /// <summary>The normalized <see cref="RouteSettings.StrippedPrefix"/>; null unless the backend belongs to a site.</summary>
+    public byte[]? StrippedPrefix { get; } =
+        settings is HttpPoolSettings { Route: { } route } ? Encoding.ASCII.GetBytes(Patterns.PercentEncode(route.StrippedPrefix)) : null;
 
     /// <summary>True if the servers get the requests for which <see cref="Folder"/> has no file.</summary>
-    public bool FallsBackToServers => StrippedPrefix is not null;
+    public bool FallsBackToServers { get; } = settings is HttpPoolSettings { Route.Target: RouteTarget.Servers };
 
     /// <summary>See <see cref="RouteSettings.SlotsOf"/>.</summary>
     public IRuleBackend? SlotsOf { get; } = settings is HttpPoolSettings { Route.SlotsOf: { } pool } ? environment.GetBackend(pool) : null;

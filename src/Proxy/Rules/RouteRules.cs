@@ -9,12 +9,12 @@ namespace HaActors.Proxy.Rules;
 internal static class RouteRules
 {
     /// <summary>
-    /// The headers from which servers learn the client's address, scheme, host or port. gunicorn and Rack also read the last three.
+    /// The headers from which servers learn the client's address, scheme, host, port or prefix. gunicorn and Rack also read the last three.
     /// X-Forwarded-Proto is missing because it has its own setting.
     /// </summary>
     public static readonly string[] ClientHeaders =
     [
-        "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Port", "X-Real-IP", "Forwarded",
+        "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Port", "X-Forwarded-Prefix", "X-Real-IP", "Forwarded",
         "X-Forwarded-Protocol", "X-Forwarded-Scheme", "X-Forwarded-Ssl",
     ];
 
@@ -35,17 +35,13 @@ internal static class RouteRules
         :
         [
             .. Access(route),
-            .. route.Target == RouteTarget.Servers ? Forwarding : [],
+            .. route.Target == RouteTarget.Servers ? Forward(route) : [],
             .. route.RequestHeaders.Select(ToRule),
             .. settings.Rules.Take(route.SiteRuleCount),
             .. Rewrite(route),
             .. Target(route),
             .. settings.Rules.Skip(route.SiteRuleCount),
         ];
-
-    public static ImmutableArray<HttpRule> ForResponses(HttpRuleSettings settings) => settings is HttpPoolSettings { Route: { } route }
-        ? [.. route.Headers.Select(ToRule), .. settings.ResponseRules]
-        : settings.ResponseRules;
 
     /// <summary>True for a rule that takes part in the decision about access.</summary>
     public static bool IsGuard(HttpRule rule) => rule.Action switch
@@ -61,9 +57,13 @@ internal static class RouteRules
 
     private static string Literal(string text) => text.Replace("%", "%%");
 
-    private static HttpRule ToRule(RouteHeader header) => header.Value.Length == 0
+    public static HttpRule ToRule(RouteHeader header) => header.Value.Length == 0
         ? Phase($"del-header {header.Name}", new HttpAction.DeleteHeader(header.Name))
         : Phase($"set-header {header.Name}", new HttpAction.SetHeader(header.Name, Literal(header.Value)));
+
+    private static IEnumerable<HttpRule> Forward(RouteSettings route) => route.StrippedPrefix.Length == 0
+        ? Forwarding
+        : Forwarding.Append(ToRule(new RouteHeader("X-Forwarded-Prefix", Patterns.PercentEncode(route.StrippedPrefix))));
 
     private static IEnumerable<HttpRule> Access(RouteSettings route)
     {

@@ -1,27 +1,39 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using HaActors.Net.Model;
 
 namespace HaActors.Proxy.Rules;
 
-/// <summary>The <c>headers</c> of a site, for the responses that pass no response rules: redirects, errors and login pages.</summary>
-internal sealed class SiteHeaders(IEnumerable<RouteHeader> headers)
+/// <summary>The <c>headers</c> of a site or path. Those that give a response a cache lifetime are left off errors.</summary>
+internal sealed partial class SiteHeaders(IEnumerable<RouteHeader> headers, RuleEnvironment environment)
 {
-    private readonly (int NameLength, byte[] Line)[] _lines =
-        [.. headers.Select(header => (header.Name.Length, Encoding.Latin1.GetBytes($"{header.Name}: {header.Value}\r\n")))];
+    private readonly Header[] _headers = [.. headers.Select(header => new Header(header, environment))];
 
-    public static SiteHeaders? CreateIfAny(RouteSettings? route) =>
-        route?.Headers.Where(header => header.Value.Length > 0).ToList() is [_, ..] set ? new SiteHeaders(set) : null;
+    public static SiteHeaders? CreateIfAny(IReadOnlyList<RouteHeader>? headers, RuleEnvironment environment) =>
+        headers is [_, ..] ? new SiteHeaders(headers, environment) : null;
 
-    /// <summary>
-    /// Appends the headers that a response does not have. Its own take precedence, so that the site's Cache-Control never makes an error
-    /// page cacheable.
-    /// </summary>
-    /// <param name="response">Starts with a complete head.</param>
-    public void AppendMissing(ReadOnlySpan<byte> response, FieldLines added)
+    /// <summary>Sets the headers on the response of a server or folder.</summary>
+    public void Set(MessageChanges changes, scoped in MessageView response, bool isError)
     {
-        foreach (var (nameLength, line) in _lines)
+        foreach (var header in _headers)
         {
-            if (!HasField(response, line.AsSpan(0, nameLength + 1)))
+            if (header.Line is null)
+                changes.Delete(header.Rule, response);
+            else if (!(isError && header.GrantsLifetime))
+                changes.Set(header.Rule, response);
+        }
+    }
+
+    /// <summary>Adds the headers that a redirect, an error page or a login page does not have.</summary>
+    /// <param name="response">Starts with a complete head.</param>
+    public void AppendMissing(ReadOnlySpan<byte> response, FieldLines added, bool isError)
+    {
+        foreach (var header in _headers)
+        {
+            if (header.Line is not { } line || (isError && header.GrantsLifetime))
+                continue;
+            var name = line.AsSpan(0, header.Rule.Name.Length + 1);
+            if (!HasField(response, name) && !HasField(added.All, name))
                 added.TryAppend(line);
         }
     }
@@ -36,5 +48,18 @@ internal sealed class SiteHeaders(IEnumerable<RouteHeader> headers)
         }
 
         return false;
+    }
+
+    [GeneratedRegex(@"^Expires: *[a-z]|^[^:]*(Cache|Surrogate)-Control:.*(max-?age=""?0*[1-9]|immutable|public)", RegexOptions.IgnoreCase)]
+    private static partial Regex Lifetime();
+
+    private sealed class Header(RouteHeader settings, RuleEnvironment environment)
+    {
+        public CompiledRule Rule { get; } = new(RouteRules.ToRule(settings), environment);
+
+        /// <summary>Null if the header is removed.</summary>
+        public byte[]? Line { get; } = settings.Value is "" ? null : Encoding.Latin1.GetBytes($"{settings.Name}: {settings.Value}\r\n");
+
+        public bool GrantsLifetime { get; } = Lifetime().IsMatch($"{settings.Name}: {settings.Value}");
     }
 }

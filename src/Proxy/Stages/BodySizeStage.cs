@@ -7,7 +7,7 @@ internal sealed class BodySizeStage() : RequestStage("body-size")
 {
     public override StageResult OnRequest(RequestContext request)
     {
-        var ofBackend = request.BackendRules?.MaxBodySize ?? request.Backend!.Settings.Http.MaxBodySize;
+        var ofBackend = request.FindRules(keys => keys.SetsBodySize)?.MaxBodySize ?? request.Backend!.Settings.Http.MaxBodySize;
         request.MaxBodySize = ofBackend > 0 ? ofBackend : request.Http.Settings.MaxBodySize;
         return request.MaxBodySize > 0 && request.Head.ContentLength > request.MaxBodySize
             ? request.Fail(413, "the body exceeds max-body-size")

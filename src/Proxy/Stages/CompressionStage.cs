@@ -17,7 +17,8 @@ internal sealed class CompressionStage : RequestStage
 
     public override void OnResponse(RequestContext request, ref ResponseEditor response)
     {
-        if ((request.BackendRules?.Compression ?? request.Http.Compression) is not { } compression || request.Head.IsHttp10)
+        var rules = request.FindRules(keys => keys.SetsCompression);
+        if ((rules?.Compression ?? request.Http.Compression) is not { } compression || request.Head.IsHttp10)
             return;
         var coding = compression.Negotiate(request.Head, request.Bytes);
         var added = response.Changes is { } changes ? changes.Headers.All : default;

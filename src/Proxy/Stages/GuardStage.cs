@@ -5,21 +5,18 @@ using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Stages;
 
-/// <summary>Runs the guards of the paths that a request could reach besides its own. See <see cref="LoopSite.FindGuard"/>.</summary>
+/// <summary>Runs the guards of the paths that a request could reach besides its own. See <see cref="LoopSite.Select"/>.</summary>
 internal sealed class GuardStage(RuleStage rules) : RequestStage("guards")
 {
     public override StageResult OnRequest(RequestContext request)
     {
-        if (request.Site is not { HasGuards: true } site)
-            return StageResult.Continue;
-        for (; site.FindGuard(request.Head, request.Bytes, ref request.GuardPosition) is { } path; request.GuardPosition++)
+        for (; request.Paths.NextGuard is { } path; request.Paths.PassGuard())
         {
-            if (request.Http.RulesOf(path.Backend)?.Guards is not { } guards)
+            if (request.RulesOf(path)?.Guards is not { } guards)
                 return request.Fail(503, $"the guards of {path.Settings.Prefix} are not loaded", SessionOutcome.NoServer);
             request.Client.Trace?.Add(Name, $"those of {path.Settings.Prefix} apply too");
             if (rules.Apply(guards, request) is var result and not StageResult.Continue)
                 return result;
-            request.Rules = default;
         }
 
         return StageResult.Continue;

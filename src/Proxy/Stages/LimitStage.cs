@@ -18,7 +18,7 @@ internal sealed class LimitStage() : RequestStage("limits")
         if (visitor is { Address: var address } && frontend.Limits.Guard.IsBanned(address.AddressBytes))
             decision = LimitDecision.Banned;
         if (!decision.Blocks && !frontend.Limits.IsEmpty && !request.IsRestarted)
-            decision = frontend.Limits.OnRequest(request.View(), request.Site?.Settings.Id);
+            decision = frontend.Limits.OnRequest(request.View(), request.Site?.Settings.Id, request.Paths);
         if (!decision.Blocks)
             return StageResult.Continue;
         if (decision.Then is LimitAction.Tarpit tarpit)

@@ -33,8 +33,12 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
 
     public override void OnResponse(RequestContext request, ref ResponseEditor response)
     {
-        if (RulesOf(request)?.ResponseRules is not { IsEmpty: false } rules)
-            return;
+        if (RulesOf(request)?.ResponseRules is { IsEmpty: false } rules)
+            Apply(rules, request, ref response);
+    }
+
+    public static void Apply(RuleSet rules, RequestContext request, ref ResponseEditor response)
+    {
         var changes = response.Changes ??= request.BeginResponseChanges();
         var view = new MessageView(response.Bytes, response.Head, null, response.Head.Status, request.Client, rules.VisibleChanges(changes))
         {
@@ -46,7 +50,7 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
 
     private HttpRules? RulesOf(RequestContext request) => owner == RuleOwner.Frontend ? request.Http : request.BackendRules;
 
-    /// <summary>Runs a set of rules from the request's cursor on.</summary>
+    /// <summary>Runs a set of rules from the request's cursor on, and rewinds the cursor at its end.</summary>
     public StageResult Apply(RuleSet rules, RequestContext request)
     {
         // Only a successful login clears the pending rule.
@@ -71,6 +75,8 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
                 return result;
         }
 
+        // A backend that a frontend's rule has selected stays.
+        request.Rules = new RuleCursor { Backend = request.Rules.Backend };
         return request.Changes.Failed ? request.Fail(500, RewriteFailed) : StageResult.Continue;
     }
 

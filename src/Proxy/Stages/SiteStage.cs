@@ -15,19 +15,12 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
             return request.Fail(414, "the target is too long once it is escaped");
         if (request.Http.Sites is not { } sites || FindSite(request, sites) is not { } site)
             return StageResult.Continue;
-        var path = site.Select(request.Head, request.Bytes);
+        var path = site.Select(request.Head, request.Bytes, request.Paths);
         request.Site = site;
         request.Rules.Backend = path.Backend;
-        request.SiteHeaders = request.Http.RulesOf(path.Backend)?.SiteHeaders;
+        request.SiteHeaders = request.RulesOf(path)?.SiteHeaders;
         request.Client.Trace?.Add(Name, $"{site.Settings.Name} {path.Settings.Prefix}".TrimEnd());
         return StageResult.Continue;
-    }
-
-    // The rejection of a login service passes the response rules of that service's backend, not those of the site.
-    public override void OnResponse(RequestContext request, ref ResponseEditor response)
-    {
-        if (request.SubrequestBackend is not null)
-            request.AddSiteHeaders(response.Bytes);
     }
 
     /// <summary>Behind a trusted proxy, the client's scheme can differ from that of the connection.</summary>

@@ -14,6 +14,7 @@ internal static class StageList
     {
         var passwords = new PasswordChecks(loop);
         var backendRules = new RuleStage(RuleOwner.Backend, passwords);
+        var guards = new GuardStage(backendRules);
         return
         [
             // First, so that it sees a response after all rules and other filters.
@@ -29,9 +30,11 @@ internal static class StageList
             new BodySizeStage(),
             // Before the rules, so that it leaves a Location alone that one of them has changed.
             new LocationStage(),
-            new GuardStage(backendRules),
+            guards,
+            new AddedRulesStage(backendRules),
             backendRules,
-            new StaticFolderStage(loop, files),
+            new SiteHeaderStage(backendRules),
+            new StaticFolderStage(loop, files, guards),
             // After the logins, so that only an admitted client can occupy memory.
             new BufferStage(),
             // Last, so that it serves only what passed all logins, and stores a response before rules and filters change it.

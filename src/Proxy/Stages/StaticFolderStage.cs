@@ -10,7 +10,7 @@ using HaActors.Proxy.Pipeline;
 namespace HaActors.Proxy.Stages;
 
 /// <summary>Serves the folder of a backend with <c>root</c>. A file that is in memory is served without allocating or locking.</summary>
-internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader) : RequestStage("static-folder")
+internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, GuardStage guards) : RequestStage("static-folder")
 {
     // The fetch's own timer resumes the request first.
     private static readonly TimeSpan Timeout = 2 * DiskQueue.Deadline;
@@ -23,6 +23,9 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader) : Req
             return StageResult.Continue;
         if (request.ContentSource is FileFetch fetch)
             return Complete(request, fetch);
+        // A request that has waited for the login of its file finishes that, and then looks the file up again.
+        if (guards.OnRequest(request) is var result and not StageResult.Continue)
+            return result;
         var isRead = request.Head.Method is RequestMethod.Get or RequestMethod.Head;
         if (request.BackendRules.FallsBackToServers && (!isRead || request.Head.RequestsUpgrade))
             return StageResult.Continue;
@@ -36,6 +39,9 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader) : Req
             ? Serve(request, folder)
             : request.Respond("HTTP/1.1 200 OK\r\n\r\n"u8, reason: $"the backend serves {folder.Root}; the file was not looked up");
     }
+
+    public override bool OnSubresponse(RequestContext request, ResponseHead head, ReadOnlySpan<byte> bytes) =>
+        guards.OnSubresponse(request, head, bytes);
 
     /// <summary>A client that asks for a range, such as a media player, gets the file itself.</summary>
     private static FileCodings ReadAcceptedCodings(RequestContext request)
@@ -73,12 +79,30 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader) : Req
         }
 
         if (isUsable)
-            return _responder.Respond(request, file);
+            return Respond(request, file);
         var fetch = new FileFetch(loop, request, loader, folder);
         if (!fetch.TryStart(key.ToArray(), FileLookup.ForPath(settings, Encoding.UTF8.GetString(path)), ReadAcceptedCodings(request), file))
-            return _responder.Respond(request, file);
+            return Respond(request, file);
         request.ContentSource = fetch;
         return request.Suspend(fetch, Timeout);
+    }
+
+    /// <summary>Responds once the request has also passed the guards of the file's own path.</summary>
+    private StageResult Respond(RequestContext request, StaticFile? file, FileFetch? fetch = null)
+    {
+        if (file?.OwnPath is { } own && request is { Site: { } site, Paths.Selected: not null, BackendRules: { } rules })
+        {
+            var path = new HeadWriter(loop.Memory.HeadBuffer[..(loop.Memory.BufferSize - 1)]);
+            path.Add(rules.StrippedPrefix);
+            path.Add(own);
+            if (path.Overflowed)
+                return request.Fail(414, "the path of the file is too long");
+            site.AddFile(path.Written, request.Paths);
+            if (guards.OnRequest(request) is var result and not StageResult.Continue)
+                return result;
+        }
+
+        return _responder.Respond(request, file, fetch);
     }
 
     /// <summary>Returns false if the request must wait for a lookup. Refreshes a file that will soon expire.</summary>
@@ -98,7 +122,7 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader) : Req
     private StageResult Complete(RequestContext request, FileFetch fetch)
     {
         request.ContentSource = null;
-        var result = _responder.Respond(request, fetch.File, fetch);
+        var result = Respond(request, fetch.File, fetch);
         fetch.Release();
         return result;
     }

@@ -1,0 +1,53 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using HaActors.Net.Model;
+using HaActors.Proxy.Backends;
+using HaActors.Proxy.Matching;
+
+namespace HaActors.Proxy.Frontends;
+
+/// <summary>A <see cref="SitePath"/> on one loop.</summary>
+internal sealed class LoopPath
+{
+    private readonly byte[] _loosePrefix;
+    private readonly Regex? _pattern;
+    private readonly Regex? _loosePattern;
+    private readonly char[] _text;
+
+    public LoopPath(SitePath settings, LoopBackend backend, char[] text)
+    {
+        Settings = settings;
+        Backend = backend;
+        Prefix = Encoding.ASCII.GetBytes(Patterns.PercentEncode(settings.Prefix));
+        _loosePrefix = LoosePath.Write(Prefix, new byte[Prefix.Length + 1]).ToArray();
+        _text = text;
+        if (settings.Pattern is not { } pattern)
+            return;
+        _pattern = Patterns.Compile(pattern, ignoreCase: false);
+        _loosePattern = settings.IsGuarded || settings.HasRateLimit ? Patterns.Compile(pattern, ignoreCase: true) : null;
+    }
+
+    public SitePath Settings { get; }
+
+    public LoopBackend Backend { get; }
+
+    /// <summary>Normalized.</summary>
+    public byte[] Prefix { get; }
+
+    public bool IsPattern => _pattern is not null;
+
+    /// <summary>Whether this path's backend already has the keys of the other path.</summary>
+    public bool Includes(LoopPath other) => Settings.Includes.Contains(other.Settings.Backend);
+
+    /// <param name="path">Normalized.</param>
+    public bool Matches(ReadOnlySpan<byte> path) => _pattern is null ? IsAtOrBelow(path, Prefix) : IsMatch(_pattern, path);
+
+    /// <param name="path">A <see cref="LoosePath"/>.</param>
+    public bool MatchesLoosely(ReadOnlySpan<byte> path) =>
+        _loosePattern is null ? IsAtOrBelow(path, _loosePrefix) : IsMatch(_loosePattern, path);
+
+    private static bool IsAtOrBelow(ReadOnlySpan<byte> path, ReadOnlySpan<byte> prefix) =>
+        path.StartsWith(prefix) && (path.Length == prefix.Length || path[prefix.Length] == '/');
+
+    private bool IsMatch(Regex pattern, ReadOnlySpan<byte> path) => pattern.IsMatch(_text.AsSpan(0, Encoding.Latin1.GetChars(path, _text)));
+}
