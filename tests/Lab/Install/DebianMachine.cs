@@ -65,6 +65,8 @@ internal sealed class DebianMachine : IDisposable
     public Process Start(string command) =>
         Shell.Start(Path.Combine(LabNetwork.StateFolder, $"{_name}.log"), "nsenter", Enter($"exec {command}"));
 
+    public void Write(string path, string text) => File.WriteAllText(PathOf(path), text);
+
     /// <summary>Puts a file into a folder of the machine.</summary>
     public void Copy(string file, string folder) => File.Copy(file, Path.Combine(PathOf(folder), Path.GetFileName(file)));
 

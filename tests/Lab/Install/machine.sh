@@ -13,8 +13,9 @@ if [ -z "${MACHINE_GROUPS:-}" ]; then
     exec ip netns exec "$name" unshare --mount --propagation private --pid --fork --kill-child --cgroup --ipc --uts sh "$0" "$@"
 fi
 
-mount -t tmpfs -o mode=755 machine "$folder"
-mkdir "$folder/upper" "$folder/work" "$folder/root"
+# The caller mounts the folder of a machine that has to survive a reboot.
+mountpoint -q "$folder" || mount -t tmpfs -o mode=755 machine "$folder"
+mkdir -p "$folder/upper" "$folder/work" "$folder/root"
 mount -t overlay -o "lowerdir=$tree,upperdir=$folder/upper,workdir=$folder/work" machine "$folder/root"
 cd "$folder/root"
 # Use the lab's name for the machine as its host name.
