@@ -48,7 +48,7 @@ internal sealed class SizedNode : IDisposable
         LabNative.Signal(Node.ProcessId, LabNative.SigHangUp);
         Wait.Until(
             $"the reload of {Node.Name}",
-            () => File.ReadAllText(Node.Log).Contains($"revision {_revision} is active", StringComparison.Ordinal),
+            () => File.ReadAllText(Node.Log).Contains($"generation {_revision} is active", StringComparison.Ordinal),
             Node);
     }
 

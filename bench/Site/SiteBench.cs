@@ -98,7 +98,7 @@ internal sealed class SiteBench(string programs)
             var took = _reporter.Await(
                 WaitTimeout,
                 $"{node.Name} has applied the new configuration",
-                () => File.ReadLines(node.Log).Any(line => line.Contains("revision 2 is active", StringComparison.Ordinal)));
+                () => File.ReadLines(node.Log).Any(line => line.Contains("generation 2 is active", StringComparison.Ordinal)));
             CheckDuration(node.Name, took, ReadCpuSeconds(node) - before, MaxReloadTime);
         }
     }

@@ -8,7 +8,7 @@ namespace HaActors.Config;
 /// Reads a configuration file and the files that it includes. Relative includes are resolved against the including file. A missing file
 /// or a cycle is an error.
 /// </summary>
-internal sealed class ConfigLoader
+internal sealed class ConfigLoader(ConfigDraft? draft = null)
 {
     /// <summary>
     /// The maximum length of a configuration with all includes. It is far above any real configuration, so a longer file is assumed to have
@@ -22,9 +22,11 @@ internal sealed class ConfigLoader
     private readonly List<string> _includeStack = [];
     private int _bytesRead;
 
-    public static ConfigText Load(string file)
+    public static ConfigText Load(string file) => Load(file, draft: null);
+
+    public static ConfigText Load(string file, ConfigDraft? draft)
     {
-        var loader = new ConfigLoader();
+        var loader = new ConfigLoader(draft);
         var text = loader.LoadFile(file, file);
         return text is not null && loader._errors.Count == 0
             ? PastedIncludes.JoinIfNeeded(text)
@@ -54,7 +56,7 @@ internal sealed class ConfigLoader
         }
 
         var full = Path.GetFullPath(file);
-        if (Read(full, source) is not { } content)
+        if (Read(draft?.Replaces == full ? draft.File : full, source) is not { } content)
             return null;
 
         var text = new ConfigText(content, NameLines(file, content), []) { FullPath = full };

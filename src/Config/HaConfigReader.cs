@@ -47,9 +47,18 @@ public sealed record ConfigResult(
 public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 {
     private FindOverlay? _findOverlay;
+    private ConfigDraft? _draft;
 
     /// <summary>Returns a reader that replaces the shared keys of a file that enables <c>ha.admin.apply</c>.</summary>
-    internal HaConfigReader WithOverlays(FindOverlay find) => new(interfaces, hostName) { _findOverlay = find, RunningNode = RunningNode };
+    internal HaConfigReader WithOverlays(FindOverlay find) =>
+        new(interfaces, hostName) { _findOverlay = find, _draft = _draft, RunningNode = RunningNode };
+
+    internal HaConfigReader WithDraft(ConfigDraft draft)
+    {
+        var copy = (HaConfigReader)MemberwiseClone();
+        copy._draft = draft;
+        return copy;
+    }
 
     /// <summary>For a reload: the node whose derived interface and address stay as they are.</summary>
     internal NodeSettings? RunningNode { get; init; }
@@ -59,7 +68,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
     /// <summary>Reads a file with everything that it includes.</summary>
     /// <param name="revision">The sequence number of this configuration since the process started. The first is 1.</param>
-    public ConfigResult ReadFile(string file, int revision) => Read(ConfigLoader.Load(file), revision, file);
+    public ConfigResult ReadFile(string file, int revision) => Read(ConfigLoader.Load(file, _draft), revision, file);
 
     /// <summary>Reads a text without includes.</summary>
     internal ConfigResult ReadText(string text) =>

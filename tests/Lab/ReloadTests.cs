@@ -49,7 +49,7 @@ public sealed class ReloadTests
             revision++;
             var (status, output, error) = node.Pbm("config", "reload");
             Assert.True(status == 0, $"{what}: {output}{error}");
-            Assert.Contains($"revision {revision} is active", output);
+            Assert.Contains($"generation {revision} is active", output);
             Assert.True(stream.IsAlive(), $"{what}: the long connection was cut");
         }
 

@@ -166,7 +166,7 @@ public static partial class AdminMessages
     /// <param name="Drained">Drained by an operator, or stopping.</param>
     /// <param name="Sessions">Open connections of its frontends.</param>
     /// <param name="BytesIn">Bytes received from clients since its process started.</param>
-    /// <param name="Revision">Its configuration revision.</param>
+    /// <param name="Revision">Counts the configurations since its process started. It is not the cluster's revision.</param>
     /// <param name="Epoch">The epoch of its active plan, or 0.</param>
     /// <param name="ReportAge">Seconds since this node received its last report; null if it never has.</param>
     /// <param name="Unreachable">Members that it cannot reach, space-separated.</param>
@@ -180,7 +180,7 @@ public static partial class AdminMessages
         long Sessions,
         long BytesIn,
         long BytesOut,
-        int Revision,
+        [property: System.ComponentModel.DisplayName("generation")] int Revision,
         long Epoch,
         double? ReportAge,
         string Unreachable)

@@ -1,7 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using HaActors.Net.Model.Tls;
 
-namespace HaActors.Host.Certificates;
+namespace HaActors.Config.Tls;
 
 /// <summary>Recognizes a changed certificate file that clients would reject, such as one from an old backup or for another site.</summary>
 internal static class CertificateComparison
@@ -13,16 +13,31 @@ internal static class CertificateComparison
         // Either there is nothing to protect, or the clock is wrong.
         if (now < current.NotBefore || now > current.NotAfter)
             return null;
-        if (now > next.NotAfter)
-            return $"expired at {next.NotAfter:u}";
-        if (now < next.NotBefore)
-            return $"is not valid before {next.NotBefore:u}";
+        if (FindInvalidity(next, now) is { } invalidity)
+            return invalidity;
         if (!current.Names.IsEmpty && !current.Names.Any(name => Covers(next, name)) && !next.Names.Any(name => Covers(current, name)))
             return $"is not valid for {current.Names[0]}";
         return ChainOf(next) is [var leaf] && ChainOf(current).Any(each => each.Subject == leaf.Issuer && each.Subject != each.Issuer)
             ? "lacks its intermediate certificate"
             : null;
     }
+
+    /// <summary>Returns why a certificate is outside its validity period, or null.</summary>
+    public static string? FindInvalidity(TlsCertificate certificate, DateTime now)
+    {
+        if (now > certificate.NotAfter)
+            return $"expired at {certificate.NotAfter:u}";
+        return now < certificate.NotBefore ? $"is not valid before {certificate.NotBefore:u}" : null;
+    }
+
+    /// <summary>Whether a certificate may replace a cluster's without a command. A self-signed placeholder may not.</summary>
+    public static bool IsSafeReplacement(TlsCertificate next, TlsCertificate current, DateTime now) =>
+        (FindInvalidity(next, now) ?? FindDefect(next, current, now)) is null && (!IsSelfSigned(next) || IsSelfSigned(current));
+
+    public static bool IsRenewal(TlsCertificate next, TlsCertificate current, DateTime now) =>
+        next.Renews(current) && IsSafeReplacement(next, current, now);
+
+    private static bool IsSelfSigned(TlsCertificate certificate) => ChainOf(certificate) is [var leaf, ..] && leaf.Subject == leaf.Issuer;
 
     private static bool Covers(TlsCertificate certificate, string name) =>
         certificate.Names.Contains(name) || certificate.Names.Contains($"*.{name.Split('.', 2)[^1]}");

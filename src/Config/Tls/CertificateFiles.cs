@@ -118,7 +118,10 @@ internal static class CertificateFiles
 
     /// <summary>Returns the certificate that is now in the files of <paramref name="origin"/>, if it is a usable renewal.</summary>
     public static TlsCertificate? FindRenewal(TlsCertificate origin) =>
-        File.Exists(origin.ChainFile) && !IsCurrent(origin) && Reload(origin, out _) is { } found && found.Renews(origin) ? found : null;
+        File.Exists(origin.ChainFile) && !IsCurrent(origin) && Reload(origin, out _) is { } found
+        && CertificateComparison.IsRenewal(found, origin, DateTime.UtcNow)
+            ? found
+            : null;
 
     // A revision holds a copy of each certificate, but tools such as certbot keep renewing the original.
     private static TlsCertificate PreferRenewedOriginal(ConfigReadContext reading, TlsCertificate loaded)

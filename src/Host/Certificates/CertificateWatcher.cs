@@ -75,7 +75,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
         watched.LoadAt = null;
         if (watched.Configured.Origin is { } origin)
         {
-            // This node need not have the original of a revision's certificate. Any other change of it is reported as an ignored edit.
+            // A renewal is served here even while it cannot be published. Any other change takes effect only through a revision.
             Replace(watched, CertificateFiles.FindRenewal(origin) ?? watched.Current);
             return;
         }

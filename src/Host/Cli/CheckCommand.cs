@@ -49,6 +49,8 @@ internal static class CheckCommand
         {
             var revision = loader.StoreOf(settings.Cluster.Name)!.History.Head.Number;
             errors.WriteLine($"note: checked with cluster revision {revision} from {stateFolder}; only local keys are read from {file}");
+            if (loader.StoreOf(settings.Cluster.Name)?.FindChangedFiles(result).Message is { } changed)
+                errors.WriteLine($"note: {changed}");
         }
 
         if (loader.FindIgnoredEdits(result).Message is { } ignored)

@@ -195,7 +195,7 @@ internal sealed partial class NodeRunner(
     private async Task ReloadAsync()
     {
         _systemd.NotifyReloading();
-        await reloader.ReloadWithRetryAsync();
+        await Rollouts.Coordinator.Files.ReloadAsync(reloader.ReloadWithRetryAsync, new RolloutOptions("SIGHUP", _ => { }));
         _systemd.NotifyReady();
     }
 

@@ -9,12 +9,16 @@ namespace HaActors.Host.Preflight;
 /// <summary>Finds reasons why a valid configuration cannot be applied by a reload.</summary>
 internal static class ReloadCheck
 {
+    private const string NeedsRestart = "requires a restart";
+
+    public static bool IsAboutRestart(string error) => error.EndsWith(NeedsRestart, StringComparison.Ordinal);
+
     /// <summary>Returns one message per reason.</summary>
     public static IEnumerable<string> FindErrors(
         HostSettings before, HostSettings after, ConfigChanges changes, Interfaces interfaces, Privileges privileges)
     {
         foreach (var path in changes.NeedRestart)
-            yield return $"{path}: changing it requires a restart";
+            yield return $"{path}: changing it {NeedsRestart}";
 
         // The redundancy engine listens only on the interfaces that had VIPs when the node started.
         var known = before.Services.Vips.Select(vip => vip.Interface).ToHashSet();

@@ -42,7 +42,7 @@ internal static class BundleBuilder
         .Select(value => new ConfigError(
             value.Path,
             null,
-            "is a local key and differs from this node's value; remove it here, or set it in each node's own file and reload",
+            "is a local key and differs from this node's value; remove it here, and set it with haactors edit --local on each node",
             value.Source));
 
     private static void AddFiles(ConfigBundle bundle, WrittenValue value, string[] files, KeptFiles kept)
@@ -57,11 +57,8 @@ internal static class BundleBuilder
         if (paths.Count == 0)
             return;
 
-        var room = ConfigBundle.MaxFileBytes - bundle.FileSets.Values.Sum(set => set.Sum(file => (long)file.Content.Length));
-        BundledFile[] contents = [.. files.Select(Load)];
-        var id = ConfigBundle.IdOf(RevisionJson.Encode(contents));
-        bundle.FileSets[id] = contents;
-        bundle.References[value.Path] = new FileReference(id, paths);
+        var room = ConfigBundle.MaxFileBytes - bundle.CountFileBytes();
+        bundle.References[value.Path] = new FileReference(bundle.AddFileSet([.. files.Select(Load)]), paths);
 
         BundledFile Load(string file)
         {

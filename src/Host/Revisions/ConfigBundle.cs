@@ -36,6 +36,52 @@ internal sealed record ConfigBundle(
     public bool HasSameContent(ConfigBundle other) =>
         RevisionJson.Encode(this with { Text = null }).AsSpan().SequenceEqual(RevisionJson.Encode(other with { Text = null }));
 
+    /// <summary>True if the bundles differ at most in their files.</summary>
+    public bool HasSameText(ConfigBundle other) => Text == other.Text && Settings.ToJsonString() == other.Settings.ToJsonString();
+
+    /// <summary>Replaces copies, and adds or removes those in the folders that the configuration names.</summary>
+    /// <param name="contents">By original path. Null for a file that was removed from its folder.</param>
+    public ConfigBundle WithFiles(Dictionary<string, byte[]?> contents)
+    {
+        if (contents.Count == 0)
+            return this;
+        var next = this with { FileSets = [], References = [] };
+        foreach (var (key, reference) in References)
+        {
+            var files = FileSets[reference.FileSet].DistinctBy(file => file.Path).ToDictionary(file => file.Path);
+            foreach (var (path, content) in contents)
+            {
+                var isInFolder = reference.Names.Values.Any(name => IsInFolder(path, name));
+                if (content is not null && (isInFolder || files.ContainsKey(path)))
+                    files[path] = new BundledFile(path, content);
+                else if (isInFolder)
+                    files.Remove(path);
+            }
+
+            next.References[key] = reference with
+            {
+                FileSet = next.AddFileSet([.. files.Values.OrderBy(file => file.Path, StringComparer.Ordinal)]),
+            };
+        }
+
+        return next.CountFileBytes() <= MaxFileBytes
+            ? next
+            : throw new RevisionException(
+                $"the files exceed {MaxFileBytes >> 20} MB in total; put the largest on each node and list its key in ha.node.local-keys");
+    }
+
+    /// <summary>Returns the id of the set.</summary>
+    public string AddFileSet(BundledFile[] files)
+    {
+        var id = IdOf(RevisionJson.Encode(files));
+        FileSets[id] = files;
+        return id;
+    }
+
+    public long CountFileBytes() => FileSets.Values.Sum(set => set.Sum(file => (long)file.Content.Length));
+
+    public static bool IsInFolder(string path, string folder) => path.StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
+
     public static string IdOf(byte[] encoded) => Convert.ToHexStringLower(SHA256.HashData(encoded));
 
     /// <summary>A pattern that matches a file name as a whole value or as a word of a rule.</summary>

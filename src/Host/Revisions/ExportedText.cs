@@ -9,13 +9,13 @@ namespace HaActors.Host.Revisions;
 /// <summary>The text of <c>config export</c>. Its first line names its revision, so that an apply can notice that it is outdated.</summary>
 /// <param name="Header">That line, with its line break.</param>
 /// <param name="Number">The number of the revision.</param>
-internal sealed partial record ExportedText(string Header, int Number)
+internal sealed partial record ExportedText(string Header, int Number, string Id)
 {
     private const int OriginLength = 16;
 
     /// <summary>Returns null for a text that was not exported.</summary>
     public static ExportedText? Find(string text) => HeaderLine().Match(text) is { Success: true } match
-        ? new ExportedText(match.Value, int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture))
+        ? new ExportedText(match.Value, int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture), match.Groups[2].Value)
         : null;
 
     /// <summary>Writes the shared keys of the latest revision, or of the node's own file if there is none.</summary>
@@ -47,11 +47,12 @@ internal sealed partial record ExportedText(string Header, int Number)
         ConfigBundle.IdOf(Encoding.UTF8.GetBytes($"{Header}{node} {(file.Length > 0 ? file : Guid.NewGuid())}"))[..OriginLength];
 
     /// <summary>True unless a revision from another text has followed the export.</summary>
-    public bool IsCurrent(Revision head, string origin) => Header == HeaderOf(head) || head.Origin == origin || head.Number == 0;
+    public bool IsCurrent(RevisionHistory history, string origin) =>
+        history.HasTextOf(Id) || history.Head.Origin == origin || history.Head.Number == 0;
 
     private static string HeaderOf(Revision head) =>
         $"# Based on cluster revision {head.Number}{(head.Number > 0 ? $" ({head.Id})" : "")}. Keep this line.\n";
 
-    [GeneratedRegex(@"^# Based on cluster revision ([0-9]{1,9})(?: \([0-9a-f]+\))?\. Keep this line\.\n", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^# Based on cluster revision ([0-9]{1,9})(?: \(([0-9a-f]+)\))?\. Keep this line\.\n", RegexOptions.Multiline)]
     private static partial Regex HeaderLine();
 }

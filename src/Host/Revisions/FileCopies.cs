@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using HaActors.Config;
 using HaActors.Net.Native;
 
@@ -7,7 +8,7 @@ namespace HaActors.Host.Revisions;
 /// The unpacked files of revisions, with one subfolder per file set. A set that cannot be written to the state folder goes to a temporary
 /// folder. Thread-safe.
 /// </summary>
-internal sealed class FileCopies(string folder, Action<string, byte[]> write) : IDisposable
+internal sealed partial class FileCopies(string folder, Action<string, byte[]> write) : IDisposable
 {
     /// <summary>systemd provides this folder in memory, so it has room when the disk is full, and removes it after a crash.</summary>
     private const string RuntimeVariable = "RUNTIME_DIRECTORY";
@@ -16,6 +17,9 @@ internal sealed class FileCopies(string folder, Action<string, byte[]> write) : 
     private readonly string _temporary = Path.Combine(
         Environment.GetEnvironmentVariable(RuntimeVariable) is { Length: > 0 } runtime ? runtime.Split(':')[0] : Path.GetTempPath(),
         $"haactors-{Guid.NewGuid():N}");
+
+    /// <summary>Replaces the paths of copies in an error message with those of the files that the operator has to correct.</summary>
+    public static string ShowOriginalPaths(string message) => SetFolder().Replace(message, "");
 
     /// <summary>Returns the folder that holds the files, each below its original path.</summary>
     public string Unpack(string set, BundledFile[] files)
@@ -54,6 +58,9 @@ internal sealed class FileCopies(string folder, Action<string, byte[]> write) : 
         if (Directory.Exists(_temporary))
             Directory.Delete(_temporary, recursive: true);
     }
+
+    [GeneratedRegex(@"/[^\s""(]*/[0-9a-f]{64}(?=/)")]
+    private static partial Regex SetFolder();
 
     private static string WriteMissing(string target, BundledFile[] files, Action<string, byte[]> write)
     {

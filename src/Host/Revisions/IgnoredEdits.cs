@@ -3,8 +3,6 @@ using System.Text;
 using HaActors.Actors.Common;
 using HaActors.Config;
 using HaActors.Config.Syntax;
-using HaActors.Config.Tls;
-using HaActors.Net.Model.Tls;
 
 namespace HaActors.Host.Revisions;
 
@@ -13,50 +11,53 @@ namespace HaActors.Host.Revisions;
 /// and from the baseline, so a file that is merely older than the revision is not reported.
 /// </summary>
 /// <param name="Baseline">For each shared key of the node's file, a digest of the last value that was in effect.</param>
-internal sealed record IgnoredEdits(ImmutableArray<string> Keys, ImmutableArray<string> Files, Dictionary<string, string>? Baseline)
+internal sealed record IgnoredEdits(ImmutableArray<string> Keys, Dictionary<string, string>? Baseline)
 {
-    public static readonly IgnoredEdits None = new([], [], null);
+    public static readonly IgnoredEdits None = new([], null);
 
     private const int DigestLength = 16, MaxListed = 4;
 
     /// <summary>Null if there are no such edits.</summary>
-    public string? Message => Keys.IsEmpty && Files.IsEmpty
+    public string? Message => Keys.IsEmpty
         ? null
-        : $"Not applied: {NameList.Format([.. Keys, .. Files], MaxListed)}. "
-            + "Change shared keys and their files with haactors edit or haactors config apply, or undo the edit and reload.";
+        : $"Not applied: {NameList.Format(Keys, MaxListed)}. "
+            + "Change shared keys with haactors edit or haactors config apply, or undo the edit and reload.";
 
     /// <param name="read">A valid configuration with an overlay.</param>
     /// <param name="baseline">Null if the node's file has been in effect until now.</param>
-    public static IgnoredEdits Find(ConfigResult read, Dictionary<string, string>? baseline)
+    public static IgnoredEdits Find(ConfigResult read, Dictionary<string, string>? baseline, RevisionStore store)
     {
         var local = LocalKeys.Of(read.Own!.Root);
         var own = DigestsOf(read.Own.Root, local);
         // Removing all shared keys from the file is a cleanup, not an attempt to change the cluster.
         if (baseline is null || own.Count == 0)
-            return new IgnoredEdits([], FindEditedFiles(read), own);
+            return new IgnoredEdits([], own);
 
         var applied = DigestsOf(read.Overlay!.Written, local);
         var edited = own.Keys.Union(baseline.Keys).Where(key => Differs(key, baseline) && Differs(key, applied)).ToHashSet();
-        var next = own.Where(key => !edited.Contains(key.Key)).Concat(baseline.Where(key => edited.Contains(key.Key)));
-        return new IgnoredEdits([.. edited.Order(StringComparer.Ordinal)], FindEditedFiles(read), next.ToDictionary());
-
-        bool Differs(string key, Dictionary<string, string> other) => own.GetValueOrDefault(key) != other.GetValueOrDefault(key);
-    }
-
-    /// <summary>The originals that were edited after the revision copied them, except renewed certificates, which do take effect.</summary>
-    public static ImmutableArray<string> FindEditedFiles(ConfigResult read)
-    {
-        var inUse = read.Files.Select(file => file.File).ToHashSet();
-        var edited = (read.Overlay?.Files ?? []).Where(file => inUse.Contains(file.Copy) && file.IsOutdated())
-            .Select(file => file.Original).ToHashSet();
-        foreach (var certificate in TlsCertificate.ListFileBased(read.Settings!.Services))
+        // Configuration management may put the file from before the join on every node. That file lacks the VIP that invite has added, and
+        // gives a newcomer the values of an earlier revision.
+        if (!own.Keys.Any(IsOfVip))
+            edited.RemoveWhere(IsOfVip);
+        foreach (var revision in store.History.Revisions.TakeWhile(_ => !edited.All(baseline.ContainsKey)))
         {
-            if (certificate.Origin is { } origin && edited.Contains(origin.ChainFile) && CertificateFiles.FindRenewal(origin) is not null)
-                edited.ExceptWith([origin.ChainFile, origin.KeyFile]);
+            if (DigestsOf(revision, local, store) is { } earlier)
+                edited.RemoveWhere(key => !baseline.ContainsKey(key) && !Differs(key, earlier));
         }
 
-        return [.. edited.Order(StringComparer.Ordinal)];
+        var next = own.Where(key => !edited.Contains(key.Key)).Concat(baseline.Where(key => edited.Contains(key.Key)));
+        return new IgnoredEdits([.. edited.Order(StringComparer.Ordinal)], next.ToDictionary());
+
+        bool Differs(string key, Dictionary<string, string> other) => own.GetValueOrDefault(key) != other.GetValueOrDefault(key);
+
+        static bool IsOfVip(string key) => key.StartsWith("ha.vips.", StringComparison.Ordinal);
     }
+
+    /// <summary>Null if this node lacks the bundle, as it may just after joining.</summary>
+    public static Dictionary<string, string>? DigestsOf(Revision revision, LocalKeys local, RevisionStore store) =>
+        revision.Bundle.Length > 0 && store.HasIntactBundle(revision.Bundle)
+            ? DigestsOf(store.ReadBundle(revision.Bundle)!.ToOverlay("", _ => "").Written, local)
+            : null;
 
     /// <summary>A digest of the value of each shared key.</summary>
     public static Dictionary<string, string> DigestsOf(ConfigObject root, LocalKeys local)

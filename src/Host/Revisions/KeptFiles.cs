@@ -15,28 +15,17 @@ internal sealed class KeptFiles
     private readonly Dictionary<string, string> _folders = [];
     private readonly List<(string Key, FileReference Reference)> _references = [];
 
-    /// <summary>Keeps each set of files unless one of its originals was edited on this machine after it was copied.</summary>
-    public static KeptFiles Of(RevisionStore store)
+    /// <param name="changed">The files that replace their copies.</param>
+    public static KeptFiles Of(RevisionStore store, IEnumerable<OriginalFile> changed)
     {
         var kept = new KeptFiles();
-        if (store.ReadBundle(store.History.Head.Bundle) is not { } bundle)
+        if (store.ReadBundle(store.History.Head.Bundle) is not { } head)
             return kept;
 
+        var bundle = FileChanges.Apply(head, changed);
         foreach (var (set, folder) in store.UnpackFiles(bundle))
-        {
-            if (!bundle.FileSets[set].Any(file => new CopiedFile(file.Path, folder + file.Path).IsOutdated()))
-                kept._folders[set] = folder;
-        }
-
-        foreach (var (path, reference) in bundle.References)
-        {
-            if (kept._folders.TryGetValue(reference.FileSet, out var folder) && !reference.Names.Values.Any(HasNewFiles))
-                kept._references.Add((path, reference));
-
-            bool HasNewFiles(string name) =>
-                Directory.Exists(name) && Directory.GetLastWriteTimeUtc(name) >= Directory.GetLastWriteTimeUtc(folder + name);
-        }
-
+            kept._folders[set] = folder;
+        kept._references.AddRange(bundle.References.Select(each => (each.Key, each.Value)));
         return kept;
     }
 

@@ -32,7 +32,9 @@ internal sealed class NodeLoader(ConfigSource own, Func<string, RevisionStore?> 
 
     /// <summary>Compares the node's file with the revision in a valid result of <see cref="Load"/>.</summary>
     public IgnoredEdits FindIgnoredEdits(ConfigResult read) =>
-        read.Overlay is null ? IgnoredEdits.None : IgnoredEdits.Find(read, StoreOf(read.Settings!.Cluster.Name)!.Baseline);
+        read.Overlay is not null && StoreOf(read.Settings!.Cluster.Name) is { } store
+            ? IgnoredEdits.Find(read, store.Baseline, store)
+            : IgnoredEdits.None;
 
     public void Dispose()
     {

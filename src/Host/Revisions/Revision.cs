@@ -33,6 +33,10 @@ internal sealed record Revision(int Number, long Stamp, string Bundle, string No
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Origin { get; init; }
 
+    /// <summary>If the revision has changed only files: the id of the revision that last changed the text. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? TextId { get; init; }
+
     /// <summary>The coordinator's time of day in milliseconds since 1970, for display.</summary>
     public long Time { get; init; } = Stamp;
 }

@@ -13,7 +13,7 @@ internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revi
 
     // These limits keep a history within one cluster message. A node that misses more than MaxLineage revisions is reported as a fork.
     public const int MaxLineage = 1000, MaxForks = 8;
-    private const int MaxForkLineage = 50;
+    private const int MaxForkLineage = 50, MaxFileRevisions = 5;
 
     public static readonly RevisionHistory Empty = new(CurrentFormat, []);
 
@@ -44,11 +44,15 @@ internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revi
     public Revision? Find(int number) => number == 0 ? Revision.OwnFiles : Revisions.LastOrDefault(revision => revision.Number == number);
 
     /// <summary>Whether the revision is the head or one of its ancestors.</summary>
-    public bool Contains(Revision revision) => revision.Number == 0 || Lineage.Contains(revision.Id);
+    public bool Contains(Revision revision) => revision.Number == 0 || Lineage.Contains(revision.Id) || IsForgottenFileRevision(revision);
+
+    /// <summary>Whether at most files have changed since the revision with this id.</summary>
+    public bool HasTextOf(string id) => Lineage.SkipWhile(each => each != (Head.TextId ?? Head.Id)).Contains(id);
 
     /// <summary>Appends a child of the head.</summary>
     /// <param name="draft">Its number, stamp, cluster and parent are set here.</param>
     /// <param name="resolved">Forks that become ancestors of the new revision, as in a merge commit.</param>
+    /// <param name="keep">The number of changes of the text to keep. Revisions that change only files have their own limit.</param>
     public RevisionHistory Append(Revision draft, IReadOnlyList<Fork> resolved, int keep)
     {
         List<Revision> parents = [Head, .. resolved.Select(fork => fork.Head)];
@@ -57,11 +61,12 @@ internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revi
             Number = parents.Max(parent => parent.Number) + 1,
             Stamp = Math.Max(draft.Time, parents.Max(parent => parent.Stamp) + 1),
         });
-        var appended = this with
-        {
-            Revisions = [.. Revisions.Append(next).TakeLast(keep)],
-            Lineage = [.. Lineage.Union(resolved.SelectMany(fork => fork.Lineage)).Append(next.Id).TakeLast(MaxLineage)],
-        };
+        var all = Revisions.Add(next);
+        var kept = all.Where(each => each.TextId is null).TakeLast(keep)
+            .Concat(all.Where(each => each.TextId is not null).TakeLast(MaxFileRevisions)).ToList();
+        var lineage = Lineage.Union(resolved.SelectMany(fork => fork.Lineage)).Append(next.Id).ToList();
+        var dropped = lineage.Except(kept.Select(each => each.Id)).Take(lineage.Count - MaxLineage);
+        var appended = this with { Revisions = [.. all.Intersect(kept)], Lineage = [.. lineage.Except(dropped)] };
         return appended.WithForks([]);
     }
 
@@ -98,6 +103,10 @@ internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revi
 
         return start with { Revisions = [.. linked], Lineage = [.. start.Lineage.Except(ids).Concat(ids).TakeLast(MaxLineage)] };
     }
+
+    // A list that changes hourly fills the lineage in six weeks. A node that was stopped for that long has not forked.
+    private bool IsForgottenFileRevision(Revision revision) =>
+        revision.TextId is { } text && Lineage.Contains(text) && Head.Number - revision.Number > MaxLineage / 2;
 
     private static Revision Link(Revision parent, Revision child) =>
         child with { Parent = parent.Id, Site = parent.Number == 0 ? child.Id : parent.Site };

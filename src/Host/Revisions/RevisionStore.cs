@@ -15,12 +15,13 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
 {
     public const string FolderPrefix = "config-", HistoryName = "history.json", CopiesName = "files";
 
-    private const string BaselineName = "own-file.json", BundlesName = "bundles";
-    private const int BaselineFormat = 1;
+    private const string BaselineName = "own-file.json", SeenName = "originals.json", BundlesName = "bundles";
+    private const int DigestsFormat = 1;
 
     private readonly ConcurrentDictionary<string, byte[]> _unsaved = [];
     private readonly FileCopies _copies = new(Path.Combine(folder, CopiesName), (path, content) => Write(folder, write, path, content));
     private RevisionHistory? _history;
+    private FileChangeFinder? _changes;
 
     /// <exception cref="RevisionException">The stored history is unreadable.</exception>
     public RevisionHistory History => LazyInitializer.EnsureInitialized(ref _history, ReadHistory);
@@ -34,10 +35,15 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     public string? WriteError { get; private set; }
 
     /// <summary>The unreadable files that were renamed instead of overwritten.</summary>
-    public IEnumerable<string> Rejected => [.. RejectedFiles.List(HistoryFile), .. RejectedFiles.List(BaselineFile)];
+    public IEnumerable<string> Rejected => [.. new[] { HistoryFile, BaselineFile, SeenFile }.SelectMany(RejectedFiles.List)];
 
     /// <inheritdoc cref="IgnoredEdits.Baseline"/>
-    public Dictionary<string, string>? Baseline => Try(ReadBaseline)?.Keys;
+    public Dictionary<string, string>? Baseline => Try(() => ReadDigests(BaselineFile))?.Keys;
+
+    /// <summary>For each file that the revision names, the digest of the last content on this machine that needed no publishing.</summary>
+    public Dictionary<string, string> SeenFiles => Try(() => ReadDigests(SeenFile))?.Keys ?? [];
+
+    private string SeenFile => Path.Combine(folder, SeenName);
 
     private string HistoryFile => Path.Combine(folder, HistoryName);
 
@@ -77,15 +83,13 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
         Enqueue(HistoryFile, RevisionJson.Encode(history));
     }
 
-    public void SaveBaseline(Dictionary<string, string>? keys)
-    {
-        var stored = Try(ReadBaseline);
-        if (stored is null)
-            RejectedFiles.SetAside(BaselineFile);
-        var encoded = RevisionJson.Encode(new StoredBaseline(BaselineFormat, keys));
-        if (!encoded.AsSpan().SequenceEqual(RevisionJson.Encode(stored)))
-            Enqueue(BaselineFile, encoded);
-    }
+    public void SaveBaseline(Dictionary<string, string>? keys) => SaveDigests(BaselineFile, keys);
+
+    public void SaveSeenFiles(Dictionary<string, string> files) => SaveDigests(SeenFile, files.Count > 0 ? files : null);
+
+    /// <inheritdoc cref="FileChangeFinder.Find"/>
+    public FileChanges FindChangedFiles(ConfigResult running) =>
+        LazyInitializer.EnsureInitialized(ref _changes, () => new FileChangeFinder(this)).Find(running);
 
     public void AddBundle(byte[] bundle) => Enqueue(PathOf(ConfigBundle.IdOf(bundle)), bundle);
 
@@ -97,10 +101,10 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
         _unsaved.TryGetValue(PathOf(id), out var content) ? new MemoryStream(content) : File.OpenRead(PathOf(id));
 
     /// <summary>Writes out the files of a bundle, unless they are intact already. Returns null for the empty id.</summary>
-    public ConfigOverlay? Unpack(string id)
+    public ConfigOverlay? Unpack(string id) => ReadBundle(id) is { } bundle ? Unpack(id, bundle) : null;
+
+    public ConfigOverlay Unpack(string id, ConfigBundle bundle)
     {
-        if (ReadBundle(id) is not { } bundle)
-            return null;
         var folders = UnpackFiles(bundle);
         return bundle.ToOverlay(id, set => folders[set]);
     }
@@ -148,7 +152,7 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     {
         var bundles = Path.Combine(folder, BundlesName);
         List<string?> needed = [.. History.Bundles, running?.Id];
-        foreach (var path in _unsaved.Keys.Except([HistoryFile, BaselineFile]).ExceptBy(needed, Path.GetFileName))
+        foreach (var path in _unsaved.Keys.Except([HistoryFile, BaselineFile, SeenFile]).ExceptBy(needed, Path.GetFileName))
             _unsaved.TryRemove(path, out _);
         Flush();
         // Until the history is written, a restart needs the bundles of the earlier one.
@@ -203,10 +207,20 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
             : throw RevisionJson.CreateUnreadableError(HistoryFile);
     }
 
-    private StoredBaseline ReadBaseline()
+    private StoredDigests ReadDigests(string file)
     {
-        var stored = Read(BaselineFile) is { } json ? RevisionJson.Decode<StoredBaseline>(json, BaselineFile) : new(BaselineFormat, null);
-        return stored.Format == BaselineFormat ? stored : throw RevisionJson.CreateUnreadableError(BaselineFile);
+        var stored = Read(file) is { } json ? RevisionJson.Decode<StoredDigests>(json, file) : new(DigestsFormat, null);
+        return stored.Format == DigestsFormat ? stored : throw RevisionJson.CreateUnreadableError(file);
+    }
+
+    private void SaveDigests(string file, Dictionary<string, string>? keys)
+    {
+        var stored = Try(() => ReadDigests(file));
+        if (stored is null)
+            RejectedFiles.SetAside(file);
+        var encoded = RevisionJson.Encode(new StoredDigests(DigestsFormat, keys));
+        if (!encoded.AsSpan().SequenceEqual(RevisionJson.Encode(stored)))
+            Enqueue(file, encoded);
     }
 
     /// <summary>Returns null if the file does not exist. Unlike File.Exists, it does not mistake a lack of permission for that.</summary>
@@ -224,5 +238,5 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
 
     private string PathOf(string bundle) => Path.Combine(folder, BundlesName, ValidateId(bundle));
 
-    private sealed record StoredBaseline(int Format, Dictionary<string, string>? Keys);
+    private sealed record StoredDigests(int Format, Dictionary<string, string>? Keys);
 }

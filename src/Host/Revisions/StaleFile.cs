@@ -22,8 +22,8 @@ internal sealed record StaleFile(string Description, bool IsCertain)
         var file = text.FullPath.Length > 0 ? text.FullPath : "The text";
         if (ExportedText.Find(text.Text) is { } exported)
         {
-            var head = store.History.Head;
-            return exported.IsCurrent(head, origin!)
+            var head = store.History.Revisions.LastOrDefault(each => each.TextId is null, store.History.Head);
+            return exported.IsCurrent(store.History, origin!)
                 ? null
                 : new StaleFile($"{file} is based on revision {exported.Number} and would undo {Describe(head)}.", IsCertain: true);
         }
@@ -39,7 +39,7 @@ internal sealed record StaleFile(string Description, bool IsCertain)
 
         // Any other file is presumably the one that was last applied on this node.
         if (store.History.Revisions.LastOrDefault(revision => IsFromLocalFile(revision, running)) is { } last)
-            baseline = DigestsOf(last, LocalKeys.Of(running.Own.Root), store) ?? baseline;
+            baseline = IgnoredEdits.DigestsOf(last, LocalKeys.Of(running.Own.Root), store) ?? baseline;
         return FindUndone(next, baseline, running, store) is { } lost ? new StaleFile($"{file} undoes {lost}.", IsCertain: false) : null;
     }
 
@@ -55,7 +55,7 @@ internal sealed record StaleFile(string Description, bool IsCertain)
         var revisions = store.History.Revisions;
         for (var at = revisions.Length - 1; at >= 0 && reverted.Count > 0; at--)
         {
-            var before = DigestsOf(at > 0 ? revisions[at - 1] : Revision.OwnFiles, local, store) ?? baseline;
+            var before = IgnoredEdits.DigestsOf(at > 0 ? revisions[at - 1] : Revision.OwnFiles, local, store) ?? baseline;
             var changed = reverted.Where(key => Differs(key, current, before)).Order(StringComparer.Ordinal).ToList();
             if (changed.Count > 0 && !IsFromLocalFile(revisions[at], running))
                 return $"{Describe(revisions[at])}: {NameList.Format(changed, MaxListed)}";
@@ -69,13 +69,7 @@ internal sealed record StaleFile(string Description, bool IsCertain)
         $"cluster revision {revision.Number}, which {revision.Issuer} applied on {revision.Node}";
 
     private static bool IsFromLocalFile(Revision revision, ConfigResult running) =>
-        revision.Node == running.Settings!.Services.Node.Name && revision.Origin is null;
-
-    // A node that has just joined may not have the earlier bundles yet.
-    private static Dictionary<string, string>? DigestsOf(Revision revision, LocalKeys local, RevisionStore store) =>
-        revision.Bundle.Length > 0 && store.HasIntactBundle(revision.Bundle)
-            ? IgnoredEdits.DigestsOf(store.ReadBundle(revision.Bundle)!.ToOverlay("", _ => "").Written, local)
-            : null;
+        revision.Node == running.Settings!.Services.Node.Name && revision is { Origin: null, TextId: null };
 
     private static bool Differs(string key, Dictionary<string, string> one, Dictionary<string, string> other) =>
         one.GetValueOrDefault(key) != other.GetValueOrDefault(key);

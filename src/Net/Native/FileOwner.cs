@@ -38,6 +38,14 @@ public static unsafe partial class FileOwner
         return true;
     }
 
+    /// <summary>Gives a file the owner and group of another.</summary>
+    /// <exception cref="UnauthorizedAccessException">This account may not do that.</exception>
+    public static void Copy(string from, string to)
+    {
+        if (Of(from) is { } owner && owner != Of(to) && chown(to, owner.User, owner.Group) != 0)
+            throw new UnauthorizedAccessException($"this account cannot keep the owner and group of {from}");
+    }
+
     [LibraryImport(FileDescriptor.Libc, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int chown(string path, uint user, uint group);
 

@@ -7,6 +7,8 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="Ok">False if the command was rejected or failed; <paramref name="Text"/> then has the reason.</param>
 public sealed record CommandResult(bool Ok, string Text)
 {
+    internal static readonly CommandResult NoChange = new(true, "Nothing was changed.") { Changed = false };
+
     /// <summary>
     /// False if there was nothing to do, which some commands report as a failure. Null if the command does not report this, in which case
     /// success is taken to mean that something changed.

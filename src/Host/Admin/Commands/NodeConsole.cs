@@ -138,12 +138,15 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     public Task<CommandResult> ReleaseVipAsync(string vip) => ApplyChangeAsync(vip, new AdminMessages.ReleaseVip(vip));
 
-    public Task<CommandResult> ReloadAsync() => Worker?.ReloadAsync(ReloadAndRecordAsync) ?? ReloadAndRecordAsync();
+    public Task<CommandResult> ReloadAsync() => ReloadAsync(each => each.ReloadAsync());
 
-    private async Task<CommandResult> ReloadAndRecordAsync()
+    public Task<CommandResult> ReloadAsync(Func<Reloader, Task<CommandResult>> reload) =>
+        Worker?.ReloadAsync(() => ReloadAndRecordAsync(reload)) ?? ReloadAndRecordAsync(reload);
+
+    private async Task<CommandResult> ReloadAndRecordAsync(Func<Reloader, Task<CommandResult>> reload)
     {
         var before = reloader.Current;
-        var result = await reloader.ReloadAsync();
+        var result = await reload(reloader);
         if (!ReferenceEquals(reloader.Current, before))
             RecordEvent("config", $"reloaded {before.Services.Node.Name}");
         return result;

@@ -133,7 +133,7 @@ internal sealed partial class Reloader
             if (source is null && result.Ok && Loader.FindIgnoredEdits(_loaded).Message is { } refusal)
                 result = new CommandResult(false, result.Changed == false ? refusal : $"{result.Text}\n{refusal}");
 
-            LogOutcome(_logger, result.Ok ? LogLevel.Information : LogLevel.Error, result.Text);
+            Log(result);
             return result;
         }
         catch (Exception e)
@@ -148,6 +148,8 @@ internal sealed partial class Reloader
             _reloadLock.Release();
         }
     }
+
+    public void Log(CommandResult result) => LogOutcome(_logger, result.Ok ? LogLevel.Information : LogLevel.Error, result.Text);
 
     /// <summary>Runs an action that no reload overlaps.</summary>
     public async Task<T> WithoutReloadsAsync<T>(Func<Task<T>> action)
@@ -198,7 +200,7 @@ internal sealed partial class Reloader
         {
             _loaded = read;
             return new CommandResult(true,
-                $"{source.Name} matches the active configuration (revision {_current.Services.Revision}); nothing was changed")
+                $"{source.Name} matches the active configuration (generation {_current.Services.Revision}); nothing was changed")
             {
                 Changed = false,
             };
@@ -230,7 +232,7 @@ internal sealed partial class Reloader
         _loaded = read;
         Members.OnReloaded(next);
         Reloaded?.Invoke(_current);
-        var changed = $"revision {revision} is active; changed: {string.Join(", ", changes.Paths.DefaultIfEmpty("files"))}";
+        var changed = $"generation {revision} is active; changed: {string.Join(", ", changes.Paths.DefaultIfEmpty("files"))}";
         var notes = string.Concat(read.Warnings.Select(warning => $"\nnote: {warning}"));
         return outcome.Failure is not { } failure
             ? new CommandResult(true, changed + notes)

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Reflection;
 using System.Text.Encodings.Web;
@@ -59,7 +60,7 @@ internal static class Rows
     {
         var columns = typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance);
         var backendColumn = Array.Find(columns, column => column.Name == "Backend");
-        return new([.. columns.Select(column => JsonNamingPolicy.CamelCase.ConvertName(column.Name))], [.. rows.Select(CellsOf)]);
+        return new([.. columns.Select(HeadingOf)], [.. rows.Select(CellsOf)]);
 
         string[] CellsOf(T row)
         {
@@ -72,6 +73,9 @@ internal static class Rows
             }))];
         }
     }
+
+    private static string HeadingOf(PropertyInfo column) =>
+        column.GetCustomAttribute<DisplayNameAttribute>()?.DisplayName ?? JsonNamingPolicy.CamelCase.ConvertName(column.Name);
 
     /// <summary>Pads each column to the width of its widest cell.</summary>
     private static string AlignColumns(TextTable table)

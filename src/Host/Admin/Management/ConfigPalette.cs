@@ -11,9 +11,6 @@ namespace HaActors.Host.Admin.Management;
 /// <summary>The <c>config</c> commands that change the configuration or show its history.</summary>
 internal static class ConfigPalette
 {
-    // Limits a revision's comment, so that a history of 50 revisions fits into a cluster message.
-    private const int MaxCommentLength = 200;
-
     private static readonly Argument File =
         WithShortSwitch("file", "The configuration, as a file on this node.") with { IsPositional = true };
     private static readonly Argument Content = Optional("content", "The configuration as text without includes, instead of a file.");
@@ -24,14 +21,26 @@ internal static class ConfigPalette
         Optional("allow-removal", "yes: remove services, or undo a change from another node, without a question or warning.", "no", "yes");
     private static readonly Argument AllowMinority =
         Optional("allow-minority", "yes: continue without a majority of the nodes, at the risk of a conflict.", "no", "yes");
+    private static readonly Argument Draft = Optional("draft", "For haactors edit: a file to read in place of another.");
+    private static readonly Argument Replaces = Optional("replaces", "For haactors edit: the full path of that other file.");
+    private static readonly Argument AllowRestart =
+        Optional("allow-restart", "For haactors edit. yes: accept a draft that needs a restart, without activating it.", "no", "yes");
 
     public static readonly PbmCommand[] Commands =
     [
-        new("config", "reload", PbmLevel.Admin, "Reloads the configuration file. If it has an error, nothing is changed.",
-            [WithShortSwitch("node", "Another node, or all: validate on all nodes, then reload each."), DryRun],
-            run => run["node"].Length == 0 && !IsYes(run, DryRun.Name)
-                ? run.Console.ReloadAsync()
-                : CreateCoordinator(run).ReloadAsync(run["node"], ReadOptions(run) with { IsDryRun = IsYes(run, DryRun.Name) })),
+        new("config", "reload", PbmLevel.Admin, "Reloads the configuration file and the files that it names. An error changes nothing.",
+            [
+                WithShortSwitch("node", "Another node, or all: validate on all nodes, then reload each."),
+                DryRun,
+                AllowMinority,
+                Draft,
+                Replaces,
+                AllowRestart,
+            ],
+            ReloadAsync),
+        new("config", "publish", PbmLevel.Admin, "Sends the files that have changed on this node to all nodes, as a reload does.",
+            [DryRun, AllowMinority],
+            run => CreateCoordinator(run).Files.PublishAsync(ReadPublishOptions(run))),
         new("config", "diff", PbmLevel.Admin, "Validates a configuration on all nodes, and shows the differences and the address moves.",
             [File, Content],
             run => CreateCoordinator(run).ApplyAsync(() => LoadConfigText(run), ReadOptions(run) with { IsDryRun = true }))
@@ -92,16 +101,44 @@ internal static class ConfigPalette
             run => Task.FromResult(Rows.ToResult(CreateCoordinator(run).GetHistory(), FormatOf(run)))),
     ];
 
+    private static Task<CommandResult> ReloadAsync(Invocation run)
+    {
+        var options = ReadPublishOptions(run);
+        if (run[Draft.Name].Length > 0 || run[Replaces.Name].Length > 0 || IsYes(run, AllowRestart.Name))
+            return ReloadDraftAsync(run);
+        if (run["node"].Length > 0 && options.AllowsMinority)
+            throw new RevisionException("-allow-minority: cannot be combined with -node; reload on the node that has the changed file");
+        if (run["node"].Length > 0 || options.IsDryRun)
+            return CreateCoordinator(run).ReloadAsync(run["node"], options);
+        return run.Node.Rollouts?.Files.ReloadAsync(run.Console.ReloadAsync, options) ?? run.Console.ReloadAsync();
+    }
+
+    private static Task<CommandResult> ReloadDraftAsync(Invocation run)
+    {
+        // A draft can run programs as root, even where config apply is off.
+        if (!run.Node.Origin.IsOwner)
+            throw new RevisionException("-draft: requires root or the node's account, using ha.admin.pbm.socket");
+        var draft = new ConfigDraft(run[Draft.Name], run[Replaces.Name]);
+        if (!Path.IsPathRooted(draft.File) || !Path.IsPathRooted(draft.Replaces) || run["node"].Length > 0)
+            throw new RevisionException("-draft and -replaces: must both be full paths, and cannot be combined with -node");
+        return run.Console.ReloadAsync(reloader => new DraftReload(reloader, draft, run.Progress)
+        {
+            IsDryRun = IsYes(run, DryRun.Name),
+            AllowsRestart = IsYes(run, AllowRestart.Name),
+        }.RunAsync());
+    }
+
     private static RolloutCoordinator CreateCoordinator(Invocation run) =>
         run.Node.Rollouts ?? throw new RevisionException("this node is not in service yet");
 
     private static RolloutOptions ReadOptions(Invocation run) => new(run.Node.Origin.Issuer, run.Progress);
 
-    private static RolloutOptions ReadChangeOptions(Invocation run) => ReadOptions(run) with
+    private static RolloutOptions ReadPublishOptions(Invocation run) =>
+        ReadOptions(run) with { IsDryRun = IsYes(run, DryRun.Name), AllowsMinority = IsYes(run, AllowMinority.Name) };
+
+    private static RolloutOptions ReadChangeOptions(Invocation run) => ReadPublishOptions(run) with
     {
-        IsDryRun = IsYes(run, DryRun.Name),
         IsInteractive = run.Node.Origin.IsInteractive,
-        AllowsMinority = IsYes(run, AllowMinority.Name),
         Watches = IsYes(run, Watch.Name),
         IfRevision = RevisionOf(run, IfRevision.Name),
     };
@@ -121,9 +158,9 @@ internal static class ConfigPalette
         : Endpoints.TryParseNumber(run[argument], 0, int.MaxValue, out var number) ? number
         : throw new RevisionException($"-{argument} {run[argument]}: must be the number of a revision");
 
-    private static string CommentOf(Invocation run) => run["comment"] is { Length: <= MaxCommentLength } comment
+    private static string CommentOf(Invocation run) => run["comment"] is { Length: <= RolloutOptions.MaxCommentLength } comment
         ? comment
-        : throw new RevisionException($"-comment: must have at most {MaxCommentLength} characters");
+        : throw new RevisionException($"-comment: must have at most {RolloutOptions.MaxCommentLength} characters");
 
     private static RowFormat FormatOf(Invocation run) => run.Output switch
     {

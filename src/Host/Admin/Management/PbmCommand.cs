@@ -74,6 +74,9 @@ internal sealed record CommandOrigin(string Issuer, bool IsAuthenticated = false
 {
     /// <inheritdoc cref="RunCommand.IsInteractive"/>
     public bool IsInteractive { get; init; }
+
+    /// <summary>True if the kernel has identified it as root or the node's own account.</summary>
+    public bool IsOwner { get; init; }
 }
 
 /// <summary>One run of a command.</summary>

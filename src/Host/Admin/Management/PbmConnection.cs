@@ -24,6 +24,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
     private static readonly TimeSpan RejectTimeout = TimeSpan.FromSeconds(1);
 
     private readonly FrameStream _stream = new(socket);
+    private readonly bool _isOwner = AccessControl.IsOwner(socket);
     private long _idleSince = TimeProvider.System.GetTimestamp();
 
     public bool IsGuest => isGuest;
@@ -94,7 +95,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
 
     private async Task<string?> UpgradeAsync(string[] program, string? release)
     {
-        if (!AccessControl.IsOwner(socket))
+        if (!_isOwner)
             return "an upgrade is restricted to root and the node's own account, using ha.admin.pbm.socket";
         if (program is not [['/', ..], ..])
             return "the path of the program must be absolute";
@@ -138,7 +139,11 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
     {
         // Only the socket file authenticates a client. A root process on the TCP port may be a proxy or a tunnel for other users.
         var isAuthenticated = socket.AddressFamily == AddressFamily.Unix && !isGuest;
-        var origin = new CommandOrigin("pbm", isAuthenticated, request.WorkingDirectory) { IsInteractive = request.IsInteractive };
+        var origin = new CommandOrigin("pbm", isAuthenticated, request.WorkingDirectory)
+        {
+            IsInteractive = request.IsInteractive,
+            IsOwner = _isOwner,
+        };
         var node = server.Node with { Origin = origin };
         var result = await command.RunAsync(
             node, CommandSyntax.Switches(request), line => Queue(new Answer(line, Final: false, AnswerKind.Output)), disconnected);

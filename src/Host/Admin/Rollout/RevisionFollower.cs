@@ -28,6 +28,9 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
     /// <summary>The id of the configuration bundle that this node runs. Empty if the node runs its own configuration file.</summary>
     public string Running => reloader.Loaded.Overlay?.Id ?? "";
 
+    /// <summary>Whether the last synchronization has found a renewed certificate that the cluster lacks.</summary>
+    public bool HasRenewals { get; private set; }
+
     public RevisionFetcher Fetcher => new(Store, network);
 
     /// <summary>
@@ -55,6 +58,7 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
         var error = await TryAsync(() => RunHeadAsync(beforeTrial)) ?? fetchError;
         status.Update(next, _comparison, Running == next.Head.Bundle, error);
         UpdateIgnoredEdits();
+        UpdateChangedFiles();
         Store.Prune(reloader.Loaded.Overlay);
         status.ReportStorage(Store);
         return error;
@@ -93,12 +97,20 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
             var onDisk = loaded.Overlay is null ? loaded : reloader.Loader.Load(reloader.CreateReader());
             var baseline = Store.Baseline ?? reloader.Loader.FindIgnoredEdits(loaded).Baseline;
             var isUsable = onDisk.Settings is not null && onDisk.Overlay?.Id == loaded.Overlay?.Id;
-            _edits = loaded.Overlay is null ? IgnoredEdits.None : IgnoredEdits.Find(isUsable ? onDisk : loaded, baseline);
+            _edits = loaded.Overlay is null ? IgnoredEdits.None : IgnoredEdits.Find(isUsable ? onDisk : loaded, baseline, Store);
             Store.SaveBaseline(_edits.Baseline);
             _examined = loaded;
         }
 
-        status.ReportIgnoredEdits(_edits with { Files = IgnoredEdits.FindEditedFiles(loaded) });
+        status.ReportIgnoredEdits(_edits);
+    }
+
+    private void UpdateChangedFiles()
+    {
+        var changes = Store.FindChangedFiles(reloader.Loaded);
+        Store.SaveSeenFiles(changes.Seen);
+        HasRenewals = changes.Renewed.Count > 0;
+        status.ReportChangedFiles(changes);
     }
 
     private static async Task<string?> TryAsync(Func<Task> step)

@@ -64,6 +64,16 @@ internal sealed class RevisionStatus(NodeProblems problems)
 
     public void ReportIgnoredEdits(IgnoredEdits edits) => Set(EditKind, edits.Message);
 
+    public void ReportChangedFiles(FileChanges changes)
+    {
+        Set(EditKind, changes.Message, "files");
+        if (changes.Renewed.Count == 0)
+            ReportRenewalFailure(null);
+    }
+
+    public void ReportRenewalFailure(string? failure) =>
+        Set(EditKind, failure is null ? null : $"The other nodes lack a renewed certificate; this node keeps trying. {failure}", "renewal");
+
     public void ReportFailedStart(string node, string reason) => problems.Raise(
         StartKind, node, $"{node} cannot start with the cluster's revision: {reason.ReplaceLineEndings(" ")}",
         lifetime: StartFailureLifetime);
@@ -74,11 +84,11 @@ internal sealed class RevisionStatus(NodeProblems problems)
             problems.Clear(kind, _ => true);
     }
 
-    private void Set(string kind, string? text)
+    private void Set(string kind, string? text, string subject = "")
     {
         if (text is null)
-            problems.Clear(kind, "");
+            problems.Clear(kind, subject);
         else
-            problems.Raise(kind, "", text.ReplaceLineEndings(" "));
+            problems.Raise(kind, subject, text.ReplaceLineEndings(" "));
     }
 }

@@ -47,9 +47,17 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     /// <summary>Null until the node has one.</summary>
     public IUpgradeAgent? Upgrades { get; set; }
 
+    /// <summary>Null until the node has one.</summary>
+    public FilePublisher? Files { get; set; }
+
+    public RevisionStatus Status => _status;
+
     private bool HasExpiredTrial => _trial is { } trial && time.GetElapsedTime(trial.RenewedAt) > Lease;
 
     private RevisionStore Store => Follower.Store;
+
+    /// <summary>Whether an error only means that another change was in the way. All releases send errors as plain text.</summary>
+    public static bool IsWorthRetrying(string error) => error.Contains("try again", StringComparison.Ordinal);
 
     /// <summary>Handles an encoded request. Never throws.</summary>
     public async Task<byte[]> HandleAsync(byte[] request)
@@ -72,7 +80,10 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         _polledMembers = members;
         _polledConfig = reloader.Loaded;
         if (_ticks++ % TicksPerComparison == 0 || hasChanged || HasExpiredTrial)
+        {
             await SynchronizeAsync();
+            Files?.PublishRenewals();
+        }
     }
 
     /// <summary>Ends an expired trial and catches up with the members. A failure is reported as a problem in the node's status.</summary>
@@ -115,10 +126,28 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         return comparison;
     }
 
+    /// <summary>Runs a function that unpacks and reads copies of files, which a synchronization must not prune meanwhile.</summary>
+    public async Task<T> WithoutPruningAsync<T>(Func<T> read)
+    {
+        await _changeLock.WaitAsync();
+        try
+        {
+            return read();
+        }
+        catch (RevisionException e)
+        {
+            throw new RevisionException(FileCopies.ShowOriginalPaths(e.Message));
+        }
+        finally
+        {
+            _changeLock.Release();
+        }
+    }
+
     private async Task<RolloutResponse> HandleAsync(RolloutRequest request) => request switch
     {
-        Reload { IsDryRun: true } => PreviewReload(),
-        Reload => new() { Text = EnsureSuccess(await reloader.ReloadAsync()) },
+        Reload { IsDryRun: true } => await PreviewReloadAsync(),
+        Reload => new() { Text = EnsureSuccess(await ReloadAsync()) },
         GetHistory get => DescribeHistory(Store.History, get),
         GetChunk get => new() { Chunk = ReadChunk(Store, get) },
         Prepare prepare => await RunExclusiveAsync(() => PrepareAsync(prepare)) with
@@ -147,9 +176,24 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         return RolloutResponse.Done;
     }
 
-    private RolloutResponse PreviewReload()
+    private Task<CommandResult> ReloadAsync() =>
+        Files?.ReloadAsync(() => reloader.ReloadAsync(), new RolloutOptions("reload", _ => { })) ?? reloader.ReloadAsync();
+
+    private async Task<RolloutResponse> PreviewReloadAsync()
     {
         var next = Validate(reloader.Source);
+        if (next is { Overlay.Id: var id, Own: { } own })
+        {
+            var changes = Store.FindChangedFiles(next);
+            RevisionException.ThrowIfAny(changes.Refusals);
+            if (changes.Publishable.Count > 0 && Store.ReadBundle(id) is { } stored)
+            {
+                var bundle = FileChanges.Apply(stored, changes.Publishable);
+                var source = reloader.Source with { Read = (reader, number) => reader.ReadDocument(own, Store.Unpack(id, bundle), number) };
+                next = await WithoutPruningAsync(() => Validate(source));
+            }
+        }
+
         return new() { Text = FormatDiff(next), Error = reloader.Loader.FindIgnoredEdits(next).Message };
     }
 

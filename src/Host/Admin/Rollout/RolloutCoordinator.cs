@@ -27,6 +27,8 @@ internal sealed class RolloutCoordinator(
 
     private static readonly TimeSpan MaxCheckWait = TimeSpan.FromMinutes(1);
 
+    public FilePublisher Files => field ??= new(reloader, agent, this, network, time);
+
     private RevisionStore Store => agent.Follower.Store;
 
     public IReadOnlyList<RevisionRow> GetHistory() => RevisionRow.List(Store.History, agent.Follower.Running);
@@ -42,10 +44,12 @@ internal sealed class RolloutCoordinator(
     /// <param name="load">Called only if this node accepts <c>config apply</c>.</param>
     public async Task<CommandResult> ApplyAsync(Func<ConfigText> load, RolloutOptions options)
     {
+        // A deploy hook of certbot may apply the configuration while this node publishes the same renewal.
+        await Files.Renewal;
         var history = await GetLatestHistoryAsync();
         var text = load();
         var origin = ExportedText.Find(text.Text)?.OriginOf(reloader.Current.Services.Node.Name, text.FullPath);
-        var bundle = BuildBundle(text, isExported: origin is not null);
+        var bundle = await agent.WithoutPruningAsync(() => BuildBundle(text, isExported: origin is not null, options));
         var root = ConfigTree.Parse(text, [])!;
         foreach (var warning in RepeatedKeys.FindWarnings(text).Concat(ReplacedRules.FindWarnings(text, root)))
             options.Progress($"note: {warning}");
@@ -54,19 +58,13 @@ internal sealed class RolloutCoordinator(
 
         // With -if-revision, the operator has seen the latest revision.
         var stale = options.IfRevision is null ? StaleFile.Find(text, root, origin, reloader.Loaded, Store) : null;
-        var encoded = RevisionJson.Encode(bundle);
-        var id = ConfigBundle.IdOf(encoded);
-        if (!agent.Offers.TryAdd(id, encoded))
-            throw new RevisionException("a rollout of this configuration is in progress; try again when it has ended");
-        try
-        {
-            return await RollOutAsync(new Change(history, id, options) { StaleFile = stale, Origin = origin });
-        }
-        finally
-        {
-            agent.Offers.TryRemove(id, out _);
-        }
+        var keepsText = ReadHead() is { } head && head.HasSameText(bundle);
+        return await OfferAsync(bundle, new Change(history, "", options) { StaleFile = stale, Origin = origin, KeepsText = keepsText });
     }
+
+    /// <summary>Applies a bundle that differs from the head of a history only in its files.</summary>
+    public Task<CommandResult> ApplyFilesAsync(RevisionHistory history, ConfigBundle bundle, RolloutOptions options) =>
+        OfferAsync(bundle, new Change(history, "", options) { Origin = history.Head.Origin, KeepsText = true });
 
     /// <summary>Applies the configuration of an earlier revision as a new revision.</summary>
     /// <param name="number">Null for the previous revision; 0 for the nodes' own files.</param>
@@ -151,17 +149,39 @@ internal sealed class RolloutCoordinator(
         return history;
     }
 
-    private ConfigBundle BuildBundle(ConfigText text, bool isExported)
+    private ConfigBundle BuildBundle(ConfigText text, bool isExported, RolloutOptions options)
     {
-        var kept = isExported ? KeptFiles.Of(Store) : KeptFiles.None;
-        var bundle = BundleBuilder.Build(text, reloader.Loaded.Own!, reloader.CreateReader(), kept);
-        var head = Store.History.Head.Bundle;
-        if (isExported || head.Length == 0 || !Store.HasIntactBundle(head))
-            return bundle;
+        var kept = KeptFiles.None;
+        if (isExported)
+        {
+            var changes = Store.FindChangedFiles(reloader.Loaded);
+            foreach (var note in changes.Refusals.Append(changes.DescribeOverwritten()).OfType<string>())
+                options.Progress(note);
+            kept = KeptFiles.Of(Store, changes.Publishable);
+        }
 
+        var bundle = BundleBuilder.Build(text, reloader.Loaded.Own!, reloader.CreateReader(), kept);
         // A script that applies the same values again changes nothing, even if a generated comment differs.
-        var current = Store.ReadBundle(head)!;
-        return current.HasSameContent(bundle) ? current : bundle;
+        return !isExported && ReadHead() is { } current && current.HasSameContent(bundle) ? current : bundle;
+    }
+
+    private ConfigBundle? ReadHead() =>
+        Store.History.Head.Bundle is { Length: > 0 } head && Store.HasIntactBundle(head) ? Store.ReadBundle(head) : null;
+
+    private async Task<CommandResult> OfferAsync(ConfigBundle bundle, Change change)
+    {
+        var encoded = RevisionJson.Encode(bundle);
+        var id = ConfigBundle.IdOf(encoded);
+        if (!agent.Offers.TryAdd(id, encoded))
+            throw new RevisionException("a rollout of this configuration is in progress; try again when it has ended");
+        try
+        {
+            return await RollOutAsync(change with { Bundle = id });
+        }
+        finally
+        {
+            agent.Offers.TryRemove(id, out _);
+        }
     }
 
     private async Task<CommandResult> RollOutAsync(Change change)
@@ -276,6 +296,7 @@ internal sealed class RolloutCoordinator(
         var draft = new Revision(0, time.GetUtcNow().ToUnixTimeMilliseconds(), bundle, self.Name, options.Issuer, options.Comment)
         {
             Origin = change.Origin,
+            TextId = change.KeepsText ? history.Head.TextId ?? history.Head.Id : null,
         };
         var next = history.Append(draft, change.Resolves is [] ? [] : history.Forks, keep) with { Nodes = quorum.Nodes };
         if (await run.CommitAsync(next, self) is { Count: > 0 } behind)
@@ -342,5 +363,8 @@ internal sealed class RolloutCoordinator(
 
         /// <inheritdoc cref="Revision.Origin"/>
         public string? Origin { get; init; }
+
+        /// <summary>True if only files change.</summary>
+        public bool KeepsText { get; init; }
     }
 }

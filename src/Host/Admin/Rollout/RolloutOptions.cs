@@ -4,6 +4,9 @@ namespace HaActors.Host.Admin.Rollout;
 /// <param name="Issuer">Recorded in the history and in events.</param>
 internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
 {
+    /// <summary>Limits a revision's comment, so that the longest history fits into a cluster message.</summary>
+    public const int MaxCommentLength = 200;
+
     public bool IsDryRun { get; init; }
 
     /// <summary>True if the operator is at a terminal, and can confirm a change about which a script would only be warned.</summary>

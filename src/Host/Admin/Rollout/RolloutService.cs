@@ -25,6 +25,7 @@ internal sealed class RolloutService
         _network = new AkkaRolloutNetwork(() => _system!);
         _agent = new RolloutAgent(reloader, _network, node, services.Problems, TimeProvider.System);
         Coordinator = new RolloutCoordinator(reloader, _agent, _network, node, TimeProvider.System);
+        _agent.Files = Coordinator.Files;
         Joins = new JoinServer(new InvitingNode(reloader, Coordinator, _agent.Follower, _network, Node), TimeProvider.System);
         reloader.Reloaded += _ => _reloaded.Release();
     }

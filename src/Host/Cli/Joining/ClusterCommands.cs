@@ -53,9 +53,10 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
     {
         var allowRemoval = new Option<bool>("--allow-removal") { Description = "In a script: consents to removing a VIP or frontend." };
         var allowMinority = new Option<bool>("--allow-minority") { Description = "Continues without a majority of the nodes." };
+        var local = new Option<bool>("--local") { Description = "Edits this node's own file: ha.node, ha.admin and other local keys." };
         var command = new Command("edit", "Opens the cluster's configuration in your editor, shows the differences and applies them.")
         {
-            allowRemoval, allowMinority, _config,
+            local, allowRemoval, allowMinority, _config,
         };
         return WithAction(command, async parsed =>
         {
@@ -64,7 +65,9 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
             var node = new LocalNode((own.Settings ?? reader.ReadMachine(own.Own))?.Admin.Pbm.Socket ?? LocalNode.DefaultSocket);
             var keyboard = Console.IsInputRedirected ? null : Console.In;
             var consent = new EditConsent(parsed.GetValue(allowRemoval) || keyboard is not null, parsed.GetValue(allowMinority));
-            var target = await EditTarget.OpenAsync(node, ConfigOf(parsed), consent, output);
+            var target = parsed.GetValue(local)
+                ? await EditTarget.OpenLocalAsync(node, ConfigOf(parsed), output)
+                : await EditTarget.OpenAsync(node, ConfigOf(parsed), consent, output);
             return await new EditCommand(target, EditCommand.RunEditor, keyboard, output, errors).RunAsync();
         });
     }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
+using HaActors.Host.Admin.Commands;
 using HaActors.Host.Common;
 using HaActors.Host.Revisions;
 using HaActors.Net.Native;
@@ -51,14 +52,17 @@ internal sealed class EditCommand(EditTarget target, Action<string> edit, TextRe
     private async Task<bool> EditOnceAsync(string draft)
     {
         edit(draft);
-        if (IsUnchanged(draft))
+        if (!File.Exists(draft))
+            throw new RevisionException("the editor has removed the draft, so nothing was applied");
+
+        // The files that an unchanged text names may have changed.
+        if (keyboard is not null || target.NeedsPreview)
         {
-            output.WriteLine("Nothing was changed.");
-            return true;
+            var preview = await target.PreviewAsync(draft);
+            if (preview.Kind != AnswerKind.Output || (IsUnchanged(draft) && preview.Text == CommandResult.NoChange.Text))
+                return Print(preview);
         }
 
-        if ((keyboard is not null || target.NeedsPreview) && await target.PreviewAsync(draft) is { Kind: not AnswerKind.Output } invalid)
-            return Print(invalid);
         return (keyboard is null || Confirm("Apply these changes?")) && Print(await target.ApplyAsync(draft));
     }
 

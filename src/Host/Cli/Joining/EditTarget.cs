@@ -1,5 +1,7 @@
+using System.Text;
 using HaActors.Config;
 using HaActors.Host.Revisions;
+using HaActors.Net.Native;
 using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Cli.Joining;
@@ -23,7 +25,15 @@ internal abstract record EditTarget(string Text, string Folder)
         if (!isAlone || ExportedText.Find(exported)?.Number > 0)
             return new ClusterRevision(node, exported, consent, output);
         var shared = ConfigLoader.Load(file).Paths.FirstOrDefault(path => Path.GetFileName(path) == "cluster.conf", file);
-        return new OwnFile(node, shared, output);
+        return new OwnFile(node, Path.GetFullPath(shared), output);
+    }
+
+    /// <summary>Selects the node's own file, which holds its local keys.</summary>
+    public static async Task<EditTarget> OpenLocalAsync(LocalNode node, string file, TextWriter output)
+    {
+        // Fail before the operator has typed anything if no node runs.
+        await node.QueryAsync("config", "show");
+        return new OwnFile(node, Path.GetFullPath(file), output) { AllowsRestart = true };
     }
 
     /// <summary>Validates a draft and prints its differences. Changes nothing.</summary>
@@ -34,6 +44,8 @@ internal abstract record EditTarget(string Text, string Folder)
     /// <summary>False if <see cref="ApplyAsync"/> prints the differences itself.</summary>
     public virtual bool NeedsPreview => true;
 
+    private static string YesOrNo(bool value) => value ? "yes" : "no";
+
     private sealed record ClusterRevision(LocalNode Node, string Text, EditConsent Consent, TextWriter Output)
         : EditTarget(Text, Path.GetDirectoryName(Node.SocketPath)!)
     {
@@ -41,58 +53,63 @@ internal abstract record EditTarget(string Text, string Folder)
 
         public override Task<Answer> PreviewAsync(string draft) => RunAsync(draft, "-dry-run", "yes");
 
-        public override Task<Answer> ApplyAsync(string draft) => RunAsync(
-            draft, "-allow-removal", Consent.AllowsRemoval ? "yes" : "no", "-allow-minority", Consent.AllowsMinority ? "yes" : "no");
+        public override Task<Answer> ApplyAsync(string draft) => RunAsync(draft, "-allow-minority", YesOrNo(Consent.AllowsMinority));
 
         private async Task<Answer> RunAsync(string draft, params string[] switches)
         {
+            var edited = await File.ReadAllTextAsync(draft);
+            if (edited == Text)
+                return await Node.RunAsync(Output, ["config", "publish", .. switches]);
             var exported = ExportedText.Find(Text)!;
-            if (await File.ReadAllTextAsync(draft) is var edited && ExportedText.Find(edited) is null)
-                await File.WriteAllTextAsync(draft, exported.Header + edited);
-            if (ExportedText.Find(await Node.QueryAsync("config", "export") + "\n") is { } latest && latest != exported)
+            if (ExportedText.Find(edited) is null)
+                AtomicFile.WritePrivate(draft, Encoding.UTF8.GetBytes(exported.Header + edited));
+
+            // Revisions that have changed only files do not outdate the draft.
+            var current = await Node.QueryAsync("config", "export") + "\n";
+            var latest = ExportedText.Find(current)!;
+            if (latest != exported && current[latest.Header.Length..] != Text[exported.Header.Length..])
                 throw new RevisionException($"cluster revision {latest.Number} was applied while you edited; run haactors edit again");
-            return await Node.RunAsync(
-                Output, ["config", "apply", "-file", draft, "-if-revision", $"{exported.Number}", "-comment", "edit", .. switches]);
+            string[] guards = ["-if-revision", $"{latest.Number}", "-allow-removal", YesOrNo(Consent.AllowsRemoval)];
+            return await Node.RunAsync(Output, ["config", "apply", "-file", draft, "-comment", "edit", .. guards, .. switches]);
         }
     }
 
     private sealed record OwnFile(LocalNode Node, string Name, TextWriter Output)
         : EditTarget(File.ReadAllText(Name), Path.GetDirectoryName(Node.SocketPath)!)
     {
-        // The node reads only its own file, so the draft takes its place for a moment.
-        public override async Task<Answer> PreviewAsync(string draft)
-        {
-            var original = await ReplaceAsync(draft);
-            using var interrupts = EditCommand.IgnoreInterrupts();
-            try
-            {
-                return await Node.RunAsync(Output, "config", "reload", "-dry-run", "yes");
-            }
-            finally
-            {
-                await File.WriteAllBytesAsync(Name, original);
-            }
-        }
+        public bool AllowsRestart { get; init; }
+
+        public override Task<Answer> PreviewAsync(string draft) => RunAsync(draft, "-dry-run", "yes");
 
         public override async Task<Answer> ApplyAsync(string draft)
         {
-            var original = await ReplaceAsync(draft);
-            var result = await Node.RunAsync(Output, "config", "reload");
-            if (result.Kind == AnswerKind.Output)
+            if (await File.ReadAllTextAsync(draft) == Text)
+                return await RunAsync(draft);
+
+            using var interrupts = EditCommand.IgnoreInterrupts();
+            using var staged = new StagedFile(Name, await File.ReadAllBytesAsync(draft));
+            var result = await RunAsync(draft);
+            try
+            {
+                if (result.Kind == AnswerKind.Output)
+                    staged.Commit();
                 return result;
-            await File.WriteAllBytesAsync(Name, original);
-            await Node.RunAsync(Output, "config", "reload");
-            return result;
+            }
+            finally
+            {
+                // Leave the node with what is on disk: the draft may be active in part, or another reload may have replaced it. The edit
+                // may also have moved the socket.
+                if (File.Exists(Node.SocketPath))
+                    await Node.RunAsync(TextWriter.Null, "config", "reload", "-draft", Name, "-replaces", Name);
+            }
         }
 
-        /// <summary>Writes in place, which keeps the file's owner, mode and links. Returns the previous content.</summary>
-        private async Task<byte[]> ReplaceAsync(string draft)
+        private async Task<Answer> RunAsync(string draft, params string[] switches)
         {
             if (await File.ReadAllTextAsync(Name) != Text)
                 throw new RevisionException($"{Name} was changed while you edited; run haactors edit again");
-            var original = await File.ReadAllBytesAsync(Name);
-            await File.WriteAllBytesAsync(Name, await File.ReadAllBytesAsync(draft));
-            return original;
+            return await Node.RunAsync(
+                Output, ["config", "reload", "-draft", draft, "-replaces", Name, "-allow-restart", YesOrNo(AllowsRestart), .. switches]);
         }
     }
 }

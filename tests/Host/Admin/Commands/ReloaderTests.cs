@@ -58,7 +58,7 @@ public sealed class ReloaderTests : IDisposable
     {
         Write("ha.backends.app.servers.s1.weight = 60");
         Assert.Equal(
-            new CommandResult(true, "revision 2 is active; changed: ha.backends.app.servers.s1.weight"), await _reloader.ReloadAsync());
+            new CommandResult(true, "generation 2 is active; changed: ha.backends.app.servers.s1.weight"), await _reloader.ReloadAsync());
         Write("ha.backends.app.servers.s1.weight = 70");
         await _reloader.ReloadAsync();
         Assert.Equal([(2, 60), (3, 70)], _applied.Select(next => (next.Revision, next.Backends[0].Servers[0].Weight)));
@@ -80,7 +80,7 @@ public sealed class ReloaderTests : IDisposable
         await ReloadAsync("x", "z");
         Assert.DoesNotContain($"{path},", (await ReloadAsync("x", "y", "z")).Text, StringComparison.Ordinal);
 
-        Assert.Equal(new CommandResult(true, $"revision 4 is active; changed: {path}"), await ReloadAsync("y", "x", "z"));
+        Assert.Equal(new CommandResult(true, $"generation 4 is active; changed: {path}"), await ReloadAsync("y", "x", "z"));
         Assert.Equal(isOfBackends ? ["b"] : null, _applied[^1].ChangedBackends);
     }
 
@@ -189,7 +189,7 @@ public sealed class ReloaderTests : IDisposable
         Assert.False(reload.IsCompleted);
 
         _reloader.Apply = Applied;
-        Assert.StartsWith("revision 2 is active", (await reload).Text);
+        Assert.StartsWith("generation 2 is active", (await reload).Text);
     }
 
     [Fact]
@@ -202,7 +202,7 @@ public sealed class ReloaderTests : IDisposable
         };
         Write("ha.backends.app.servers.s1.weight = 60");
 
-        Assert.StartsWith("revision 2 is active", (await _reloader.ReloadWithRetryAsync()).Text);
+        Assert.StartsWith("generation 2 is active", (await _reloader.ReloadWithRetryAsync()).Text);
         Assert.Single(_applied);
     }
 
@@ -216,7 +216,7 @@ public sealed class ReloaderTests : IDisposable
 
         Assert.Equal(1, _reloader.Current.Services.Revision);
         _reloader.Apply = Applied;
-        Assert.StartsWith("revision 2 is active", (await _reloader.ReloadAsync()).Text);
+        Assert.StartsWith("generation 2 is active", (await _reloader.ReloadAsync()).Text);
     }
 
     [Fact]
@@ -234,7 +234,7 @@ public sealed class ReloaderTests : IDisposable
         _reloader.Apply = _ => Task.FromResult(new GuardianMessages.Reconfigured("a port is taken"));
         Write("ha.backends.app.servers.s1.weight = 60");
         Assert.Equal(
-            new CommandResult(false, "revision 2 is active; changed: ha.backends.app.servers.s1.weight; but a port is taken"),
+            new CommandResult(false, "generation 2 is active; changed: ha.backends.app.servers.s1.weight; but a port is taken"),
             await _reloader.ReloadAsync());
     }
 

@@ -66,7 +66,7 @@ public sealed class RowsTests
     public void Empty_table_still_has_column_headers()
     {
         Assert.Equal(
-            "name  address  status  weight  vips  drained  sessions  bytesIn  bytesOut  revision  epoch  reportAge  unreachable  "
+            "name  address  status  weight  vips  drained  sessions  bytesIn  bytesOut  generation  epoch  reportAge  unreachable  "
             + "lateWakeUps  worstLateMs  downSince  version", Rows.ToTable(Array.Empty<AdminMessages.NodeRow>()));
     }
 

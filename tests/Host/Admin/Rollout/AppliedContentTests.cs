@@ -89,6 +89,7 @@ public sealed class AppliedContentTests : IDisposable
 
     [Theory]
     [InlineData("ha.log.level = debug", "ha.log.level: is a local key")]
+    [InlineData("ha.admin.http.bind = \"127.0.0.1:8404\"", "haactors edit --local")]
     [InlineData("ha.backends.app.balanse = x", "new.conf:3")]
     [InlineData("ha {", "new.conf")]
     public async Task Apply_rejects_invalid_settings_and_node_local_settings(string line, string error) =>
@@ -106,24 +107,6 @@ public sealed class AppliedContentTests : IDisposable
         var result = await H3.Reloader.ReloadAsync();
         Assert.Equal((false, 2), (result.Ok, H3.Weight));
         Assert.Contains("Not applied: ha.backends.app.servers.s1.weight", result.Text);
-    }
-
-    [Fact]
-    public async Task Reload_reports_a_password_file_that_was_edited_after_it_was_applied()
-    {
-        var file = _cluster.Files.Write("htpasswd", "alice:$5$salt$kpa26zwgX83BPSR8d7w93OIXbFt/d3UOTZaAu5vsTM6");
-        var line = $"ha.userlists.staff.file = \"{file}\"";
-        await _cluster.ApplyAsync(2, line);
-        Assert.True((await H3.Reloader.ReloadAsync()).Ok);
-
-        await File.WriteAllTextAsync(file, "");
-        File.SetLastWriteTimeUtc(file, DateTime.UtcNow.AddMinutes(1));
-        var result = await H3.Reloader.ReloadAsync();
-
-        Assert.False(result.Ok);
-        Assert.StartsWith($"Not applied: {file}.", result.Text);
-        Assert.True((await _cluster.ApplyAsync(2, line)).Ok);
-        Assert.True((await H3.Reloader.ReloadAsync()).Ok);
     }
 
     [Fact]

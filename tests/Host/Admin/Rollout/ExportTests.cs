@@ -85,9 +85,9 @@ public sealed class ExportTests : IDisposable
 
     [Theory]
     [InlineData(null, "10.1.0.0/16")]
-    [InlineData(-1, "10.1.0.0/16")]
+    [InlineData(-1, "10.2.0.0/16")]
     [InlineData(1, "10.2.0.0/16")]
-    public async Task Edit_keeps_a_copied_file_unless_this_machine_has_a_newer_one(int? daysNewer, string expected)
+    public async Task Edit_keeps_a_copied_file_unless_its_content_has_changed_on_this_machine(int? daysNewer, string expected)
     {
         var file = _cluster.Files.Write("banned", "10.1.0.0/16");
         await _cluster.ApplyAsync(2, $"ha.clients.banned = [\"{file}\"]\n");

@@ -131,6 +131,9 @@ internal sealed class RolloutCluster : IDisposable
             {{Shared(1)}}{{more}}
             """);
 
+        /// <summary>Runs <c>haactors reload</c>.</summary>
+        public Task<CommandResult> ReloadAsync() => Coordinator.Files.ReloadAsync(() => Reloader.ReloadAsync(), _cluster.Options);
+
         /// <summary>Starts a new process. Returns its errors.</summary>
         public async Task<string> RestartAsync()
         {
@@ -194,6 +197,7 @@ internal sealed class RolloutCluster : IDisposable
             };
             Agent = new RolloutAgent(Reloader, this, this, Problems, _cluster.Clock);
             Coordinator = new RolloutCoordinator(Reloader, Agent, this, this, _cluster.Clock);
+            Agent.Files = Coordinator.Files;
         }
     }
 

@@ -103,6 +103,19 @@ public sealed class StoredRevisionTests : IDisposable
     }
 
     [Fact]
+    public async Task File_from_before_the_join_is_no_ignored_edit()
+    {
+        const string Old = "ha.frontends.www.maxconn = 7\n";
+        await _cluster.ApplyAsync(2, Old);
+        await _cluster.ApplyAsync(3);
+        H3.WriteOwnFile(Old);
+        Assert.True((await H3.Reloader.ReloadAsync()).Ok);
+
+        H3.WriteOwnFile("ha.frontends.www.maxconn = 8");
+        Assert.Contains("Not applied", (await H3.Reloader.ReloadAsync()).Text);
+    }
+
+    [Fact]
     public async Task Edit_that_was_applied_and_then_superseded_is_not_reported()
     {
         H3.WriteOwnFile(Edit);

@@ -84,7 +84,7 @@ const contents = {
     const what = node.drained ? 'An undrain would move here' : 'A drain would move';
     return [
       facts([['Address', node.address], ['State', html`<span class="state ${nodeLook(node)}">${nodeWord(node)}</span> ${since(node.downSince, 'for ')}`], ['Addresses', node.vips ?? 0],
-        ['Connections', node.sessions ?? 0], ['Weight', node.weight], ['Version', node.version], ['Configuration revision', node.revision], ['Cannot reach', node.unreachable], ['Late wake-ups', node.lateWakeUps ? `${node.lateWakeUps}, ${Math.round(node.worstLateMs)} ms at worst` : '']]),
+        ['Connections', node.sessions ?? 0], ['Weight', node.weight], ['Version', node.version], ['Configuration generation', node.revision], ['Cannot reach', node.unreachable], ['Late wake-ups', node.lateWakeUps ? `${node.lateWakeUps}, ${Math.round(node.worstLateMs)} ms at worst` : '']]),
       isDown ? '' : html`<h3>${what}</h3>${more?.problem ?? ''}${moves.length ? html`<ul class="why">${moves}</ul>` : more ? html`<p>No address.</p>` : '…'}`,
       isDown ? actions(button('forget', { node: name }, 'Forget it: it will not come back'))
         : node.drained ? actions(button('undrain', { node: name }, `Undrain ${name}`))

@@ -1,0 +1,48 @@
+using HaActors.Actors.Common;
+using HaActors.Config;
+using HaActors.Host.Preflight;
+using HaActors.Host.Revisions;
+
+namespace HaActors.Host.Admin.Commands;
+
+/// <summary>Validates and activates a draft of one of the node's own files. <c>haactors edit</c> stores it afterward.</summary>
+internal sealed class DraftReload(Reloader reloader, ConfigDraft draft, Action<string> progress)
+{
+    public bool IsDryRun { get; init; }
+
+    /// <summary>True to accept, without activating it, a valid draft that needs a restart.</summary>
+    public bool AllowsRestart { get; init; }
+
+    public async Task<CommandResult> RunAsync()
+    {
+        var source = reloader.Source with { Read = (reader, number) => reloader.Source.Read(reader.WithDraft(draft), number) };
+        var (next, errors) = reloader.Validate(source);
+        if (next.Own?.Files.Contains(draft.Replaces) == false)
+            return Refuse($"the running node does not read {draft.Replaces}; use --config {reloader.Source.Name}");
+        if (!errors.All(ReloadCheck.IsAboutRestart))
+            return Refuse(string.Join('\n', errors));
+        if (errors.Count > 0 && !AllowsRestart)
+            return Refuse(string.Join('\n', errors.Append("Use haactors edit --local, then restart the node.")));
+        if (FindNewIgnoredKeys(next) is [_, ..] shared)
+            return Refuse($"{NameList.Format(shared)}: shared by all nodes; use haactors edit without --local");
+
+        if (IsDryRun)
+            return Preview(next);
+        return errors.Count == 0
+            ? await reloader.ReloadAsync(source)
+            : new CommandResult(true, string.Join('\n', errors.Append("The edit takes effect with: systemctl restart haactors")));
+    }
+
+    private static CommandResult Refuse(string reason) => new(false, $"{reason}\n{CommandResult.NoChange.Text}");
+
+    private CommandResult Preview(ConfigResult next)
+    {
+        if (ConfigDiff.Between(reloader.Loaded, next).ToList() is not [_, ..] differences)
+            return CommandResult.NoChange;
+        progress(string.Join("\n  ", differences.Prepend($"Changes on {reloader.Current.Services.Node.Name}:")));
+        return new CommandResult(true, "The draft is valid.") { Changed = false };
+    }
+
+    private List<string> FindNewIgnoredKeys(ConfigResult next) =>
+        [.. reloader.Loader.FindIgnoredEdits(next).Keys.Except(reloader.Loader.FindIgnoredEdits(reloader.Loaded).Keys)];
+}

@@ -1,0 +1,120 @@
+using HaActors.Host.Admin.Commands;
+using HaActors.Host.Revisions;
+
+namespace HaActors.Host.Admin.Rollout;
+
+/// <summary>
+/// Makes a revision of the cluster's current text and the files that have changed on this node. One per process. Thread-safe.
+/// </summary>
+internal sealed class FilePublisher(
+    Reloader reloader, RolloutAgent agent, RolloutCoordinator coordinator, IRolloutNetwork network, TimeProvider time)
+{
+    // Below the timeouts of a rollout request and of systemctl reload.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(40);
+
+    private static readonly TimeSpan RetryStep = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RenewalRetryInterval = TimeSpan.FromMinutes(1);
+
+    private (long Time, IReadOnlyList<SiteNode> Members)? _failedRenewal;
+
+    /// <summary>Completes when no automatic publication is running.</summary>
+    public Task Renewal { get; private set; } = Task.CompletedTask;
+
+    private RevisionStore Store => agent.Follower.Store;
+
+    /// <summary>Reloads the node's own file and, unless that was rejected, publishes the changed files.</summary>
+    public async Task<CommandResult> ReloadAsync(Func<Task<CommandResult>> reloadOwnFile, RolloutOptions options)
+    {
+        var before = reloader.Loaded;
+        var own = await reloadOwnFile();
+        if (ReferenceEquals(reloader.Loaded, before) || reloader.Loaded.Overlay is null)
+            return own;
+
+        var files = await PublishAsync(options);
+        if (files is { Ok: true, Changed: false })
+            return own with { Warning = files.Warning };
+        reloader.Log(files);
+        return own is { Ok: true, Changed: false } ? files : files with { Ok = own.Ok && files.Ok, Text = $"{own.Text}\n{files.Text}" };
+    }
+
+    public async Task<CommandResult> PublishAsync(RolloutOptions options)
+    {
+        var changes = FindChanges();
+        if (changes.DescribeOverwritten() is { } note)
+            options.Progress(note);
+        var result = await PublishWithRetryAsync(each => each.Publishable, options);
+        if (changes.Refusals.Count > 0)
+            return new CommandResult(false, string.Join('\n', changes.Refusals.Append(result.Text)));
+        if (changes.Stale.Count == 0)
+            return result;
+        var stale = $"note: not in use, because the cluster has a later version: {FileChanges.NamesOf(changes.Stale)}";
+        return result with { Warning = result.Warning ?? stale };
+    }
+
+    /// <summary>Starts to publish the renewals that the last synchronization has found. Called by one thread at a time.</summary>
+    public void PublishRenewals()
+    {
+        if (!Renewal.IsCompleted || !agent.Follower.HasRenewals)
+            return;
+        var isWaiting = _failedRenewal is { } failed
+            && time.GetElapsedTime(failed.Time) < RenewalRetryInterval && failed.Members.SequenceEqual(network.Members);
+        if (!isWaiting)
+            Renewal = RenewAsync();
+    }
+
+    private async Task RenewAsync()
+    {
+        var members = network.Members;
+        var result = await PublishWithRetryAsync(each => each.Renewed, new RolloutOptions("renewal", _ => { }));
+        _failedRenewal = result.Ok ? null : (time.GetTimestamp(), members);
+        agent.Status.ReportRenewalFailure(result.Ok ? null : result.Text);
+    }
+
+    private FileChanges FindChanges() => reloader.Loaded.Overlay is null ? new FileChanges() : Store.FindChangedFiles(reloader.Loaded);
+
+    // Configuration management reloads all nodes at once, so their rollouts collide. Each node waits for a different time.
+    private async Task<CommandResult> PublishWithRetryAsync(Func<FileChanges, List<OriginalFile>> select, RolloutOptions options)
+    {
+        var start = time.GetTimestamp();
+        while (true)
+        {
+            var result = await TryPublishAsync(select, options);
+            if (result.Ok || !RolloutAgent.IsWorthRetrying(result.Text) || time.GetElapsedTime(start) > MaxWait)
+                return result;
+            var rank = network.Members.Count(member => string.CompareOrdinal(member.Name, reloader.Current.Services.Node.Name) < 0);
+            await Task.Delay(RetryStep * (1 + (2 * rank)), time);
+        }
+    }
+
+    private async Task<CommandResult> TryPublishAsync(Func<FileChanges, List<OriginalFile>> select, RolloutOptions options)
+    {
+        var names = "the changed files";
+        try
+        {
+            // A reload without changed files must not depend on the other nodes.
+            if (select(FindChanges()).Count == 0)
+                return CommandResult.NoChange;
+            var history = await coordinator.GetLatestHistoryAsync();
+            var files = select(FindChanges());
+            if (files.Count == 0 || Store.ReadBundle(history.Head.Bundle) is not { } head)
+                return CommandResult.NoChange;
+
+            names = FileChanges.NamesOf(files);
+            // There is no watch, as for a reload of a single node. An unrelated failure of a server must not bring a deleted user back.
+            var result = await coordinator.ApplyFilesAsync(history, FileChanges.Apply(head, files), options with
+            {
+                Watches = false,
+                Comment = names[..Math.Min(names.Length, RolloutOptions.MaxCommentLength)],
+            });
+            if (result.Changed == true)
+                return result with { Text = $"Published {names}. {result.Text}" };
+            return result.Ok ? result : Fail(result.Text);
+        }
+        catch (Exception e)
+        {
+            return Fail(e.Message);
+        }
+
+        CommandResult Fail(string reason) => new(false, $"Cannot publish {names}: {FileCopies.ShowOriginalPaths(reason)}");
+    }
+}

@@ -1,0 +1,103 @@
+using HaActors.Config;
+using HaActors.Config.Syntax;
+using HaActors.Config.Tls;
+using HaActors.Net.Model.Tls;
+
+namespace HaActors.Host.Revisions;
+
+/// <summary>Decides which changed files may be published. A certificate and its key count as one file. Thread-safe.</summary>
+internal sealed class FileChangeFinder(RevisionStore store)
+{
+    private readonly Lock _lock = new();
+    private readonly OriginalFiles _originals = new(store);
+
+    // A stale certificate is examined at every synchronization, and loading it takes milliseconds.
+    private readonly Dictionary<string, LoadedCertificate> _loaded = [];
+
+    /// <param name="running">A valid configuration.</param>
+    public FileChanges Find(ConfigResult running)
+    {
+        if (running is not { Overlay: { Files.Count: > 0 } overlay, Settings.Services: var services })
+            return new FileChanges();
+        lock (_lock)
+        {
+            var files = _originals.Compare(overlay.Id, services.Node.Name).ToDictionary(file => file.Path);
+            var changes = new FileChanges { Seen = files.Values.ToDictionary(file => file.Path, file => file.Seen) };
+            foreach (var unused in _loaded.Keys.Except(files.Keys).ToList())
+                _loaded.Remove(unused);
+
+            var certificates = TlsCertificate.ListFileBased(services).Select(each => each.Origin).OfType<TlsCertificate>()
+                .DistinctBy(copy => copy.ChainFile).ToList();
+            foreach (var copy in certificates)
+                AddCertificate(changes, copy, [.. PathsOf(copy).Where(files.ContainsKey).Select(path => files[path])]);
+
+            // This node's file for a key in its ha.node.local-keys is not meant for the others.
+            var inUse = running.Files.Select(file => file.File).ToHashSet();
+            var copies = overlay.Files.ToLookup(file => file.Original, file => file.Copy);
+            var local = inUse.Select(file => Path.GetFullPath(file)).Where(path => !copies[path].Any(inUse.Contains));
+            foreach (var file in files.Values.ExceptBy(certificates.SelectMany(PathsOf).Concat(local), file => file.Path))
+            {
+                if (file.State == OriginalState.Stale)
+                    changes.Stale.Add(file);
+                else if (file.IsChanged && !copies.Contains(file.Path))
+                    AddNewCertificate(changes, file);
+                else if (file.State != OriginalState.InSync)
+                    changes.Edited.Add(file);
+            }
+
+            return changes;
+        }
+    }
+
+    private static IEnumerable<string> PathsOf(TlsCertificate each) => new[] { each.ChainFile, each.KeyFile }.Distinct();
+
+    private static void AddNewCertificate(FileChanges changes, OriginalFile chain)
+    {
+        var reading = new ConfigReadContext();
+        if (CertificateFiles.Load(reading, new ConfigScalar("", "", chain.Path), key: null) is not { } found)
+            Refuse(changes, $"{chain.Path}: {reading.Errors[0].Rule}");
+        else if (CertificateComparison.FindInvalidity(found, DateTime.UtcNow) is { } invalidity)
+            Refuse(changes, $"{chain.Path} {invalidity}");
+        else
+            changes.Edited.AddRange(chain, chain with { Path = found.KeyFile, Digest = "" });
+    }
+
+    private static void Refuse(FileChanges changes, string reason) =>
+        changes.Refusals.Add($"Cannot publish the certificate {reason.TrimEnd('.')}. Correct the file; the cluster keeps what it has.");
+
+    /// <param name="pair">The chain and, if it is a separate file, the key.</param>
+    private void AddCertificate(FileChanges changes, TlsCertificate copy, List<OriginalFile> pair)
+    {
+        if (pair.TrueForAll(file => file.State == OriginalState.InSync))
+            return;
+        if (pair[0].State == OriginalState.Removed)
+        {
+            changes.Edited.AddRange(pair.Where(file => file.State == OriginalState.Removed));
+            return;
+        }
+
+        var now = DateTime.UtcNow;
+        var (_, found, reason) = Load(copy, string.Join(' ', pair.Select(file => file.Digest)));
+        var isOldCopy = found is not null && pair[0].State == OriginalState.Diverged && copy.Renews(found);
+        // A renewal counts even if the file has not changed, so that a rollback does not leave the cluster with an expiring certificate.
+        if (found is not null && CertificateComparison.IsRenewal(found, copy, now))
+            changes.Renewed.AddRange(pair);
+        else if (isOldCopy || !pair.Exists(file => file.IsChanged))
+            changes.Stale.Add(pair[0]);
+        else if (found is null)
+            Refuse(changes, reason);
+        else if (CertificateComparison.FindInvalidity(found, now) is { } invalidity)
+            Refuse(changes, $"{copy.ChainFile} {invalidity}");
+        else if (found.NotBefore >= copy.NotBefore && CertificateComparison.IsSafeReplacement(found, copy, now))
+            changes.Renewed.AddRange(pair);
+        else
+            changes.Edited.AddRange(pair);
+    }
+
+    private LoadedCertificate Load(TlsCertificate copy, string digests) =>
+        _loaded.TryGetValue(copy.ChainFile, out var known) && known.Digests == digests
+            ? known
+            : _loaded[copy.ChainFile] = new LoadedCertificate(digests, CertificateFiles.Reload(copy, out var reason), reason);
+
+    private sealed record LoadedCertificate(string Digests, TlsCertificate? Certificate, string Error);
+}

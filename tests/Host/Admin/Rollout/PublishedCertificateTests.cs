@@ -1,0 +1,130 @@
+using System.Security.Cryptography.X509Certificates;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Admin.Rollout;
+
+/// <summary>Certificates in certbot's layout that change after they were applied.</summary>
+public sealed class PublishedCertificateTests : IDisposable
+{
+    private readonly RolloutCluster _cluster = new();
+    private readonly TestCa _ca = new();
+
+    private RolloutCluster.Node H1 => _cluster.Nodes[0];
+
+    private string Live => Path.Combine(_cluster.Files.Folder, "live");
+
+    private IEnumerable<string> Published =>
+        _cluster.Nodes[2].Services.Frontends[0].Tls!.Certificates.Select(each => each.Origin!.Pem!.Chain.TrimEnd());
+
+    public void Dispose()
+    {
+        _cluster.Dispose();
+        _ca.Dispose();
+    }
+
+    [Fact]
+    public async Task Renewal_is_published_without_a_command_and_without_other_changed_files()
+    {
+        await ApplyAsync($"ha.clients.banned = [\"{_cluster.Files.Write("list", "192.0.2.1")}\"]");
+        _cluster.Files.Write("list", "half written");
+        var renewed = Issue("shop.test", days: 90);
+
+        await PollAsync();
+        Assert.Equal([renewed], Published);
+
+        Assert.True((await H1.Coordinator.RollBackAsync(null, _cluster.Options)).Ok);
+        await PollAsync();
+        Assert.Equal([renewed], Published);
+    }
+
+    [Fact]
+    public async Task Renewal_without_a_majority_is_reported_and_published_later()
+    {
+        await ApplyAsync();
+        _cluster.Isolate(H1);
+        var renewed = Issue("shop.test", days: 90);
+
+        await PollAsync();
+        Assert.Contains("more than half", Assert.Single(H1.Problems.Current).Text);
+
+        _cluster.Isolate(_cluster.Nodes);
+        await PollAsync();
+        Assert.Equal([renewed], Published);
+        Assert.Empty(H1.ProblemKinds);
+    }
+
+    [Theory]
+    [InlineData(-1, false)]
+    [InlineData(90, true)]
+    public async Task Certificate_that_has_expired_or_lacks_its_key_is_never_published(int days, bool hasWrongKey)
+    {
+        var applied = await ApplyAsync();
+        Issue("shop.test", days);
+        if (hasWrongKey)
+            File.Copy(_ca.Issue("other.test").Key, $"{Live}/shop.test/privkey.pem", overwrite: true);
+
+        await PollAsync();
+
+        Assert.False((await H1.ReloadAsync()).Ok);
+        Assert.Contains("Cannot publish the certificate", Assert.Single(H1.Problems.Current).Text);
+        Assert.Equal([applied], Published);
+    }
+
+    [Fact]
+    public async Task Self_signed_certificate_replaces_that_of_an_authority_only_with_a_reload()
+    {
+        var applied = await ApplyAsync();
+        using var placeholder = TestCa.SelfSigned("shop.test", TimeSpan.FromDays(399));
+        using var key = placeholder.GetECDsaPrivateKey()!;
+        Write("shop.test", placeholder.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
+
+        await PollAsync();
+        Assert.Equal([applied], Published);
+
+        await H1.ReloadAsync();
+        Assert.Equal([placeholder.ExportCertificatePem()], Published);
+    }
+
+    [Fact]
+    public async Task Reload_publishes_additions_to_a_folder_and_removals_from_it_but_not_its_absence()
+    {
+        var shop = await ApplyAsync();
+        var wiki = Issue("wiki.test", days: 30);
+        await H1.ReloadAsync();
+        Assert.Equal([shop, wiki], Published);
+
+        Directory.Delete($"{Live}/shop.test", recursive: true);
+        await H1.ReloadAsync();
+        Assert.Equal([wiki], Published);
+
+        Directory.Delete(Live, recursive: true);
+        Assert.False((await H1.ReloadAsync()).Changed);
+    }
+
+    private async Task<string> ApplyAsync(string more = "")
+    {
+        var chain = Issue("shop.test", days: 30);
+        Assert.True((await _cluster.ApplyAsync(2, $"ha.frontends.www.tls.certificates = [\"{Live}\"]\n{more}")).Ok);
+        return chain;
+    }
+
+    private async Task PollAsync()
+    {
+        await H1.Agent.PollAsync();
+        await H1.Coordinator.Files.Renewal;
+    }
+
+    private string Issue(string name, int days)
+    {
+        var issued = _ca.Issue(name, validFor: TimeSpan.FromDays(days));
+        var chain = File.ReadAllText(issued.Certificate);
+        Write(name, chain, File.ReadAllText(issued.Key));
+        return chain;
+    }
+
+    private void Write(string name, string chain, string key)
+    {
+        _cluster.Files.Write($"live/{name}/fullchain.pem", chain);
+        _cluster.Files.Write($"live/{name}/privkey.pem", key);
+    }
+}
