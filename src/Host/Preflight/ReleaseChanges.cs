@@ -50,6 +50,9 @@ internal sealed class ReleaseChanges(ConfigResult read)
 
     private Change[] ListOtherChanges() =>
     [
+        new(
+            read.Overlay?.Files.Select(file => file.Original) ?? [],
+            "a reload sends a changed file to all nodes, and a renewed certificate needs no command or deploy hook"),
     ];
 
     private IEnumerable<string> Paths(Func<SitePath, bool> isAffected) =>

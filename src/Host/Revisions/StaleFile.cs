@@ -43,6 +43,16 @@ internal sealed record StaleFile(string Description, bool IsCertain)
         return FindUndone(next, baseline, running, store) is { } lost ? new StaleFile($"{file} undoes {lost}.", IsCertain: false) : null;
     }
 
+    /// <summary>Returns null unless a bundle has this node's old version of a named file.</summary>
+    public static StaleFile? FindAmong(ConfigBundle bundle, FileChanges changes)
+    {
+        var files = bundle.FileSets.Values.SelectMany(set => set).ToLookup(file => file.Path, file => file.Content);
+        var old = changes.Stale.FindAll(file => files[file.Path].Any(content => ConfigBundle.IdOf(content) == file.Digest));
+        return old.Count == 0
+            ? null
+            : new StaleFile($"This node's {FileChanges.NamesOf(old)} replaces the cluster's later version.", IsCertain: false);
+    }
+
     private static string? FindUndone(ConfigObject next, Dictionary<string, string> baseline, ConfigResult running, RevisionStore store)
     {
         var local = LocalKeys.Of(running.Own!.Root);

@@ -58,6 +58,7 @@ internal sealed class RolloutCoordinator(
 
         // With -if-revision, the operator has seen the latest revision.
         var stale = options.IfRevision is null ? StaleFile.Find(text, root, origin, reloader.Loaded, Store) : null;
+        stale ??= StaleFile.FindAmong(bundle, Store.FindChangedFiles(reloader.Loaded));
         var keepsText = ReadHead() is { } head && head.HasSameText(bundle);
         return await OfferAsync(bundle, new Change(history, "", options) { StaleFile = stale, Origin = origin, KeepsText = keepsText });
     }

@@ -68,6 +68,7 @@ public sealed class PublishedFileTests : IDisposable
 
         Assert.Contains("not in use", (await H1.ReloadAsync()).Warning);
         Assert.Equal(["192.0.2.2/32"], Banned);
+        Assert.Contains("later version", (await _cluster.ApplyAsync(2, $"ha.clients.banned = [\"{WriteList(1)}\"]")).Warning);
     }
 
     [Theory]
