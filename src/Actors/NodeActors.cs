@@ -203,7 +203,7 @@ internal static class NodeActors
                 "certificates",
                 Lifetime.Revision,
                 settings => CertificateActor.Props(
-                    settings, services.ClusterCertificate, services.Problems, services.Time, timings, services.Certificates))
+                    settings, services.ClusterCertificate, services.Problems, services.Time, services.Certificates))
             .Handles<ICertificateQuery>();
 
         yield return new ChildSpec(

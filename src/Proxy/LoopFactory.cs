@@ -4,6 +4,7 @@ using HaActors.Proxy.Broker;
 using HaActors.Proxy.Cache;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Failures;
 using HaActors.Proxy.Folders;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Http;
@@ -26,6 +27,7 @@ namespace HaActors.Proxy;
 internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, SessionLog? log = null)
 {
     private readonly RateTableRegistry _rates = new();
+    private readonly UrlHistory _urls = new();
 
     public WindowAllowance Windows { get; init; } = new(0, budget);
 
@@ -45,7 +47,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
     {
         var loop = new EventLoop(index, budget, bufferSize) { Faults = Faults };
         loop.Layers.Add(new Http2LoopState(loop, Windows, Violations));
-        loop.Layers.Add(new HttpWorkspace(loop));
+        loop.Layers.Add(new HttpWorkspace(loop, _urls));
         loop.Layers.Add(new EncodingBuffer(2 * bufferSize));
         loop.Layers.Add(new SharedCompressors());
         loop.Layers.Add(new RuleEnvironment(loop.Memory)

@@ -231,6 +231,9 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             _gaps = _gaps.With(changed.GapMs / 1000);
         }
 
+        // The requests that could show a recovery now go to another node.
+        if (changed.State != VipState.Master && _vips.GetValueOrDefault(changed.Vip)?.State == VipState.Master)
+            _status.Requests.Forget(_settings.Backends.Select(backend => backend.Name));
         if (changed.State != VipState.Master)
             _status.Problems.Clear(GatewayProblem, changed.Vip);
         _vips[changed.Vip] = changed;

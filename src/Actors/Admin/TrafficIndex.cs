@@ -20,6 +20,8 @@ internal sealed class TrafficIndex
         }
     }
 
+    public ClusterMessages.ServerSessions? Find((string Node, string Backend, string Name) key) => _entries.GetValueOrDefault(key);
+
     /// <summary>
     /// Returns the entries in node name order. A node that reports a backend but omits one of its servers has sent no traffic to that
     /// server.

@@ -20,8 +20,21 @@ internal static class TrafficTables
             [
                 .. from name in names
                    from each in entries.Of(name.Backend, name.Name)
-                   select BuildRow(name.Backend, each.Node, each.Entry, clusterTraffic),
+                   select AddVisits(BuildRow(name.Backend, each.Node, each.Entry, clusterTraffic), entries, clusterTraffic),
             ]);
+    }
+
+    private static AdminMessages.TrafficRow AddVisits(
+        AdminMessages.TrafficRow row, TrafficIndex entries, TrafficMessages.ClusterTraffic traffic)
+    {
+        var key = (row.Node, row.Backend, TrafficCounts.VisitsEntry);
+        var visits = (entries.Find(key)?.Counts ?? []).Plus(traffic.CountsBefore.GetValueOrDefault(key, []));
+        if (row.Type == "backend" && !visits.IsEmpty)
+            return row with { ClientRequests = visits.Get(TrafficCount.Requests), Errors = visits.Get(TrafficCount.Responses5xx) };
+
+        // Mode tcp has no responses, and a server's failed connections cause none of its own.
+        var failedConnections = row.Requests == 0 || row.Type == "server" ? row.ConnectErrors + row.BadAnswers : 0;
+        return row with { ClientRequests = row.Requests, Errors = row.Answers5xx + row.BadRequests + failedConnections };
     }
 
     private static AdminMessages.TrafficRow BuildRow(

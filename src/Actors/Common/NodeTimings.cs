@@ -54,9 +54,6 @@ public sealed record NodeTimings
     /// <summary>How often the traffic counters are read.</summary>
     public TimeSpan CountersInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The interval between expiry checks of this node's certificates.</summary>
-    public TimeSpan CertificateInterval { get; init; } = TimeSpan.FromDays(1);
-
     /// <summary>How long an open frontend waits for the first check results of a backend that a reload adds to it.</summary>
     public TimeSpan FirstCheckTimeout { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -13,18 +13,15 @@ using HaActors.Net.Status;
 namespace HaActors.Actors.Events;
 
 /// <summary>
-/// Warns about this node's certificates that expire soon or have expired: at startup, after each reload, and then daily. One per node,
+/// Raises a problem for each of this node's certificates that expires soon or has expired, and logs it once. One per node,
 /// created by the guardian. It checks the loaded certificates, so a renewed file does not stop the warning until it is loaded.
 /// </summary>
 internal sealed class CertificateActor : ReceiveActor, IWithTimers
 {
-    private const string ProblemKind = ServiceProblems.Certificate;
-
     // Limits the delay until the next expiry check, because the wall clock may be changed at any time.
     private static readonly TimeSpan MaxExpiryCheckDelay = TimeSpan.FromMinutes(1);
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly TimeSpan _interval;
     private readonly LiveCertificates _live;
     private readonly Action _onRenewed;
 
@@ -33,22 +30,10 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
         CertificateExpiry? cluster,
         LiveCertificates live,
         NodeProblems problems,
-        TimeProvider time,
-        TimeSpan interval)
+        TimeProvider time)
     {
         var self = Self;
-        (_interval, _live, _onRenewed) = (interval, live, () => self.Tell(new CheckExpiry()));
-        Receive<WarnOfExpiry>(_ =>
-        {
-            foreach (var certificate in InUse())
-            {
-                if (certificate.GetWarning(time.GetUtcNow().UtcDateTime) is not { } warning)
-                    continue;
-
-                _log.Warning("{0}: {1}", certificate.Key, warning);
-                Context.Parent.Tell(new EventMessages.WarningRaised(certificate.Subject, warning));
-            }
-        });
+        (_live, _onRenewed) = (live, () => self.Tell(new CheckExpiry()));
         Receive<CheckExpiry>(_ => OnCheckExpiry(InUse(), problems, time.GetUtcNow().UtcDateTime));
         Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(BuildTable(InUse(), settings, time.GetUtcNow().UtcDateTime)));
 
@@ -63,16 +48,14 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
         CertificateExpiry? cluster,
         NodeProblems problems,
         TimeProvider time,
-        NodeTimings timings,
         LiveCertificates? live = null)
     {
         live ??= new LiveCertificates();
-        return Akka.Actor.Props.Create(() => new CertificateActor(settings, cluster, live, problems, time, timings.CertificateInterval));
+        return Akka.Actor.Props.Create(() => new CertificateActor(settings, cluster, live, problems, time));
     }
 
     protected override void PreStart()
     {
-        Timers.StartPeriodicTimer(nameof(WarnOfExpiry), WarnOfExpiry.Instance, TimeSpan.Zero, _interval);
         _live.Changed += _onRenewed;
         Self.Tell(new CheckExpiry());
     }
@@ -80,6 +63,9 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
     protected override void PostStop() => _live.Changed -= _onRenewed;
 
     private static string SubjectOf(CertificateExpiry certificate) => $"{certificate.Key} {certificate.ChainFile}";
+
+    private static string NamesOf(CertificateExpiry certificate) =>
+        certificate.Names.IsEmpty ? certificate.ChainFile.Split('/')[^1] : NameList.Format(certificate.Names, 3);
 
     private static string Format(DateTime time) => DisplayText.Format(new DateTimeOffset(time, TimeSpan.Zero));
 
@@ -106,6 +92,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
             },
             Renews = status?.Next is { } next ? DisplayText.Format(next) : "",
             Warns = isPlaceholder ? "" : Format(certificate.WarnsFrom),
+            Names = NamesOf(certificate),
             Failures = status?.Failures,
             Error = status?.Error ?? "",
         };
@@ -113,15 +100,9 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
 
     private void OnCheckExpiry(ImmutableArray<CertificateExpiry> certificates, NodeProblems problems, DateTime now)
     {
-        var expired = certificates.Where(certificate => certificate.Time <= now).ToList();
-        problems.Clear(ProblemKind, subject => !expired.Exists(certificate => SubjectOf(certificate) == subject));
-        foreach (var certificate in expired)
-        {
-            var text = $"the certificate {certificate.ChainFile} expired at "
-                + $"{DisplayText.Format(new DateTimeOffset(certificate.Time, TimeSpan.Zero))}; {certificate.Renewal}";
-            problems.Raise(ProblemKind, SubjectOf(certificate), text, ProblemSeverity.Bad);
-        }
-
+        var due = certificates.Where(certificate => certificate.WarnsFrom <= now).ToLookup(certificate => certificate.Time <= now);
+        Report(ServiceProblems.Certificate, ProblemSeverity.Bad, [.. due[true]], problems, now);
+        Report(ServiceProblems.ExpiringCertificate, ProblemSeverity.Warning, [.. due[false]], problems, now);
         if (certificates.IsEmpty)
             return;
 
@@ -132,10 +113,24 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
         Timers.StartSingleTimer(nameof(CheckExpiry), new CheckExpiry(), delay);
     }
 
-    private sealed record CheckExpiry : INodeMessage;
-
-    private sealed class WarnOfExpiry : INodeMessage
+    private void Report(string kind, ProblemSeverity severity, List<CertificateExpiry> certificates, NodeProblems problems, DateTime now)
     {
-        public static readonly WarnOfExpiry Instance = new();
+        var known = problems.Current.Where(problem => problem.Kind == kind).Select(problem => problem.Subject).ToHashSet();
+        var subjects = certificates.Select(SubjectOf).ToHashSet();
+        problems.Clear(kind, subject => !subjects.Contains(subject));
+        foreach (var certificate in certificates)
+        {
+            var title = certificate.Names.IsEmpty ? certificate.ChainFile : $"for {NamesOf(certificate)}";
+            var text = certificate.Describe(title, now);
+            DateTimeOffset? deadline = certificate.Time > now ? new DateTimeOffset(certificate.Time, TimeSpan.Zero) : null;
+            problems.Raise(kind, SubjectOf(certificate), text, severity, deadline: deadline);
+            if (!known.Add(SubjectOf(certificate)))
+                continue;
+
+            _log.Warning("{0}: {1}", certificate.Key, certificate.GetWarning(now));
+            Context.Parent.Tell(new EventMessages.WarningRaised(certificate.Subject, text));
+        }
     }
+
+    private sealed record CheckExpiry : INodeMessage;
 }

@@ -90,10 +90,9 @@ internal static class ChangeEvents
     public static IEnumerable<Change> Detect(Plan before, Plan now)
     {
         var moved = now.Rankings.Where(pair => PlannedOwnerOf(before, pair.Key) != PlannedOwnerOf(now, pair.Key)).ToList();
-        // A VIP's first plan may keep it where it is.
-        var effect = moved.TrueForAll(pair => before.Rankings.ContainsKey(pair.Key)) ? "move to other nodes" : "are assigned a node";
+        // The planned node may own the VIP already: in the first plan, and after a failover.
         yield return new Change("plan", now.Epoch.ToString(System.Globalization.CultureInfo.InvariantCulture),
-            $"{moved.Count} of {now.Rankings.Count} VIPs {effect}");
+            $"{moved.Count} of {now.Rankings.Count} VIPs are assigned a node");
         foreach (var (vip, ranking) in moved)
             yield return new Change("plan", vip, $"plan {now.Epoch}: {ranking.Reason}");
 

@@ -174,6 +174,12 @@ public static partial class AdminMessages
 
         /// <summary><see cref="ExchangeCounters.Latencies"/>, space-separated and without trailing zeros.</summary>
         public string Latencies { get; init; } = "";
+
+        /// <summary>For a backend, this includes the requests that a limit or a login service has ended.</summary>
+        public long ClientRequests { get; init; }
+
+        /// <summary>For a backend in mode http, the requests that failed for the client, without the attempts that a retry hid.</summary>
+        public long Errors { get; init; }
     }
 
     /// <summary>Ends the wait after failed ACME orders, on all nodes. The reply is <see cref="ChangeResult"/>.</summary>
@@ -212,6 +218,9 @@ public static partial class AdminMessages
         public int? Failures { get; init; }
 
         public string Error { get; init; } = "";
+
+        /// <summary>Its first host names or, if it has none, the name of its file.</summary>
+        public string Names { get; init; } = "";
     }
 
     /// <summary>Asks for <see cref="CounterTable"/>.</summary>

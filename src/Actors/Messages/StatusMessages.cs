@@ -107,5 +107,11 @@ public static class StatusMessages
 
         /// <summary>The backend, if the problem is that it has no usable server or folder; otherwise empty.</summary>
         public string EmptyBackend { get; init; } = "";
+
+        /// <summary>True if the owner accepts the clients of <see cref="Vips"/>, but fails some backends or certificates.</summary>
+        public bool IsPartial { get; init; }
+
+        /// <summary>See <see cref="Problem.Subject"/>.</summary>
+        public string Subject { get; init; } = "";
     }
 }

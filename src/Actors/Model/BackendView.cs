@@ -11,10 +11,13 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
     /// <summary>The name of the site that it belongs to, or empty.</summary>
     public string Site { get; init; } = "";
 
+    /// <summary>For a login service, the backends of the sites and paths that depend on it.</summary>
+    public ImmutableArray<string> Guards { get; init; } = [];
+
     /// <summary>True for a path that only repeats the servers of its site.</summary>
     public bool SharesServers { get; init; }
 
-    /// <summary>True if it belongs to a site, and the nodes at which the site's clients arrive can all serve it.</summary>
+    /// <summary>True if a site needs it, and the nodes at which the site's clients arrive can all serve it.</summary>
     public bool ServesClients { get; init; }
 
     /// <summary>True if it has a server for its clients even if all fail their checks: by <c>fail-open</c>, or a slow one.</summary>

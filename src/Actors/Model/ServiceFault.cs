@@ -49,6 +49,9 @@ public enum FaultKind
 
     /// <summary>The gateway sends the VIP to no owner.</summary>
     Misdirected,
+
+    /// <summary>The login service of a site or path has no usable server.</summary>
+    Login,
 }
 
 /// <summary>A reason why a node does not serve some VIPs, or would not serve them as their owner.</summary>
@@ -64,7 +67,7 @@ public sealed record ServiceFault(FaultKind Kind, string Node, string Text, Immu
     public string Backend { get; init; } = "";
 
     /// <summary>True if the node cannot serve any request to <see cref="Backend"/>.</summary>
-    public bool DisablesBackend => Kind is FaultKind.Servers or FaultKind.Folder;
+    public bool DisablesBackend => Kind is FaultKind.Servers or FaultKind.Folder or FaultKind.Login;
 
     public string Describe() => $"{(Node.Length > 0 ? Node : string.Join(", ", Vips))} {Text}";
 }

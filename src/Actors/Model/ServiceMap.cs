@@ -2,6 +2,7 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
+using HaActors.Net.Model.Http;
 using HaActors.Net.Model.Vips;
 
 namespace HaActors.Actors.Model;
@@ -18,6 +19,8 @@ public sealed class ServiceMap
     private readonly Dictionary<string, BackendSettings> _backends;
     private readonly Dictionary<string, SiteSettings> _sites;
     private readonly ILookup<string, FrontendSettings> _frontends;
+    private readonly ILookup<string, string> _logins;
+    private readonly ILookup<string, string> _guarded;
     private readonly Lazy<ILookup<string, VipSettings>> _vips;
     private readonly Lazy<Dictionary<(string Backend, string Server), ServerSettings>> _servers;
     private readonly Lazy<ILookup<string, (string Backend, ServerSettings Server)>> _addresses;
@@ -29,6 +32,10 @@ public sealed class ServiceMap
         _sites = settings.Sites.SelectMany(site => site.Backends, (site, backend) => (backend, site)).ToDictionary();
         _frontends = settings.Frontends.SelectMany(frontend => frontend.ServedBackends().Distinct(), (frontend, name) => (frontend, name))
             .ToLookup(each => each.name, each => each.frontend);
+        var logins = settings.Backends.Where(backend => _sites.ContainsKey(backend.Name))
+            .SelectMany(FindLogins, (backend, login) => (backend.Name, Login: login)).ToList();
+        _logins = logins.ToLookup(each => each.Name, each => each.Login);
+        _guarded = logins.ToLookup(each => each.Login, each => each.Name);
         _vips = new(() => settings.Frontends
             .SelectMany(frontend => settings.Vips.Where(vip => Accepts(frontend, vip)), (frontend, vip) => (frontend.Name, vip))
             .ToLookup(each => each.Name, each => each.vip));
@@ -54,6 +61,12 @@ public sealed class ServiceMap
 
     /// <summary>The backends of a site's paths, and last its own.</summary>
     public IEnumerable<string> BackendsOf(SiteSettings site) => site.Backends.Where(_backends.ContainsKey);
+
+    /// <summary>The backends of the login services that must admit every request to a site or path.</summary>
+    public IEnumerable<string> LoginsOf(string backend) => _logins[backend];
+
+    /// <summary>The backends of the sites and paths that depend on a login service.</summary>
+    public IEnumerable<string> GuardedBy(string login) => _guarded[login];
 
     /// <summary>The frontends that can route to a backend.</summary>
     public IEnumerable<FrontendSettings> FrontendsOf(string backend) => _frontends[backend];
@@ -121,6 +134,10 @@ public sealed class ServiceMap
     /// <summary>Returns the servers of all sites and backends that have this address, or that are on this host.</summary>
     public IReadOnlyList<(string Backend, ServerSettings Server)> SelectAddress(string text) =>
         [.. AllServers.Where(each => IsAt(each.Server, text))];
+
+    private static IEnumerable<string> FindLogins(BackendSettings backend) => backend.Http.Rules.Where(rule => rule.When is null)
+        .Select(rule => rule.Action).Append(backend.Http.Route?.Login).OfType<HttpAction.ForwardAuth>().Select(login => login.Backend)
+        .Distinct();
 
     private static bool IsAt(ServerSettings server, string text) =>
         text.Equals(server.Address, StringComparison.OrdinalIgnoreCase)

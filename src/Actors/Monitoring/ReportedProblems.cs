@@ -43,7 +43,7 @@ internal static class ReportedProblems
     public static IEnumerable<StatusMessages.ProblemRow> BuildRows(ClusterSnapshot snapshot) =>
         from report in snapshot.Reports.Values
         from problem in report.Problems ?? []
-        group (report.Node, problem.SinceUnixMs) by (problem.Kind, problem.IsBad, problem.Text) into same
+        group (report.Node, problem.Subject, problem.SinceUnixMs) by (problem.Kind, problem.IsBad, problem.Text) into same
         let nodes = same.Select(each => each.Node).Distinct().ToImmutableArray()
         select new StatusMessages.ProblemRow(
             same.Key.Kind,
@@ -52,6 +52,7 @@ internal static class ReportedProblems
             DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(same.Min(each => each.SinceUnixMs))))
         {
             Nodes = nodes,
+            Subject = same.First().Subject,
         };
 
     /// <summary>If a kind has too many problems, keeps the most severe and the newest, and counts the others in a last one.</summary>

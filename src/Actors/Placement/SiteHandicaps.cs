@@ -12,7 +12,7 @@ namespace HaActors.Actors.Placement;
 internal static class SiteHandicaps
 {
     /// <summary>
-    /// Adds a handicap to each node that serves fewer of a VIP's sites than a node that could own the VIP instead. For the owner, only
+    /// Adds a handicap to each node if another possible owner serves all the sites that it serves, and more. For the owner, only
     /// settled losses count. Any other node is avoided immediately, which moves nothing.
     /// </summary>
     /// <param name="settled">See <see cref="SiteLosses.Settled"/>.</param>

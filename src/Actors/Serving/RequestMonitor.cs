@@ -8,16 +8,13 @@ using HaActors.Net.Traffic.Stats;
 namespace HaActors.Actors.Serving;
 
 /// <summary>
-/// Raises a problem while a large share of the requests to a frontend or backend fails on this node. A failure is a 5xx response that no
-/// rule asked for, or a connection that reached no server. One per process, so that it spans reloads. Only the admin actor uses it.
+/// Raises a problem while the requests to a backend fail on this node, or the connections of a frontend in mode tcp reach no server. One
+/// per process. Only the admin actor uses it.
 /// </summary>
 public sealed class RequestMonitor
 {
-    // The index of 5xx among the status classes.
-    private const int ServerErrors = 4;
-
-    private readonly Dictionary<string, RequestWindow> _frontends = [];
-    private readonly Dictionary<string, RequestWindow> _backends = [];
+    private Dictionary<string, RequestWindow> _frontends = [];
+    private Dictionary<string, VisitHistory> _backends = [];
 
     /// <summary>By frontend name.</summary>
     public ImmutableDictionary<string, SuccessTrend> Trends => _frontends.ToImmutableDictionary(each => each.Key, each => each.Value.Trend);
@@ -27,65 +24,63 @@ public sealed class RequestMonitor
     /// </param>
     public void Update(ServiceSettings settings, DataPlaneCounters counters, Func<string, bool> isEmpty, NodeProblems problems)
     {
-        Update(
-            _backends,
-            from backend in settings.Backends
-            where (backend.NeedsServers || backend.Http.Folder is not null) && !isEmpty(backend.Name)
-            join read in counters.Backends on backend.Name equals read.Backend
-            select (backend.Name, Count(read)));
-        Update(
-            _frontends,
-            from frontend in settings.Frontends
-            where !isEmpty(frontend.Backend)
-            join read in counters.Frontends on frontend.Name equals read.Frontend
-            select (frontend.Name, Count(frontend, read)));
+        var map = ServiceMap.Of(settings);
+        _backends = (from backend in settings.Backends
+                     where backend.NeedsServers || backend.Http.Folder is not null || map.LoginsOf(backend.Name).Any()
+                     where !isEmpty(backend.Name) && !map.LoginsOf(backend.Name).Any(isEmpty)
+                     join read in counters.Backends on backend.Name equals read.Backend
+                     select (backend.Name, AddReading(read))).ToDictionary();
+        _frontends = (from frontend in settings.Frontends
+                      where !isEmpty(frontend.Backend)
+                      join read in counters.Frontends on frontend.Name equals read.Frontend
+                      select (frontend.Name, AddReading(frontend, read))).ToDictionary();
 
-        var failing = _backends.Where(each => each.Value.IsFailing).ToDictionary(each => $"backend {each.Key}", each => each.Value);
-        // Without a default backend, a frontend fails every request for an unknown host or path by design.
+        var failing = _backends.Where(each => each.Value.Verdict == VisitVerdict.Failing)
+            .ToDictionary(each => $"backend {each.Key}", each => DescribeShare(each.Value.FailedPercent, Describe(map, each.Key)));
+        // Without a default backend, a frontend refuses every unknown name by design.
         foreach (var frontend in settings.Frontends.Where(frontend => _backends.ContainsKey(frontend.Backend)))
         {
-            if (_frontends.GetValueOrDefault(frontend.Name) is { IsFailing: true } window
-                && !frontend.ServedBackends().Any(backend => isEmpty(backend) || failing.ContainsKey($"backend {backend}")))
-            {
-                failing[$"frontend {frontend.Name}"] = window;
-            }
+            if (_frontends.GetValueOrDefault(frontend.Name) is { IsFailing: true } window && !frontend.ServedBackends().Any(isEmpty))
+                failing[$"frontend {frontend.Name}"] = DescribeShare(window.FailedPercent, $"frontend {frontend.Name}");
         }
 
-        problems.Clear(ServiceProblems.FailedRequests, subject => !failing.ContainsKey(subject));
-        foreach (var (subject, window) in failing)
-        {
-            var title = subject.Split(' ') is ["backend", var backend] ? Describe(ServiceMap.Of(settings), backend) : subject;
-            var text = $"{window.FailedPercent}% of the recent requests to {title} failed. See haactors lb errors.";
-            problems.Raise(ServiceProblems.FailedRequests, subject, text, ProblemSeverity.Bad);
-        }
+        var doubtful = _backends.Where(each => each.Value.Verdict == VisitVerdict.Doubtful).ToDictionary(
+            each => $"backend {each.Key}",
+            each => $"the servers of {Describe(map, each.Key)} failed all recent requests. See haactors lb errors.");
+        problems.Replace(ServiceProblems.FailedRequests, failing, ProblemSeverity.Bad);
+        problems.Replace(ServiceProblems.OnlyErrors, doubtful, ProblemSeverity.Warning);
+    }
+
+    /// <summary>Discards the history of backends whose past requests no longer say anything about the next ones.</summary>
+    public void Forget(IEnumerable<string> backends)
+    {
+        foreach (var backend in backends)
+            _backends.Remove(backend);
     }
 
     /// <summary>Names a backend in a sentence.</summary>
     internal static string Describe(ServiceMap map, string backend) =>
         map.SiteOf(backend) is null ? $"backend {backend}" : map.TitleOf(backend);
 
-    private static void Update(Dictionary<string, RequestWindow> windows, IEnumerable<(string Name, RequestCounts Counts)> readings)
-    {
-        var gone = windows.Keys.ToHashSet();
-        foreach (var (name, counts) in readings)
-        {
-            if (gone.Remove(name))
-                windows[name].Add(counts);
-            else
-                windows[name] = new RequestWindow(counts);
-        }
+    private static string DescribeShare(long percent, string title) =>
+        $"{percent}% of the recent requests to {title} failed. See haactors lb errors.";
 
-        foreach (var name in gone)
-            windows.Remove(name);
+    private VisitHistory AddReading(BackendCounters read)
+    {
+        var history = _backends.GetValueOrDefault(read.Backend) ?? new VisitHistory(read.Exchanges);
+        history.Add(read.Exchanges);
+        return history;
     }
 
-    private static RequestCounts Count(BackendCounters read) =>
-        new(read.Exchanges.Requests, CountSuccesses(read.Exchanges.Answers), read.Exchanges.Answers[ServerErrors] - read.Exchanges.Denied);
-
-    // Rules and malformed requests can cause any status, so subtracting all of them gives a lower bound.
-    private static RequestCounts Count(FrontendSettings frontend, FrontendCounters read) => frontend.Http is null
-        ? new(read.Total, read.Total - read.Refused, read.Refused)
-        : new(read.Requests, CountSuccesses(read.Answers), read.Answers[ServerErrors] - read.Intercepted - read.Denied - read.BadRequests);
-
-    private static long CountSuccesses(ImmutableArray<long> byClass) => byClass[0] + byClass[1] + byClass[2];
+    private RequestWindow AddReading(FrontendSettings frontend, FrontendCounters read)
+    {
+        // URLs that have never worked are left out, so that a scanner does not change the trend.
+        var successes = read.Answers[0] + read.Answers[1] + read.Answers[2];
+        RequestCounts counts = frontend.Http is null
+            ? new(read.Total, read.Total - read.Refused, read.Refused)
+            : new(successes + read.Regressions, successes, 0);
+        var window = _frontends.GetValueOrDefault(frontend.Name) ?? new RequestWindow(counts);
+        window.Add(counts);
+        return window;
+    }
 }

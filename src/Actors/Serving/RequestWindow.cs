@@ -5,7 +5,7 @@ namespace HaActors.Actors.Serving;
 /// <summary>Counts of requests, or of connections in mode tcp. A request that the client got wrong is in neither subset.</summary>
 internal readonly record struct RequestCounts(long Total, long Succeeded, long Failed);
 
-/// <summary>The recent requests of one frontend or backend, from cumulative counters that are read once a second.</summary>
+/// <summary>The recent requests of one frontend, from cumulative counters that are read once a second.</summary>
 internal sealed class RequestWindow(RequestCounts first)
 {
     // The window is as short as these minimums allow, so it reacts within seconds under load and still works on a quiet site.
@@ -36,7 +36,7 @@ internal sealed class RequestWindow(RequestCounts first)
 
     public void Add(RequestCounts reading)
     {
-        // The counters start again if a reload has recreated their frontend or backend.
+        // The counters start again if a reload has recreated their frontend.
         if (reading.Total < _readings[^1].Total)
             _readings.Clear();
         if (_readings.Count > MaxReadings)

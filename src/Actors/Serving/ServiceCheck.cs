@@ -83,11 +83,13 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
     {
         var backends = report.EmptyBackends
             ?? settings.Backends.Select(backend => backend.Name).Where(name => snapshot.Health.AreAllServersDown(report.Node, name));
+        var locked = backends.SelectMany(_map.GuardedBy).Distinct()
+            .Select(name => ForBackend(new(FaultKind.Login, report.Node, $"has no login service for {_map.TitleOf(name)}", []), name));
         return backends.Select(name => ForBackend(
             _map.FindBackend(name)?.Http.Folder is null
                 ? new(FaultKind.Servers, report.Node, $"has no usable server in {_map.TitleOf(name)}", [])
                 : new(FaultKind.Folder, report.Node, $"cannot read the folder of {_map.TitleOf(name)}", []),
-            name));
+            name)).Concat(locked);
     }
 
     private ServiceFault? Interpret(string node, StatusMessages.ReportedProblem problem, CertificateFaults certificates)

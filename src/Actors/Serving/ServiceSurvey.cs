@@ -66,13 +66,15 @@ internal sealed class ServiceSurvey
         var servers = (_own.GetValueOrDefault(backend)?.Servers ?? [])
             .Select(server => new ServerView(server.Server, server.Address, server.State, server.Condition, server.Since));
         var site = _map.SiteOf(backend);
+        List<string> dependents = site is null ? [.. _map.GuardedBy(backend)] : [backend];
         return new BackendView(backend, _map.TitleOf(backend), [.. servers])
         {
             Site = site?.Name ?? "",
+            Guards = [.. _map.GuardedBy(backend)],
             SharesServers = _map.SharesServers(backend),
             FailsOpen = _own.GetValueOrDefault(backend) is { Failed: false } own
                 && (own.UsesSlowServers || _map.FindBackend(backend)!.Balancing.FailOpen),
-            ServesClients = site is not null && !EntryNodesOf(backend).Any(node => Fails(node, backend)),
+            ServesClients = dependents.Count > 0 && !dependents.SelectMany(EntryNodesOf).Any(node => Fails(node, backend)),
         };
     }
 

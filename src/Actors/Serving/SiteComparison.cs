@@ -42,15 +42,14 @@ internal sealed class SiteComparison
         .All(backend => _failed.Contains((node, backend)));
 
     /// <summary>
-    /// Returns the sites that a VIP would gain by moving from one node to another. Returns none unless they outnumber the sites that it
-    /// might lose.
+    /// Returns the sites that a VIP would gain by moving from one node to another. Returns none if it would lose any site or path,
+    /// because the number of sites says nothing about their importance.
     /// </summary>
     /// <param name="counts">Given a backend that has failed on the first node, whether that failure is certain.</param>
     public List<string> FindGain(VipSettings vip, string from, string to, Func<string, bool> counts)
     {
         var gained = SitesOf(FailedBackends(from, vip).Where(backend => counts(backend) && Serves(to, backend)));
-        var lost = SitesOf(FailedBackends(to, vip).Where(backend => !_failed.Contains((from, backend))));
-        return gained.Count > lost.Count ? gained : [];
+        return FailedBackends(to, vip).All(backend => _failed.Contains((from, backend))) ? gained : [];
     }
 
     private IEnumerable<string> FailedBackends(string node, VipSettings vip) =>
@@ -59,7 +58,10 @@ internal sealed class SiteComparison
     private List<string> SitesOf(IEnumerable<string> backends) => [.. backends.Select(backend => _map.SiteOf(backend)!.Name).Distinct()];
 
     // A node that has not checked the backend yet, or does not have it, reports no fault either.
-    private bool Serves(string node, string backend) => !_failed.Contains((node, backend)) && (_map.FindBackend(backend)!.NeedsServers
+    private bool Serves(string node, string backend) =>
+        !_failed.Contains((node, backend)) && _map.LoginsOf(backend).Append(backend).All(each => IsUsable(node, each));
+
+    private bool IsUsable(string node, string backend) => _map.FindBackend(backend) is { NeedsServers: true }
         ? _snapshot.Health.HasUsableServer(node, backend)
-        : _snapshot.Health.HasReport(node, backend));
+        : _snapshot.Health.HasReport(node, backend);
 }

@@ -45,6 +45,8 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigObject written,
         {
             var named = _backends[route.Path.Backend] with { Site = site.Settings.Name, Title = site.Settings.Name + route.Path.Prefix };
             _backends[route.Path.Backend] = WebDefaults.Apply(named, frontend, hasServerTimeout);
+            if (_backends.GetValueOrDefault(route.Settings.Login?.Backend ?? "") is { Servers: [var server, ..] } service)
+                _backends[service.Name] = service with { Title = $"login {server.Address}" };
             if (identities.Count > 0)
                 ChangeRoute(route.Path.Backend, settings => settings with { IdentityHeaders = [.. identities] });
             if (route.Parent is not null)

@@ -75,6 +75,14 @@ public sealed class NodeProblems(TimeProvider time)
             Changed?.Invoke();
     }
 
+    /// <summary>Raises these problems, given as texts by subject, and clears the others of their kind.</summary>
+    public void Replace(string kind, IReadOnlyDictionary<string, string> texts, ProblemSeverity severity)
+    {
+        Clear(kind, subject => !texts.ContainsKey(subject));
+        foreach (var (subject, text) in texts)
+            Raise(kind, subject, text, severity);
+    }
+
     /// <summary>Clears a problem. Does nothing if it is not raised.</summary>
     public void Clear(string kind, string subject)
     {

@@ -13,11 +13,15 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
     /// </summary>
     public static readonly FailureKind Other = new("", "", "", 0, default, false);
 
+    /// <summary>True if the request ended at the login service of the site that <see cref="Backend"/> belongs to.</summary>
+    public bool IsLogin { get; init; }
+
     /// <summary>Returns a stable keyword for scripts and an explanation for operators.</summary>
     public (string Cause, string Reason) Explain() => Outcome switch
     {
         _ when this == Other => ("other", "Too many different errors occurred within a second. The access log lists each of them."),
         _ when IsDenied => ("denied", "A rule or limit rejected the request."),
+        _ when IsLogin => ("login-service", $"The login service failed. {(this with { IsLogin = false, Server = "-" }).Explain().Reason}"),
         SessionOutcome.NoServer when Backend.Length == 0 =>
             ("no-backend", "No rule selected a backend, and the frontend has no default backend."),
         SessionOutcome.NoServer => ("no-server", "The backend has no usable server: all are down, drained or in maintenance."),

@@ -11,11 +11,14 @@ internal static class TableLayout
 {
     private const string Gap = "  ";
 
+    // Longer words, such as paths and URLs, are broken before a column is dropped.
+    private const int MaxUnbrokenLength = 16;
+
     public static string Fit(TextTable table, Screen screen, DateTimeOffset now)
     {
         List<string[]> columns =
             [.. table.Head.Select(
-                (name, i) => (string[])[name, .. table.Rows.Select(row => IsTimeColumn(name) ? FormatAge(row[i], now) : row[i])])];
+                (name, i) => (string[])[name, .. table.Rows.Select(row => FormatCell(name, row[i], now))])];
         if (TotalWidth(columns, NaturalWidth) > screen.Width)
             columns.RemoveAll(column => column.Length > 1 && column.Skip(1).All(cell => cell is "-" or "" or "0" or "0.0" or "no"));
         var omitted = new Stack<string>();
@@ -26,7 +29,7 @@ internal static class TableLayout
         }
 
         var text = Render(columns, FitColumnWidths(columns, screen.Width), screen);
-        return omitted.Count == 0 ? text : $"{text}\nOmitted columns: {string.Join(", ", omitted)}. Use -o json to see them.";
+        return omitted.Count == 0 ? text : $"{text}\nOmitted columns: {string.Join(", ", omitted)}. Use -o wide to see them.";
     }
 
     /// <summary>Formats a timestamp as an age in its largest unit. Other text is returned unchanged.</summary>
@@ -42,26 +45,32 @@ internal static class TableLayout
             : $"{(int)age.TotalDays} days";
     }
 
-    private static bool IsTimeColumn(string column) => column.EndsWith("since", StringComparison.OrdinalIgnoreCase);
+    private static string FormatCell(string column, string text, DateTimeOffset now) => column switch
+    {
+        "since" or "downSince" or "last" => FormatAge(text, now),
+        "ends" or "until" or "time" when DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var time) =>
+            time.UtcDateTime.ToString(time.UtcDateTime.Date == now.UtcDateTime.Date ? "HH:mm:ss'Z'" : "u", CultureInfo.InvariantCulture),
+        _ => text,
+    };
 
     private static int TotalWidth(List<string[]> columns, Func<string[], int> width) =>
         columns.Sum(width) + (Gap.Length * (columns.Count - 1));
 
     private static int NaturalWidth(string[] column) => column.Max(cell => cell.Length);
 
-    /// <summary>
-    /// Returns the narrowest possible width of a column. That is the length of its longest word, because lines break only between words.
-    /// </summary>
-    private static int MinWidth(string[] column) => column.Max(cell => cell.Split(' ').Max(word => word.Length));
+    private static int MinWidth(string[] column) => Math.Min(WordWidth(column), MaxUnbrokenLength);
+
+    private static int WordWidth(string[] column) => column.Max(cell => cell.Split(' ').Max(word => word.Length));
 
     /// <summary>Shrinks the widest columns until the table fits.</summary>
     private static int[] FitColumnWidths(List<string[]> columns, int width)
     {
         var widths = columns.Select(NaturalWidth).ToArray();
+        int[] minWidths = [.. columns.Select<string[], int>(TotalWidth(columns, WordWidth) <= width ? WordWidth : MinWidth)];
         for (var excess = TotalWidth(columns, NaturalWidth) - width; excess > 0; excess--)
         {
             var widest = Enumerable.Range(0, widths.Length)
-                .Where(i => widths[i] > MinWidth(columns[i]))
+                .Where(i => widths[i] > minWidths[i])
                 .DefaultIfEmpty(-1)
                 .MaxBy(i => i < 0 ? 0 : widths[i]);
             if (widest < 0)
@@ -97,7 +106,7 @@ internal static class TableLayout
     private static List<string> Wrap(string text, int width)
     {
         var lines = new List<string> { "" };
-        foreach (var word in text.Split(' '))
+        foreach (var word in text.Split(' ').SelectMany(word => word.Chunk(Math.Max(width, 1)), (_, part) => new string(part)))
         {
             if (lines[^1].Length == 0)
                 lines[^1] = word;

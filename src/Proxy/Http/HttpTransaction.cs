@@ -582,6 +582,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         {
             Accounting.Record.Id = context.Id;
             Accounting.User = context.User;
+            Accounting.Route = context.Backend ?? (LoopBackend?)context.Rules.Backend;
         }
 
         Request.Release();

@@ -1,5 +1,6 @@
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Failures;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Top;
 
@@ -9,11 +10,13 @@ namespace HaActors.Proxy.Http;
 /// Objects that all sessions of a loop share, such as parsed heads and log text. Sharing is possible because each object is needed for only
 /// one message at a time. Used by one thread.
 /// </summary>
-internal sealed class HttpWorkspace(EventLoop loop)
+internal sealed class HttpWorkspace(EventLoop loop, UrlHistory urls)
 {
     public ResponseHead Response { get; } = new();
 
     public DateHeaderCache Date { get; } = new();
+
+    public UrlHistory Urls => urls;
 
     public TopRecorder Top { get; } = new();
 

@@ -23,6 +23,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     private HttpRecord _record;
     private RequestExcerpt _excerpt;
     private TopKey _path;
+    private int _url;
+    private bool _isHomePage;
     private bool _isOpen;
     private byte _versionCounter;
     private long _headAt;
@@ -43,6 +45,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     /// <summary>The name that a basic-auth rule has verified, or null.</summary>
     public byte[]? User { private get; set; }
 
+    /// <summary>The backend that the request was for, even if a limit or a login service ended it. Null if none was selected.</summary>
+    public LoopBackend? Route { private get; set; }
+
     /// <summary>The phase in which the request failed.</summary>
     public SessionPhase FailedPhase { get; private set; }
 
@@ -58,6 +63,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _excerpt.Set(head.RequestLine(bytes));
         head.TryGetValue(bytes, "host"u8, out var host);
         _path.SetPath(host, head.Path(bytes));
+        _url = UrlHistory.Hash(session.IsTls, host, head.RequestLine(bytes));
+        _isHomePage = head.Method is RequestMethod.Get or RequestMethod.Head && head.Path(bytes) is [(byte)'/']
+            && head.Query(bytes).IsEmpty;
         if (!session.Frontend.IsLogging)
             return;
         _logText = Loop.Messages.LogTexts.Rent();
@@ -126,7 +134,11 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         if (FailureRecorder.IsFailure(backendStatus, backendOutcome))
             RecordFailure(backendStatus, backendOutcome, isDenied);
         if (_headAt >= 0)
+        {
             RecordPathAndClient(outcome, isDenied);
+            CountVisit(outcome);
+        }
+
         if (exchange.Backend is { } backend)
         {
             backend.Counters.Add(ExchangeCounter.Responses + statusClass, 1);
@@ -160,6 +172,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     public void Discard()
     {
         _isOpen = false;
+        Route = null;
         if (_logText is not null)
             Loop.Messages.LogTexts.Return(_logText);
         _logText = null;
@@ -169,6 +182,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     {
         (_isOpen, LimitDecision) = (true, default);
         User = null;
+        Route = null;
         _replacedStatus = 0;
         _headAt = _responseAt = -1;
         FailedPhase = SessionPhase.Data;
@@ -183,15 +197,57 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         exchange.Reset();
     }
 
-    private void RecordFailure(int status, SessionOutcome outcome, bool isDenied) => Loop.Frontends.Failures.Record(
-        session.Frontend.DescribeFailure(exchange, Math.Max(status, 0), outcome, isDenied),
-        _record.Id.GetOrCreate(),
-        _headAt >= 0 ? _excerpt : default);
+    private void RecordFailure(int status, SessionOutcome outcome, bool isDenied)
+    {
+        var kind = session.Frontend.DescribeFailure(exchange, Math.Max(status, 0), outcome, isDenied);
+        if (Route is { Settings.Site: not null } route && route.Name != kind.Backend)
+            kind = kind with { Backend = route.Name, Server = "", IsLogin = exchange.Backend is not null };
+        Loop.Frontends.Failures.Record(kind, _record.Id.GetOrCreate(), _headAt >= 0 ? _excerpt : default);
+    }
+
+    /// <summary>Whether the client got a 5xx response that no rule asked for, or a response that the server did not complete.</summary>
+    private bool HasFailed(SessionOutcome outcome) => _record.Status switch
+    {
+        >= 500 => !_record.IsLocal && outcome != SessionOutcome.BadRequest,
+        101 => false,
+        _ => outcome is SessionOutcome.ServerReset or SessionOutcome.ServerTimeout or SessionOutcome.BadResponse
+            or SessionOutcome.ServerDown or SessionOutcome.InternalError,
+    };
+
+    /// <summary>Counts the request once, with the result that the client saw.</summary>
+    private void CountVisit(SessionOutcome outcome)
+    {
+        var urls = Loop.Messages.Urls;
+        var isSuccess = _record.Status is >= 100 and < 400;
+        if (isSuccess)
+            urls.OnSuccess(_url);
+        else if (!LimitDecision.Blocks && urls.HasWorked(_url))
+            session.Frontend.Counters.Add(FrontendCounter.Regressions, 1);
+
+        // A frontend's own login rule runs before a backend is selected.
+        if ((Route ?? (exchange.Backend is null ? null : session.Frontend.Backend)) is not { } route)
+            return;
+
+        route.Counters.Add(ExchangeCounter.Visits, 1);
+        if (HasFailed(outcome))
+        {
+            route.Counters.Add(ExchangeCounter.FailedVisits, 1);
+            if (!isSuccess && (urls.OnFailure(_url, route.Name) || _isHomePage || IsIndependentOfUrl(outcome)))
+                route.Counters.Add(ExchangeCounter.OutageVisits, 1);
+        }
+        else if (isSuccess)
+        {
+            route.Counters.Add(_replacedStatus >= 500 ? ExchangeCounter.StaleVisits : ExchangeCounter.GoodVisits, 1);
+        }
+    }
+
+    private static bool IsIndependentOfUrl(SessionOutcome outcome) => outcome is SessionOutcome.NoServer or SessionOutcome.ConnectFailed
+        or SessionOutcome.ConnectTimeout or SessionOutcome.ServerHandshakeFailed or SessionOutcome.QueueTimeout;
 
     private void RecordPathAndClient(SessionOutcome outcome, bool isDenied)
     {
         var isRejected = isDenied || _record.Status is >= 400 and < 500;
-        var isError = !isRejected && FailureRecorder.IsFailure(_record.Status, outcome);
+        var isError = !isRejected && HasFailed(outcome);
         // The time of the response body is left out, because it depends on the client.
         var respondedAt = _responseAt >= 0 ? _responseAt : Loop.Now;
         var latency = _record.IsLocal ? 0 : respondedAt - _headAt;

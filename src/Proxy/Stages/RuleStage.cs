@@ -1,6 +1,7 @@
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
@@ -82,6 +83,8 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
 
     private StageResult Perform(CompiledRule rule, RequestContext request, scoped in MessageView view) => rule.Action switch
     {
+        HttpAction.ForwardAuth when request.Client.Trace is not null && rule.LoginBackend is LoopBackend { ServerCount: 0 } =>
+            request.Fail(503, "the login service has no usable server", SessionOutcome.NoServer),
         HttpAction.BasicAuth or HttpAction.ForwardAuth when request.Client.Trace is not null => StageResult.Continue,
         HttpAction.BasicAuth basic => passwords.Authenticate(request, view, basic.Users, challenge: rule.Response),
         HttpAction.ForwardAuth => ForwardAuth.Send(request, rule),

@@ -3,6 +3,7 @@ using HaActors.Actors.Events;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
+using HaActors.Net.Status;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Events;
@@ -12,20 +13,17 @@ public sealed class CertificateTests : VirtualTimeTest
     private static readonly DateTime Today = DateTime.UnixEpoch;
 
     [Fact]
-    public void Expiring_certificate_is_reported_at_startup_and_daily()
+    public void Expiring_certificate_is_a_warning()
     {
         var tls = new TlsBindSettings([ExpiringIn("good.pem", 15), ExpiringIn("soon.pem", 13)], [], TlsVersion.Tls12, null, false);
         var settings = Samples.Settings("h1", []) with { Frontends = [Samples.Frontend with { Tls = tls }] };
-        Start(
-            CertificateActor.Props(
-                settings, null, Services.Problems, Services.Time, Timings with { CertificateInterval = TimeSpan.FromMilliseconds(20) }));
+        Start(CertificateActor.Props(settings, null, Services.Problems, Services.Time));
 
-        for (var day = 0; day < 3; day++)
-        {
-            var warned = Expect<EventMessages.WarningRaised>();
-            Assert.Equal("www", warned.Subject);
-            Assert.Equal($"the certificate soon.pem expires on {Today.AddDays(13):yyyy-MM-dd HH:mm} UTC; renew it and reload", warned.Text);
-        }
+        var warned = Expect<EventMessages.WarningRaised>();
+        Assert.Equal("www", warned.Subject);
+        Assert.Equal($"the certificate soon.pem expires on {Today.AddDays(13):yyyy-MM-dd HH:mm} UTC; renew it and reload", warned.Text);
+        var problem = Assert.Single(Services.Problems.Current);
+        Assert.Equal(("certificate-expiring", ProblemSeverity.Warning, warned.Text), (problem.Kind, problem.Severity, problem.Text));
     }
 
     [Fact]
@@ -33,7 +31,7 @@ public sealed class CertificateTests : VirtualTimeTest
     {
         var loaded =
             new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", Today.AddDays(-1), "renew it and restart the node");
-        Start(CertificateActor.Props(Samples.Settings("h1", []), loaded, Services.Problems, Services.Time, Timings));
+        Start(CertificateActor.Props(Samples.Settings("h1", []), loaded, Services.Problems, Services.Time));
 
         var warned = Expect<EventMessages.WarningRaised>();
         Assert.Equal("h1", warned.Subject);
@@ -55,7 +53,7 @@ public sealed class CertificateTests : VirtualTimeTest
             ],
         };
 
-        Start(CertificateActor.Props(settings, null, Services.Problems, Services.Time, Timings))
+        Start(CertificateActor.Props(settings, null, Services.Problems, Services.Time))
             .Tell(AdminMessages.GetCertificates.Instance);
 
         Assert.Equal(
@@ -77,13 +75,13 @@ public sealed class CertificateTests : VirtualTimeTest
                 Samples.Settings("h1", []) with { Frontends = [Samples.Frontend with { Tls = tls }] },
                 null,
                 Services.Problems,
-                Services.Time,
-                Timings))
+                Services.Time))
             .Tell(AdminMessages.GetCertificates.Instance);
 
         Assert.Equal(
             new AdminMessages.CertificateRow("www", "ha.frontends.www.tls.certificates", "good.pem", "2035-01-02T03:04:05.000Z")
             {
+                Names = "good.pem",
                 Warns = "2034-12-19T03:04:05.000Z",
             },
             Assert.Single(Expect<AdminMessages.CertificateTable>().Rows));
@@ -104,16 +102,16 @@ public sealed class CertificateTests : VirtualTimeTest
     public void Expired_certificate_is_reported_as_a_problem_until_it_is_replaced()
     {
         var expiring = new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", Today.AddMilliseconds(300), "");
-        var actor = Start(CertificateActor.Props(Samples.Settings("h1", []), expiring, Services.Problems, Services.Time, Timings));
-        Assert.Empty(Services.Problems.Current);
-        Until(() => !Services.Problems.Current.IsEmpty);
-        Assert.StartsWith("the certificate node.pem expired at ", Services.Problems.Current[0].Text);
+        var actor = Start(CertificateActor.Props(Samples.Settings("h1", []), expiring, Services.Problems, Services.Time));
+        Assert.DoesNotContain(Services.Problems.Current, problem => problem.Kind == "certificate");
+        Until(() => Services.Problems.Current is [{ Kind: "certificate" }]);
+        Assert.StartsWith("the certificate node.pem expired on ", Services.Problems.Current[0].Text);
         Assert.True(Services.Problems.Current[0].Since.UtcDateTime >= expiring.Time);
 
         Sys.Stop(actor);
         Start(
             CertificateActor.Props(
-                Samples.Settings("h1", []), expiring with { Time = Today.AddDays(1) }, Services.Problems, Services.Time, Timings));
+                Samples.Settings("h1", []), expiring with { Time = Today.AddDays(15) }, Services.Problems, Services.Time));
         Until(() => Services.Problems.Current.IsEmpty);
     }
 

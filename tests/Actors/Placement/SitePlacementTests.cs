@@ -20,13 +20,13 @@ public sealed class SitePlacementTests : VirtualTimeTest
     [Theory]
     [InlineData("abc", "", "h2")]
     [InlineData("a", "", "h2")]
-    [InlineData("ab", "c", "h2")]
+    [InlineData("ab", "c", "h1")]
     [InlineData("ab", "a", "h2")]
     [InlineData("a", "a", "h1")]
     [InlineData("abc", "abc", "h1")]
     [InlineData("a", "b", "h1")]
     [InlineData("a", "bc", "h1")]
-    public void Vip_moves_only_to_a_node_that_serves_more_sites(string first, string second, string owner) =>
+    public void Vip_moves_only_if_it_gains_a_site_and_loses_none(string first, string second, string owner) =>
         Assert.Equal(owner, OwnerAfter(Healthy.Failing("h1", first).Failing("h2", second)));
 
     [Fact]

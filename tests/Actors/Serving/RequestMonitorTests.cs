@@ -10,7 +10,7 @@ public sealed class RequestMonitorTests
 {
     private readonly NodeProblems _problems = new(new ManualClock());
     private readonly RequestMonitor _monitor = new();
-    private readonly long[] _answers = new long[6];
+    private ExchangeCounters _counts = new();
     private long _refused;
 
     public RequestMonitorTests() => Run(30, ok: 100);
@@ -30,13 +30,40 @@ public sealed class RequestMonitorTests
 
     [Theory]
     [InlineData(2, 100)]
-    [InlineData(20, 0)]
+    [InlineData(3, 1)]
+    [InlineData(361, 0)]
     public void Problem_ends_when_requests_succeed_or_stop(int seconds, int ok)
     {
         Run(5, failed: 100);
         Run(seconds, ok);
 
         Assert.Empty(_problems.Current);
+    }
+
+    [Theory]
+    [InlineData(6)]
+    [InlineData(300)]
+    public void Quiet_site_is_judged_by_its_last_requests(int interval)
+    {
+        for (var request = 0; request < 10; request++)
+        {
+            Run(1, failed: 1);
+            Run(interval);
+        }
+
+        Assert.Equal("failed-requests", Assert.Single(_problems.Current).Kind);
+    }
+
+    [Theory]
+    [InlineData(20, 0, 0, "")]
+    [InlineData(60, 1, 0, "")]
+    [InlineData(60, 0, 1, "")]
+    [InlineData(60, 0, 0, "only-errors")]
+    public void Scanner_causes_at_most_a_warning(int seconds, int ok, int rejected, string kinds)
+    {
+        Run(seconds, ok, rejected, scanned: 1000);
+
+        Assert.Equal(kinds, string.Join(' ', _problems.Current.Select(problem => problem.Kind)));
     }
 
     [Fact]
@@ -71,14 +98,18 @@ public sealed class RequestMonitorTests
         Assert.Equal(expected, window.Trend);
     }
 
-    private void Run(int seconds, int ok = 0, int rejected = 0, int failed = 0, bool isEmpty = false)
+    private void Run(int seconds, int ok = 0, int rejected = 0, int failed = 0, bool isEmpty = false, int scanned = 0)
     {
         for (var second = 0; second < seconds; second++)
         {
-            _answers[1] += ok;
-            _answers[3] += rejected;
-            _answers[4] += failed;
-            var backend = new BackendCounters("app", 0) { Exchanges = new() { Requests = _answers.Sum(), Answers = [.. _answers] } };
+            _counts = new()
+            {
+                Visits = _counts.Visits + ok + rejected + failed + scanned,
+                GoodVisits = _counts.GoodVisits + ok,
+                FailedVisits = _counts.FailedVisits + failed + scanned,
+                OutageVisits = _counts.OutageVisits + failed,
+            };
+            var backend = new BackendCounters("app", 0) { Exchanges = _counts };
             _monitor.Update(Samples.Settings("h1", []), new([new("www", 0, _refused, _refused, 0, 0)], [backend]), _ => isEmpty, _problems);
         }
     }

@@ -29,6 +29,15 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
     }
 
     [Fact]
+    public void Site_is_down_without_its_login_service()
+    {
+        var http = new HttpPoolSettings { Route = new(RouteTarget.Servers) { Login = new("b", "/", []) } };
+        var backends = SampleSites.Settings.Backends.Select(backend => backend.Name == "a" ? backend with { Http = http } : backend);
+
+        Assert.Equal(SiteState.Down, Survey(Healthy.Failing("h2", "b"), SampleSites.Settings with { Backends = [.. backends] }).State);
+    }
+
+    [Fact]
     public void Every_node_counts_without_a_vip() =>
         Assert.Equal(SiteState.Partial, Survey(Healthy.Failing("h1", "a"), SampleSites.Settings with { Vips = [] }).State);
 

@@ -7,7 +7,15 @@ namespace HaActors.Actors.Traffic.Stats;
 /// <summary>Builds and reads counter arrays indexed by <see cref="TrafficCount"/>.</summary>
 public static class TrafficCounts
 {
+    /// <summary>
+    /// The entry of a backend's report that counts its clients' requests. No server can have this name, so release 0.4 ignores it.
+    /// </summary>
+    public const string VisitsEntry = "(visits)";
+
     public static readonly ImmutableArray<long> None = [];
+
+    /// <summary>The counts of <see cref="VisitsEntry"/>. All failures count as 5xx.</summary>
+    public static ImmutableArray<long> FromVisits(ExchangeCounters read) => [0, 0, read.Visits, 0, 0, 0, 0, read.FailedVisits];
 
     public static ImmutableArray<long> From(FrontendCounters read) => TrimTrailingZeros(
     [

@@ -54,6 +54,8 @@ internal sealed class TrafficEntries
         TrafficMessages.BackendTraffic backend, BackendCounters? whole, Dictionary<string, ServerCounters> used)
     {
         var entries = backend.Servers.Select(server => EntryOf(server, used.GetValueOrDefault(server.Server)));
+        if (whole is { Exchanges.Visits: > 0 })
+            entries = entries.Prepend(new(TrafficCounts.VisitsEntry, 0, 0) { Counts = TrafficCounts.FromVisits(whole.Exchanges) });
         return whole is null ? [.. entries] : [.. entries, EntryOf(whole, used.Values)];
     }
 

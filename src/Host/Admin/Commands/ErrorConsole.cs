@@ -36,13 +36,14 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
             };
         });
 
-    private static IEnumerable<SummaryRow> Summarize(IEnumerable<FailureGroup> groups) =>
+    private IEnumerable<SummaryRow> Summarize(IEnumerable<FailureGroup> groups) =>
         from nodes in groups.GroupBy(each => each.Key)
         let key = nodes.Key
         let count = nodes.Sum(each => each.Count)
         let last = FormatTime(nodes.Max(each => each.Latest[0].UnixMs))
         orderby count descending
-        select new SummaryRow(count, last, key.Frontend, key.Backend, key.Server, StatusOf(key), key.Cause, nodes.First().Reason);
+        select new SummaryRow(
+            count, last, key.Frontend, key.Backend, key.Server, StatusOf(key), key.Cause, nodes.First().Reason, TargetOf(key));
 
     private IEnumerable<RequestRow> GetLatestRequests(IEnumerable<FailureGroup> groups) =>
         from each in groups
@@ -51,15 +52,19 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
         orderby request.UnixMs descending
         select new RequestRow(
             FormatTime(request.UnixMs), each.Node, request.Id, showsPaths ? request.Request : "",
-            key.Frontend, key.Backend, key.Server, StatusOf(key), each.Reason);
+            key.Frontend, key.Backend, key.Server, StatusOf(key), each.Reason, key.Cause, TargetOf(key));
+
+    private string TargetOf(FailureKey key) => key.Backend.Length == 0 ? key.Frontend : console.Names.TitleOf(key.Backend);
 
     private static int? StatusOf(FailureKey key) => key.Status == 0 ? null : key.Status;
 
     private static string FormatTime(long unixMs) => DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(unixMs));
 
-    private sealed record SummaryRow(
-        long Count, string Last, string Frontend, string Backend, string Server, int? Status, string Cause, string Reason);
+    /// <param name="Target">The site and path, or else the backend or the frontend.</param>
+    internal sealed record SummaryRow(
+        long Count, string Last, string Frontend, string Backend, string Server, int? Status, string Cause, string Reason, string Target);
 
-    private sealed record RequestRow(
-        string Time, string Node, string Id, string Request, string Frontend, string Backend, string Server, int? Status, string Reason);
+    internal sealed record RequestRow(
+        string Time, string Node, string Id, string Request, string Frontend, string Backend, string Server, int? Status, string Reason,
+        string Cause, string Target);
 }

@@ -430,7 +430,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     {
         "table" => ExecuteAsync(() => command(RowFormat.Table)),
         "json" => ExecuteAsync(() => command(RowFormat.Json)),
-        _ => FailureTask($"-o {output}: must be table or json"),
+        _ => FailureTask($"-o {output}: must be table, wide or json"),
     };
 
     /// <summary>Runs a command and converts any exception to a failed result.</summary>

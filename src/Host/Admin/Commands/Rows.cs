@@ -39,7 +39,7 @@ internal static class Rows
     {
         RowFormat.Json => new(true, ToJson(rows)),
         RowFormat.Html => new(true, ToHtml(ToCells(rows, names))),
-        _ => ToResult(ToCells(rows, names)),
+        _ => ToBriefResult(typeof(T), ToCells(rows, names)),
     };
 
     public static CommandResult ToResult(TextTable table) => new(true, AlignColumns(table)) { Table = table };
@@ -55,6 +55,9 @@ internal static class Rows
 
     /// <summary>Formats the rows as aligned columns with a header line.</summary>
     public static string ToTable<T>(IReadOnlyCollection<T> rows) => AlignColumns(ToCells(rows, null));
+
+    private static CommandResult ToBriefResult(Type rowType, TextTable table) =>
+        ToResult(table) with { Table = BriefColumns.Select(rowType, table) };
 
     private static TextTable ToCells<T>(IReadOnlyCollection<T> rows, ServiceMap? names)
     {

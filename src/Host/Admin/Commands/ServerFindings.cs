@@ -27,7 +27,7 @@ internal sealed class ServerFindings
         _explained =
         [
             .. _down.Select(each => each.Backend).Where(backend => backend.IsEmpty).Select(backend => backend.Name),
-            .. service.Faults.Where(fault => fault.Kind == FaultKind.Folder).Select(fault => fault.Backend),
+            .. service.Faults.Where(fault => fault.Kind is FaultKind.Folder or FaultKind.Login).Select(fault => fault.Backend),
             .. service.Sites.SelectMany(site => site.Backends).Where(backend => !backend.Servers.IsEmpty).Select(backend => backend.Name),
         ];
     }
@@ -42,10 +42,17 @@ internal sealed class ServerFindings
         .Concat(FindWithdrawn(ServerCondition.Maintenance, "in maintenance"));
 
     /// <summary>Omits the paths of a site that is listed itself.</summary>
-    private static string ListNames(IEnumerable<BackendView> backends)
+    private string ListNames(IEnumerable<BackendView> backends)
     {
         var all = backends.Select(backend => backend.Title).ToHashSet();
-        return NameList.Format(backends.Select(backend => all.Contains(backend.Site) ? backend.Site : backend.Title), MaxNames);
+        return NameList.Format(backends.Select(NameOf), MaxNames);
+
+        string NameOf(BackendView backend)
+        {
+            if (backend is { Site: "", Guards.IsEmpty: false })
+                return $"login of {ListNames(_service.Backends.IntersectBy(backend.Guards, each => each.Name))}";
+            return all.Contains(backend.Site) ? backend.Site : backend.Title;
+        }
     }
 
     private static StatusLevel LevelOf(BackendView backend) =>
@@ -61,7 +68,7 @@ internal sealed class ServerFindings
         };
     }
 
-    private static Finding Describe(List<Member> down)
+    private Finding Describe(List<Member> down)
     {
         var backends = down.Select(each => each.Backend).DistinctBy(backend => backend.Name).ToList();
         (string Text, List<BackendView> Backends)[] effects =
@@ -108,7 +115,7 @@ internal sealed class ServerFindings
         return from fault in _service.Faults
                where fault.Kind == FaultKind.Servers && fault.Node != _service.Node
                let backend = backends.GetValueOrDefault(fault.Backend)
-               where backend is { Site.Length: > 0, IsEmpty: false, Servers.IsEmpty: false }
+               where backend is { IsEmpty: false, Servers.IsEmpty: false } and ({ Site.Length: > 0 } or { Guards.IsEmpty: false })
                group backend by fault.Node into node
                let level = node.All(backend => backend.ServesClients) ? StatusLevel.Warning : StatusLevel.Bad
                let text = $"{node.Key} has no usable server for {ListNames(node)}. See haactors health show."

@@ -13,7 +13,7 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="Servers">Usable and configured server addresses, as in <c>1/2</c>. Empty if the site needs no server.</param>
 /// <param name="Rate">Requests in the last second, on all nodes.</param>
 /// <param name="Requests">Requests since the nodes started.</param>
-/// <param name="Errors">Requests that got a 5xx response or that the proxy could not complete.</param>
+/// <param name="Errors">Requests that failed for the client. A failure that a retry or the cache has hidden does not count.</param>
 /// <param name="Certificate">The state in <c>certificate show</c>; "unmatched" if no certificate has the name; empty without TLS.</param>
 /// <param name="Expires">The certificate's expiry time, in UTC, ISO 8601 with milliseconds.</param>
 /// <param name="Aliases">Separated by spaces.</param>
@@ -68,8 +68,8 @@ internal static class SiteTable
                 Format(view.State),
                 addresses.Count == 0 ? "" : $"{usable}/{addresses.Count}",
                 nodes.Sum(node => node.Rate),
-                nodes.Sum(node => node.Requests),
-                nodes.Sum(CountFailures),
+                nodes.Sum(node => node.ClientRequests),
+                nodes.Sum(node => node.Errors),
                 certificate?.State ?? (site.UsesTls ? "unmatched" : ""),
                 certificate?.Ends ?? "",
                 string.Join(' ', site.Hosts.Skip(1)),
@@ -80,10 +80,6 @@ internal static class SiteTable
             };
         }
     }
-
-    /// <summary>Counts a connect error or an invalid response once, although it also causes a 5xx response in mode http.</summary>
-    public static long CountFailures(AdminMessages.TrafficRow row) =>
-        Math.Max(row.Answers5xx, row.ConnectErrors + row.BadAnswers) + row.BadRequests;
 
     /// <summary>Completes a snapshot with this node's certificates, which another actor keeps.</summary>
     public static StatusMessages.ServiceReport AddCertificates(

@@ -49,7 +49,7 @@ internal static class StatusSummary
         return
         [
             .. CountSites(service.Sites, isConfirmed: problems.All(problem => problem.Kind != NodeProblems.UnconfirmedOwner))
-                .Concat(CheckVips(vips, problems, hasSeveralSites: service.Sites.Length > 1))
+                .Concat(CheckVips(vips, problems, hasSites: !service.Sites.IsEmpty))
                 .Concat(problems.Where(problem => !causes.Explains(problem)).Select(ToFinding).DistinctBy(finding => finding.Text))
                 .Concat(nodes.Select(CheckNode).OfType<Finding>())
                 .Concat(causes.Find()).Concat(CheckFrontends(WithoutStaleStates(traffic, nodes)))
@@ -108,16 +108,17 @@ internal static class StatusSummary
     };
 
     private static IEnumerable<Finding> CheckVips(
-        IReadOnlyCollection<AdminMessages.VipRow> vips, IReadOnlyCollection<StatusMessages.ProblemRow> problems, bool hasSeveralSites)
+        IReadOnlyCollection<AdminMessages.VipRow> vips, IReadOnlyCollection<StatusMessages.ProblemRow> problems, bool hasSites)
     {
-        if (vips.Count == 0)
+        // One failing site does not keep an address from serving the others, and the count of the sites already shows it.
+        var affecting = problems.Where(problem => !problem.Vips.IsEmpty).ToList();
+        var isPartial = affecting.Count > 0 && affecting.TrueForAll(problem => problem.IsPartial) && vips.All(vip => vip.Owner.Length > 0);
+        if (vips.Count == 0 || (hasSites && isPartial))
             yield break;
         var faults = problems.SelectMany(problem => problem.Vips, (problem, vip) => (Vip: vip, Level: LevelOf(problem)))
             .Concat(vips.Where(vip => vip.Owner.Length == 0).Select(vip => (Vip: vip.Name, Level: StatusLevel.Bad))).ToList();
         var unserved = vips.Select(vip => vip.Name).Intersect(faults.Select(fault => fault.Vip)).ToArray();
-        // One site without servers does not keep an address from serving the other sites.
-        var served = hasSeveralSites && problems.Any(problem => problem.EmptyBackend.Length > 0) ? "fully served" : "served";
-        var text = $"{vips.Count - unserved.Length} of {FormatCount(vips.Count, "address", "addresses")} {served}";
+        var text = $"{vips.Count - unserved.Length} of {FormatCount(vips.Count, "address", "addresses")} served";
         yield return new Finding(
             faults.Select(fault => fault.Level).DefaultIfEmpty(StatusLevel.Good).Max(), "vip", text, "", string.Join(' ', unserved));
     }

@@ -7,7 +7,8 @@ namespace HaActors.Host.Admin.Management;
 /// <param name="Switches">All spellings, with their dashes.</param>
 internal sealed record Argument(string Name, string Description, params string[] Switches)
 {
-    public static readonly Argument Output = new("output", "Output format: table or json.", "-o", "-O") { Values = ["table", "json"] };
+    public static readonly Argument Output =
+        new("output", "Output format: table, wide or json.", "-o", "-O") { Values = ["table", "wide", "json"] };
 
     public bool IsRequired { get; init; }
 

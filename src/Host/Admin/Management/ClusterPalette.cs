@@ -53,7 +53,7 @@ internal static class ClusterPalette
         _ when cluster.IsTerminated => new CommandResult(false, RejoiningException.Unavailable) { IsTransient = true },
         "table" => new CommandResult(true, MemberRow.ToTable(MemberRow.Read(cluster.State))),
         "json" => new CommandResult(true, MemberRow.ToJson(MemberRow.Read(cluster.State))),
-        _ => new CommandResult(false, $"-o {output}: must be table or json"),
+        _ => new CommandResult(false, $"-o {output}: must be table, wide or json"),
     };
 
     private static CommandResult Join(Cluster cluster, Address address, ClusterPort? port)

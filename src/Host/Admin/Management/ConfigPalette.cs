@@ -166,6 +166,6 @@ internal static class ConfigPalette
     {
         "table" => RowFormat.Table,
         "json" => RowFormat.Json,
-        _ => throw new RevisionException($"-o {run.Output}: must be table or json"),
+        _ => throw new RevisionException($"-o {run.Output}: must be table, wide or json"),
     };
 }

@@ -18,7 +18,7 @@ internal sealed record JsonResult(bool Ok, string Message, IReadOnlyList<string>
         if (run.Output == "table")
             return await command.Handler(run);
         if (run.Output != "json")
-            return new CommandResult(false, $"-o {run.Output}: must be table or json");
+            return new CommandResult(false, $"-o {run.Output}: must be table, wide or json");
 
         // Replace progress messages with empty lines. pbm does not print empty lines, but receiving them keeps it from timing out while it
         // waits for the first response.

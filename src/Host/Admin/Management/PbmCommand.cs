@@ -32,7 +32,13 @@ internal sealed record PbmCommand(
             argument => switches.FirstOrDefault(given => argument.Switches.Contains(given.Switch)).Value is { Length: > 0 } value
                 ? value
                 : argument.Values.FirstOrDefault(""));
-        return await InvokeAsync(new Invocation(node, values, progress, disconnected));
+        var isWide = values.GetValueOrDefault(Argument.Output.Name) == "wide";
+        if (isWide)
+            values[Argument.Output.Name] = "table";
+        var result = await InvokeAsync(new Invocation(node, values, progress, disconnected));
+
+        // Without the cells, pbm prints the text, which has all columns.
+        return isWide ? result with { Table = null } : result;
     }
 
     /// <summary>Calls the handler and converts an exception to a failed result.</summary>

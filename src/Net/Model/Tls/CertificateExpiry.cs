@@ -64,9 +64,10 @@ public sealed record CertificateExpiry(string Key, string Subject, string ChainF
     }
 
     /// <summary>A warning if the certificate has expired or expires soon; otherwise null.</summary>
-    public string? GetWarning(DateTime now) => now < WarnsFrom
-        ? null
-        : string.Create(
-            CultureInfo.InvariantCulture,
-            $"the certificate {ChainFile} {(Time < now ? "expired on" : "expires on")} {Time:yyyy-MM-dd HH:mm} UTC; {Renewal}");
+    public string? GetWarning(DateTime now) => now < WarnsFrom ? null : Describe(ChainFile, now);
+
+    /// <param name="title">Follows the words "the certificate".</param>
+    public string Describe(string title, DateTime now) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"the certificate {title} {(Time <= now ? "expired on" : "expires on")} {Time:yyyy-MM-dd HH:mm} UTC; {Renewal}");
 }

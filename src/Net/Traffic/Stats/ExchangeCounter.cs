@@ -39,7 +39,14 @@ internal static class ExchangeCounter
     public const int Latency = Samples + 1;
     public const int LatencyBuckets = 16;
     public const int LatencyTotal = Latency + LatencyBuckets;
-    public const int Count = LatencyTotal + 1;
+
+    /// <summary>Backend only. See <see cref="ExchangeCounters.Visits"/> and the counters after it.</summary>
+    public const int Visits = LatencyTotal + 1;
+    public const int GoodVisits = Visits + 1;
+    public const int StaleVisits = Visits + 2;
+    public const int FailedVisits = Visits + 3;
+    public const int OutageVisits = Visits + 4;
+    public const int Count = Visits + 5;
 
     public const int TimesCount = 4;
 

@@ -43,6 +43,26 @@ public sealed record ExchangeCounters
     [Counter(CounterKind.Total, Cell = ExchangeCounter.NoServer)]
     public long NoServer { get; init; }
 
+    /// <summary>Clients' requests for a backend. Each counts once, whichever limit, login service, cache or servers it met.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.Visits)]
+    public long Visits { get; init; }
+
+    /// <summary>Visits with a complete response below 400, except <see cref="StaleVisits"/>.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.GoodVisits)]
+    public long GoodVisits { get; init; }
+
+    /// <summary>Visits that got a cached response because the servers failed.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.StaleVisits)]
+    public long StaleVisits { get; init; }
+
+    /// <summary>Visits with a 5xx response that no rule asked for, or with a response that the server did not complete.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.FailedVisits)]
+    public long FailedVisits { get; init; }
+
+    /// <summary>The failed visits that neither a scanner nor one broken URL explains.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.OutageVisits)]
+    public long OutageVisits { get; init; }
+
     /// <summary>The time since the last session or request, or null if there was none.</summary>
     public TimeSpan? SinceLast { get; init; }
 

@@ -69,6 +69,10 @@ public sealed record FrontendCounters(
     [Counter(CounterKind.Total, Cell = FrontendCounter.Denied)]
     public long Denied { get; init; }
 
+    /// <summary>Mode http: requests that did not get a status below 400, although their URL has had one.</summary>
+    [Counter(CounterKind.Total, Cell = FrontendCounter.Regressions)]
+    public long Regressions { get; init; }
+
     /// <summary>Mode http: invalid requests.</summary>
     [Counter(CounterKind.Total, Cell = FrontendCounter.BadRequests)]
     public long BadRequests { get; init; }
@@ -124,7 +128,8 @@ internal static class FrontendCounter
     /// <summary>The first of six counters, indexed by <see cref="ExchangeCounter.StatusClassOf"/>.</summary>
     public const int Responses = 8;
     public const int BadRequests = Responses + ExchangeCounter.StatusClasses;
-    public const int FullPauses = BadRequests + 1;
+    public const int Regressions = BadRequests + 1;
+    public const int FullPauses = Regressions + 1;
 
     /// <summary>Clients that timed out while sending a request body.</summary>
     public const int BodyTimeouts = FullPauses + 1;

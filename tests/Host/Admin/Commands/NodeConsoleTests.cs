@@ -39,7 +39,7 @@ public sealed class NodeConsoleTests : IDisposable
     public async Task Unknown_output_format_is_rejected()
     {
         var result = await Console().ShowAsync("vip", "yaml");
-        Assert.Equal(new CommandResult(false, "-o yaml: must be table or json"), result);
+        Assert.Equal(new CommandResult(false, "-o yaml: must be table, wide or json"), result);
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class NodeConsoleTests : IDisposable
     {
         Assert.Contains("192.0.2.1:1111", (await Console().ShowSessionsAsync("", "", "", "table")).Text);
         Assert.Contains("\"server\":\"s1\"", (await Console().ShowSessionsAsync("", "app", "s1", "json")).Text);
-        Assert.Equal("-o xml: must be table or json", (await Console().ShowSessionsAsync("", "", "", "xml")).Text);
+        Assert.Equal("-o xml: must be table, wide or json", (await Console().ShowSessionsAsync("", "", "", "xml")).Text);
     }
 
     [Theory]
@@ -125,7 +125,7 @@ public sealed class NodeConsoleTests : IDisposable
             new CommandResult(false, "backend mail has no stick table"), await Console().ShowStickTableAsync("mail", "", "", "table"));
         Assert.Equal(
             new CommandResult(false, "-key and -server require -backend"), await Console().ShowStickTableAsync("", "x", "", "table"));
-        Assert.Equal("-o xml: must be table or json", (await Console().ShowStickTableAsync("", "", "", "xml")).Text);
+        Assert.Equal("-o xml: must be table, wide or json", (await Console().ShowStickTableAsync("", "", "", "xml")).Text);
     }
 
     private sealed class Guardian : ReceiveActor

@@ -44,7 +44,7 @@ public sealed class SiteStatusTests
         var findings = StatusSummary.CollectFindings([Web], [], Outage, [], [NoServer("site-shop_test"), NoServer("site-blog_test_api")]);
 
         Assert.Equal(
-            ["1 of 3 sites served", "a:80 down (shop.test, blog.test/api unavailable; blog.test degraded)", "0 of 1 address fully served"],
+            ["1 of 3 sites served", "a:80 down (shop.test, blog.test/api unavailable; blog.test degraded)"],
             findings.Select(finding => finding.Text));
         Assert.All(findings, finding => Assert.Equal(StatusLevel.Bad, finding.Level));
     }
@@ -110,13 +110,13 @@ public sealed class SiteStatusTests
     [Fact]
     public void Site_row_sums_its_backends_over_all_nodes()
     {
-        var traffic = new AdminMessages.TrafficRow("backend", "site-blog_test", "", "h1", "", 0, 2, 0, 0, 0, 0, 0) { Requests = 10 };
+        var traffic = new AdminMessages.TrafficRow("backend", "site-blog_test", "", "h1", "", 0, 2, 0, 0, 0, 0, 0) { ClientRequests = 10 };
 
         var rows = SiteTable.Build(
             Settings.Sites,
             Outage,
             [
-                traffic, traffic with { Node = "h2" }, traffic with { Backend = "site-blog_test_api", Answers5xx = 3 },
+                traffic, traffic with { Node = "h2" }, traffic with { Backend = "site-blog_test_api", Errors = 3, ConnectErrors = 17 },
                 traffic with { Type = "server" },
             ],
             Certificates("blog.test", new("", "", "", "2030-01-01")));
@@ -190,5 +190,6 @@ public sealed class SiteStatusTests
         {
             Vips = ["web"],
             EmptyBackend = backend,
+            IsPartial = true,
         };
 }

@@ -46,7 +46,7 @@ public sealed class PalettesTests : IDisposable
     {
         var response = await RunAsync("node", "show", "-o", "yaml");
         Assert.False(response.Ok);
-        Assert.Equal("-o yaml: must be table or json", response.Text);
+        Assert.Equal("-o yaml: must be table, wide or json", response.Text);
     }
 
     [Theory]

@@ -50,7 +50,7 @@ public sealed class PbmClusterTests
     }
 
     [Theory]
-    [InlineData("show", "-o", "xml", "table or json")]
+    [InlineData("show", "-o", "xml", "table, wide or json")]
     [InlineData("leave", "-a", "nonsense", "'nonsense'")]
     [InlineData("down", "-a", "akka.tcp://pbm-test@127.0.0.1:1", "the members are: akka.tcp://pbm-test@127.0.0.1:")]
     public async Task Cluster_command_with_an_invalid_argument_fails_with_a_hint(

@@ -1,3 +1,5 @@
+using System.Text.Json;
+using HaActors.Host.Admin.Commands;
 using HaActors.Pbm.Terminal;
 using HaActors.PbmProtocol;
 
@@ -35,8 +37,39 @@ public sealed class PbmTerminalTests
     public void Table_that_is_too_wide_lists_the_columns_that_were_omitted()
     {
         var text = Fit(40);
-        Assert.EndsWith("Omitted columns: since, cause. Use -o json to see them.", text);
+        Assert.EndsWith("Omitted columns: since, cause. Use -o wide to see them.", text);
         Assert.All(text.Split('\n').SkipLast(1), line => Assert.InRange(line.Length, 1, 40));
+    }
+
+    [Fact]
+    public void Long_word_is_broken_before_a_column_is_dropped()
+    {
+        var text = TableLayout.Fit(new(["file", "error"], [[new string('x', 200), "refused"]]), new Screen(80, 24, false), Now);
+
+        Assert.Contains("refused", text);
+        Assert.Equal(200, text.Count('x'));
+        Assert.All(text.Split('\n'), line => Assert.InRange(line.Length, 1, 80));
+    }
+
+    [Fact]
+    public void Brief_columns_exist() => Assert.All(BriefColumns.ByRow, table => Assert.Empty(table.Value.Replace("?", "").Split(' ')
+        .Except(table.Key.GetProperties().Select(property => JsonNamingPolicy.CamelCase.ConvertName(property.Name)))));
+
+    [Fact]
+    public void Terminal_gets_the_cause_of_an_error_and_a_pipe_gets_all_columns()
+    {
+        ErrorConsole.SummaryRow row =
+            new(7, "2026-01-02T03:04:00.000Z", "sites-https", "b", "10.0.0.21:8080", 500, "server-status", "Why.", "shop.example.com");
+
+        var result = Rows.ToResult([row], RowFormat.Table);
+
+        Assert.Equal(
+            """
+            count  last  target            server          status  cause
+            7      5 s   shop.example.com  10.0.0.21:8080  500     server-status
+            """,
+            TableLayout.Fit(result.Table!, new Screen(80, 24, false), Now));
+        Assert.Contains("Why.", result.Text);
     }
 
     [Theory]

@@ -24,6 +24,7 @@ internal static class NodeMetrics
         var service = await node.GetServiceWithCertificatesAsync();
         StatusMetrics.AddMetrics(text, StatusSummary.CollectFindings(vips.Rows, nodes, service, traffic, problems), problems);
         StatusMetrics.AddMetrics(text, service);
+        StatusMetrics.AddMetrics(text, service.Sites, traffic);
         text.AddGauge(
             "haactors_build_info",
             "Always 1. The labels identify the running program.",

@@ -24,6 +24,18 @@ internal static class StatusMetrics
                 labels.Distinct().Select(each => new Sample(1, ("kind", each.Kind), ("level", each.Level), ("node", each.Node))));
     }
 
+    public static void AddMetrics(PrometheusText text, IEnumerable<SiteView> sites, IEnumerable<AdminMessages.TrafficRow> traffic)
+    {
+        var rowsOf = traffic.Where(row => row.Type == "backend").ToLookup(row => row.Backend);
+        text.AddCounter("haactors_site_requests_total", "Requests of the site's clients.", Sum(row => row.ClientRequests))
+            .AddCounter("haactors_site_errors_total", "Requests to the site that failed for the client.", Sum(row => row.Errors));
+
+        IEnumerable<Sample> Sum(Func<AdminMessages.TrafficRow, long> count) =>
+            from site in sites
+            from node in site.Backends.SelectMany(backend => rowsOf[backend.Name]).GroupBy(row => row.Node)
+            select new Sample(node.Sum(count), ("site", site.Name), ("node", node.Key));
+    }
+
     public static void AddMetrics(PrometheusText text, StatusMessages.ServiceReport service) => text
         .AddGauge(
             "haactors_site_served",

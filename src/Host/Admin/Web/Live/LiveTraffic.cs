@@ -1,5 +1,4 @@
 using HaActors.Actors.Messages;
-using HaActors.Host.Admin.Commands;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Admin.Web.Live;
@@ -11,7 +10,7 @@ namespace HaActors.Host.Admin.Web.Live;
 /// <param name="Waiting">Sessions in the backend's queue.</param>
 /// <param name="LatencyMs">For a backend, the time from the request or connection to the server's response.</param>
 /// <param name="Total">Cumulative sessions or requests.</param>
-/// <param name="Failed">Cumulative 5xx responses, bad requests, failed server connections and aborted responses.</param>
+/// <param name="Failed">Cumulative <see cref="AdminMessages.TrafficRow.Errors"/>.</param>
 /// <param name="FailedLately">Failures within the period of the time series.</param>
 /// <param name="Counts">See <see cref="TrafficSeries.Counts"/>; separated by spaces.</param>
 /// <param name="Latencies">See <see cref="TrafficSeries.Latencies"/>; separated by spaces.</param>
@@ -33,6 +32,9 @@ internal sealed record LiveTraffic(
 {
     public string Key => $"{Type} {Name}";
 
+    /// <inheritdoc cref="TrafficSeries.HasRecentFailures"/>
+    public bool IsFailing { get; init; }
+
     /// <summary>Sums the rows per frontend, backend and site, in configuration order. Has no side effects.</summary>
     public static IEnumerable<LiveTraffic> FromRows(
         IEnumerable<AdminMessages.TrafficRow> rows,
@@ -50,7 +52,7 @@ internal sealed record LiveTraffic(
     {
         // Average the latency over the nodes, weighted by each node's rate. Nodes without traffic have no latency value and are skipped.
         var timed = nodes.Where(node => node.LatencyMs > 0).ToList();
-        var failed = nodes.Sum(SiteTable.CountFailures);
+        var failed = nodes.Sum(node => node.Errors);
         var line = lines.GetValueOrDefault($"{type} {name}", TrafficSeries.Empty);
         return new LiveTraffic(
             type,
@@ -60,11 +62,14 @@ internal sealed record LiveTraffic(
             nodes.Sum(node => node.Rate),
             nodes.Sum(node => node.Waiting),
             timed.Count == 0 ? 0 : timed.Sum(node => node.LatencyMs * (node.Rate + 1)) / timed.Sum(node => node.Rate + 1),
-            nodes.Sum(node => Math.Max(node.Total, node.Requests)),
+            nodes.Sum(node => node.ClientRequests > 0 || type == "site" ? node.ClientRequests : node.Total),
             failed,
             line.FailuresInWindow(failed),
             line.CountText,
             line.LatencyText,
-            line.Step * TrafficHistory.Interval.TotalSeconds);
+            line.Step * TrafficHistory.Interval.TotalSeconds)
+        {
+            IsFailing = line.HasRecentFailures(failed),
+        };
     }
 }

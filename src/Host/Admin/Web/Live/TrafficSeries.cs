@@ -55,6 +55,13 @@ internal sealed record TrafficSeries(ImmutableArray<long> Counts, ImmutableArray
     /// <summary>The number of failures since the start of the series.</summary>
     public long FailuresInWindow(long failed) => Failed.IsEmpty ? 0 : Math.Max(failed - Failed[0], 0);
 
+    /// <summary>Whether anything has failed in about the last two minutes.</summary>
+    public bool HasRecentFailures(long failed)
+    {
+        var points = (int)(TimeSpan.FromMinutes(2) / (Step * TrafficHistory.Interval));
+        return !Failed.IsEmpty && failed > Failed[Math.Max(0, Failed.Length - 1 - points)];
+    }
+
     /// <summary>
     /// Makes room in a full series by halving its resolution. If the series already covers an hour, drops the oldest point instead.
     /// </summary>

@@ -1,5 +1,6 @@
 // Builds the table rows, in the format of showRows, for the certificates that this node presents.
 import { html } from './html.js';
+import { backendTitle } from './names.js';
 
 const looks = { valid: 'up', expired: 'down', failing: 'down' };
 export const date = time => time ? `${time.slice(0, 16).replace('T', ' ')} UTC` : '–';
@@ -11,9 +12,9 @@ export const certificateHead = () =>
 export const certificateRows = tables => Object.entries(tables.certificates ?? {}).map(([key, row]) => ({
   key,
   problem: row.state !== 'valid',
-  text: `${row.subject} ${row.certificate} ${row.state}`,
+  text: `${row.names} ${row.subject} ${row.certificate} ${row.state}`,
   cells: [
-    html`${row.certificate} <small>${row.subject}</small>`,
+    html`<span title="${row.certificate}">${row.names}</span> <small>${backendTitle(tables, row.subject)}</small>`,
     { content: html`${certificateState(row.state)} <small>${row.error ?? ''}</small>` },
     { content: date(row.ends) },
     { content: date(row.renews) },

@@ -37,7 +37,8 @@ export function showKeys() {
 
 export function refreshDetails() {
   if (!shown || !contents[shown.kind]) return;
-  document.querySelector('#details-title').textContent = ['server', 'backend'].includes(shown.kind) ? titleOfKey(state.tables, shown.name) : shown.name;
+  document.querySelector('#details-title').textContent = ['server', 'backend', 'frontend', 'errors'].includes(shown.kind)
+    ? shown.name.split(' ').map(word => titleOfKey(state.tables, word)).join(' ') : shown.name;
   const parts = contents[shown.kind](shown.name, shown.more);
   showRows(body, parts.map((content, i) => ({ key: i, tag: 'div', cells: [{ tag: 'div', content }] })));
   tick(body);

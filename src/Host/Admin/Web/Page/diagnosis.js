@@ -1,13 +1,13 @@
 // The dialog contents that explain errors and routing.
 import { html } from './html.js';
-import { backendTitle, serverTitle } from './names.js';
+import { backendTitle, frontendTitle, serverTitle } from './names.js';
 import { table } from './orders.js';
 import { state } from './stream.js';
 import { since } from './time.js';
 
 function destination(row) {
   const server = state.tables.servers?.[`${row.backend}/${row.server}`];
-  return [row.frontend, backendTitle(state.tables, row.backend), server ? serverTitle(server) : row.server].filter(Boolean).join(' → ');
+  return [frontendTitle(row.frontend), backendTitle(state.tables, row.backend), server ? serverTitle(server) : row.server].filter(Boolean).join(' → ');
 }
 
 // Loads the failed requests of a site, frontend or backend. `name` has the form "site NAME".
@@ -41,5 +41,5 @@ export function frontendConfiguration(name, frontends) {
     .map(([kind, heading]) => [heading, frontends?.rows.filter(row => row.frontend === name && row.kind === kind) ?? []])
     .filter(([, rows]) => rows.length > 0);
   return html`<h3>Configuration</h3><p class="quiet">${frontends?.problem}</p><dl>${groups.map(([heading, rows]) =>
-    html`<dt>${heading}</dt><dd>${rows.map(row => html`<div><code>${row.text}</code></div>`)}</dd>`)}</dl>`;
+    html`<dt>${heading}</dt><dd>${rows.map(row => html`<div><code>${backendTitle(state.tables, row.text)}</code></div>`)}</dd>`)}</dl>`;
 }

@@ -80,7 +80,7 @@ function showVerdict(findings) {
 // Renders a finding. Clicking a finding about one object opens its details; clicking one about several objects toggles the filter that
 // shows only problems.
 function findingText({ kind, subjects = '', titles = '', text: words, since: time }) {
-  const text = html`${words}${since(time, ' for ')}`;
+  const text = html`${words}${time ? html` (${since(time)})` : ''}`;
   if (kind === 'address') subjects = titles;
   if (kind === 'sites') kind = 'site';
   if (!subjects) return text;

@@ -1,7 +1,10 @@
 // Replaces generated names with those that the operator wrote.
 const letters = text => text.replace(/[^a-z0-9]/gi, '').toLowerCase();
 
-export const backendTitle = (tables, backend) => tables.backends?.[backend]?.title ?? backend;
+const builtIn = new Map([['sites-unknown', 'unknown hosts'], ['sites-redirect', 'redirect to HTTPS']]);
+
+export const frontendTitle = name => name?.replace(/^sites-(https?)(?:-(\d+))?$/, (_, scheme, port) => `${scheme.toUpperCase()} sites${port ? `, port ${port}` : ''}`);
+export const backendTitle = (tables, backend) => tables.backends?.[backend]?.title ?? builtIn.get(backend) ?? frontendTitle(backend);
 
 export const serverTitle = server => letters(server.server) === letters(server.address ?? '') ? server.address : server.server;
 

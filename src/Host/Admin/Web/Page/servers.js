@@ -50,7 +50,7 @@ export const addressState = (row, servers) =>
 function addressRows(tables) {
   const hosts = hostsByBackend(tables);
   return [...serversByAddress(tables)]
-    .filter(([address, servers]) => tables.addresses?.[address] && servers.some(server => hosts.has(server.backend)))
+    .filter(([address, servers]) => tables.addresses?.[address] && servers.some(server => tables.backends?.[server.backend]))
     .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
     .map(([address, servers]) => {
       const row = tables.addresses[address];

@@ -1,5 +1,6 @@
 // Shows the traffic of sites, frontends and backends: the current values and the last hour.
 import { html, subject } from './html.js';
+import { frontendTitle } from './names.js';
 import { spoken } from './time.js';
 
 export function short(number = 0) {
@@ -35,7 +36,7 @@ function line(row, text, most) {
 
 const rates = row => line(row, row.counts, most => `${(most / row.pointSeconds).toFixed(most < 10 * row.pointSeconds ? 1 : 0)}/s`);
 const latencies = row => line(row, row.latencies, most => `${most} ms`);
-const failures = row => row.failedLately ? html`<span class="bad" title="${lately(row)}: 5xx responses, bad requests and failed server connections">${subject('errors', `${row.type} ${row.name}`, count(row.failedLately, 'error'))}</span>` : '';
+const failures = row => row.failedLately ? html`<span class="${row.isFailing ? 'bad' : 'quiet'}" title="${lately(row)}; red for two minutes after an error">${subject('errors', `${row.type} ${row.name}`, count(row.failedLately, 'error'))}</span>` : '';
 
 // Renders the hit rate of a backend or site, if it has a cache.
 export function hitRate(tables, key) {
@@ -63,9 +64,9 @@ export function frontendRows(tables) {
     return {
       key: row.name,
       problem: Boolean(row.closed),
-      text: row.name,
+      text: `${row.name} ${frontendTitle(row.name)}`,
       cells: [
-        subject('frontend', row.name),
+        subject('frontend', row.name, frontendTitle(row.name)),
         row.closed ? html`<span class="state ${everywhere ? 'down' : 'drain'}">${everywhere ? 'closed' : `closed on ${row.closed}`}</span>` : html`<span class="state up">open</span>`,
         { look: 'number', content: short(row.sessions) },
         ...trafficCells(row),

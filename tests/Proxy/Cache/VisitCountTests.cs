@@ -1,0 +1,56 @@
+using HaActors.Net.Traffic.Stats;
+using static HaActors.Proxy.Tests.Cache.CacheFixture;
+
+namespace HaActors.Proxy.Tests.Cache;
+
+/// <summary>Each request counts once, with the result that its client saw.</summary>
+public sealed class VisitCountTests
+{
+    [Theory]
+    [InlineData("/ /a", "/x /y /z /?id=' /x", 0)]
+    [InlineData("/ /a", "/a /a /x /a /a", 1)]
+    [InlineData("/a /b", "/a /b /a /b /a", 5)]
+    [InlineData("/a /b", "/ / / / /", 5)]
+    public void Scanner_and_one_broken_url_are_errors_but_no_outage(string working, string failing, int outages)
+    {
+        using var site = new CacheFixture();
+
+        foreach (var target in working.Split(' '))
+            site.Forward(Request(target), Response("Cache-Control: no-store"));
+        foreach (var target in failing.Split(' '))
+            site.Forward(Request(target), Response("", status: 500));
+
+        var counts = Read(site, requests: 7);
+        Assert.Equal((7, 2, 5, outages), (counts.Visits, counts.GoodVisits, counts.FailedVisits, counts.OutageVisits));
+    }
+
+    [Fact]
+    public void Only_a_url_that_has_worked_counts_against_a_change()
+    {
+        using var site = new CacheFixture();
+
+        foreach (var (target, status) in new[] { ("/a", 200), ("/a", 403), ("/x", 404), ("/y", 500) })
+            site.Forward(Request(target), Response("Cache-Control: no-store", status: status));
+
+        Read(site, requests: 4);
+        Assert.Equal(1, site.Proxy.Www.Regressions);
+    }
+
+    [Fact]
+    public void Failure_that_the_cache_hides_is_no_error()
+    {
+        using var site = new CacheFixture();
+        site.Forward(Request(), Response(Expired));
+        site.Listener.Close();
+
+        site.Get();
+
+        Assert.True(Read(site, requests: 2) is { Visits: 2, StaleVisits: 1, FailedVisits: 0 });
+    }
+
+    private static ExchangeCounters Read(CacheFixture site, int requests)
+    {
+        ProxyFixture.WaitUntil(() => site.Backend.Exchanges.Requests == requests, "the requests are counted");
+        return site.Backend.Exchanges;
+    }
+}
