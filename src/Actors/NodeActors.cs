@@ -1,5 +1,6 @@
 using HaActors.Actors.Acme;
 using HaActors.Actors.Admin;
+using HaActors.Actors.Alerts;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Commands;
 using HaActors.Actors.Common;
@@ -247,6 +248,10 @@ internal static class NodeActors
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec("tracks", Lifetime.Revision, _ => TrackActor.Props(services.Tracks));
+
+        yield return new ChildSpec("alerts", Lifetime.Node, settings => AlertActor.Props(Replication(settings), services.Alerts, active))
+            .Receives<ClusterSnapshot>()
+            .Receives<VipMessages.VipStateChanged>();
 
         var shutdown = new ShutdownServices(services.Moves, services.Handover, services.Wire, services.Problems, services.Time);
         yield return new ChildSpec("shutdown", Lifetime.Node, _ => ShutdownActor.Props(active, shutdown, timings))

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using HaActors.Actors.Acme;
 using HaActors.Actors.Admin;
+using HaActors.Actors.Alerts;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Gossip;
 using HaActors.Actors.Health;
@@ -129,6 +130,9 @@ public sealed record NodeServices(
 
     /// <summary>The process that runs the proxy. Null if <see cref="DataPlane"/> has none.</summary>
     public IProxyWorker? Worker { get; init; }
+
+    /// <summary>The alerts that the cluster has sent.</summary>
+    public AlertTable Alerts { get; } = new(Time);
 
     /// <summary>The active bans.</summary>
     public BanRegistry Bans { get; } = new();

@@ -98,6 +98,7 @@ internal static class ConfigSchema
 
     /// <summary>True if the key holds a secret although its name does not indicate one.</summary>
     public static bool IsSecret(string[] path) => path[^1] is "auth" or "viewers" or "body" or "agent-send"
+        || path is ["ha", "alerts", "smtp" or "webhook" or "ntfy" or "ping", ..]
         || Array.Exists(Entries, kind => kind.OnlyPublicKey is { } shown && path[^1] != shown && kind.DepthIn([.. path, ""]) > 0);
 
     /// <summary>True if the key is the name of a header that a site sets.</summary>

@@ -157,6 +157,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Placement = PlacementReader.Read(ha.GetSection("placement")),
             Tracks = TrackReader.Read(ha),
             Clients = NetworkListReader.Read(ha.GetSection("clients")),
+            Alerts = AlertReader.Read(ha.GetSection("alerts")),
             Replication = ReplicationReader.Read(ha.GetSection("replication")),
         };
         services = IdentityHeaders.CopyToBackends(new SiteBinder(services, withSites, interfaces, reading).Bind(sites));

@@ -154,24 +154,6 @@ public sealed class KeepalivedClusterConfigTests
         Assert.Empty(import.Warnings);
     }
 
-    [Fact]
-    public void Smtp_alert_calls_sendmail_concurrently_with_the_existing_notify_program()
-    {
-        var notify = Assert.Single(
-            ImportRun.Of(
-                keepalived: "global_defs {\n notification_email {\n root@example.org\n }\n}\n"
-                    + Instance("smtp_alert\n notify /usr/local/bin/changed"))
-                .AssertValid().Vips).Notify.Any;
-
-        Assert.Equal(["/bin/sh", "-c"], notify[..2].AsEnumerable());
-        Assert.Contains("To: root@example.org", notify[2]);
-        Assert.EndsWith(
-            "| /usr/sbin/sendmail -t & trap : INT; \"$@\"; status=$?; "
-                + "wait $! || { echo \"sendmail failed with status $?\"; exit 1; }; exit $status",
-            notify[2]);
-        Assert.Equal(["sh", "/usr/local/bin/changed"], notify[3..].AsEnumerable());
-    }
-
     [Theory]
     [InlineData("", "leastconn", 900)]
     [InlineData("lb_algo rr\nlb_kind TUN", "roundrobin", 900)]

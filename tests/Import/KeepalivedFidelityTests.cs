@@ -158,22 +158,6 @@ public sealed class KeepalivedFidelityTests
         Assert.Equal(isUncertain, warning.Contains("Add a track", StringComparison.Ordinal));
     }
 
-    [Theory]
-    [InlineData("", "", true)]
-    [InlineData("smtp_alert off", "", true)]
-    [InlineData("", "smtp_alert off", false)]
-    public void Notify_program_of_a_real_server_runs_in_addition_to_its_mail(string service, string server, bool sendsMail)
-    {
-        var import = ImportRun.Of("global_defs { notification_email { root@example.org } }\n"
-            + $"virtual_server 10.0.10.9 80 {{\n{service}\nreal_server 10.0.10.4 80 {{\n{server}\n"
-            + "notify_down /bin/true\nTCP_CHECK { }\n}\n}");
-
-        import.AssertValid();
-        var command = import.Text.Split("notify-down")[1];
-        Assert.Contains("\"/bin/true\"", command);
-        Assert.Equal(sendsMail, command.Contains("sendmail", StringComparison.Ordinal));
-    }
-
     [Fact]
     public void Second_vrrp_instance_with_the_same_name_does_not_overwrite_the_first()
     {

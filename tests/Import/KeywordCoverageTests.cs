@@ -83,7 +83,6 @@ public sealed partial class KeywordCoverageTests
             "ssl", "check", "check-ssl", "check-send-proxy", "agent-check", "enabled", "no-backup", "no-send-proxy", "no-send-proxy-v2",
             "no-send-proxy-v2-ssl", "no-send-proxy-v2-ssl-cn",
         ],
-        ["real_server"] = ["smtp_alert"],
         ["top"] = ["global_defs", "vrrp_sync_group 7"],
         ["global_defs"] = ["router_id 7", "vmac_prefix 7"],
 

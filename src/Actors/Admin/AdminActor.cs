@@ -193,6 +193,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         [
             .. _conflicts.FindProblems(seen),
             .. OwnerProblems.Find(seen),
+            .. StoppedMembers.Find(seen),
             .. ClockSkew.Find(seen),
             .. IntentProblems.Find(_settings, _snapshot.Intent),
             .. NetworkProblems.Find(seen, _status.Membership.TimeOutside),

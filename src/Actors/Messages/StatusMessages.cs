@@ -111,6 +111,9 @@ public static class StatusMessages
         /// <summary>True if the owner accepts the clients of <see cref="Vips"/>, but fails some backends or certificates.</summary>
         public bool IsPartial { get; init; }
 
+        /// <summary>True while it is part of planned work, and needs no operator.</summary>
+        public bool IsExpected { get; init; }
+
         /// <summary>See <see cref="Problem.Subject"/>.</summary>
         public string Subject { get; init; } = "";
     }

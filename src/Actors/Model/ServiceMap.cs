@@ -2,7 +2,6 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Model.Http;
 using HaActors.Net.Model.Vips;
 
 namespace HaActors.Actors.Model;

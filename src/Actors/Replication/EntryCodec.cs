@@ -51,6 +51,7 @@ internal static class EntryCodec<TEntry>
     RespectNullableAnnotations = true,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     MaxDepth = 8)]
+[JsonSerializable(typeof(AlertEntry))]
 [JsonSerializable(typeof(Ban))]
 [JsonSerializable(typeof(ConnectionBucket))]
 [JsonSerializable(typeof(FailureGroup))]

@@ -183,6 +183,7 @@ internal static partial class NodeCommand
                 IsUpgraded = takeover is not null,
             };
             state.Attach(services.HealthStates);
+            state.Attach(services.Alerts);
             var parts = new NodeParts(reloader, services, proxy, forwarding, bans, tracks, state, names);
             if (inherited is not null)
                 parts.Restore(inherited);

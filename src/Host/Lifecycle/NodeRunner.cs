@@ -2,6 +2,7 @@ using HaActors.Actors;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Admin;
+using HaActors.Host.Admin.Alerts;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Common;
@@ -111,6 +112,7 @@ internal sealed partial class NodeRunner(
         if (Settings.AllowsUnauthenticatedPeers)
             LogConfigWarning(_logger, ConfigWarnings.FormatNoAuthWarning(Settings));
         _systemd.NotifyReady();
+        _ = new AlertService(() => _incarnation!.Managed.Console, services).RunAsync(signals.StopRequested);
         _ = Rollouts.RunAsync(signals.StopRequested);
         _ = MemberMonitor.RunAsync(reloader.Members, () => Rollouts.Network.Members, services, signals.StopRequested);
         _ = new NodeAddressMonitor(Settings.Services, Interfaces.ReadLocal, OnAddressLost, _logger).RunAsync(signals.StopRequested);

@@ -53,6 +53,7 @@ internal sealed class ReleaseChanges(ConfigResult read)
         new(
             read.Overlay?.Files.Select(file => file.Original) ?? [],
             "a reload sends a changed file to all nodes, and a renewed certificate needs no command or deploy hook"),
+        new(Vips(vip => vip.Requires.IsEmpty && _services.Sites.Length > 1), "it moves for its sites only if it loses none"),
     ];
 
     private IEnumerable<string> Paths(Func<SitePath, bool> isAffected) =>

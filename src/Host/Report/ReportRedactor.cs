@@ -76,7 +76,7 @@ internal sealed partial class ReportRedactor
     }
 
     // Every item of "arguments", and every item of a command line but the program.
-    [GeneratedRegex(@"\.(?:arguments\[|(?:notify[\w-]*|query|claim|dns-program)\[(?!0\]))")]
+    [GeneratedRegex(@"\.(?:arguments\[|(?:notify[\w-]*|query|claim|dns-program|program)\[(?!0\]))")]
     private static partial Regex ProgramArgumentPattern();
 
     [GeneratedRegex(@"\.(?:health|uri)\z")]

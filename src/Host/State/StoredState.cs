@@ -1,4 +1,5 @@
 using System.Text.Json;
+using HaActors.Actors.Alerts;
 using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
@@ -15,9 +16,9 @@ namespace HaActors.Host.State;
 internal sealed partial class StoredState(string? folder, NodeProblems problems, ILogger logger) : IDisposable
 {
     private const string IntentFile = "intent.json", BanFile = "bans", DiscoveryFile = "discovery.json", TemplateFile = "templates";
-    private const string MemberFile = "members.json", PrimaryFile = "primaries.json";
+    private const string MemberFile = "members.json", PrimaryFile = "primaries.json", AlertFile = "alerts.json";
 
-    public static readonly string[] FileNames = [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile];
+    public static readonly string[] FileNames = [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile];
 
     // Combines the frequent changes of discovery and name resolution into one write.
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
@@ -31,6 +32,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     public static IEnumerable<string> FindUnreadableFiles(string? folder, string cluster) => folder is null ? [] : new[]
     {
         TryDecode(Path.Combine(folder, IntentFile), new IntentFormat(cluster)),
+        TryDecode(Path.Combine(folder, AlertFile), new AlertFormat()),
         TryDecode(Path.Combine(folder, BanFile), new BanFormat()),
         TryDecode(Path.Combine(folder, DiscoveryFile), new DiscoveryFormat()),
         TryDecode(Path.Combine(folder, TemplateFile), new TemplateFormat()),
@@ -92,6 +94,16 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         foreach (var stale in file.Load() ?? [])
             health.Restore(stale);
         health.StalePrimariesChanged += CreateDelayedSave(file, () => [.. health.StalePrimaries]);
+    }
+
+    public void Attach(AlertTable alerts)
+    {
+        if (Open(AlertFile, new AlertFormat()) is not { } file)
+            return;
+
+        alerts.Merge(file.Load() ?? []);
+        var save = CreateDelayedSave(file, () => [.. alerts.Read().Values]);
+        alerts.Changed += _ => save();
     }
 
     /// <summary>Includes a store that has its own files in <see cref="Flush"/>.</summary>

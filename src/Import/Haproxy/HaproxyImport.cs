@@ -37,6 +37,7 @@ internal static class HaproxyImport
             unused.ConsumeOwnLines();
         }
 
+        EmailAlertImport.Write(sections, ha, warnings);
         HaproxyDifferences.Report(served, warnings);
         file.NamePlaceholders.Report(file);
         ResolverImport.ConsumeUnused(sections, file);

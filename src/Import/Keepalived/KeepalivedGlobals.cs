@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace HaActors.Import.Keepalived;
 
 /// <summary>Reads <c>global_defs</c>, which holds the defaults for instances.</summary>
@@ -24,7 +22,6 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
             : "root";
 
     private readonly Dictionary<string, string> _garp = [];
-    private readonly Dictionary<string, Statement> _flags = [];
     private string? _scriptUser;
     private bool _isStrict;
 
@@ -40,18 +37,8 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     /// <summary>The idle timeout of virtual server connections (ipvsadm(8) --set). The kernel's default is 900 s.</summary>
     public TimeSpan IdleTimeout { get; private set; } = TimeSpan.FromSeconds(900);
 
-    /// <summary>The mail recipients, each with an optional display name.</summary>
-    public ImmutableArray<string> MailTo { get; private set; } = [];
-
     /// <summary>The default account of scripts.</summary>
     public string ScriptUser => _scriptUser ?? DefaultScriptUser;
-
-    public string MailFrom { get; private set; } = "";
-
-    public bool HasSmtpServer { get; private set; }
-
-    /// <summary>The line that names a remote mail server; null if there is none.</summary>
-    public Statement? MailServer { get; private set; }
 
     /// <summary>True if the instance follows the RFC strictly.</summary>
     public bool IsStrict(KeepalivedBlock instance) => instance.FindLast("strict_mode") is { } own ? IsOn(own.Head) : _isStrict;
@@ -74,9 +61,6 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     public static string ParseUser(Statement line, int at) =>
         line[at + 1].TrimStart(':') is { Length: > 0 } group ? $"{line[at]}:{group}" : line[at];
 
-    /// <summary>Returns a flag such as <c>smtp_alert</c>; null if it is not set.</summary>
-    public bool? GetFlag(string keyword) => _flags.TryGetValue(keyword, out var line) ? IsOn(line) : null;
-
     /// <summary>keepalived.conf(5), BOOL: a flag without a value is on.</summary>
     public static bool IsOn(Statement line) => line[1] is "" or "on" or "true" or "yes";
 
@@ -94,7 +78,6 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     public void Read(KeepalivedBlock block, HoconBlock ha)
     {
         block.Head.Consume(1);
-        HasSmtpServer |= block.FindLast("smtp_server") is not null;
         foreach (var inner in block.Inner)
             inner.Head.Consume(ReadSetting(inner, ha));
     }
@@ -138,18 +121,6 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
                 _scriptUser = head[1];
                 ha.GetOrAddBlock("node").SetQuoted("script-user", ParseUser(head, 1), head);
                 return 3;
-            case "notification_email":
-                MailTo = [.. inner.Inner.SelectMany(line => line.Head.Consume().Words)];
-                return 1;
-            case "smtp_server" when head[1] is not ("127.0.0.1" or "localhost" or "::1") || head[2].Length > 0:
-                MailServer = head;
-                return 3;
-            case "notification_email_from":
-                MailFrom = head[1];
-                return 2;
-            case "smtp_alert" or "smtp_alert_vrrp" or "smtp_alert_checker":
-                _flags[head.Keyword] = head;
-                return 2;
             default:
                 return 0;
         }

@@ -19,7 +19,7 @@ internal static class KeepalivedImport
         var global = new KeepalivedGlobals(warnings);
         foreach (var block in site.Blocks.Where(block => block.Keyword is "global_defs"))
             global.Read(block, ha);
-        var mail = new MailImport(global, warnings);
+        MailImport.Write(site.Blocks, ha, warnings);
         var tracks = new TrackImport(ha, global, warnings);
         var blocks = KeepalivedDifferences.WithoutDuplicates(site.Blocks, warnings);
         foreach (var block in blocks)
@@ -35,11 +35,11 @@ internal static class KeepalivedImport
                 case "vrrp_instance":
                     var group = Array.Find(groups, group => group.Members.Contains(block.Head[1]));
                     var instance = block with { Inner = [.. block.Inner, .. group?.BlocksInheritedBy(block) ?? []] };
-                    new VrrpInstanceImport(instance, group, global, site, tracks, mail, local, warnings).Write(ha, names);
+                    new VrrpInstanceImport(instance, group, global, site, tracks, local, warnings).Write(ha, names);
                     block.IsSkipped = instance.IsSkipped;
                     break;
                 case "virtual_server":
-                    new VirtualServerImport(block, blocks, global, mail, warnings).Write(ha);
+                    new VirtualServerImport(block, blocks, global, warnings).Write(ha);
                     break;
             }
         }

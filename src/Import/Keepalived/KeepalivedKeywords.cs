@@ -21,7 +21,9 @@ internal static class KeepalivedKeywords
         NoEffect(Global, "*process_name *, process_names, use_pid_dir, child_wait_time *, *_priority ..., min_auto_priority_delay *, "
             + "*_no_swap, *_cpu_affinity ..., *_rlimit_rt* *, *_bufs* ...", "Tunes keepalived's own processes."),
         NoEffect(Global, "lvs_flush* ..., dynamic_interfaces ...", "A node cleans up its forwarding rules and follows interface changes."),
-        NoEffect(Global, "smtp_server 127.0.0.1|localhost|::1, smtp_connect_timeout *", "Mail goes to the local sendmail."),
+        NoEffect(Global, "smtp_connect_timeout *", "An attempt may take 15 s, and is repeated."),
+        NeedsAction("*", "smtp_alert* off|false|no", "ha.alerts reports every incident. Remove it if no mail is wanted."),
+        NoEffect("*", "smtp_alert* ...", "ha.alerts reports every incident."),
         NoEffect(Global, "vrrp_gna_interval 0", "keepalived ignores the value 0."),
         NoEffect(Global + "|vrrp_instance", "*check_unicast_src", "The source of a unicast advert is always checked."),
         NoEffect("vrrp_instance", "preempt, accept, debug ..., kernel_rx_buf_size *", "This is the default, or is internal to keepalived."),
@@ -45,13 +47,12 @@ internal static class KeepalivedKeywords
         NeedsAction(Global, "*notify_fifo* ...", "use vip-defaults.notify, and notify-up and notify-down of backends."),
         NeedsAction(Global, "startup_script* ..., shutdown_script* ...", "use ExecStartPre= and ExecStopPost= in the systemd unit."),
         NeedsAction(Global, "net_namespace* ...", "use NetworkNamespacePath= in the systemd unit."),
-        NeedsAction(Global, "smtp_helo_name *", "configure the HELO name in the local mail server."),
+        NeedsAction(Global, "smtp_helo_name *", "the node greets the mail server with the name of its host."),
         NeedsAction(TopLevel, "static_*, track_group *", "move static addresses, routes and rules to the machine's network configuration."),
         NeedsAction(AddressOptions, "label *", "only an IPv4 address can have a label, of the form INTERFACE:NAME with up to "
             + "15 characters. With use_vmac, INTERFACE is the virtual MAC interface. Set labels, or update scripts that use the label."),
         NeedsAction("vrrp_instance", "unicast_src_ip|mcast_src_ip *", "set ha.node.address to this address on this machine."),
         NeedsAction("vrrp_instance", "notify_deleted ...", "notify-stop runs when a VIP is removed from the configuration."),
-        NeedsAction("virtual_server", "smtp_alert ...", "mail is sent for real servers, not when a virtual server loses its quorum."),
         NeedsAction("*track_file", "init_file ...", "create the file yourself. A missing file counts as 0."),
 
         Changed("*", "vrrp_mcast_group* *, mcast_dst_ip *", "adverts go to 224.0.0.18 and ff02::12. Use a unique id or unicast-peers."),

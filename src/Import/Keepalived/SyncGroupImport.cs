@@ -45,12 +45,11 @@ internal sealed class SyncGroupImport
     }
 
     /// <summary>
-    /// Returns the group's lines that also apply to an instance. Mail is sent once per group, by its first instance.
+    /// Returns the group's lines that also apply to an instance.
     /// </summary>
     public IEnumerable<KeepalivedBlock> BlocksInheritedBy(KeepalivedBlock instance) => _group.Inner.Where(inner => inner.Keyword switch
     {
         "track_script" or "track_interface" or "track_file" or "track_process" or "track_bfd" => true,
-        "smtp_alert" => instance.Head[1] == Members[0] && instance.FindLast(inner.Keyword) is null,
         _ => false,
     });
 }

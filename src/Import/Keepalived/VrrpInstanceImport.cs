@@ -6,7 +6,7 @@ namespace HaActors.Import.Keepalived;
 /// <summary>Writes a <c>vrrp_instance</c> as a VIP.</summary>
 internal sealed class VrrpInstanceImport(
     KeepalivedBlock instance, SyncGroupImport? group, KeepalivedGlobals global, KeepalivedClusterConfig site, TrackImport tracks,
-    MailImport mail, LocalNetworks local, ImportWarnings warnings)
+    LocalNetworks local, ImportWarnings warnings)
 {
     // keepalived uses the first eight bytes of auth_pass (RFC 2338 section 5.3.6).
     private const int MaxPasswordLength = 8;
@@ -56,7 +56,7 @@ internal sealed class VrrpInstanceImport(
         WriteStrictMode(vip);
         VrrpAddresses.WriteAdvertisedCount(vip, instance, warnings);
         VrrpAddresses.WriteLabels(vip);
-        new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, mail, subnets.Routes);
+        new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, subnets.Routes);
         if (vip.Has("preempt") && vip.Has("requires"))
         {
             warnings.AddDifference(

@@ -3,15 +3,15 @@ using System.Collections.Immutable;
 namespace HaActors.Import.Keepalived;
 
 /// <summary>
-/// Imports everything that runs when a <c>vrrp_instance</c> changes its state: routes, its own notify programs, those of its sync group,
-/// and mail.
+/// Imports everything that runs when a <c>vrrp_instance</c> changes its state: routes, its own notify programs, and those of its sync
+/// group.
 /// </summary>
 /// <param name="group">The sync group whose programs run with this instance; null if there is none.</param>
 internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock? group, KeepalivedGlobals global, ImportWarnings warnings)
 {
     private static readonly string[] Keywords = ["notify_master", "notify_backup", "notify_fault", "notify_stop", "notify"];
 
-    public void Write(HoconBlock vip, MailImport mail, IEnumerable<HoconItem> subnetRoutes)
+    public void Write(HoconBlock vip, IEnumerable<HoconItem> subnetRoutes)
     {
         var routes = new VirtualRouteImport(instance, subnetRoutes, WriteUser(vip) is null or "root" or "root:root", warnings);
         if (!routes.IsEmpty)
@@ -40,8 +40,6 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
                     : ["/bin/sh", "-c", $"{string.Join("; ", steps)}; exec \"$@\"", "sh", .. program];
             }
 
-            if (keyword == "notify" && mail.HasVipAlerts(instance))
-                program = mail.BuildVipCommand(instance.FindLast("smtp_alert")?.Head ?? instance.Head, program);
             if (!program.IsEmpty)
                 vip.SetList(keyword.Replace('_', '-'), program);
         }

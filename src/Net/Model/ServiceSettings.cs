@@ -39,6 +39,8 @@ public sealed record ServiceSettings(
     /// <summary>Bounds on the tables that nodes share.</summary>
     public ReplicationSettings Replication { get; init; } = new();
 
+    public AlertSettings Alerts { get; init; } = AlertSettings.None;
+
     /// <summary>The <c>ha.track</c> entries: local resources that VIPs may depend on in addition to their interface.</summary>
     public ImmutableArray<TrackSettings> Tracks { get; init; } = [];
 

@@ -21,6 +21,9 @@ public sealed class NodeProblems(TimeProvider time)
     /// <summary>The kind of the problem that a node has no current evidence for the owner of a VIP.</summary>
     public const string UnconfirmedOwner = "unconfirmed-owner";
 
+    /// <summary>The kind that lists a member which has stopped cleanly.</summary>
+    public const string StoppedMember = "stopped-member";
+
     private readonly Lock _lock = new();
     private readonly Dictionary<(string Kind, string Subject), Entry> _entries = [];
 

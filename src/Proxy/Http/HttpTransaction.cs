@@ -305,6 +305,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         if (Context.IsRestarted)
             Http = _session.Http;
         Exchange.Backend = Context.SubrequestBackend ?? Context.Backend;
+        Accounting.Route = Context.Backend ?? (LoopBackend?)Context.Rules.Backend;
         if (result == StageResult.Continue)
             SendToBackend();
         else if (result == StageResult.Respond)
@@ -582,7 +583,6 @@ internal sealed class HttpTransaction : IExchangeOwner
         {
             Accounting.Record.Id = context.Id;
             Accounting.User = context.User;
-            Accounting.Route = context.Backend ?? (LoopBackend?)context.Rules.Backend;
         }
 
         Request.Release();

@@ -92,6 +92,20 @@ public sealed class SiteFormTests : SiteProxyTest
         Assert.Equal("clear", (await GetAsync("b.test/?h=Alt-Svc:private"))["Alt-Svc"]);
     }
 
+    [Fact]
+    public async Task Failure_of_the_login_service_counts_under_its_site()
+    {
+        await using var login = new TestServer(context => Task.FromResult(context.Response.StatusCode = 500));
+        Configure($$""" "a.test" { to = @A, forward-auth = "http://{{login.Endpoint}}/verify" } """);
+
+        await GetAsync("a.test/");
+
+        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Backends.Any(backend => backend.Exchanges.FailedVisits == 1), 30_000));
+        Assert.Equal("site-a_test", Assert.Single(Plane.ReadCounters().Backends, backend => backend.Exchanges.Visits > 0).Backend);
+        var failure = Assert.Single(Plane.TakeFailures()).Kind;
+        Assert.Equal(("site-a_test", "login-service"), (failure.Backend, failure.Explain().Cause));
+    }
+
     [Theory]
     [InlineData("http://SERVER/login?a", "/app/login?a")]
     [InlineData("http://SERVER", "/app/")]

@@ -1,36 +1,36 @@
-using System.Diagnostics;
-using HaActors.Tests.Shared;
-
 namespace HaActors.Import.Tests.Keepalived;
 
 public sealed class MailImportTests
 {
-    private const string Config = "global_defs {\nsmtp_server localhost\nnotification_email { root@example.org }\n}\n"
-        + "vrrp_instance a {\ninterface eth0\nvirtual_router_id 7\nsmtp_alert\nnotify /bin/true\nvirtual_ipaddress { 10.0.10.7 }\n}\n";
-
-    [Fact]
-    public void Local_smtp_server_is_reported_as_replaced_by_sendmail() => Assert.Single(
-        ImportRun.Of(Config).BuiltInDifferences, warning => warning.Contains("sendmail instead of an SMTP port", StringComparison.Ordinal));
+    private const string Haproxy = "mailers m\nmailer a 10.0.10.25:25\ntimeout mail 20s\n"
+        + "defaults\nemail-alert mailers m\nemail-alert from lb@example.org\nemail-alert to web@example.org\nemail-alert level info\n"
+        + "listen www\nbind *:80\nserver a 10.0.10.4:80 check\n";
 
     [Theory]
-    [InlineData(0, 0, 0, "")]
-    [InlineData(0, 3, 3, "")]
-    [InlineData(75, 0, 1, "sendmail failed with status 75\n")]
-    public void Notify_program_does_not_wait_for_sendmail_and_either_failure_is_reported(int mail, int program, int status, string output)
+    [InlineData("smtp_server 10.0.10.25", "smtp://10.0.10.25:25")]
+    [InlineData("smtp_server ::1 2525", "smtp://[::1]:2525")]
+    [InlineData("", "")]
+    public void Notification_email_becomes_alerts_and_leaves_the_notify_program_alone(string server, string url)
     {
-        using var files = new TempFiles();
-        var marker = files.Write("marker", "");
-        var sendmail = files.Write("sendmail",
-            $"grep -q '^To: root' || exit 98; for i in $(seq 100); do [ -s {marker} ] && exit {mail}; sleep 0.1; done; exit 99");
-        var command = Assert.Single(ImportRun.Of(Config).AssertValid().Vips).Notify.Any[2].Replace("/usr/sbin/sendmail", $"sh {sendmail}");
+        var settings = ImportRun.Of(Keepalived(server)).AssertValid();
 
-        using var shell = Process.Start(
-            new ProcessStartInfo("/bin/sh", ["-c", command, "sh", "/bin/sh", "-c", $"echo ran > {marker}; exit {program}"])
-            {
-                RedirectStandardOutput = true,
-            })!;
-        shell.WaitForExit();
-
-        Assert.Equal((status, output), (shell.ExitCode, shell.StandardOutput.ReadToEnd()));
+        Assert.Equal(["ops@example.org", "root@localhost"], settings.Alerts.MailTo.AsEnumerable());
+        Assert.Equal(("lb@example.org", url), (settings.Alerts.MailFrom, settings.Alerts.Smtp));
+        Assert.Equal("/bin/true", Assert.Single(Assert.Single(settings.Vips).Notify.Any));
     }
+
+    [Fact]
+    public void Email_alert_adds_its_recipient_and_its_mailer()
+    {
+        var import = ImportRun.Of(Keepalived(""), Haproxy);
+
+        var alerts = import.AssertValid().Alerts;
+        Assert.Equal(["ops@example.org", "root@localhost", "web@example.org"], alerts.MailTo.Order());
+        Assert.Equal("smtp://10.0.10.25:25", alerts.Smtp);
+        Assert.DoesNotContain(import.Warnings, warning => warning.Contains("mail", StringComparison.Ordinal));
+    }
+
+    private static string Keepalived(string server) =>
+        $"global_defs {{\n{server}\nnotification_email_from lb@example.org\nnotification_email {{ ops@example.org root }}\n}}\n"
+        + "vrrp_instance a {\ninterface eth0\nvirtual_router_id 7\nsmtp_alert\nnotify /bin/true\nvirtual_ipaddress { 10.0.10.7 }\n}\n";
 }

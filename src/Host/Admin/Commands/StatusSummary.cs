@@ -126,7 +126,7 @@ internal static class StatusSummary
     public static StatusLevel LevelOf(StatusMessages.ProblemRow problem) => problem switch
     {
         { Severity: ProblemSeverity.Bad } => StatusLevel.Bad,
-        { Kind: NodeProblems.OldWorkers } => StatusLevel.Wanted,
+        { Kind: NodeProblems.OldWorkers } or { IsExpected: true } => StatusLevel.Wanted,
         _ => StatusLevel.Warning,
     };
 

@@ -1,4 +1,5 @@
 using HaActors.Config;
+using HaActors.Host.Admin.Alerts;
 using HaActors.Host.Admin.Drill;
 using static HaActors.Host.Admin.Management.Argument;
 
@@ -20,6 +21,10 @@ internal static class Palettes
         new("status", "show", PbmLevel.User, "Shows how many sites and addresses are served and lists problems, most severe first.",
             [Output, Optional("check", "yes: use the output format and exit status of a Nagios plugin.", "no", "yes")],
             run => run.Console.ShowStatusAsync(run["check"], run.Output)),
+
+        new("alerts", "test", PbmLevel.Admin, "Sends a test message from this node to each target of ha.alerts.",
+            [],
+            run => AlertService.TestAsync(run.Console.Settings)),
 
         CreateShowCommand("site", PbmLevel.User, "Shows the state, traffic, errors and certificate of each site."),
 

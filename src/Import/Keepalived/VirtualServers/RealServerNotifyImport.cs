@@ -2,36 +2,26 @@ using System.Collections.Immutable;
 
 namespace HaActors.Import.Keepalived.VirtualServers;
 
-/// <summary>Imports the programs and mail for the state changes of a virtual server's real servers.</summary>
+/// <summary>Imports the programs for the state changes of a virtual server's real servers.</summary>
 /// <param name="real">The real servers in file order, which determines their names.</param>
 internal sealed class RealServerNotifyImport(
     KeepalivedBlock server, KeepalivedBlock[] real, KeepalivedGlobals global, ImportWarnings warnings)
 {
     private static readonly string[] Keywords = ["notify_up", "notify_down"];
 
-    public void Write(HoconBlock backend, MailImport mail)
+    public void Write(HoconBlock backend)
     {
         var checkedServers = Array.FindAll(real, each => each.Inner.Any(RealServerCheckImport.IsChecker));
-        var byMail = checkedServers.ToLookup(mail.HasServerAlerts);
-        if (byMail.Count > 1)
-            warnings.AddNeedsAction(byMail[false].First().Head, "smtp_alert", "mail is sent for all servers of the backend.");
         foreach (var keyword in Keywords)
         {
             var command = ReadCommand(keyword);
             if (!command.IsEmpty)
                 global.WriteDefaultUser(backend, FindLine(real, keyword)!);
-            if (byMail.Contains(true))
-                command = mail.BuildServerCommand(server.Head, command);
             if (!command.IsEmpty)
                 backend.SetList(keyword.Replace('_', '-'), command);
         }
 
         WriteNotifyFirst(backend, checkedServers);
-        if (byMail.Contains(true))
-        {
-            warnings.AddDifference(server.Head, "a server's first check result sends mail only with notify-first, and then for both "
-                + "states. keepalived sends mail if that check fails or, with alpha, if it succeeds.");
-        }
     }
 
     private static Statement? FindLine(IEnumerable<KeepalivedBlock> servers, string keyword) =>

@@ -8,7 +8,7 @@ namespace HaActors.Import.Keepalived.VirtualServers;
 /// (<see cref="ForwardingImport"/>).
 /// </summary>
 internal sealed class VirtualServerImport(
-    KeepalivedBlock server, ImmutableArray<KeepalivedBlock> all, KeepalivedGlobals global, MailImport mail, ImportWarnings warnings)
+    KeepalivedBlock server, ImmutableArray<KeepalivedBlock> all, KeepalivedGlobals global, ImportWarnings warnings)
 {
     // Maps the IPVS schedulers (ipvsadm(8), --scheduler) to balance algorithms. It covers round robin and least connections (weighted or
     // not), source hashes, fo and ovf. fo uses only the server with the highest weight; ovf uses it until its connections reach its weight.
@@ -138,7 +138,7 @@ internal sealed class VirtualServerImport(
 
         ImportWeights.ApplyDefaults(real.Select(each => each.Block));
         WriteChecks(backend, real, !servers.Has("sorry"));
-        new RealServerNotifyImport(server, ordered, global, warnings).Write(backend, mail);
+        new RealServerNotifyImport(server, ordered, global, warnings).Write(backend);
     }
 
     /// <summary>Returns the server's connection limit, or null if it has none.</summary>

@@ -79,7 +79,7 @@ const contents = {
 
   node(name, more) {
     const node = state.tables.nodes?.[name];
-    if (!node) return [html`<p>It is no longer in the cluster.</p>`];
+    if (!node) return [html`<p>It has stopped or left the cluster.</p>`, actions(button('forget', { node: name }, 'Forget it: it will not come back'))];
     const isDown = node.status === 'down';
     const moves = more?.rows.map(row => html`<li><b>${row.vip}</b> ${row.from || 'nobody'} → ${row.to || 'nobody'} <small>${row.reason}</small></li>`) ?? [];
     const what = node.drained ? 'An undrain would move here' : 'A drain would move';

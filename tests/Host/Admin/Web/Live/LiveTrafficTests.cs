@@ -6,7 +6,7 @@ namespace HaActors.Host.Tests.Admin.Web.Live;
 public sealed class LiveTrafficTests
 {
     private static readonly AdminMessages.TrafficRow Frontend =
-        new("frontend", "", "www", "h1", "open", 3, 10, 0, 0, 100, 0, 0) { Answers5xx = 1 };
+        new("frontend", "", "www", "h1", "open", 3, 10, 0, 0, 100, 0, 0) { Errors = 1 };
     private static readonly AdminMessages.TrafficRow Backend = new("backend", "app", "app", "h1", "", 3, 9, 1, 2, 100, 0, 0);
 
     [Fact]
@@ -21,7 +21,7 @@ public sealed class LiveTrafficTests
         var rows = LiveTraffic.FromRows(
             [
                 Frontend,
-                Frontend with { Node = "h2", State = "closed", Requests = 300 },
+                Frontend with { Node = "h2", State = "closed", ClientRequests = 300 },
                 Backend,
                 Backend with { Node = "h2", Rate = 0, LatencyMs = 13 },
                 Backend with { Node = "h3", LatencyMs = 0 },
@@ -33,23 +33,16 @@ public sealed class LiveTrafficTests
     }
 
     [Theory]
-    [InlineData(6, 6)]
-    [InlineData(0, 6)]
-    [InlineData(8, 8)]
-    public void Connect_error_is_counted_once_with_or_without_a_5xx_response(int responses, int failed)
+    [InlineData(0, true)]
+    [InlineData(100, true)]
+    [InlineData(150, false)]
+    public void Only_a_recent_error_is_red(int seconds, bool isRed)
     {
-        var rows =
-            LiveTraffic.FromRows([Backend with { Answers5xx = responses, ConnectErrors = 6 }], new Dictionary<string, TrafficSeries>());
+        var series = TrafficSeries.Empty.WithSample(0, failed: 0, 0);
+        for (var sample = 0; sample < seconds / TrafficHistory.Interval.TotalSeconds; sample++)
+            series = series.WithSample(1, failed: 1, 0);
 
-        Assert.Equal(failed, Assert.Single(rows).Failed);
-    }
-
-    [Fact]
-    public void Invalid_response_and_its_502_are_counted_once()
-    {
-        var rows = LiveTraffic.FromRows([Backend with { Answers5xx = 3, BadAnswers = 3 }], new Dictionary<string, TrafficSeries>());
-
-        Assert.Equal(3, Assert.Single(rows).Failed);
+        Assert.Equal((isRed, 1), (series.HasRecentFailures(1), series.FailuresInWindow(1)));
     }
 
     [Fact]
@@ -57,7 +50,7 @@ public sealed class LiveTrafficTests
     {
         var history = new TrafficHistory(() => null, TimeProvider.System);
         foreach (var (total, errors, latency) in new[] { (100, 5, 2), (130, 6, 3), (130, 6, 4), (10, 0, 5) })
-            history.Add(LiveTraffic.FromRows([Backend with { Total = total, Answers5xx = errors, LatencyMs = latency }], history.Lines));
+            history.Add(LiveTraffic.FromRows([Backend with { Total = total, Errors = errors, LatencyMs = latency }], history.Lines));
 
         var line = history.Lines["backend app"];
         Assert.Equal(("30 0 0", "3 4 5"), (line.CountText, line.LatencyText));
@@ -71,7 +64,7 @@ public sealed class LiveTrafficTests
         for (var sample = 0; sample <= 1000; sample++)
         {
             history.Add(
-                LiveTraffic.FromRows([Backend with { Total = 3 * sample, Answers5xx = sample, LatencyMs = sample }], history.Lines));
+                LiveTraffic.FromRows([Backend with { Total = 3 * sample, Errors = sample, LatencyMs = sample }], history.Lines));
             var (counts, step) = (history.Lines["backend app"].Counts, history.Lines["backend app"].Step);
             Assert.True(counts.Length <= 120 && counts.All(count => count == 3 * step), $"after {sample} looks");
         }

@@ -1,0 +1,141 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using HaActors.Actors.Model;
+using HaActors.Config;
+using HaActors.Host.Admin.Alerts;
+using HaActors.Host.Tests.Proxy;
+using HaActors.Net.Model;
+using HaActors.Net.Status;
+using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace HaActors.Host.Tests.Admin.Alerts;
+
+public sealed class AlertDeliveryTests
+{
+    private static readonly Alert Markup =
+        new(AlertEvent.Alert, "h1", default, [new("k", AlertState.Open, "h1", true, "<!channel> ```\r\nBcc: x", "a.test")], "look");
+
+    [Fact]
+    public async Task Webhook_gets_json_in_which_names_stay_text()
+    {
+        await using var server = new TestServer(_ => Task.CompletedTask);
+
+        Assert.Null(await SendAsync($"webhook = \"http://{server.Endpoint}/hook\""));
+
+        var json = JsonNode.Parse(Assert.Single(server.Requests).Body)!;
+        Assert.StartsWith("HaActors CRITICAL\n```\nCause: &lt;!channel&gt; '''??Bcc: x\nSites: a.test\nNext: look\n", $"{json["text"]}");
+        Assert.Equal("alert bad a.test", $"{json["event"]} {json["level"]} {json["sites"]![0]}");
+    }
+
+    [Fact]
+    public async Task Ntfy_gets_the_topic_at_its_root_with_the_login()
+    {
+        await using var server = new TestServer(_ => Task.CompletedTask);
+
+        Assert.Null(await SendAsync($"ntfy = \"http://u:p%40@{server.Endpoint}/ops\""));
+
+        var request = Assert.Single(server.Requests);
+        Assert.Equal(("POST /", "Basic dTpwQA=="), (request.Line, request.Headers["Authorization"]));
+        Assert.Equal("ops", $"{JsonNode.Parse(request.Body)!["topic"]}");
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("user:hunter2@", false)]
+    public async Task Server_without_tls_gets_mail_but_never_a_login(string login, bool isSent)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var received = ReceiveMailAsync(listener);
+
+        var error = await SendAsync($"mail = \"ops@a.test\", smtp = \"smtp://{login}{listener.LocalEndpoint}\"");
+
+        var lines = await received.WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.Equal((isSent, isSent), (error is null, lines.Contains("Sites: a.test")));
+        Assert.DoesNotContain(lines, line => line.Split(' ')[0] is "AUTH" or "Bcc:");
+    }
+
+    [Fact]
+    public async Task Test_command_reports_each_target_without_its_secrets()
+    {
+        await using var server = new TestServer(context => Task.FromResult(context.Response.StatusCode = 302));
+
+        var result = await AlertService.TestAsync(Read($"""
+            webhook = "http://{server.Endpoint}/hunter2", program = ["/bin/sh", "-c", "test $HA_EVENT = test"]
+            """));
+
+        Assert.False(result.Ok);
+        Assert.Equal($"webhook: failed: {server.Endpoint.Address} responded with status 302\nprogram: sent", result.Text);
+    }
+
+    [Theory]
+    [InlineData("webhook", "ftp://a.test/hunter2")]
+    [InlineData("ping", "a.test/hunter2")]
+    [InlineData("ntfy", "https://a.test/hunter2/")]
+    [InlineData("smtp", "smtps://hunter2@a.test")]
+    public void Invalid_url_is_refused_without_showing_it(string key, string url)
+    {
+        var error = TestConfig.ReadSingleError(TestConfig.Node + $"ha.alerts {{ mail = \"ops@a.test\", {key} = \"{url}\" }}");
+
+        Assert.Equal($"ha.alerts.{key}", error.Path);
+        Assert.DoesNotContain("hunter2", $"{error}" + Secrets.Redact(error.Path, url));
+    }
+
+    [Fact]
+    public void Failed_delivery_is_a_problem_and_is_retried_from_a_bounded_queue()
+    {
+        var clock = new ManualClock();
+        var problems = new NodeProblems(clock);
+        var queue = new AlertQueue(problems, clock, NullLogger.Instance);
+        List<string> delivered = [];
+        for (var i = 0; i < 100; i++)
+            queue.Add(Markup with { Node = $"{i}" });
+
+        Run(_ => throw new IOException("refused"));
+        Assert.StartsWith("cannot send alerts by webhook: refused", Assert.Single(problems.Current).Text);
+        Run(alert => delivered.Add(alert.Node));
+
+        Assert.Equal(Enumerable.Range(51, 49).Prepend(0).Select(i => $"{i}"), delivered);
+        Assert.Empty(problems.Current);
+
+        void Run(Action<Alert> receive)
+        {
+            for (var second = 0; second < 600; second++, clock.Advance(TimeSpan.FromSeconds(1)))
+            {
+                queue.Poll(new("webhook", (alert, _) =>
+                {
+                    receive(alert);
+                    return Task.CompletedTask;
+                }));
+            }
+        }
+    }
+
+    private static ServiceSettings Read(string keys) => TestConfig.ReadValid(TestConfig.Node + $"ha.alerts {{ {keys} }}").Services;
+
+    private static Task<string?> SendAsync(string keys) => AlertTarget.ListAll(Read(keys).Alerts).Single().TrySendAsync(Markup);
+
+    private static async Task<List<string>> ReceiveMailAsync(TcpListener listener)
+    {
+        using var client = await listener.AcceptTcpClientAsync();
+        using var reader = new StreamReader(client.GetStream());
+        List<string> lines = [];
+        client.Client.Send("220 ready\r\n"u8);
+        while (await reader.ReadLineAsync() is { } line and not "QUIT")
+        {
+            lines.Add(line);
+            client.Client.Send(line.Split(' ')[0] switch
+            {
+                "EHLO" => "250-hello\r\n250 AUTH LOGIN\r\n"u8,
+                "DATA" => "354 continue\r\n"u8,
+                "MAIL" or "RCPT" or "." => "250 ok\r\n"u8,
+                _ => [],
+            });
+        }
+
+        return lines;
+    }
+}
