@@ -61,7 +61,7 @@ internal sealed class ActorHost
     public void Ask<T>(object request, Action<T> onReply) =>
         _guardian.Tell(request, new CallbackRef((reply, _) => Process.Scope.After(TimeSpan.Zero, () => onReply((T)reply))));
 
-    /// <summary>Publishes a message as <see cref="ClusterWatchActor"/> does. It is lost while a reload replaces that actor.</summary>
+    /// <summary>Publishes a message as <see cref="ClusterWatchActor"/> does.</summary>
     public void Publish(object clusterEvent) => _watch.Tell(clusterEvent, ActorRefs.NoSender);
 
     public ClusterChannel ChannelTo(ActorHost peer) => _channels.GetValueOrDefault(peer) ?? (_channels[peer] = new(this, peer));
@@ -89,9 +89,7 @@ internal sealed class ActorHost
 
     private IEnumerable<ChildSpec> CreateChildSpecs() => NodeActors.CreateChildSpecs(Process.Active, Process.Services, new NodeTimings())
         .Where(child => Children.Contains(child.Name))
-        .Append(new ChildSpec("cluster-watch", Lifetime.Topology, _ => CreateProps(() => new WatchActor(this)))
-            .IgnoresBackends()
-            .StartsOn<VipMessages.VipStatesReported>());
+        .Append(new ChildSpec("cluster-watch", _ => CreateProps(() => new WatchActor(this))));
 
     private void OnConnectionClosed(Machine peer, bool isSudden)
     {

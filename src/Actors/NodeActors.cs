@@ -30,7 +30,7 @@ using HaActors.Net.Model;
 namespace HaActors.Actors;
 
 /// <summary>
-/// The wiring of a node: each child of the guardian with its dependencies, its lifetime and the messages it receives. A child publishes a
+/// The wiring of a node: each child of the guardian with its dependencies and the messages it receives. A child publishes a
 /// message by sending it to its parent. Other nodes address children by name, so a child's name must not change once it has shipped in a
 /// release.
 /// </summary>
@@ -45,7 +45,7 @@ internal static class NodeActors
             new(settings.Node.Name, settings.Replication, services.Problems, services.Time) { FindUnreached = unreached.Find };
 
         yield return new ChildSpec(
-                "events", Lifetime.Node, settings => EventLogActor.Props(Replication(settings), services.DriftEvents, active))
+                "events", settings => EventLogActor.Props(Replication(settings), services.DriftEvents, active))
             .Handles<IEventQuery>()
             .Receives<ClusterSnapshot>()
             .Receives<GossipMessages.PlanMade>()
@@ -57,18 +57,19 @@ internal static class NodeActors
             .Receives<EventMessages.NotifyFailed>()
             .Receives<EventMessages.WarningRaised>()
             .Receives<EventMessages.SuspicionChanged>()
-            .Receives<EventMessages.CommandExecuted>();
+            .Receives<EventMessages.CommandExecuted>()
+            .Receives<SettingsChanged>();
 
-        yield return new ChildSpec("notify", Lifetime.Node, _ => NotifyActor.Props(services.Notify, services.Problems));
+        yield return new ChildSpec("notify", _ => NotifyActor.Props(services.Notify, services.Problems));
 
         if (services.Worker is { } worker)
         {
             yield return new ChildSpec(
-                "worker", Lifetime.Node, settings => WorkerActor.Props(settings.Node.Name, worker, services.Problems, services.Time))
+                "worker", settings => WorkerActor.Props(settings.Node.Name, worker, services.Problems, services.Time))
                 .Receives<TrafficMessages.StopAccepting>();
         }
 
-        yield return new ChildSpec("traffic", Lifetime.Topology, settings => TrafficSupervisor.Props(settings, services.Traffic, timings))
+        yield return new ChildSpec("traffic", settings => TrafficSupervisor.Props(settings, services.Traffic, timings))
             .AsCritical()
             .Handles<ISessionQuery>()
             .Receives<ClusterSnapshot>()
@@ -78,9 +79,9 @@ internal static class NodeActors
             .Receives<ServerMessages.ServersReplaced>()
             .Receives<TrafficMessages.StopAccepting>()
             .Receives<TrafficMessages.DrainSessions>()
-            .Receives<ReloadMessages.StopBackends>();
+            .ReplacedByReload();
 
-        yield return new ChildSpec("health", Lifetime.Topology, settings => HealthSupervisor.Props(settings, services.Health, timings))
+        yield return new ChildSpec("health", settings => HealthSupervisor.Props(settings, services.Health, timings))
             .AsCritical()
             .Receives<ClusterSnapshot>()
             .Receives<HealthMessages.TrafficErrors>()
@@ -88,9 +89,9 @@ internal static class NodeActors
             .Receives<HealthMessages.IsolationChanged>()
             .Receives<HealthMessages.NetworkRestored>()
             .Receives<ServerMessages.ServersReplaced>()
-            .Receives<ReloadMessages.StopBackends>();
+            .Receives<SettingsChanged>();
 
-        yield return new ChildSpec("vips", Lifetime.Topology, settings => VipSupervisor.Props(settings, services.Vips, timings))
+        yield return new ChildSpec("vips", settings => VipSupervisor.Props(settings, services.Vips, timings))
             .AsCritical()
             .Receives<ClusterSnapshot>()
             .Receives<TrafficMessages.NodeTraffic>()
@@ -100,9 +101,10 @@ internal static class NodeActors
             .Receives<VipMessages.NodeDisconnected>()
             .Receives<VipMessages.ReleaseVips>()
             .Receives<ServerMessages.ServersReplaced>()
-            .Receives<HandoverMessages.DrainKeptConnections>();
+            .Receives<HandoverMessages.DrainKeptConnections>()
+            .ReplacedByReload();
 
-        yield return new ChildSpec("gossip", Lifetime.Topology, settings => GossipActor.Props(settings, services.Gossip, timings))
+        yield return new ChildSpec("gossip", settings => GossipActor.Props(settings, services.Gossip, timings))
             .AsCritical()
             .Receives<OperatorIntent>()
             .Receives<Membership>()
@@ -113,22 +115,22 @@ internal static class NodeActors
             .Receives<SpreadMessages.SpreadMembersChanged>()
             .Receives<TrackMessages.TrackChanged>()
             .Receives<HealthMessages.BackendChanged>()
-            .Receives<TrafficMessages.NodeTraffic>();
+            .Receives<TrafficMessages.NodeTraffic>()
+            .Receives<VipMessages.VipStatesReported>()
+            .Receives<SettingsChanged>();
 
         yield return new ChildSpec(
-                "planner", Lifetime.Topology, settings => PlannerActor.Props(settings, timings, services.Time, services.Outside))
+                "planner", settings => PlannerActor.Props(settings, timings, services.Time, services.Outside))
             .AsCritical()
             .Handles<IPlannerQuery>()
             .Receives<ClusterSnapshot>()
-            .Receives<SpreadMessages.SlotsAssigned>();
+            .Receives<SpreadMessages.SlotsAssigned>()
+            .Receives<SettingsChanged>();
 
-        // Starts after the VIP states are known. Otherwise the first report after a reload would claim that this node owns no VIPs.
-        yield return new ChildSpec("cluster-watch", Lifetime.Topology, _ => ClusterWatchActor.Props(timings.DuplicateNameDelay))
-            .AsCritical()
-            .IgnoresBackends()
-            .StartsOn<VipMessages.VipStatesReported>();
+        yield return new ChildSpec("cluster-watch", _ => ClusterWatchActor.Props(timings.DuplicateNameDelay))
+            .AsCritical();
 
-        yield return new ChildSpec("admin", Lifetime.Topology, settings => AdminActor.Props(settings, services.LocalStatus, services.Time))
+        yield return new ChildSpec("admin", settings => AdminActor.Props(settings, services.LocalStatus, services.Time))
             .Handles<ITableQuery>()
             .Receives<ServerMessages.ServersReplaced>()
             .Receives<ClusterSnapshot>()
@@ -140,121 +142,121 @@ internal static class NodeActors
             .Receives<HealthMessages.BackendChanged>()
             .Receives<TrafficMessages.BackendTraffic>()
             .Receives<TrafficMessages.AllCountersRead>()
-            .Receives<TrafficMessages.ClusterTraffic>();
+            .Receives<TrafficMessages.ClusterTraffic>()
+            .Receives<SettingsChanged>();
 
         yield return new ChildSpec(
-                "intent", Lifetime.Node, settings => IntentActor.Props(settings.Node.Name, services.Intent, services.Time, timings))
+                "intent", settings => IntentActor.Props(settings.Node.Name, services.Intent, services.Time, timings))
             .AsCritical()
             .Handles<IntentMessages.Write>()
             .Receives<IntentMessages.CleanUp>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(
-                "commands", Lifetime.Node, _ => CommandActor.Props(active, services.Intent, unreached, services.Time, timings))
+                "commands", _ => CommandActor.Props(active, services.Intent, unreached, services.Time, timings))
             .Handles<IIntentQuery>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(
                 "traffic-totals",
-                Lifetime.Revision,
                 settings =>
                     TrafficTotalsActor.Props(Replication(settings), services.Sessions, services.StartedAtUnixMs, timings.ReportInterval))
             .Receives<ClusterSnapshot>()
             .Receives<TrafficMessages.BackendTraffic>()
-            .Receives<TrafficMessages.AllCountersRead>();
+            .Receives<TrafficMessages.AllCountersRead>()
+            .Receives<SettingsChanged>();
 
         yield return new ChildSpec(
-                "stick-gossip",
-                Lifetime.Revision,
-                settings =>
-                    StickTableActor.Props(Replication(settings), services.DataPlane, timings.WithIdleIntervals(settings).StickInterval))
+                "stick-gossip", settings => StickTableActor.Props(Replication(settings), services.DataPlane, settings, timings))
             .Handles<IStickQuery>()
             .Receives<TrafficMessages.WorkerReplaced>()
-            .Receives<ClusterSnapshot>();
+            .Receives<ClusterSnapshot>()
+            .Receives<TrafficMessages.ListenersReady>()
+            .Receives<SettingsChanged>();
 
         yield return new ChildSpec(
-                "limits",
-                Lifetime.Revision,
-                settings =>
-                    LimitActor.Props(Replication(settings), services.DataPlane.Limits, timings.WithIdleIntervals(settings).LimitInterval))
+                "limits", settings => LimitActor.Props(Replication(settings), services.DataPlane.Limits, settings, timings))
             .Handles<ILimitQuery>()
             .Receives<TrafficMessages.WorkerReplaced>()
-            .Receives<ClusterSnapshot>();
+            .Receives<ClusterSnapshot>()
+            .Receives<TrafficMessages.ListenersReady>()
+            .Receives<SettingsChanged>();
 
         yield return new ChildSpec(
                 "bans",
-                Lifetime.Revision,
                 settings => BanActor.Props(Replication(settings), services.Bans, services.DataPlane.Guard.Bans, services.BanStore))
             .Handles<IBanQuery>()
             .Receives<ClusterSnapshot>()
-            .Receives<TrafficMessages.BanClient>();
+            .Receives<TrafficMessages.BanClient>()
+            .Receives<SettingsChanged>();
 
         yield return new ChildSpec(
                 "ticket-keys",
-                Lifetime.Revision,
                 settings => TicketKeyActor.Props(
                     Replication(settings), services.TicketKeys, settings.Node.TicketKeyRotation, services.IsClusterAuthenticated))
-            .Receives<ClusterSnapshot>();
+            .Receives<ClusterSnapshot>()
+            .Receives<SettingsChanged>();
 
         yield return new ChildSpec(
-                "counters", Lifetime.Revision, _ => CountersActor.Props(services.Tally, services.Redundancy, services.DataPlane))
+                "counters", _ => CountersActor.Props(services.Tally, services.Redundancy, services.DataPlane))
             .Handles<ICounterQuery>();
 
         yield return new ChildSpec(
                 "certificates",
-                Lifetime.Revision,
                 settings => CertificateActor.Props(
                     settings, services.ClusterCertificate, services.Problems, services.Time, services.Certificates))
-            .Handles<ICertificateQuery>();
+            .Handles<ICertificateQuery>()
+            .Receives<SettingsChanged>();
 
         yield return new ChildSpec(
                 "acme",
-                Lifetime.Node,
                 settings => AcmeActor.Props(Replication(settings), services.Acme, settings.Seeds, services.IsClusterAuthenticated))
             .Handles<IAcmeQuery>()
-            .Receives<ClusterSnapshot>();
+            .Receives<ClusterSnapshot>()
+            .Receives<SettingsChanged>();
 
         if (services.Connections is { } connections)
         {
             yield return new ChildSpec(
-                    "connections", Lifetime.Node, settings => ConnectionTableActor.Props(Replication(settings), connections))
+                    "connections", settings => ConnectionTableActor.Props(Replication(settings), connections))
                 .Receives<ClusterSnapshot>();
         }
 
-        yield return new ChildSpec("templates", Lifetime.Node, settings => TemplateActor.Props(Replication(settings), services.Templates))
+        yield return new ChildSpec("templates", settings => TemplateActor.Props(Replication(settings), services.Templates))
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(
                 "discovery",
-                Lifetime.Revision,
                 settings => DiscoveryActor.Props(settings, Replication(settings), services.Discovered, services.Intent))
             .Handles<IDiscoveryQuery>()
             .Receives<ClusterSnapshot>()
-            .Receives<ServerMessages.ServersReplaced>();
+            .Receives<ServerMessages.ServersReplaced>()
+            .Receives<SettingsChanged>();
 
-        yield return new ChildSpec("providers", Lifetime.Topology, settings => ProviderActor.Props(settings, services.Routes))
-            .IgnoresBackends()
+        yield return new ChildSpec("providers", settings => ProviderActor.Props(settings, services.Routes))
             .Receives<GossipMessages.UnchangedSnapshot>(quiet => quiet.Snapshot)
-            .Receives<ClusterSnapshot>();
+            .Receives<ClusterSnapshot>()
+            .Receives<SettingsChanged>();
 
         yield return new ChildSpec(
-                "diagnosis", Lifetime.Node, settings => DiagnosisActor.Props(Replication(settings), services.DataPlane, active))
+                "diagnosis", settings => DiagnosisActor.Props(Replication(settings), services.DataPlane, active))
             .Handles<IDiagnosisQuery>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(
-                "purges", Lifetime.Node, settings => PurgeActor.Props(Replication(settings), services.Purges, services.DataPlane))
+                "purges", settings => PurgeActor.Props(Replication(settings), services.Purges, services.DataPlane))
             .Handles<IPurgeQuery>()
             .Receives<ClusterSnapshot>();
 
-        yield return new ChildSpec("tracks", Lifetime.Revision, _ => TrackActor.Props(services.Tracks));
+        yield return new ChildSpec("tracks", _ => TrackActor.Props(services.Tracks))
+            .Receives<SettingsChanged>();
 
-        yield return new ChildSpec("alerts", Lifetime.Node, settings => AlertActor.Props(Replication(settings), services.Alerts, active))
+        yield return new ChildSpec("alerts", settings => AlertActor.Props(Replication(settings), services.Alerts, active))
             .Receives<ClusterSnapshot>()
             .Receives<VipMessages.VipStateChanged>();
 
         var shutdown = new ShutdownServices(services.Moves, services.Handover, services.Wire, services.Problems, services.Time);
-        yield return new ChildSpec("shutdown", Lifetime.Node, _ => ShutdownActor.Props(active, shutdown, timings))
+        yield return new ChildSpec("shutdown", _ => ShutdownActor.Props(active, shutdown, timings))
             .AsCritical()
             .Handles<GuardianMessages.StopGracefully>()
             .Handles<GuardianMessages.GetSuccessorOutlook>()
@@ -270,7 +272,7 @@ internal static class NodeActors
     /// </summary>
     public static string? GetReplayKey(object message) => message switch
     {
-        ClusterSnapshot or ServerMessages.ServersReplaced => "",
+        ClusterSnapshot => "",
         VipMessages.VipStateChanged changed => changed.Vip,
         SpreadMessages.SlotsAssigned assigned => assigned.Vip,
         TrackMessages.TrackChanged changed => changed.State.Name,

@@ -15,6 +15,7 @@ namespace HaActors.Actors;
 public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
 {
     private readonly ReplyQueue _replies = new(Context.Self);
+    private readonly ActiveSettings _settings;
     private readonly ChildRouter _children;
     private readonly ChildRecovery _recovery;
     private readonly ReloadCoordinator _reload;
@@ -26,6 +27,7 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
 
     internal NodeGuardian(ActiveSettings settings, NodeServices services, IEnumerable<ChildSpec> children)
     {
+        _settings = settings;
         _children = new ChildRouter(Context, children, settings);
         _recovery = new ChildRecovery(_children, () => Timers, services.Time);
         _reload = new ReloadCoordinator(_children, settings, new RevisionSwitch(services, settings, Context.GetLogger()), _replies);
@@ -75,11 +77,10 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
                 if (!OnStopped(terminated.ActorRef))
                     _recovery.OnTerminated(terminated);
                 break;
-            case ReloadMessages.BackendsStopped:
-                OnStopped(Sender);
-                break;
             case var _ when _reload.IsReplacingChildren:
                 Defer(message);
+                break;
+            case var _ when LateMessages.IsOutdated(message, _settings.Effective):
                 break;
             case TrafficMessages.ListenersReady ready:
                 _reload.OnListenersReady(ready);
@@ -114,7 +115,7 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
     /// <summary>Stashes a message during a reload, until the children of the next revision have started.</summary>
     private void Defer(object message)
     {
-        if (!_reload.IsOutdated(message, Sender))
+        if (!_reload.IsStopping(Sender))
             Stash.Stash();
         else if (NodeActors.IsSentOnce(message))
             _children.Route(message);

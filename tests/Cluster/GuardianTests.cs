@@ -15,7 +15,7 @@ public sealed class GuardianTests
         var node = cluster["h1"];
         var grown =
             Samples.Backend with { Servers = Samples.Backend.Servers.Add(Samples.Backend.Servers[0] with { Name = "s3", Port = 8083 }) };
-        await ReloadAsync(node, Samples.Settings("h1", cluster.Vips) with { Revision = 2, Backends = [grown], ChangedBackends = ["app"] });
+        await ReloadAsync(node, Samples.Settings("h1", cluster.Vips) with { Revision = 2, Backends = [grown] });
         await TablesAreCompleteAsync();
         var vips = await ChildAsync(node, "vips");
 

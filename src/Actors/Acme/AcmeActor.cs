@@ -19,11 +19,11 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
     private static readonly TimeSpan MinorityDelay = TimeSpan.FromMinutes(5);
 
     private readonly AcmeTable _table;
-    private readonly ImmutableArray<string> _seeds;
     private readonly bool _isAuthenticated;
     private readonly TimeProvider _time;
     private readonly Action<ImmutableArray<AcmeEntry>> _onChanged;
     private readonly Dictionary<string, AcmeDigest> _digests = [];
+    private ImmutableArray<string> _seeds;
     private List<NodeMember> _others = [];
     private string? _ownId;
 
@@ -65,9 +65,10 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
         UpdatePeers(_table.Peers.OrderDelay);
     }
 
+    protected override void OnSettingsChanged(SettingsChanged changed) => _seeds = changed.Next.Seeds;
+
     protected override void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // After a reload the member list is empty until the cluster state has been read again.
         var members = snapshot.View.Nodes.Values;
         if (members.FirstOrDefault(node => node.Address.Equals(snapshot.View.Self)) is not { } own)
             return;

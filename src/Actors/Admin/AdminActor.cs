@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Monitoring;
@@ -57,7 +58,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         Receive<TrafficMessages.BackendTraffic>(traffic => _traffic[traffic.Backend] = traffic);
 
         Receive<ServerMessages.ServersReplaced>(replaced => _settings = replaced.Next);
-        Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
+        Receive<SettingsChanged>(OnSettingsChanged);
         Receive<TrackMessages.TrackChanged>(changed => _tracks[changed.State.Name] = changed.State);
 
         Receive<AdminMessages.GetTracks>(_ => Sender.Tell(TrackTables.BuildTable(_settings, _tracks, time)));
@@ -181,10 +182,10 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
 
     private ImmutableArray<StatusMessages.ProblemRow> BuildProblemRows()
     {
-        // A reload replaces this actor, possibly during a fault. Until the first snapshot arrives, the status must not appear healthy.
+        // Until the first snapshot arrives, the status must not appear healthy.
         if (_snapshot is null)
         {
-            var text = $"{_settings.Node.Name} is starting or reloading. Try again shortly.";
+            var text = $"{_settings.Node.Name} is starting. Try again shortly.";
             return [new("starting", ProblemSeverity.Warning, text, "") { Vips = [.. _settings.Vips.Select(vip => vip.Name)] }];
         }
 
@@ -206,14 +207,14 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         ];
     }
 
-    private void OnBackendsReplaced(ReloadMessages.BackendsReplaced replaced)
+    private void OnSettingsChanged(SettingsChanged changed)
     {
-        _settings = replaced.Next;
-        foreach (var backend in replaced.Changed)
-        {
-            _backends.Remove(backend);
-            _traffic.Remove(backend);
-        }
+        _settings = changed.Next;
+        _vips.Retain(changed.NextVips);
+        _backends.Retain(changed.NextBackends);
+        _tracks.Retain(changed.NextTracks);
+        _traffic.Retain(changed.NextBackends);
+        _slots.Retain(changed.NextSpreadVips);
     }
 
     // The gateway's next chance to learn the owner is the repeated announcement.

@@ -61,9 +61,9 @@ public sealed class ClusterHealthTable
     public ClusterHealthTable Without(ImmutableHashSet<string> nodes) =>
         _pages.Keys.Where(key => nodes.Contains(key.Node)).ToList() is { Count: > 0 } gone ? new(_pages.RemoveRange(gone)) : this;
 
-    /// <summary>Keeps the reports on the given backends and removes all others.</summary>
-    public ClusterHealthTable RetainBackends(IReadOnlySet<string> backends) =>
-        new(_pages.RemoveRange(_pages.Keys.Where(key => !backends.Contains(key.Backend))));
+    /// <summary>Removes the empty reports on backends that are not configured. A later reload may still need the others.</summary>
+    public ClusterHealthTable WithoutWithdrawn(IReadOnlySet<string> configured) => new(_pages.RemoveRange(
+        _pages.Where(page => page.Value.Report.Servers.IsEmpty && !configured.Contains(page.Key.Backend)).Select(page => page.Key)));
 
     private static (string Node, string Backend, int Piece) KeyOf(ClusterMessages.HealthReport report) =>
         (report.Node, report.Backend, report.Piece.Number);

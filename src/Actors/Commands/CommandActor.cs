@@ -12,7 +12,7 @@ namespace HaActors.Actors.Commands;
 /// <summary>
 /// Executes the operator commands that change replicated state, such as drains, pins and server weights. It replies once the change is
 /// stored and replicated. For a drain or a pin, it also waits until this node has a placement plan that reflects the command. One per node,
-/// created by the guardian. It survives reloads, because a command may still be in progress during a reload.
+/// created by the guardian.
 /// </summary>
 internal sealed class CommandActor : ReceiveActor, IWithTimers
 {
@@ -134,10 +134,6 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // Ignore the first cluster snapshots after a reload, which list no members yet.
-        if (snapshot.View.Nodes.IsEmpty)
-            return;
-
         _snapshot = snapshot;
         ExpireDrillPins();
         ReplyToCompleted();

@@ -116,10 +116,6 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // The first snapshots after a reload are empty.
-        if (snapshot.View.Nodes.IsEmpty)
-            return;
-
         var known = Replicas.Select(node => node.Incarnation).ToHashSet();
         _view = snapshot.View;
         _reports = snapshot.Reports.Values;

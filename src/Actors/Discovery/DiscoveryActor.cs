@@ -12,7 +12,7 @@ namespace HaActors.Actors.Discovery;
 
 /// <summary>
 /// Polls the discovery source of each backend and stores the results in <see cref="DiscoveredServers"/>. Lists from Docker are replicated,
-/// because each node sees only its own Docker engine. One per node, created by the guardian and replaced on each reload.
+/// because each node sees only its own Docker engine. One per node, created by the guardian.
 /// </summary>
 internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
 {
@@ -26,22 +26,24 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
     // containers that have stopped.
     private static readonly TimeSpan PeerListLifetime = TimeSpan.FromHours(1);
 
-    private readonly ServiceSettings _settings;
     private readonly ReplicationContext _context;
     private readonly DiscoveredServers _lists;
-    private readonly Dictionary<string, (BackendSettings Backend, ServerSource Source)> _sources;
+    private readonly Dictionary<string, (BackendSettings Backend, ServerSource Source)> _sources = [];
+    private ServiceSettings _settings;
 
     public DiscoveryActor(ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent)
         : base("discovered servers", context)
     {
         (_settings, _context, _lists) = (settings, context, lists);
-        _sources = settings.Backends.Where(backend => backend.Discovery is not null)
-            .ToDictionary(backend => backend.Name, backend => (backend, ServerSource.Create(backend, settings, lists, context.Time)));
 
         Receive<LookupDue>(due => LookUp(due.Backend));
-        Receive<LookupEnded>(ended => OnLookupEnded(_sources[ended.Backend].Backend, ended.Lookup));
+        Receive<LookupEnded>(ended =>
+        {
+            if (_sources.TryGetValue(ended.Backend, out var current) && current.Source == ended.Source)
+                OnLookupEnded(current.Backend, ended.Lookup);
+        });
         Receive<ServerMessages.ServersReplaced>(replaced => ReportEmptyBackends(replaced.Next));
-        Receive<ServerMessages.GetDiscoverySources>(_ => Sender.Tell(SourceTables.Build(settings, lists, intent.Current, Now)));
+        Receive<ServerMessages.GetDiscoverySources>(_ => Sender.Tell(SourceTables.Build(_settings, lists, intent.Current, Now)));
     }
 
     private long Now => _context.Time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -49,20 +51,21 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
     public static Props Props(ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent) =>
         Akka.Actor.Props.Create(() => new DiscoveryActor(settings, context, lists, intent));
 
-    protected override void PreStart()
-    {
-        _context.Problems.Clear(FailedKind, backend => !_sources.ContainsKey(backend));
-        ReportEmptyBackends(_settings);
-        // Notifies even without a change, because a reload may have discarded the previous actor's last notification.
-        NotifyIfChanged(_lists.Retain(ShouldKeep) || _sources.Count > 0);
-        foreach (var backend in _sources.Keys)
-            LookUp(backend);
-    }
+    protected override void PreStart() => OpenSources();
 
-    protected override void PostStop()
+    protected override void PostStop() => CloseSources();
+
+    // Every reload reads all sources again. Their last lists stay in use meanwhile.
+    protected override void OnSettingsChanged(SettingsChanged changed)
     {
-        foreach (var (_, source) in _sources.Values)
-            source.Dispose();
+        var shared = _sources.Keys.Where(IsShared).ToHashSet();
+        foreach (var backend in _sources.Keys)
+            Timers.Cancel(new LookupDue(backend));
+        CloseSources();
+        _settings = changed.Next;
+        OpenSources();
+        if (!shared.IsSupersetOf(_sources.Keys.Where(IsShared)))
+            RequestFullCopies();
     }
 
     protected override IEnumerable<DiscoveredList> ReadAll() => _lists.All.Where(list => IsShared(list.Backend));
@@ -78,8 +81,31 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
         }
     }
 
-    private void LookUp(string backend) =>
-        _sources[backend].Source.LookUpAsync().PipeTo(Self, success: result => new LookupEnded(backend, result));
+    private void OpenSources()
+    {
+        foreach (var backend in _settings.Backends.Where(backend => backend.Discovery is not null))
+        {
+            _sources[backend.Name] = (backend, ServerSource.Create(backend, _settings, _lists, _context.Time));
+            LookUp(backend.Name);
+        }
+
+        _context.Problems.Clear(FailedKind, backend => !_sources.ContainsKey(backend));
+        ReportEmptyBackends(_settings);
+        NotifyIfChanged(_lists.Retain(ShouldKeep));
+    }
+
+    private void CloseSources()
+    {
+        foreach (var (_, source) in _sources.Values)
+            source.Dispose();
+        _sources.Clear();
+    }
+
+    private void LookUp(string backend)
+    {
+        var source = _sources[backend].Source;
+        source.LookUpAsync().PipeTo(Self, success: result => new LookupEnded(backend, source, result));
+    }
 
     private void OnLookupEnded(BackendSettings backend, LookupResult result)
     {
@@ -146,5 +172,5 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
 
     private sealed record LookupDue(string Backend) : INodeMessage;
 
-    private sealed record LookupEnded(string Backend, LookupResult Lookup) : INodeMessage;
+    private sealed record LookupEnded(string Backend, ServerSource Source, LookupResult Lookup) : INodeMessage;
 }

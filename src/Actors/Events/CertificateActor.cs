@@ -34,6 +34,11 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
     {
         var self = Self;
         (_live, _onRenewed) = (live, () => self.Tell(new CheckExpiry()));
+        Receive<SettingsChanged>(changed =>
+        {
+            settings = changed.Next;
+            self.Tell(new CheckExpiry());
+        });
         Receive<CheckExpiry>(_ => OnCheckExpiry(InUse(), problems, time.GetUtcNow().UtcDateTime));
         Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(BuildTable(InUse(), settings, time.GetUtcNow().UtcDateTime)));
 

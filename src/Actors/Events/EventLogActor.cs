@@ -87,12 +87,15 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
             _buffer.Add(nodeEvent, now);
     }
 
+    protected override void OnSettingsChanged(SettingsChanged changed)
+    {
+        _vips.Retain(changed.NextVips);
+        _backends.Retain(changed.NextBackends);
+        _tracks.Retain(changed.NextTracks);
+    }
+
     protected override void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // After a reload, snapshots have no members until the cluster state has been read again.
-        if (_snapshot is not null && snapshot.View.Nodes.IsEmpty)
-            return;
-
         if (_snapshot is { } before && snapshot.View.IsLeader)
             Record(ChangeEvents.Detect(before.View, snapshot.View));
 

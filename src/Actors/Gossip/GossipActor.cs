@@ -15,7 +15,7 @@ namespace HaActors.Actors.Gossip;
 /// parent on every change and once per report interval. One per node, created by the guardian. Its peers are the actors with the same path
 /// on the other members.
 /// </summary>
-internal sealed class GossipActor : ReceiveActor, IWithTimers
+internal sealed class GossipActor : ReceiveActor, IWithTimers, IWithUnboundedStash
 {
     // Publishing a snapshot is expensive, because its consumers scan all servers and VIPs. However, some consumers rely on snapshots to
     // notice that time has passed. The snapshot is therefore published in every report round for this many rounds after a change, and less
@@ -50,32 +50,14 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
             Intent = services.Intent.Current,
         };
 
-        Receive<Membership>(OnMembershipChanged);
-        Receive<ClusterMessages.NodeReport>(OnNodeReport);
-        Receive<ClusterMessages.HealthReport>(OnHealthReport);
-        Receive<GossipMessages.PlanMade>(made => OnLocalPlan(made.Plan));
-        Receive<Plan>(OnPlanOffered);
-        Receive<OperatorIntent>(OnIntentChanged);
-        Receive<VipMessages.VipStateChanged>(changed => UpdateLocalState(_facts with { Vips = _facts.Vips.SetItem(changed.Vip, changed) }));
-        Receive<HealthMessages.BackendChanged>(OnBackendChanged);
-        Receive<TrafficMessages.NodeTraffic>(traffic => _facts = _facts with { Traffic = traffic });
-        Receive<TrackMessages.TrackChanged>(changed =>
-            UpdateLocalState(_facts with { Tracks = _facts.Tracks.SetItem(changed.State.Name, changed.State) }));
-        Receive<GossipMessages.NodeRemoved>(OnNodeRemoved);
-        Receive<GossipMessages.NodeStopping>(_ => UpdateLocalState(_facts with { Drained = true }));
-        // Report this change immediately, because clients of spread VIPs are delayed until the peers know about it.
-        Receive<SpreadMessages.SpreadMembersChanged>(_ => ReportToPeers());
-        Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
-        Receive<StatusChanged>(_ => ScheduleReport());
         var actor = Self;
         _onStatusChanged = () => actor.Tell(new StatusChanged());
-        Receive<SendReports>(_ => ReportToPeers());
-        Receive<PublishSnapshot>(_ => PublishChange(_snapshot));
-        Receive<Tick>(_ => OnTick());
-        Receive<ClusterMessages.UnreadableMessage>(_ => { });
+        Initializing();
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
+
+    public IStash Stash { get; set; } = null!;
 
     public static Props Props(Net.Model.ServiceSettings settings, GossipServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new GossipActor(settings, services, timings));
@@ -84,11 +66,73 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     {
         _services.Sources.Changed += _onStatusChanged;
         ApplySettings(_facts.Settings);
-        ReportToPeers();
-        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _timings.ReportInterval);
     }
 
     protected override void PostStop() => _services.Sources.Changed -= _onStatusChanged;
+
+    /// <summary>Sends nothing until the members and this node's VIPs are known, both of which can be older than this actor.</summary>
+    private void Initializing()
+    {
+        Membership? members = null;
+        var hasVipStates = false;
+        Receive<Membership>(view =>
+        {
+            members = view;
+            if (hasVipStates)
+                Activate(view);
+        });
+        Receive<VipMessages.VipStatesReported>(_ =>
+        {
+            hasVipStates = true;
+            if (members is not null)
+                Activate(members);
+        });
+        Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
+        Receive<SettingsChanged>(changed => ApplySettings(changed.Next));
+        Receive<HealthMessages.BackendChanged>(OnBackendChanged);
+        Receive<TrackMessages.TrackChanged>(OnTrackChanged);
+        ReceiveAny(_ => Stash.Stash());
+    }
+
+    private void Activate(Membership view)
+    {
+        _snapshot = _snapshot.With(BuildOwnReport(), _services.Time.GetTimestamp());
+        OnMembershipChanged(view);
+        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _timings.ReportInterval);
+        Become(Active);
+        Stash.UnstashAll();
+    }
+
+    private void Active()
+    {
+        Receive<Membership>(OnMembershipChanged);
+        Receive<ClusterMessages.NodeReport>(OnNodeReport);
+        Receive<ClusterMessages.HealthReport>(OnHealthReport);
+        Receive<GossipMessages.PlanMade>(made => OnLocalPlan(made.Plan));
+        Receive<Plan>(OnPlanOffered);
+        Receive<OperatorIntent>(OnIntentChanged);
+        Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
+        Receive<VipMessages.VipStatesReported>(_ => { });
+        Receive<HealthMessages.BackendChanged>(OnBackendChanged);
+        Receive<TrafficMessages.NodeTraffic>(traffic => _facts = _facts with { Traffic = traffic });
+        Receive<TrackMessages.TrackChanged>(OnTrackChanged);
+        Receive<GossipMessages.NodeRemoved>(OnNodeRemoved);
+        Receive<GossipMessages.NodeStopping>(_ => UpdateLocalState(_facts with { Drained = true }));
+        // Report this change immediately, because clients of spread VIPs are delayed until the peers know about it.
+        Receive<SpreadMessages.SpreadMembersChanged>(_ => ReportToPeers());
+        Receive<SettingsChanged>(OnSettingsChanged);
+        Receive<StatusChanged>(_ => ScheduleReport());
+        Receive<SendReports>(_ => ReportToPeers());
+        Receive<PublishSnapshot>(_ => PublishChange(_snapshot));
+        Receive<Tick>(_ => OnTick());
+        Receive<ClusterMessages.UnreadableMessage>(_ => { });
+    }
+
+    private void OnVipStateChanged(VipMessages.VipStateChanged changed) =>
+        UpdateLocalState(_facts with { Vips = _facts.Vips.SetItem(changed.Vip, changed) });
+
+    private void OnTrackChanged(TrackMessages.TrackChanged changed) =>
+        UpdateLocalState(_facts with { Tracks = _facts.Tracks.SetItem(changed.State.Name, changed.State) });
 
     private void OnMembershipChanged(Membership view)
     {
@@ -160,8 +204,8 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Resends all health reports to a peer whose actor has restarted, for example after a reload. A peer whose whole process has restarted
-    /// receives them when it joins the cluster.
+    /// Resends all health reports to a peer whose actor has restarted, as in each reload of release 0.4. A peer whose whole process has
+    /// restarted receives them when it joins the cluster.
     /// </summary>
     private void RecordSender(string node, bool isSameProcess)
     {
@@ -253,9 +297,10 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
             (server.Server, server.Address, server.State);
     }
 
-    private void OnBackendsReplaced(ReloadMessages.BackendsReplaced replaced)
+    private void OnSettingsChanged(SettingsChanged changed)
     {
-        ApplySettings(replaced.Next);
+        ApplySettings(changed.Next);
+        _unchangedRounds = 0;
         ReportToPeers();
     }
 
@@ -269,8 +314,18 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers
         former.ForEach(_healthDeltas.Remove);
         var gone = _services.Memory.Backends.Except(backends)
             .Select(backend => KeyValuePair.Create(backend, new HealthMessages.BackendChanged(backend, false, [])));
-        _facts = _facts with { Settings = settings, Backends = _facts.Backends.RemoveRange(former).SetItems(gone) };
-        _snapshot = _snapshot with { Health = _snapshot.Health.RetainBackends(backends) };
+        _facts = _facts with
+        {
+            Settings = settings,
+            Backends = _facts.Backends.RemoveRange(former).SetItems(gone),
+            Vips = _facts.Vips.RemoveRange(_facts.Vips.Keys.Except(settings.Vips.Select(vip => vip.Name))),
+            Tracks = _facts.Tracks.RemoveRange(_facts.Tracks.Keys.Except(settings.Tracks.Select(track => track.Name))),
+        };
+        _snapshot = _snapshot with
+        {
+            Health = _snapshot.Health.WithoutWithdrawn(backends),
+            Absent = _snapshot.Absent with { Seeds = settings.Seeds },
+        };
         _services.Memory.Backends = backends;
     }
 

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
-using HaActors.Net.Model;
 
 namespace HaActors.Actors.Guardian;
 
@@ -10,14 +8,13 @@ namespace HaActors.Actors.Guardian;
 internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> specs, ActiveSettings settings)
 {
     private readonly Child[] _children = [.. specs.Select(spec => new Child(spec))];
-    private readonly Dictionary<Type, (Child Child, ChildSpec.Subscription? Subscription)[]> _routes = [];
+    private readonly Dictionary<Type, (Child Child, ChildSpec.Subscription Subscription)[]> _routes = [];
     private readonly Dictionary<(Type Type, string Subject), object> _states = [];
-    private ReloadMessages.BackendsReplaced? _backendsReplaced;
 
-    /// <summary>Starts the children that are not running, except those that are started by a trigger message.</summary>
+    /// <summary>Starts the children that are not running.</summary>
     public void StartMissing()
     {
-        foreach (var child in _children.Where(child => child.Ref is null && child.Spec.Trigger is null))
+        foreach (var child in _children.Where(child => child.Ref is null))
             Start(child);
     }
 
@@ -29,30 +26,20 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
 
         var routes = RoutesOf(message.GetType());
         foreach (var (child, subscription) in routes)
-        {
-            if (subscription is not null)
-                Deliver(child, subscription, message);
-            else if (child.Ref is null)
-                Start(child);
-        }
-
+            Deliver(child, subscription, message);
         return routes.Length > 0;
     }
-
-    /// <summary>The running children that subscribe to <typeparamref name="T"/>.</summary>
-    public IEnumerable<IActorRef> SubscribersOf<T>() => RoutesOf(typeof(T)).Select(route => route.Child.Ref).OfType<IActorRef>();
 
     /// <summary>Null if the actor is not a running child, for example because a reload is stopping it.</summary>
     public ChildSpec? SpecOf(IActorRef actor) => Array.Find(_children, child => actor.Equals(child.Ref))?.Spec;
 
     /// <summary>Stops the children that a reload replaces, after they have processed their mailboxes. Returns them.</summary>
-    public HashSet<IActorRef> StopForReload(bool onlyBackends)
+    public HashSet<IActorRef> StopForReload()
     {
-        var longest = onlyBackends ? Lifetime.Revision : Lifetime.Topology;
         var stopping = new HashSet<IActorRef>();
         foreach (var child in _children)
         {
-            if (child.Spec.Lifetime > longest || child.Ref is not { } actor)
+            if (!child.Spec.IsReplacedByReload || child.Ref is not { } actor)
                 continue;
             child.Ref = null;
             actor.Tell(PoisonPill.Instance, context.Self);
@@ -62,19 +49,16 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
         return stopping;
     }
 
-    /// <summary>Completes a reload: notifies the children that kept running during the reload, and starts the others.</summary>
-    public void StartRevision(ServiceSettings next, ImmutableHashSet<string>? changedBackends)
+    /// <summary>Delivers new settings, and forgets the states that they outdate.</summary>
+    public void OnSettingsChanged(SettingsChanged changed)
     {
-        _backendsReplaced = changedBackends is null ? null : new ReloadMessages.BackendsReplaced(next, changedBackends);
         foreach (var (key, state) in _states)
         {
-            if (changedBackends is null || (state is IBackendMessage { Backend: var backend } && changedBackends.Contains(backend)))
+            if (LateMessages.IsOutdated(state, changed.Next))
                 _states.Remove(key);
         }
 
-        foreach (var child in _children)
-            SendBackends(child);
-        StartMissing();
+        Route(changed);
     }
 
     /// <summary>Records that a child has stopped outside a reload.</summary>
@@ -86,8 +70,6 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
         var child = Find(name);
         if (child.Ref is null)
             Start(child);
-        else
-            SendBackends(child); // Akka restarts an actor with the settings of its first start.
 
         foreach (var state in _states.Values)
         {
@@ -98,28 +80,19 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
 
     private Child Find(string name) => _children.Single(child => child.Spec.Name == name);
 
-    private void Start(Child child) => child.Ref = context.Watch(context.ActorOf(child.Spec.Props(settings.Effective), child.Spec.Name));
-
-    private void SendBackends(Child child)
-    {
-        if (_backendsReplaced is not null && child.Spec.FollowsBackends)
-            child.Ref?.Tell(_backendsReplaced, context.Self);
-    }
+    private void Start(Child child) => child.Ref = context.Watch(context.ActorOf(child.Spec.CreateProps(settings), child.Spec.Name));
 
     private void Deliver(Child child, ChildSpec.Subscription subscription, object message) =>
         child.Ref?.Tell(subscription.Convert?.Invoke(message) ?? message, subscription.KeepsSender ? context.Sender : context.Self);
 
-    // Returns the children that a message type is routed to. A null subscription means that the message starts the child.
-    private (Child Child, ChildSpec.Subscription? Subscription)[] RoutesOf(Type type)
+    private (Child Child, ChildSpec.Subscription Subscription)[] RoutesOf(Type type)
     {
         if (_routes.TryGetValue(type, out var known))
             return known;
 
-        var routes = new List<(Child, ChildSpec.Subscription?)>();
+        var routes = new List<(Child, ChildSpec.Subscription)>();
         foreach (var child in _children)
         {
-            if (child.Spec.Trigger == type)
-                routes.Add((child, null));
             if (child.Spec.Subscriptions.FirstOrDefault(each => type.IsAssignableTo(each.Message)) is { } subscription)
                 routes.Add((child, subscription));
         }

@@ -1,44 +1,24 @@
 using Akka.Actor;
-using HaActors.Actors.Messages;
+using HaActors.Actors.Common;
 using HaActors.Net.Model;
 
 namespace HaActors.Actors.Guardian;
 
-/// <summary>Which reloads replace a child of the guardian.</summary>
-internal enum Lifetime
-{
-    /// <summary>Every reload replaces the child.</summary>
-    Revision,
-
-    /// <summary>
-    /// The child survives a reload that changes only backends, and then receives <see cref="ReloadMessages.BackendsReplaced"/>. Use this
-    /// for actors with state per server or VIP, which is expensive to rebuild.
-    /// </summary>
-    Topology,
-
-    /// <summary>The child survives every reload.</summary>
-    Node,
-}
-
 /// <summary>Describes one child of the guardian. See <see cref="NodeActors"/> for the list.</summary>
-internal sealed class ChildSpec(string name, Lifetime lifetime, Func<ServiceSettings, Props> props)
+internal sealed class ChildSpec(string name, Func<ServiceSettings, Props> props)
 {
     private readonly List<Subscription> _subscriptions = [];
 
     public string Name => name;
 
-    public Lifetime Lifetime => lifetime;
-
     public IReadOnlyList<Subscription> Subscriptions => _subscriptions;
 
     public bool IsCritical { get; private set; }
 
-    public bool FollowsBackends { get; private set; } = lifetime == Lifetime.Topology;
+    public bool IsReplacedByReload { get; private set; }
 
-    /// <summary>The type of the message that starts the child; null if it starts with the others.</summary>
-    public Type? Trigger { get; private set; }
-
-    public Props Props(ServiceSettings settings) => props(settings);
+    /// <summary>Returns props that construct the child with the latest settings, also when Akka restarts it.</summary>
+    public Props CreateProps(ActiveSettings settings) => Props.CreateBy(new Producer(() => props(settings.Effective)));
 
     /// <summary>
     /// Subscribes the child to a message type that other children publish. The child sees the guardian as the sender, so any reply goes to
@@ -64,17 +44,10 @@ internal sealed class ChildSpec(string name, Lifetime lifetime, Func<ServiceSett
         return this;
     }
 
-    /// <summary>The child does not need <see cref="ReloadMessages.BackendsReplaced"/>.</summary>
-    public ChildSpec IgnoresBackends()
+    /// <summary>Makes every reload stop the child and start it with the new settings.</summary>
+    public ChildSpec ReplacedByReload()
     {
-        FollowsBackends = false;
-        return this;
-    }
-
-    /// <summary>Delays the start until another child publishes a <typeparamref name="T"/>.</summary>
-    public ChildSpec StartsOn<T>()
-    {
-        Trigger = typeof(T);
+        IsReplacedByReload = true;
         return this;
     }
 
@@ -85,4 +58,25 @@ internal sealed class ChildSpec(string name, Lifetime lifetime, Func<ServiceSett
     }
 
     internal sealed record Subscription(Type Message, bool KeepsSender, Func<object, object>? Convert);
+
+    // The first props are made in the guardian's turn. The child is constructed later, and must not see a reload before its message.
+    private sealed class Producer : IIndirectActorProducer
+    {
+        private readonly Func<Props> _latest;
+        private Props? _first;
+
+        public Producer(Func<Props> latest)
+        {
+            (_latest, _first) = (latest, latest());
+            ActorType = _first.Type;
+        }
+
+        public Type ActorType { get; }
+
+        public ActorBase Produce() => (Interlocked.Exchange(ref _first, null) ?? _latest()).NewActor();
+
+        public void Release(ActorBase actor)
+        {
+        }
+    }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
@@ -16,7 +15,6 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
     private readonly List<IActorRef> _startRequesters = [];
     private GuardianMessages.StartResult? _startResult;
     private IActorRef? _requester;
-    private ImmutableHashSet<string>? _changedBackends; // Null unless only backends have changed.
     private HashSet<IActorRef> _stopping = [];
     private HashSet<IActorRef> _awaited = [];
 
@@ -27,7 +25,11 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
     public bool IsShuttingDown { get; set; }
 
     /// <summary>Starts the children. A reload that the previous guardian accepted but did not complete takes effect now.</summary>
-    public void Start() => StartRevision();
+    public void Start()
+    {
+        revisions.Begin();
+        children.StartMissing();
+    }
 
     public void OnReconfigure(ServiceSettings next, IActorRef requester)
     {
@@ -39,15 +41,8 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
         }
 
         (_requester, _startResult, settings.Pending) = (requester, null, next);
-        _changedBackends = next.Revision == settings.Current.Revision + 1 ? next.ChangedBackends : null;
-        _stopping = children.StopForReload(onlyBackends: _changedBackends is not null);
+        _stopping = children.StopForReload();
         _awaited = [.. _stopping];
-        if (_changedBackends is not null)
-        {
-            _awaited.UnionWith(children.SubscribersOf<ReloadMessages.StopBackends>());
-            children.Route(new ReloadMessages.StopBackends(_changedBackends));
-        }
-
         if (_awaited.Count == 0)
             StartRevision();
     }
@@ -65,14 +60,7 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
         return true;
     }
 
-    /// <summary>
-    /// True if a message was produced under the settings from before the reload. Such a message can be dropped: it may refer to removed
-    /// objects, and the new actors will report the state again.
-    /// </summary>
-    public bool IsOutdated(object message, IActorRef sender) =>
-        _stopping.Contains(sender)
-        || message is TrafficMessages.ListenersReady
-        || (message is IBackendMessage report && _changedBackends?.Contains(report.Backend) == true);
+    public bool IsStopping(IActorRef child) => _stopping.Contains(child);
 
     public void OnListenersReady(TrafficMessages.ListenersReady ready)
     {
@@ -109,16 +97,15 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
     {
         var before = settings.Effective;
         revisions.UpdateServers();
-        if (revisions.ServerChangesSince(before, []) is { Changed.IsEmpty: false } replaced)
+        if (revisions.ServerChangesSince(before) is { Changed.IsEmpty: false } replaced)
             children.Route(replaced);
     }
 
     private void StartRevision()
     {
         var before = settings.Effective;
-        revisions.Begin(_changedBackends);
-        children.StartRevision(settings.Effective, _changedBackends);
-        if (_changedBackends is not null)
-            children.Route(revisions.ServerChangesSince(before, _changedBackends));
+        revisions.Begin();
+        children.OnSettingsChanged(new SettingsChanged(before, settings.Effective));
+        children.StartMissing();
     }
 }

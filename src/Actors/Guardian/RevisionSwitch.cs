@@ -11,8 +11,7 @@ namespace HaActors.Actors.Guardian;
 internal sealed class RevisionSwitch(NodeServices services, ActiveSettings settings, ILoggingAdapter log)
 {
     /// <summary>Makes the pending settings current, if there are any. Runs after the old actors have stopped.</summary>
-    /// <param name="changedBackends">The only backends that differ; null if anything may differ.</param>
-    public void Begin(ImmutableHashSet<string>? changedBackends)
+    public void Begin()
     {
         UpdateServers();
         if (settings.Pending is not { } next)
@@ -32,7 +31,7 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
         }
 
         services.Tracks.Reconfigure(next.Tracks);
-        services.HealthStates.Prune(settings.Effective, changedBackends);
+        services.HealthStates.Prune(settings.Effective, changed: null);
     }
 
     /// <summary>Updates the effective settings with the servers that are now discovered or added.</summary>
@@ -43,12 +42,10 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
     /// Returns the message that brings actors with earlier settings up to date with the current server lists. Also discards the health
     /// state of removed servers.
     /// </summary>
-    /// <param name="restarted">Backends whose actors already have the effective settings.</param>
-    public ServerMessages.ServersReplaced ServerChangesSince(ServiceSettings before, ImmutableHashSet<string> restarted)
+    public ServerMessages.ServersReplaced ServerChangesSince(ServiceSettings before)
     {
         var next = settings.Effective;
-        var changed =
-            EffectiveServers.FindChangedBackends(before, next).Where(backend => !restarted.Contains(backend.Name)).ToImmutableArray();
+        var changed = EffectiveServers.FindChangedBackends(before, next).ToImmutableArray();
         if (!changed.IsEmpty)
             services.HealthStates.Prune(next, changed.Select(backend => backend.Name).ToHashSet());
         return new ServerMessages.ServersReplaced(next, changed);

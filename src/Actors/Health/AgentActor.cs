@@ -30,7 +30,7 @@ internal sealed class AgentActor : ReceiveActor
     {
         (_backend, _server, _services, _start) = (backend, server, services, start);
         _agent = server.Health.Agent ?? throw new ArgumentException($"{backend}/{server.Name} has no agent", nameof(server));
-        _state = services.HealthStates.Agents.Get(backend, server.Name) ?? AgentState.Initial;
+        _state = services.HealthStates.Agents.Get(backend, server) ?? AgentState.Initial;
 
         Receive<AgentReport>(message => OnReport(message.Report));
     }

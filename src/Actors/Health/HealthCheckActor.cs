@@ -66,13 +66,15 @@ internal sealed class HealthCheckActor : ReceiveActor
     }
 
     /// <summary>
-    /// Servers that stay in the list keep their running checks, so frequent list changes do not reset their rise and fall counts.
+    /// Unchanged checks keep running, so frequent reloads and list changes do not reset their rise and fall counts.
     /// </summary>
     private void OnSetServers(SetServers next)
     {
-        var remaining = next.Servers.Select(each => (each.Server.Identity(), each.Server.DnsName)).ToHashSet();
-        foreach (var (name, check) in _checks.Where(each => !remaining.Contains((each.Value.Server.Identity(), each.Value.Server.DnsName))))
+        var (servers, comparer) = (next.Servers.ToDictionary(each => each.Server.Name, each => each.Server), new SettingsComparer());
+        foreach (var (name, check) in _checks)
         {
+            if (servers.TryGetValue(name, out var server) && check.Matches(next.Backend, server, comparer))
+                continue;
             check.Dispose();
             _checks.Remove(name);
         }

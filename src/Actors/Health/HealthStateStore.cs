@@ -50,7 +50,7 @@ public sealed class HealthStateStore
     public void Set(ServerSettings server, HealthMessages.ServerChecked result) => _results.Set(result.Backend, server, result);
 
     /// <summary>Returns the server's last check result, or null.</summary>
-    public HealthMessages.ServerChecked? Get(string backend, ServerSettings server) => _results.Get(backend, server.Name);
+    public HealthMessages.ServerChecked? Get(string backend, ServerSettings server) => _results.Get(backend, server);
 
     /// <summary>
     /// Removes the state of servers that were removed, changed address, or no longer have a check or agent. Otherwise, a server that a

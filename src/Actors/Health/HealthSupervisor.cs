@@ -28,23 +28,18 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
     private readonly NodeTimings _timings;
     private readonly ProbeAssignmentTracker _assignments;
     private readonly Dictionary<string, IActorRef> _checks = [];        // by backend
-    private readonly BackendChildren _children = new(Context);
-    private readonly ILookup<ServerName, (string Backend, ServerSettings Server)> _trackers;
-    private readonly Dictionary<(string Backend, (string, string, int) Server), IActorRef> _agents = [];
+    private readonly Dictionary<ServerName, (ServerSettings Server, IActorRef Actor)> _agents = [];
     private ServiceSettings _settings;
+    private ILookup<ServerName, (string Backend, ServerSettings Server)> _trackers;
     private SharedChecks _shared;
-    private long _agentsStarted;
+    private long _lastSuffix;
     private long? _isolatedAt;
 
     public HealthSupervisor(ServiceSettings settings, HealthServices services, NodeTimings timings)
     {
         (_settings, _services, _timings, _assignments) = (settings, services, timings, new ProbeAssignmentTracker(settings));
         _shared = new SharedChecks(settings);
-        _trackers = (from backend in settings.Backends
-                     from server in backend.Servers
-                     where !server.Health.Track.IsEmpty
-                     select (Tracked: server.Health.Track[^1], Tracker: (backend.Name, server)))
-            .ToLookup(pair => pair.Tracked, pair => pair.Tracker);
+        _trackers = FindTrackers(settings);
 
         Receive<HealthMessages.ServerChecked>(OnServerChecked);
         Receive<HealthMessages.AgentStateChanged>(changed => Context.Parent.Tell(changed));
@@ -53,11 +48,10 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         Receive<HealthMessages.IsolationChanged>(OnIsolationChanged);
         Receive<HealthMessages.NetworkRestored>(SendToChecks);
         Receive<ClusterSnapshot>(OnSnapshot);
-        Receive<ReloadMessages.StopBackends>(OnStopBackends);
-        Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
+        Receive<SettingsChanged>(changed => Apply(changed.Next, changed.Backends.Names));
         Receive<HealthCheckActor.CheckAll>(_ => CheckAll());
-        Receive<ServerMessages.ServersReplaced>(OnServersReplaced);
-        Receive<Terminated>(_children.OnTerminated);
+        Receive<ServerMessages.ServersReplaced>(replaced => Apply(replaced.Next, [.. replaced.Changed.Select(each => each.Name)]));
+        Receive<Terminated>(ChildSupervision.Escalate);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -67,14 +61,87 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
 
     protected override SupervisorStrategy SupervisorStrategy() => ChildSupervision.RestartWithLimit();
 
-    protected override void PreStart() => StartChecks(_settings.Backends, isStart: _services.HealthStates.IsEmpty);
+    protected override void PreStart()
+    {
+        UpdateChecks(_settings.Backends, isStart: _services.HealthStates.IsEmpty);
+        StartMissingAgents(_settings.Backends);
+    }
 
-    private void StartChecks(IEnumerable<BackendSettings> backends, bool isStart = false)
+    private static ILookup<ServerName, (string Backend, ServerSettings Server)> FindTrackers(ServiceSettings settings) =>
+        settings.Backends.SelectMany(backend => backend.Servers, (backend, server) => (Backend: backend.Name, Server: server))
+            .Where(each => !each.Server.Health.Track.IsEmpty).ToLookup(each => each.Server.Health.Track[^1]);
+
+    /// <summary>Applies the settings of a reload or of discovery.</summary>
+    /// <param name="changed">The backends that were added, changed or removed.</param>
+    private void Apply(ServiceSettings next, ImmutableHashSet<string> changed)
+    {
+        var before = _shared;
+        (_settings, _shared, _trackers) = (next, new SharedChecks(next), FindTrackers(next));
+        var affected = next.Backends.Where(backend => changed.Contains(backend.Name)
+            || backend.Servers.Any(each => before.IsFollower(backend.Name, each.Name) != _shared.IsFollower(backend.Name, each.Name)))
+            .ToList();
+        _assignments.Update(next, affected.Select(backend => backend.Name).ToHashSet());
+        StopOutdatedChildren();
+        foreach (var backend in affected)
+        {
+            foreach (var server in backend.Servers)
+                AdoptKnownResult(backend.Name, server, changed);
+        }
+
+        UpdateChecks(affected);
+        StartMissingAgents(affected);
+    }
+
+    private void StopOutdatedChildren()
+    {
+        var (map, comparer) = (ServiceMap.Of(_settings), new SettingsComparer());
+        foreach (var (name, checks) in _checks)
+        {
+            if (map.FindBackend(name) is { } backend && backend.Servers.Any(server => OwnCheckOf(backend, server) is not null))
+                continue;
+            _checks.Remove(name);
+            Context.Stop(Context.Unwatch(checks));
+        }
+
+        foreach (var (name, agent) in _agents)
+        {
+            if (comparer.AreEqual(agent.Server, map.FindServer(name.Backend, name.Server)))
+                continue;
+            _agents.Remove(name);
+            Context.Stop(Context.Unwatch(agent.Actor));
+        }
+    }
+
+    /// <summary>Gives a server the last result of a running check that now decides about it, because results are not repeated.</summary>
+    private void AdoptKnownResult(string backend, ServerSettings server, ImmutableHashSet<string> changed)
+    {
+        var (name, states) = (new ServerName(backend, server.Name), _services.HealthStates);
+        var source = server.Health.Track.LastOrDefault() ?? _shared.LeaderOf(backend, server.Name);
+        HealthMessages.ServerChecked? known = null;
+        if (source != name && ServiceMap.Of(_settings).FindServer(source.Backend, source.Server) is { } followed)
+        {
+            known = states.Get(source.Backend, followed);
+        }
+        else if (states.Get(backend, server) is null)
+        {
+            // A new site takes over the check of other sites. Starting afresh, it would mark their server down after one failure.
+            known = _shared.FollowersOf(name).Where(each => !changed.Contains(each.Backend))
+                .Select(each => states.Get(each.Backend, each.Server)).FirstOrDefault();
+        }
+
+        if (known is not null)
+            PassOn(known, backend, server);
+    }
+
+    private CheckSettings? OwnCheckOf(BackendSettings backend, ServerSettings server) =>
+        _shared.IsFollower(backend.Name, server.Name) ? null : backend.CheckOf(server);
+
+    private void UpdateChecks(IEnumerable<BackendSettings> backends, bool isStart = false)
     {
         var all = (from backend in backends
                    from server in backend.Servers
-                   let check = backend.CheckOf(server)
-                   where check is not null && !_shared.IsFollower(backend.Name, server.Name)
+                   let check = OwnCheckOf(backend, server)
+                   where check is not null
                    select new { backend, server, check }).ToList();
         var takesSamples = isStart && !_settings.Vips.IsEmpty && InitialCheckPolicy.ShouldDeferChecks(all.Count);
         if (takesSamples)
@@ -87,70 +154,36 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
             var starts = servers.Select((each, i) => new HealthCheckActor.CheckedServer(
                     each.server, GetStaggeredStart(first + i, all.Count, each.check.Inter), own.Contains(each.check.TargetOf(each.server))))
                 .ToImmutableArray();
-            var props = HealthCheckActor.Props(
-                servers.First().backend, starts, _services, takesSamples && InitialCheckPolicy.ShouldSummarize(starts.Length));
-            _checks[servers.Key] = _children.Start(props, servers.Key, servers.Key);
+            var (backend, takesSample) = (servers.First().backend, takesSamples && InitialCheckPolicy.ShouldSummarize(starts.Length));
+            if (_checks.TryGetValue(servers.Key, out var running))
+                running.Tell(new HealthCheckActor.SetServers(backend, starts));
+            else
+                _checks[servers.Key] = StartChild(HealthCheckActor.Props(backend, starts, _services, takesSample), servers.Key);
             if (_isolatedAt is not null)
                 _checks[servers.Key].Tell(new HealthMessages.IsolationChanged(true));
             first += starts.Length;
         }
-
-        StartMissingAgents(backends);
     }
 
     private void StartMissingAgents(IEnumerable<BackendSettings> backends)
     {
         var agents = (from backend in backends
                       from server in backend.Servers
-                      where server.Health.Agent is not null && !_agents.ContainsKey((backend.Name, server.Identity()))
+                      where server.Health.Agent is not null && !_agents.ContainsKey(new ServerName(backend.Name, server.Name))
                       select (backend.Name, server)).ToList();
         foreach (var (i, (backend, server)) in agents.Index())
         {
             var props = AgentActor.Props(backend, server, _services, GetStaggeredStart(i, agents.Count, server.Health.Agent!.Inter));
-            // Backend names contain no dots, so the actor name is unambiguous. The counter keeps the actor name unique while the actor for
-            // the server's previous address is still stopping.
-            _agents[(backend, server.Identity())] = _children.Start(props, $"{backend}.agent-{server.Name}.{++_agentsStarted}", backend);
+            // Backend names contain no dots, so the actor name is unambiguous.
+            _agents[new ServerName(backend, server.Name)] = (server, StartChild(props, $"{backend}.agent-{server.Name}"));
         }
     }
 
-    private void OnServersReplaced(ServerMessages.ServersReplaced replaced)
+    // A child that is still stopping keeps its name.
+    private IActorRef StartChild(Props props, string name)
     {
-        _settings = replaced.Next;
-        _assignments.UpdateServers(replaced.Next);
-        var before = _shared;
-        _shared = new SharedChecks(replaced.Next);
-        var regrouped = replaced.Next.Backends.Where(backend => backend.Http.Route is not null
-            && backend.Servers.Any(each => before.LeaderOf(backend.Name, each.Name) != _shared.LeaderOf(backend.Name, each.Name))).ToList();
-        foreach (var backend in replaced.Changed.UnionBy(regrouped, backend => backend.Name))
-        {
-            var remaining = backend.Servers.Select(server => server.Identity()).ToHashSet();
-            foreach (var (key, agent) in _agents.Where(each => each.Key.Backend == backend.Name && !remaining.Contains(each.Key.Server)))
-            {
-                _agents.Remove(key);
-                _children.Remove(agent);
-            }
-
-            var servers = from each in backend.Servers.Index()
-                          let check = backend.CheckOf(each.Item)
-                          where check is not null && !_shared.IsFollower(backend.Name, each.Item.Name)
-                          select new HealthCheckActor.CheckedServer(
-                              each.Item, GetStaggeredStart(each.Index, backend.Servers.Length, check.Inter));
-            if (_checks.TryGetValue(backend.Name, out var checks))
-                checks.Tell(new HealthCheckActor.SetServers(backend, [.. servers]));
-            else
-                StartChecks([backend]);
-        }
-
-        StartMissingAgents(replaced.Changed);
-        foreach (var backend in regrouped)
-        {
-            foreach (var server in backend.Servers.Where(server => _shared.IsFollower(backend.Name, server.Name)))
-            {
-                var leader = _shared.LeaderOf(backend.Name, server.Name);
-                if (_services.HealthStates.Get(leader.Backend, server with { Name = leader.Server }) is { } known)
-                    PassOn(known, backend.Name, server);
-            }
-        }
+        name = ChildSupervision.EscapeActorName(name);
+        return Context.Watch(Context.ActorOf(props, Context.Child(name).IsNobody() ? name : $"{name}+{++_lastSuffix}"));
     }
 
     private void OnTrafficErrors(HealthMessages.TrafficErrors errors)
@@ -165,22 +198,6 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         _checks.GetValueOrDefault(leader.Backend)?.Tell(returned with { Backend = leader.Backend, Server = leader.Server });
     }
 
-    private void OnStopBackends(ReloadMessages.StopBackends command)
-    {
-        foreach (var backend in command.Backends)
-            _checks.Remove(backend);
-        foreach (var agent in _agents.Keys.Where(agent => command.Backends.Contains(agent.Backend)))
-            _agents.Remove(agent);
-        _children.Stop(command.Backends);
-    }
-
-    private void OnBackendsReplaced(ReloadMessages.BackendsReplaced replaced)
-    {
-        _settings = replaced.Next;
-        _assignments.Replace(replaced.Next, replaced.Changed);
-        StartChecks([.. replaced.BackendsToStart]);
-    }
-
     /// <summary>Returns the start time of check i out of count.</summary>
     private static CheckStart GetStaggeredStart(int i, int count, TimeSpan inter)
     {
@@ -191,6 +208,9 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
 
     private void OnServerChecked(HealthMessages.ServerChecked result)
     {
+        if (LateMessages.IsOutdated(result, _settings))
+            return;
+
         var server = new ServerName(result.Backend, result.Server);
         _assignments.RecordResult(server, result);
         Context.Parent.Tell(result);
@@ -200,7 +220,7 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
 
     private void PassOn(HealthMessages.ServerChecked result, string backend, ServerSettings server)
     {
-        var passedOn = result with { Backend = backend, Server = server.Name };
+        var passedOn = result with { Backend = backend, Server = server.Name, Address = server.Address };
         _services.HealthStates.Set(server, passedOn);
         OnServerChecked(passedOn);
     }

@@ -21,6 +21,12 @@ internal sealed class PerServerStore<T>
     public T? Get(string backend, string server) =>
         _entries.TryGetValue(new ServerName(backend, server), out var known) ? known.Value : null;
 
+    /// <summary>Also returns null if the value was stored for another address, by an actor that had earlier settings.</summary>
+    public T? Get(string backend, ServerSettings server) =>
+        _entries.TryGetValue(new ServerName(backend, server.Name), out var known) && (known.Host, known.Port) == (server.Host, server.Port)
+            ? known.Value
+            : null;
+
     public StoredServer<T>[] Export() =>
     [
         .. from each in _entries

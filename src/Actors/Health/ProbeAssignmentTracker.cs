@@ -14,7 +14,7 @@ namespace HaActors.Actors.Health;
 internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
 {
     private readonly string _self = settings.Node.Name;
-    private readonly Dictionary<ServerName, ProbeAssignment> _sent = [];
+    private readonly Dictionary<ServerName, ProbeAssignment?> _sent = [];     // null: must be sent again
     private readonly Dictionary<ServerName, ImmutableArray<string>> _probers = [];
     private readonly HashSet<ServerName> _withLocalResult = [];
     private ImmutableArray<CheckedServer> _servers = ServersOf(settings);
@@ -22,19 +22,8 @@ internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
     private ImmutableArray<string> _nodes = [];
 
     /// <summary>Applies new settings.</summary>
-    /// <param name="changed">The backends whose checks restart.</param>
-    public void Replace(ServiceSettings next, ImmutableHashSet<string> changed)
-    {
-        _servers = ServersOf(next);
-        _undecided = null;
-        _withLocalResult.RemoveWhere(server => changed.Contains(server.Backend));
-        foreach (var server in _sent.Keys.Where(server => changed.Contains(server.Backend)))
-            _sent.Remove(server);
-        _probers.Clear();
-    }
-
-    /// <summary>Applies settings in which only the server lists differ. The checks of the remaining servers continue.</summary>
-    public void UpdateServers(ServiceSettings next)
+    /// <param name="changed">The backends whose assignments are sent again, because their checks may have restarted.</param>
+    public void Update(ServiceSettings next, IReadOnlySet<string> changed)
     {
         var servers = ServersOf(next);
         var kept = servers.Intersect(_servers).Select(server => server.Name).ToHashSet();
@@ -44,6 +33,8 @@ internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
             _probers.Remove(server.Name);
         }
 
+        foreach (var server in kept.Where(server => changed.Contains(server.Backend) && _sent.ContainsKey(server)))
+            _sent[server] = null;
         _withLocalResult.IntersectWith(kept);
         (_servers, _undecided) = (servers, null);
     }

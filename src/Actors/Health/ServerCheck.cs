@@ -45,8 +45,6 @@ internal sealed class ServerCheck(
     private bool _hasDiscardedFailures;     // Since the last success. A flapping peer must not keep a dead server up.
     private bool _isAssumed;    // True while the server's state is assumed from init-state and no check has confirmed it.
 
-    public ServerSettings Server => server;
-
     /// <summary>Whether probing has ever started.</summary>
     public bool HasStarted => _generation != 0;
 
@@ -55,6 +53,12 @@ internal sealed class ServerCheck(
 
     /// <summary>How many more times the first probe is retried if it cannot connect. See <see cref="OwnFrontends"/>.</summary>
     public int StartRetries { get; set; }
+
+    /// <summary>Whether the check can continue with new settings, because they differ only in how traffic is handled.</summary>
+    public bool Matches(BackendSettings nextBackend, ServerSettings next, SettingsComparer comparer) =>
+        nextBackend.Title == backend.Title
+        && comparer.AreEqual(_check, nextBackend.CheckOf(next))
+        && comparer.AreEqual(server, next with { Weight = server.Weight, Backup = server.Backup, Priority = server.Priority });
 
     /// <summary>Starts probing from the server's last known state.</summary>
     public void Start(TimeSpan? delay = null)
@@ -251,6 +255,7 @@ internal sealed class ServerCheck(
         _state = state;
         var result = new HealthMessages.ServerChecked(backend.Name, server.Name, state, last, _since)
         {
+            Address = server.Address,
             Failed = _failedBefore + _own.Failed,
             IsSample = IsSample && state == HealthState.Up,
         };

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
@@ -18,6 +19,10 @@ public static class HealthMessages
 
         /// <summary>True if this is the only server of its backend that is probed so far, because the node has just started.</summary>
         public bool IsSample { get; init; }
+
+        /// <summary>The address that the server had when it was checked. Null in a result of the previous program.</summary>
+        [JsonIgnore]
+        public string? Address { get; init; }
     }
 
     /// <summary>

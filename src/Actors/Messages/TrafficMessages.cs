@@ -33,7 +33,11 @@ public static class TrafficMessages
     }
 
     /// <summary>All listeners have tried to open. Holds the messages of those that failed.</summary>
-    public sealed record ListenersReady(ImmutableArray<string> Failures) : INodeMessage;
+    public sealed record ListenersReady(ImmutableArray<string> Failures) : INodeMessage
+    {
+        /// <summary>The revision of the settings that the traffic now follows.</summary>
+        public int Revision { get; init; }
+    }
 
     /// <summary>Closes every frontend. Open sessions continue.</summary>
     public sealed record StopAccepting : INodeMessage

@@ -27,6 +27,18 @@ internal sealed class FlapScores(PlacementSettings settings, TimeProvider time)
     /// <summary>The VIPs that are currently flapping.</summary>
     public ImmutableHashSet<string> Vips => FindFlapping(_vips);
 
+    /// <summary>Applies reloaded settings. Another threshold discards the scores.</summary>
+    public void Configure(PlacementSettings next)
+    {
+        if (next.FlapThreshold != settings.FlapThreshold)
+        {
+            _nodes.Clear();
+            _vips.Clear();
+        }
+
+        settings = next;
+    }
+
     /// <summary>Scores the unplanned changes between two snapshots.</summary>
     public void Observe(ClusterSnapshot before, ClusterSnapshot after)
     {

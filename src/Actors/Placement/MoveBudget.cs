@@ -20,6 +20,8 @@ internal sealed class MoveBudget(PlacementSettings settings, TimeProvider time)
         }
     }
 
+    public void Configure(PlacementSettings next) => settings = next;
+
     public void RecordMoves(int moves)
     {
         if (moves > 0)

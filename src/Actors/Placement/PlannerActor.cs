@@ -50,7 +50,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
 
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<SpreadMessages.SlotsAssigned>(dealt => _slots[dealt.Vip] = dealt.Shares);
-        Receive<ReloadMessages.BackendsReplaced>(replaced => _settings = replaced.Next);
+        Receive<SettingsChanged>(OnSettingsChanged);
         Receive<LossDue>(_ => OnSnapshot(_snapshot!));
         Receive<PlanNow>(_ => OnPlanTimer());
         Receive<AdminMessages.ExplainVip>(explain => Sender.Tell(Explain(explain.Vip)));
@@ -68,6 +68,15 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     private bool SyncTimedOut => _time.GetElapsedTime(_unsettledSince) > _timings.ReportTimeout;
 
     private bool CanExtendHoldDown => _time.GetElapsedTime(_changedAt) < _settings.Placement.HoldDown * MaxHoldDownFactor;
+
+    // The snapshot that follows a reload starts the next plan.
+    private void OnSettingsChanged(SettingsChanged changed)
+    {
+        _settings = changed.Next;
+        _flaps.Configure(_settings.Placement);
+        _budget.Configure(_settings.Placement);
+        _slots.Retain(changed.NextSpreadVips);
+    }
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {

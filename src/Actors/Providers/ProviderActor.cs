@@ -23,8 +23,8 @@ internal sealed class ProviderActor : ReceiveActor
     private readonly IActorRef _self = Context.Self;
     private readonly Dictionary<string, string> _peerStates = [];       // by VIP
     private readonly RivalOwners _rivals = new();
-    private readonly ServiceSettings _settings;
     private readonly ProviderRoutes _routes;
+    private ServiceSettings _settings;
     private ImmutableArray<RouteStatus> _logged;
 
     public ProviderActor(ServiceSettings settings, ProviderRoutes routes)
@@ -32,6 +32,7 @@ internal sealed class ProviderActor : ReceiveActor
         (_settings, _routes, _logged) = (settings, routes, routes.Current);
 
         Receive<ClusterSnapshot>(OnSnapshot);
+        Receive<SettingsChanged>(OnSettingsChanged);
         Receive<RoutesChanged>(_ => LogChanges());
     }
 
@@ -48,9 +49,19 @@ internal sealed class ProviderActor : ReceiveActor
 
     private void OnRoutesChanged() => _self.Tell(new RoutesChanged());
 
+    private void OnSettingsChanged(SettingsChanged changed)
+    {
+        _settings = changed.Next;
+        _routes.Configure(_settings.Node.Name, _settings.Vips);
+        foreach (var vip in changed.Vips.Names)
+        {
+            _peerStates.Remove(vip);
+            _rivals.Forget(vip);
+        }
+    }
+
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // The first snapshots after a reload are incomplete.
         if (_routes.Current.IsEmpty || !snapshot.View.SelfIsUp || !snapshot.IsSettled())
             return;
 

@@ -46,10 +46,13 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         (_table, _context) = (table, context);
         _replicator = new Replicator(Random.Shared.NextInt64(1, 1L << 62), () => Encode(ReadAll()), context.Settings.MaxBacklogBytes);
 
-        // Clear this table's "limit reached" problems, because a reload may have increased the limit. If the limit is still reached, the
-        // problems are reported again.
-        context.Problems.Clear(ProblemKind, subject => subject.StartsWith($"{table}: ", StringComparison.Ordinal));
-
+        Receive<SettingsChanged>(changed =>
+        {
+            // The reload may have increased a limit. If it is still reached, the problem is reported again.
+            context.Problems.Clear(ProblemKind, subject => subject.StartsWith($"{table}: ", StringComparison.Ordinal));
+            _boundLoggedAt.Clear();
+            OnSettingsChanged(changed);
+        });
         Receive<ClusterSnapshot>(snapshot =>
         {
             _snapshot = snapshot;
@@ -110,6 +113,10 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
 
     /// <summary>Validates an entry from a peer before it is merged.</summary>
     protected virtual bool IsValid(TEntry entry) => true;
+
+    protected virtual void OnSettingsChanged(SettingsChanged changed)
+    {
+    }
 
     protected virtual void OnSnapshot(ClusterSnapshot snapshot)
     {
@@ -175,10 +182,6 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
 
     private void OnMembership(Membership view)
     {
-        // After a reload the member list is empty until the cluster state has been read again.
-        if (view.Nodes.IsEmpty)
-            return;
-
         _members = view.Nodes.Values
             .Where(node => !node.Address.Equals(view.Self) && !node.IsLegacy)
             .DistinctBy(node => node.Endpoint)

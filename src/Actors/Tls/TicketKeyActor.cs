@@ -1,4 +1,5 @@
 using Akka.Actor;
+using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
 using HaActors.Net.Traffic;
@@ -15,8 +16,8 @@ internal sealed class TicketKeyActor : ReplicatedTableActor<SharedTicketKey>
     private const int TicksPerPeriod = 20;
 
     private readonly TicketKeyTable _table;
-    private readonly TimeSpan _period;
     private readonly bool _isClusterAuthenticated;
+    private TimeSpan _period;
 
     public TicketKeyActor(ReplicationContext context, TicketKeyTable table, TimeSpan period, bool isClusterAuthenticated)
         : base("ticket keys", context)
@@ -29,10 +30,12 @@ internal sealed class TicketKeyActor : ReplicatedTableActor<SharedTicketKey>
     public static Props Props(ReplicationContext context, TicketKeyTable table, TimeSpan period, bool isClusterAuthenticated) =>
         Akka.Actor.Props.Create(() => new TicketKeyActor(context, table, period, isClusterAuthenticated));
 
-    protected override void PreStart()
+    protected override void PreStart() => StartRotation();
+
+    protected override void OnSettingsChanged(SettingsChanged changed)
     {
-        RotateIfDue();
-        Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _period / TicksPerPeriod);
+        _period = changed.Next.Node.TicketKeyRotation;
+        StartRotation();
     }
 
     protected override IEnumerable<SharedTicketKey> ReadAll() => _isClusterAuthenticated ? _table.Export() : [];
@@ -45,6 +48,12 @@ internal sealed class TicketKeyActor : ReplicatedTableActor<SharedTicketKey>
     {
         if (_isClusterAuthenticated)
             _table.Merge(entries);
+    }
+
+    private void StartRotation()
+    {
+        RotateIfDue();
+        Timers.StartPeriodicTimer(Tick.Instance, Tick.Instance, _period / TicksPerPeriod);
     }
 
     private void RotateIfDue()

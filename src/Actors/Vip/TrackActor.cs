@@ -21,6 +21,7 @@ internal sealed class TrackActor : ReceiveActor
     {
         _board = board;
         Receive<TrackMessages.TrackChanged>(OnTrackChanged);
+        Receive<SettingsChanged>(changed => _states.Retain(changed.NextTracks));
     }
 
     public static Props Props(ITrackMonitor board) => Akka.Actor.Props.Create(() => new TrackActor(board));

@@ -24,12 +24,6 @@ public sealed record ServiceSettings(
     /// <summary>"HOST:PORT" of the seeds and the remembered members, which are expected to be present.</summary>
     public ImmutableArray<string> Seeds { get; init; } = [];
 
-    /// <summary>
-    /// The backends that changed or were removed since the previous revision. Set only if nothing else changed and no server tracks
-    /// another; null means that anything may have changed. Backends with <c>notify-first</c> always count as changed.
-    /// </summary>
-    public ImmutableHashSet<string>? ChangedBackends { get; init; }
-
     /// <summary>Used to compare configurations between nodes; null if the settings were not read from a file.</summary>
     public ConfigFingerprint? Fingerprint { get; init; }
 

@@ -7,6 +7,7 @@ using HaActors.Actors.Model;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Actors.Tests.Placement.Solver;
 using HaActors.Net.Health.Schedule;
+using HaActors.Net.Redundancy;
 using HaActors.Net.Relay;
 using HaActors.Tests.Fakes;
 
@@ -17,7 +18,7 @@ public sealed class GossipActorTests : ActorTest
     [Fact]
     public void Health_reports_that_arrive_together_produce_one_snapshot()
     {
-        var gossip = Start(
+        var gossip = StartUnjoined(
             GossipActor.Props(
                 Samples.Settings("h1", []),
                 Services.Gossip,
@@ -37,8 +38,8 @@ public sealed class GossipActorTests : ActorTest
     [Fact]
     public void Peer_report_without_a_significant_change_does_not_trigger_an_immediate_snapshot()
     {
-        var gossip =
-            Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings with { ReportInterval = TestTimeout * 4 }));
+        var gossip = StartUnjoined(
+            GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings with { ReportInterval = TestTimeout * 4 }));
         var report =
             new ClusterMessages.NodeReport("h2", 1, 1, 1, 0, "", 100, false, [], [], new ClusterMessages.NodeLoad(5, 0, 0, [], []));
 
@@ -59,7 +60,7 @@ public sealed class GossipActorTests : ActorTest
         using var checks = new CheckScheduler();
         var services =
             new NodeServices(Lan.Join("h1"), DataPlane, Handover, Probes, checks, Names, new RetainedClusterState(), new ManualClock());
-        var gossip = Start(
+        var gossip = StartUnjoined(
             GossipActor.Props(
                 Samples.Settings("h1", []), services.Gossip, Timings with { ReportInterval = TimeSpan.FromMilliseconds(20) }));
 
@@ -88,8 +89,8 @@ public sealed class GossipActorTests : ActorTest
             Nodes = view.Nodes.SetItem(
                 "h2", view.Nodes["h2"] with { Address = Akka.Cluster.Cluster.Get(peer).SelfAddress, Reachable = reachable }),
         };
-        var gossip =
-            Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings with { ReportInterval = TestTimeout * 4 }));
+        var gossip = StartUnjoined(
+            GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings with { ReportInterval = TestTimeout * 4 }));
 
         gossip.Tell(With(reachable: true));
         Assert.True(received.TryTake(out _, TestTimeout), "nothing came at first");
@@ -112,6 +113,7 @@ public sealed class GossipActorTests : ActorTest
             GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings with { ReportInterval = TestTimeout * 4 }));
         var picture = Snapshots.Of(2);
         var report = picture.Reports["h2"];
+        gossip.Tell(VipMessages.VipStatesReported.Instance);
         gossip.Tell(picture.View);
 
         gossip.Tell(report with { Version = 1 }, member);
@@ -136,7 +138,7 @@ public sealed class GossipActorTests : ActorTest
         Services.Redundancy.Open(Samples.Vip("mail"), 100);
         Services.Redundancy.Close("web", "moved");
 
-        Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
+        StartUnjoined(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
 
         Assert.Equal("web", Assert.Single(Expect<ClusterSnapshot>(picture => picture.Reports.ContainsKey("h1")).Reports["h1"].Kept!.Value));
     }
@@ -144,12 +146,12 @@ public sealed class GossipActorTests : ActorTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Stored_plan_is_reused_after_a_reload_but_not_after_an_actor_system_restart(bool isSameSystem)
+    public void Stored_plan_is_reused_after_a_fault_but_not_after_an_actor_system_restart(bool isSameSystem)
     {
         var plan = Services.Memory.Last = PlacementPlanner.CreatePlan(PlannerInputs.Of(1, 1));
         Services.Memory.Incarnation = Akka.Cluster.Cluster.Get(System).SelfUniqueAddress.Uid + (isSameSystem ? 0L : 1L);
 
-        Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
+        StartUnjoined(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
 
         Assert.Same(isSameSystem ? plan : Plan.None, Expect<ClusterSnapshot>().Plan);
     }
@@ -157,7 +159,7 @@ public sealed class GossipActorTests : ActorTest
     [Fact]
     public void Plan_is_adopted_only_when_a_majority_recognizes_its_author_as_leader()
     {
-        var gossip = Start(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
+        var gossip = StartUnjoined(GossipActor.Props(Samples.Settings("h1", []), Services.Gossip, Timings));
         var picture = Snapshots.Of(3, leader: 2);
         var plan = PlacementPlanner.CreatePlan(PlannerInputs.Of(3, 1)) with { Leader = picture.View.Leader!.ToString() };
 
@@ -181,6 +183,32 @@ public sealed class GossipActorTests : ActorTest
 
         Assert.Equal(supersedes, plan.Supersedes(other));
         Assert.Equal(!supersedes, other.Stamp.Matches(plan.Stamp));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void First_snapshot_has_the_members_and_the_owned_vips(bool areMembersFirst)
+    {
+        var gossip = Start(GossipActor.Props(Samples.Settings("h1", [Samples.Vip("web")]), Services.Gossip, Timings));
+        var view = Snapshots.Of(1).View;
+
+        gossip.Tell(Snapshots.Of(2).Reports["h2"]);
+        if (areMembersFirst)
+            gossip.Tell(view);
+        gossip.Tell(new VipMessages.VipStateChanged("web", VipState.Master, 254, default, ""));
+        gossip.Tell(VipMessages.VipStatesReported.Instance);
+        gossip.Tell(view);
+
+        Assert.Equal("h1", Expect<ClusterSnapshot>().Owners()["web"]);
+    }
+
+    private IActorRef StartUnjoined(Props props)
+    {
+        var gossip = Start(props);
+        gossip.Tell(VipMessages.VipStatesReported.Instance);
+        gossip.Tell(ClusterSnapshot.Empty(Akka.Cluster.Cluster.Get(System).SelfAddress).View);
+        return gossip;
     }
 
     /// <summary>On another node, at the path of the actor under test.</summary>

@@ -35,7 +35,7 @@ public sealed class HealthSupervisorTests : VirtualTimeTest
     }
 
     [Fact]
-    public void Reload_of_one_backend_does_not_affect_the_health_checks_of_other_backends()
+    public void Reload_restarts_only_the_checks_that_changed()
     {
         var starts = new RecordingScheduler();
         var other = Samples.Backend with { Name = "other" };
@@ -45,19 +45,48 @@ public sealed class HealthSupervisorTests : VirtualTimeTest
 
         var more = other with { Servers = other.Servers.Add(new ServerSettings("s3", "127.0.0.1", 8083, 100, false)) };
         Reload(Samples.Backend, more);
-        Until(() => starts.All.Count == 4 + 3);
-        Assert.Equal(2, starts.Ended);
+        Until(() => starts.All.Count == 4 + 1);
+        Assert.Equal(0, starts.Ended);
+
+        Reload(Samples.Backend with { PreferLocal = true }, more with { Check = Samples.Check with { Fall = 9 } });
+        Until(() => starts.All.Count == 5 + 3);
+        Assert.Equal(3, starts.Ended);
 
         Reload(Samples.Backend);
-        Until(() => starts.Ended == 2 + 3);
-        Assert.Equal(4 + 3, starts.All.Count);
+        Until(() => starts.Ended == 3 + 3);
+        Assert.Equal(5 + 3, starts.All.Count);
 
-        void Reload(params BackendSettings[] backends)
-        {
-            health.Tell(new ReloadMessages.StopBackends(["other"]));
-            Expect<ReloadMessages.BackendsStopped>();
-            health.Tell(new ReloadMessages.BackendsReplaced(settings with { Backends = [.. backends] }, ["other"]));
-        }
+        void Reload(params BackendSettings[] backends) =>
+            health.Tell(new SettingsChanged(settings, settings = settings with { Backends = [.. backends] }));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Added_site_starts_with_the_result_of_the_check_that_it_shares(int position)
+    {
+        var site = Samples.Backend with { Http = new() { Route = new(RouteTarget.Servers) } };
+        var settings = Samples.Settings("h1", []) with { Backends = [site] };
+        Services.HealthStates.Set(site.Servers[0], new("app", "s1", HealthState.Up, new(ProbeCode.L4OK, "", default), default));
+        var health = Start(HealthSupervisor.Props(settings, Services.Health with { Checks = new RecordingScheduler() }, Timings));
+        var next = settings with { Backends = settings.Backends.Insert(position, site with { Name = "new" }) };
+
+        health.Tell(new SettingsChanged(settings, next));
+
+        Assert.True(Expect<HealthMessages.ServerChecked>() is { Backend: "new", Server: "s1", State: HealthState.Up });
+    }
+
+    [Fact]
+    public void Late_result_for_a_former_address_is_dropped()
+    {
+        var health = Start(
+            HealthSupervisor.Props(Samples.Settings("h1", []), Services.Health with { Checks = new RecordingScheduler() }, Timings));
+        var result = new HealthMessages.ServerChecked("app", "s1", HealthState.Up, new(ProbeCode.L4OK, "", default), default);
+
+        health.Tell(result with { Address = "127.0.0.1:1" });
+        health.Tell(result with { Address = Samples.Backend.Servers[0].Address, State = HealthState.Down });
+
+        Assert.Equal(HealthState.Down, Expect<HealthMessages.ServerChecked>().State);
     }
 
     [Fact]

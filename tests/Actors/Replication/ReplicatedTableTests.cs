@@ -12,6 +12,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Limits;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Replication;
 
@@ -113,7 +114,7 @@ public sealed class ReplicatedTableTests : VirtualTimeTest
         for (var i = 0u; i < 200; i++)
             table.Count(new LimitSource(i, 0), Environment.TickCount64, 1);
 
-        Start(LimitActor.Props(Replication, DataPlane, Timings.ReportInterval));
+        Start(LimitActor.Props(Replication, DataPlane, Samples.Settings("h1", []), Timings));
 
         Assert.Contains("ha.frontends.www.limits.r.size", Expect<EventMessages.WarningRaised>().Text);
         Assert.Equal("table-full", Assert.Single(Services.Problems.Current).Kind);
@@ -124,7 +125,8 @@ public sealed class ReplicatedTableTests : VirtualTimeTest
     {
         DataPlane.MergeStickEntries([.. Enumerable.Range(0, 1000).Select(i => new StickEntry("app", $"{i}", "s1", 1))]);
 
-        Start(StickTableActor.Props(Replication, DataPlane, Timings.StickInterval)).Tell(StickTableActor.CheckSizes.Instance);
+        Start(StickTableActor.Props(Replication, DataPlane, Samples.Settings("h1", []), Timings))
+            .Tell(StickTableActor.CheckSizes.Instance);
 
         Assert.Contains("ha.backends.app.stick-table.size", Expect<EventMessages.WarningRaised>().Text);
     }

@@ -4,6 +4,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Traffic.Limits;
 using HaActors.Actors.Traffic.Stick;
 using HaActors.Net.Traffic;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Traffic;
 
@@ -34,7 +35,8 @@ public sealed class RowLimitedReplyTests : VirtualTimeTest
     {
         DataPlane.MergeStickEntries([.. Enumerable.Range(0, count).Select(i => new StickEntry("app", $"{i}", "s1", 1))]);
 
-        Start(StickTableActor.Props(Replication, DataPlane, TestTimeout)).Tell(new AdminMessages.GetStickEntries("app", null, null));
+        Start(StickTableActor.Props(Replication, DataPlane, Samples.Settings("h1", []), Timings))
+            .Tell(new AdminMessages.GetStickEntries("app", null, null));
 
         var table = Expect<AdminMessages.StickEntries>();
         Assert.Equal((RowLimitedReply.MaxRows, isTruncated), (table.Rows.Length, table.IsTruncated));

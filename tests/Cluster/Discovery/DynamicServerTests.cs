@@ -21,8 +21,8 @@ public sealed class DynamicServerTests
 
         Assert.True(await RunAsync(first, new ServerMessages.AddServer("app", ServerEntry.Parse("s3 127.0.0.1:8083"))));
         await PoolAsync("s1:8081 s2:8082 s3:8083", first, second);
-        await ReloadAsync(first, Samples.Backend, onlyBackend: true);
-        await ReloadAsync(second, Samples.Backend, onlyBackend: false);
+        await ReloadAsync(first, Samples.Backend);
+        await ReloadAsync(second, Samples.Backend);
 
         Assert.True(await RunAsync(second, new ServerMessages.SetAddress("app", "s3", ServerEntry.FromAddress("127.0.0.1", 9003))));
         Assert.True(await RunAsync(second, new ServerMessages.SetAddress("app", "s1", ServerEntry.FromAddress("127.0.0.1", 9001))));
@@ -71,7 +71,7 @@ public sealed class DynamicServerTests
         await PoolAsync("s1:8081 s2:8082", node);
         node.DataPlane.AllPools.Clear();
 
-        await ReloadAsync(node, Discovering(engine), onlyBackend: true);
+        await ReloadAsync(node, Discovering(engine));
         await PoolAsync("h1_a:81", node);
         engine.Containers = [Container("b", 82)];
         await PoolAsync("h1_b:82", node);
@@ -128,7 +128,7 @@ public sealed class DynamicServerTests
         await PoolAsync("s2:8082", first, second);
 
         first.DataPlane.KillRequests.Clear();
-        await ReloadAsync(first, backend, onlyBackend: false);
+        await ReloadAsync(first, backend with { Balance = BalanceAlgorithm.First });
         await TestCluster.UntilAsync(() => first.DataPlane.KillRequests.Any(kill => kill.Which.Server == "s1"), "s1 is rejected again");
         await PoolAsync("s2:8082", first, second);
     }
@@ -142,13 +142,12 @@ public sealed class DynamicServerTests
     private static async Task<bool> RunAsync(TestNode node, IIntentQuery command) =>
         (await node.AskAsync<AdminMessages.ChangeResult>(command)).Accepted;
 
-    private static async Task ReloadAsync(TestNode node, BackendSettings backend, bool onlyBackend)
+    private static async Task ReloadAsync(TestNode node, BackendSettings backend)
     {
         var next = Samples.Settings(node.Name, Samples.Vips(6)) with
         {
             Revision = 2,
             Backends = [backend],
-            ChangedBackends = onlyBackend ? ["app"] : null,
         };
         Assert.Null((await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next))).Failure);
     }

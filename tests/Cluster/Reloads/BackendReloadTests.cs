@@ -1,4 +1,3 @@
-using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
@@ -12,33 +11,6 @@ public sealed class BackendReloadTests
 {
     private static readonly BackendSettings Other =
         Samples.Backend with { Name = "other", Servers = [new ServerSettings("o1", "127.0.0.1", 9001, 100, false)] };
-
-    [Fact]
-    public async Task Reload_restarts_only_the_actors_of_the_changed_backend()
-    {
-        await using var cluster = new TestCluster();
-        await cluster.StartAsync(1);
-        var node = cluster["h1"];
-        await ReloadAsync(node, 2, "other", Samples.Backend, Other);
-        string[] paths =
-        [
-            "vips/vip-v1", "gossip", "planner", "health/other", "traffic/backend-other", "traffic/connections-other",
-            "health/app", "traffic/backend-app", "traffic/connections-app", "traffic/listener-www",
-        ];
-        async Task<string[]> ReplacedByAsync(Func<Task> reload)
-        {
-            Task<IActorRef[]> ActorsAsync() => Task.WhenAll(paths.Select(path => FindAsync(node, path)));
-            var before = await ActorsAsync();
-            await reload();
-            var after = await ActorsAsync();
-            return [.. paths.Where((_, i) => !before[i].Equals(after[i]))];
-        }
-
-        Assert.Equal(paths[3..6], await ReplacedByAsync(() => ReloadAsync(node, 3, "other", Samples.Backend, Other)));
-        Assert.Equal(paths[6..], await ReplacedByAsync(() => ReloadAsync(node, 4, "app", Samples.Backend, Other)));
-        // This change list is relative to a revision that the node never had.
-        Assert.Equal(paths, await ReplacedByAsync(() => ReloadAsync(node, 6, "app", Samples.Backend, Other)));
-    }
 
     [Fact]
     public async Task Revision_waits_for_a_backend_that_only_a_rule_selects()
@@ -56,7 +28,7 @@ public sealed class BackendReloadTests
         };
 
         await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(
-            before with { Revision = 3, Backends = [Samples.Backend, moved], ChangedBackends = [Other.Name] }));
+            before with { Revision = 3, Backends = [Samples.Backend, moved] }));
 
         Assert.Equal("o2", Assert.Single(node.DataPlane.CommittedPools[Other.Name].Members).Name);
     }
@@ -69,7 +41,7 @@ public sealed class BackendReloadTests
         var owners = (await cluster.AgreedVipsAsync()).Rows.Select(row => row.Owner);
         var node = cluster["h1"];
 
-        await ReloadAsync(node, 2, "other", Samples.Backend, Other);
+        await ReloadAsync(node, 2, Samples.Backend, Other);
 
         await TestCluster.UntilAsync(
             async () => await ServersAsync(node) == "s1 up, s2 up, o1 up", "h1 shows the old servers and the new one");
@@ -88,39 +60,35 @@ public sealed class BackendReloadTests
         await cluster.StartAsync(2);
         var node = cluster["h1"];
         foreach (var each in cluster.RunningNodes)
-            await ReloadAsync(each, 2, "other", Samples.Backend, Other);
+            await ReloadAsync(each, 2, Samples.Backend, Other);
         await TestCluster.UntilAsync(async () => await HealthStatesAsync(node) == "h1 up, h2 up", "both have judged o1");
 
         foreach (var each in cluster.RunningNodes)
-            await ReloadAsync(each, 3, "other", Samples.Backend);
+            await ReloadAsync(each, 3, Samples.Backend);
         Assert.DoesNotContain("o1", await ServersAsync(node), StringComparison.Ordinal);
         await ReloadAsync(
-            node, 4, "other", Samples.Backend, Other with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } });
+            node, 4, Samples.Backend, Other with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } });
 
         await TestCluster.UntilAsync(async () => await HealthStatesAsync(node) == "h1 starting", "no verdict of before counts");
     }
 
-    [Theory]
-    [InlineData("other")]
-    [InlineData(null)]
-    public async Task Node_withdraws_its_health_results_for_a_removed_backend(string? changed)
+    [Fact]
+    public async Task Node_withdraws_its_health_results_for_a_removed_backend()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
-        await ReloadAsync(cluster["h2"], 2, "other", Samples.Backend, Other);
-        await ReloadAsync(cluster["h1"], 2, "other", Samples.Backend, Other);
+        await ReloadAsync(cluster["h2"], 2, Samples.Backend, Other);
+        await ReloadAsync(cluster["h1"], 2, Samples.Backend, Other);
         await TestCluster.UntilAsync(async () => await HealthStatesAsync(cluster["h1"]) == "h1 up, h2 up", "both have judged o1");
 
-        await ReloadAsync(cluster["h2"], 3, changed, Samples.Backend);
+        await ReloadAsync(cluster["h2"], 3, Samples.Backend);
 
         await TestCluster.UntilAsync(async () => await HealthStatesAsync(cluster["h1"]) == "h1 up", "h1 relies on no word of h2");
     }
 
     /// <summary>The periodic resend, one backend per three reports, would take longer than this test waits.</summary>
-    [Theory]
-    [InlineData("b0")]
-    [InlineData(null)]
-    public async Task Node_has_the_health_results_of_its_peers_after_a_reload(string? changed)
+    [Fact]
+    public async Task Node_has_the_health_results_of_its_peers_after_a_reload()
     {
         BackendSettings[] many =
         [
@@ -136,11 +104,11 @@ public sealed class BackendReloadTests
                 (await node.AskAsync<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance)).Rows.Count(row =>
                     row is { Node: "h2", Server: "o1", State: "up" }) == 120,
             "h1 has all verdicts of h2");
-        await ReloadAsync(node, 2, null, many);
-        await ReloadAsync(cluster["h2"], 2, null, many);
+        await ReloadAsync(node, 2, many);
+        await ReloadAsync(cluster["h2"], 2, many);
         await HasAllAsync();
 
-        await ReloadAsync(node, 3, changed, many);
+        await ReloadAsync(node, 3, many);
 
         await HasAllAsync();
     }
@@ -153,7 +121,7 @@ public sealed class BackendReloadTests
         var node = cluster["h1"];
 
         var command = node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Maint, null));
-        await ReloadAsync(node, 2, "other", Samples.Backend, Other);
+        await ReloadAsync(node, 2, Samples.Backend, Other);
         Assert.True((await command).Accepted);
         await TestCluster.UntilAsync(() => node.DataPlane.Pools["app"].Servers is [{ Name: "s2" }], "s1 gets nothing");
 
@@ -176,11 +144,11 @@ public sealed class BackendReloadTests
                 row.Text.Contains("the port is taken", StringComparison.Ordinal)),
             "www cannot listen");
 
-        Assert.Equal("the port is taken", await ReloadAsync(node, 2, "other", Samples.Backend, Other));
-        Assert.Equal("the port is taken", await ReloadAsync(node, 3, "other", Samples.Backend, Other));
+        Assert.Equal("the port is taken", await ReloadAsync(node, 2, Samples.Backend, Other));
+        Assert.Equal("the port is taken", await ReloadAsync(node, 3, Samples.Backend, Other));
 
         node.DataPlane.ListenError = null;
-        Assert.Null(await ReloadAsync(node, 4, "other", Samples.Backend));
+        Assert.Null(await ReloadAsync(node, 4, Samples.Backend));
     }
 
     [Fact]
@@ -191,33 +159,21 @@ public sealed class BackendReloadTests
         var node = cluster["h1"];
         node.DataPlane.Servers = [new ServerCounters("app", "s1", 3, 3, 0, 0, 0)];
 
-        var reloaded = ReloadAsync(node, 2, "app", Samples.Backend);
+        var reloaded = ReloadAsync(node, 2, Samples.Backend with { Balance = BalanceAlgorithm.First });
         var stopped = await node.AskAsync<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(TimeSpan.FromSeconds(3)));
 
         Assert.Equal(new GuardianMessages.StoppedGracefully(cluster.Vips.Length, 3), stopped);
         Assert.Null(await reloaded);
     }
 
-    /// <param name="changed">The changed backend; null if anything may have changed.</param>
     /// <returns>The part that could not be applied, or null.</returns>
-    private static async Task<string?> ReloadAsync(TestNode node, int revision, string? changed, params BackendSettings[] backends) =>
+    private static async Task<string?> ReloadAsync(TestNode node, int revision, params BackendSettings[] backends) =>
         (await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(
             Samples.Settings(node.Name, Samples.Vips(6)) with
             {
                 Revision = revision,
                 Backends = [.. backends],
-                ChangedBackends = changed is null ? null : [changed],
             }))).Failure;
-
-    /// <summary>Polls for the actor, because the reply to a reload waits only for the listeners.</summary>
-    private static async Task<IActorRef> FindAsync(TestNode node, string path)
-    {
-        IActorRef? found = null;
-        await TestCluster.UntilAsync(
-            async () => (found = (await node.System.ActorSelection($"/user/ha/{path}")
-                .Ask<ActorIdentity>(new Identify(path), TestCluster.WaitTimeout)).Subject) is not null, $"there is {path}");
-        return found!;
-    }
 
     private static async Task<string> ServersAsync(TestNode node) =>
         string.Join(

@@ -129,10 +129,8 @@ public sealed class ReloadTests
         Assert.Equal([new CachePurge { Backend = "removed" }], node.DataPlane.Purges.Where(purge => purge.Backend.Length > 0));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Added_server_gets_no_traffic_while_peers_report_it_down(bool backendsOnly)
+    [Fact]
+    public async Task Added_server_gets_no_traffic_while_peers_report_it_down()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
@@ -140,13 +138,13 @@ public sealed class ReloadTests
         second.Probes.Set("s3", ProbeCode.L7STS);
         var s3 = Samples.Backend.Servers[0] with { Name = "s3", Port = 8083 };
         var known = Samples.Backend with { Servers = Samples.Backend.Servers.Add(s3) };
-        await ReloadAsync(second, With(second, 2, known, backendsOnly));
+        await ReloadAsync(second, With(second, 2, known));
         await TestCluster.UntilAsync(async () => await StateAsync(second, "h2", "s3") == "down", "s3 is down");
 
         // h1 would not run its own check for an hour.
         var never = Samples.Check with { StartDelay = TimeSpan.FromHours(1) };
         var own = ServerHealthSettings.None with { Check = never };
-        await ReloadAsync(first, With(first, 2, known with { Servers = known.Servers.SetItem(2, s3 with { Health = own }) }, backendsOnly));
+        await ReloadAsync(first, With(first, 2, known with { Servers = known.Servers.SetItem(2, s3 with { Health = own }) }));
         await TestCluster.UntilAsync(async () => await StateAsync(first, "h1", "s3") == "down", "h1 goes by the other's word");
 
         Assert.Equal(0, first.Probes.CountOf("s3"));
@@ -155,25 +153,23 @@ public sealed class ReloadTests
         await TestCluster.UntilAsync(() => first.DataPlane.Pools["app"].Servers.Length == 3, "h1 hears that s3 is up");
         // The peer's result does not apply once a reload points the name s3 at a different endpoint.
         await ReloadAsync(
-            first, With(first, 3, known with { Servers = known.Servers.SetItem(2, s3 with { Port = 8084, Health = own }) }, backendsOnly));
+            first, With(first, 3, known with { Servers = known.Servers.SetItem(2, s3 with { Port = 8084, Health = own }) }));
         await TestCluster.UntilAsync(async () => await StateAsync(first, "h1", "s3") == "starting", "s3 is unknown");
         await TestCluster.UntilAsync(() => first.DataPlane.Pools["app"].Servers.Length == 2, "s3 gets nothing");
         Assert.DoesNotContain(first.DataPlane.AllPools, pool => pool.Servers.Any(server => server is { Name: "s3", Endpoint.Port: 8084 }));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Removed_and_readded_server_has_unknown_health(bool backendsOnly)
+    [Fact]
+    public async Task Removed_and_readded_server_has_unknown_health()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
         var node = cluster["h1"];
         await AllUpAsync(node, servers: 2);
-        await ReloadAsync(node, With(node, 2, Samples.Backend with { Servers = [Samples.Backend.Servers[1]] }, backendsOnly));
+        await ReloadAsync(node, With(node, 2, Samples.Backend with { Servers = [Samples.Backend.Servers[1]] }));
 
         var later = Samples.Backend with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } };
-        await ReloadAsync(node, With(node, 3, later, backendsOnly));
+        await ReloadAsync(node, With(node, 3, later));
 
         await TestCluster.UntilAsync(async () => await StateAsync(node, "h1", "s1") == "starting", "s1 is unknown");
         // s2 was never removed.
@@ -201,10 +197,8 @@ public sealed class ReloadTests
             () => node.DataPlane.Pools.TryGetValue("other", out var pool) && pool.Servers.Length == 2, "the new backend serves");
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Server_put_in_maintenance_by_its_agent_gets_no_traffic_after_a_reload(bool backendsOnly)
+    [Fact]
+    public async Task Server_put_in_maintenance_by_its_agent_gets_no_traffic_after_a_reload()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
@@ -213,13 +207,13 @@ public sealed class ReloadTests
         var withAgent = Samples.Backend.Servers[0] with { Health = ServerHealthSettings.None with { Agent = agent } };
         var backend = Samples.Backend with { Servers = Samples.Backend.Servers.SetItem(0, withAgent) };
         node.Probes.Agents["s1"] = "maint";
-        await ReloadAsync(node, With(node, 2, backend, backendsOnly));
+        await ReloadAsync(node, With(node, 2, backend));
         await TestCluster.UntilAsync(() => node.DataPlane.Pools["app"].Servers is [{ Name: "s2" }], "the agent is heard");
 
         // The agent is now unreachable.
         node.Probes.Agents.Clear();
         node.DataPlane.AllPools.Clear();
-        await ReloadAsync(node, With(node, 3, backend, backendsOnly));
+        await ReloadAsync(node, With(node, 3, backend with { Balance = BalanceAlgorithm.First }));
 
         await TestCluster.UntilAsync(() => !node.DataPlane.AllPools.IsEmpty, "the new actors have made a pool");
         Assert.All(node.DataPlane.AllPools, pool => Assert.Equal("s2", Assert.Single(pool.Servers).Name));
@@ -249,7 +243,7 @@ public sealed class ReloadTests
         var backend =
             Samples.Backend with { Servers = Samples.Backend.Servers.SetItem(1, Samples.Backend.Servers[1] with { Health = late }) };
         node.DataPlane.AllPools.Clear();
-        await ReloadAsync(node, With(node, 3, backend) with { Backends = [backend, trackers] });
+        await ReloadAsync(node, With(node, 3, backend) with { Backends = [backend, trackers with { Balance = BalanceAlgorithm.First }] });
 
         await TestCluster.UntilAsync(() => node.DataPlane.AllPools.Any(pool => pool.Name == "app-tls"), "the new actors have made a pool");
         Assert.All(node.DataPlane.AllPools, pool => Assert.Equal(2, pool.Servers.Length));
@@ -282,13 +276,11 @@ public sealed class ReloadTests
         return (from, to);
     }
 
-    /// <param name="backendsOnly">True to tell the node that only this backend has changed.</param>
-    private static ServiceSettings With(TestNode node, int revision, BackendSettings backend, bool backendsOnly = false) =>
+    private static ServiceSettings With(TestNode node, int revision, BackendSettings backend) =>
         Samples.Settings(node.Name, Samples.Vips(6)) with
         {
             Revision = revision,
             Backends = [backend],
-            ChangedBackends = backendsOnly ? [backend.Name] : null,
         };
 
     /// <summary>Waits for check results, because the pool of a new backend contains its servers before they are checked.</summary>

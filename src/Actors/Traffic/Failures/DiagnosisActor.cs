@@ -55,12 +55,7 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
             _table.Merge(entry);
     }
 
-    protected override void OnSnapshot(ClusterSnapshot snapshot)
-    {
-        // After a reload the member list is empty until the cluster state has been read again.
-        if (!snapshot.View.Nodes.IsEmpty)
-            _snapshot = snapshot;
-    }
+    protected override void OnSnapshot(ClusterSnapshot snapshot) => _snapshot = snapshot;
 
     private void CollectRankings(TopMessages.GetRanking query)
     {

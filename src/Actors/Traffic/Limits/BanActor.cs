@@ -56,6 +56,12 @@ internal sealed class BanActor : ReplicatedTableActor<Ban>
 
     protected override void PostStop() => SaveChanges();
 
+    protected override void OnSettingsChanged(SettingsChanged changed)
+    {
+        _registry.Capacity = changed.Next.Replication.MaxBans;
+        RemoveExpired();
+    }
+
     protected override IEnumerable<Ban> ReadAll() => [.. _registry.All];
 
     protected override bool IsValid(Ban entry) => entry.IsValid;

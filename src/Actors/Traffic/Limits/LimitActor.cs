@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
@@ -27,7 +28,7 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
 
     private readonly ILimitRegistry _limits;
     private readonly TimeProvider _time;
-    private readonly TimeSpan _interval;
+    private readonly NodeTimings _timings;
     private readonly SortedDictionary<(string Frontend, string Limit), int> _hitsThisMinute = [];
 
     // During a start or reload, peers may send counts for a limit that this node does not have yet. Those counts are discarded, except for
@@ -36,26 +37,43 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
     private readonly Dictionary<(string Frontend, string Limit, string Rule), LimitCountBatch> _unmatched = [];
     private long _minuteStart;
     private int _loggedClients;
+    private TimeSpan _interval;
     private bool _isPolling;
+    private bool _haveTablesChanged;
 
-    public LimitActor(ReplicationContext context, ILimitRegistry limits, TimeSpan interval)
+    public LimitActor(ReplicationContext context, ILimitRegistry limits, ServiceSettings settings, NodeTimings timings)
         : base("limit counts", context)
     {
         _limits = limits;
         _time = context.Time;
-        _interval = interval;
+        _timings = timings;
+        _interval = timings.WithIdleIntervals(settings).LimitInterval;
         _minuteStart = _time.GetTimestamp();
 
         Receive<Tick>(_ => Poll());
+        Receive<TrafficMessages.ListenersReady>(_ => RefillChangedTables());
         Receive<TrafficMessages.WorkerReplaced>(_ => RequestFullCopies());
         Receive<ClientMessages.GetLimits>(_ =>
             limits.ReadLimitsAsync().PipeTo(Sender, Self, all => new ClientMessages.LimitTable([.. all.Select(BuildRow)])));
     }
 
-    public static Props Props(ReplicationContext context, ILimitRegistry limits, TimeSpan interval) =>
-        Akka.Actor.Props.Create(() => new LimitActor(context, limits, interval));
+    public static Props Props(ReplicationContext context, ILimitRegistry limits, ServiceSettings settings, NodeTimings timings) =>
+        Akka.Actor.Props.Create(() => new LimitActor(context, limits, settings, timings));
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
+
+    protected override void OnSettingsChanged(SettingsChanged changed)
+    {
+        if (new SettingsComparer().AreEqual(TablesOf(changed.Previous), TablesOf(changed.Next)))
+            return;
+
+        _haveTablesChanged = true;
+        _interval = _timings.WithIdleIntervals(changed.Next).LimitInterval;
+        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
+
+        static object TablesOf(ServiceSettings settings) =>
+            settings.Frontends.SelectMany(frontend => frontend.Limits, (frontend, limit) => (frontend.Name, limit)).ToArray();
+    }
 
     protected override IEnumerable<LimitCountBatch?> ReadAll() => ReadWithoutWaiting(_limits.ReadCountsAsync());
 
@@ -69,6 +87,16 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
                     _unmatched[(batch.Frontend, batch.Limit, batch.Rule)] = batch with { Counts = default };
             });
         }
+    }
+
+    // Runs when the worker has the tables of the new settings.
+    private void RefillChangedTables()
+    {
+        if (!_haveTablesChanged)
+            return;
+        _haveTablesChanged = false;
+        _unmatched.Clear();
+        RequestFullCopies();
     }
 
     private void Poll()

@@ -45,6 +45,15 @@ public sealed class ClusterTrafficTotals
         }
     }
 
+    /// <summary>Discards the counts of all other backends.</summary>
+    public void Retain(IReadOnlySet<string> backends)
+    {
+        foreach (var key in _reports.Keys.Where(key => !backends.Contains(key.Backend)))
+            _reports.Remove(key);
+        Before = Before.RemoveRange(Before.Keys.Where(key => !backends.Contains(key.Backend)));
+        CountsBefore = CountsBefore.RemoveRange(CountsBefore.Keys.Where(key => !backends.Contains(key.Backend)));
+    }
+
     /// <summary>Zeroes the current sessions of a departed node, and removes its caches.</summary>
     public void ClearSessions(string node)
     {

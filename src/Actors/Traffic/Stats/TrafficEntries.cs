@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Traffic;
@@ -42,6 +43,9 @@ internal sealed class TrafficEntries
             yield return (backend.Backend, entries);
         }
     }
+
+    /// <summary>Forgets all other backends.</summary>
+    public void Retain(IEnumerable<string> backends) => _idleBackends.Retain(backends);
 
     /// <summary>Removes the servers that have had no traffic.</summary>
     public static ImmutableArray<ClusterMessages.ServerSessions> WithoutUnusedServers(

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
@@ -54,11 +55,21 @@ internal sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.
             _totals.Merge(report);
     }
 
+    protected override void OnSettingsChanged(SettingsChanged changed)
+    {
+        // The empty name holds the frontends.
+        var names = changed.NextBackends.Append("").ToHashSet();
+        _backends.Retain(names);
+        _published.Retain(names);
+        _entries.Retain(names);
+        _totals.Retain(names);
+        // An earlier reload may have discarded the reports of peers that had these backends first.
+        if (!changed.Backends.Added.IsEmpty)
+            RequestFullCopies();
+    }
+
     protected override void OnSnapshot(ClusterSnapshot snapshot)
     {
-        if (snapshot.View.Nodes.IsEmpty)
-            return;
-
         foreach (var gone in _totals.Reports.Select(report => report.Node).Except([_context.Node, .. snapshot.View.Nodes.Keys]).ToArray())
             _totals.ClearSessions(gone);
     }

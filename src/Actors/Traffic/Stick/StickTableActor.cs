@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
+using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic.Stick;
@@ -23,31 +25,49 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
 
     private readonly IDataPlane _dataPlane;
     private readonly TimeProvider _time;
-    private readonly TimeSpan _interval;
+    private readonly NodeTimings _timings;
 
     // During a start or reload, a peer may send entries for a stick table that this node does not have yet. Those entries are discarded,
     // except for one sample per table, which is kept here. Once a sample can be merged, this node has the table too, and it asks the peers
     // for full copies.
     private readonly Dictionary<string, StickEntry> _unmatched = [];
+    private TimeSpan _interval;
     private bool _isPolling;
+    private bool _haveTablesChanged;
 
-    public StickTableActor(ReplicationContext context, IDataPlane dataPlane, TimeSpan interval)
+    public StickTableActor(ReplicationContext context, IDataPlane dataPlane, ServiceSettings settings, NodeTimings timings)
         : base("stick tables", context)
     {
-        (_dataPlane, _time, _interval) = (dataPlane, context.Time, interval);
+        (_dataPlane, _time, _timings) = (dataPlane, context.Time, timings);
+        _interval = timings.WithIdleIntervals(settings).StickInterval;
 
         Receive<AdminMessages.GetStickTables>(_ => dataPlane.ListStickTablesAsync()
             .PipeTo(Sender, Self, tables => new AdminMessages.StickTables([.. tables.Select(StickEntryMapper.ToRow)])));
         Receive<AdminMessages.GetStickEntries>(query => ListEntriesAsync(query).PipeTo(Sender, Self));
+        Receive<TrafficMessages.ListenersReady>(_ => RefillChangedTables());
         Receive<TrafficMessages.WorkerReplaced>(_ => RequestFullCopies());
         Receive<Tick>(_ => Poll());
         Receive<CheckSizes>(_ => Replies.Add(dataPlane.ListStickTablesAsync(), ReportFullTables));
     }
 
-    public static Props Props(ReplicationContext context, IDataPlane dataPlane, TimeSpan interval) =>
-        Akka.Actor.Props.Create(() => new StickTableActor(context, dataPlane, interval));
+    public static Props Props(ReplicationContext context, IDataPlane dataPlane, ServiceSettings settings, NodeTimings timings) =>
+        Akka.Actor.Props.Create(() => new StickTableActor(context, dataPlane, settings, timings));
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
+
+    protected override void OnSettingsChanged(SettingsChanged changed)
+    {
+        if (new SettingsComparer().AreEqual(TablesOf(changed.Previous), TablesOf(changed.Next)))
+            return;
+
+        _haveTablesChanged = true;
+        _interval = _timings.WithIdleIntervals(changed.Next).StickInterval;
+        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
+
+        static object TablesOf(ServiceSettings settings) =>
+            settings.Backends.Where(backend => backend.Balancing.Stick is not null)
+                .Select(backend => (backend.Name, backend.Balancing.Stick, backend.Servers)).ToArray();
+    }
 
     protected override IEnumerable<StickEntry?> ReadAll() => ReadWithoutWaiting(ReadEntriesAsync());
 
@@ -66,6 +86,16 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
                 yield return entry;
             cursor = page.Next;
         }
+    }
+
+    // Runs when the worker has the tables of the new settings.
+    private void RefillChangedTables()
+    {
+        if (!_haveTablesChanged)
+            return;
+        _haveTablesChanged = false;
+        _unmatched.Clear();
+        RequestFullCopies();
     }
 
     private void Poll()

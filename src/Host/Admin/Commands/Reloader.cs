@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Config;
@@ -209,10 +208,6 @@ internal sealed partial class Reloader
         if (_apply is not { } apply)
             return Rejoining;
 
-        next = next with
-        {
-            Services = next.Services with { ChangedBackends = haveFilesMoved ? null : ChangedBackends(next.Services, changes) },
-        };
         GuardianMessages.Reconfigured outcome;
         try
         {
@@ -238,16 +233,6 @@ internal sealed partial class Reloader
             ? new CommandResult(true, changed + notes)
             : new CommandResult(false, $"{changed}; but {failure}{notes}");
     }
-
-    private ImmutableHashSet<string>? ChangedBackends(ServiceSettings next, ConfigChanges changes) =>
-        _current.Services.Backends.Concat(next.Backends).Any(backend => backend.Servers.Any(server => !server.Health.Track.IsEmpty))
-        // The backends of sites share servers and checks.
-        || changes.BackendsOnly?.Overlaps(next.Sites.SelectMany(site => site.Backends)) == true
-        || next.Backends.Any(backend => backend is { Notify.First: true, Http.Route: not null })
-            ? null
-            // A backend that is configured to notify on its first check result always counts as changed, so that its notify programs run
-            // after each reload.
-            : changes.BackendsOnly?.Union(next.Backends.Where(backend => backend.Notify.First).Select(backend => backend.Name));
 
     private static CommandResult CreateRejection(IEnumerable<string> reasons) =>
         new(false, "nothing was changed:\n" + string.Join('\n', reasons));

@@ -4,6 +4,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Traffic.Limits;
 using HaActors.Net.Model;
 using HaActors.Proxy.Limits;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Traffic.Limits;
 
@@ -24,7 +25,7 @@ public sealed class LimitActorTests : VirtualTimeTest
             ThenText = "ban 1h",
         };
         var table = Assert.Single(DataPlane.Limits.UpdateLimits("www", [limit]));
-        var limits = Start(LimitActor.Props(Replication, DataPlane, Timings.LimitInterval));
+        var limits = Start(LimitActor.Props(Replication, DataPlane, Samples.Settings("h1", []), Timings));
 
         Assert.True(table.RecordRefusal(LimitSource.FromAddress([10, 0, 0, 1], limit.Key), now: 1_000_000));
 

@@ -62,14 +62,13 @@ public sealed class ReloaderTests : IDisposable
         Write("ha.backends.app.servers.s1.weight = 70");
         await _reloader.ReloadAsync();
         Assert.Equal([(2, 60), (3, 70)], _applied.Select(next => (next.Revision, next.Backends[0].Servers[0].Weight)));
-        Assert.All(_applied, next => Assert.Equal(["app"], next.ChangedBackends!));
         Assert.Equal(70, _reloader.Current.Services.Backends[0].Servers[0].Weight);
     }
 
     [Theory]
-    [InlineData("ha.backends.b.servers", "address = \"127.0.0.1:1\"", true)]
-    [InlineData("ha.frontends.www.limits", "over = \"src conn-cur 5\", then = reject", false)]
-    public async Task Reordered_entries_count_as_a_configuration_change(string path, string entry, bool isOfBackends)
+    [InlineData("ha.backends.b.servers", "address = \"127.0.0.1:1\"")]
+    [InlineData("ha.frontends.www.limits", "over = \"src conn-cur 5\", then = reject")]
+    public async Task Reordered_entries_count_as_a_configuration_change(string path, string entry)
     {
         Task<CommandResult> ReloadAsync(params string[] names)
         {
@@ -81,20 +80,6 @@ public sealed class ReloaderTests : IDisposable
         Assert.DoesNotContain($"{path},", (await ReloadAsync("x", "y", "z")).Text, StringComparison.Ordinal);
 
         Assert.Equal(new CommandResult(true, $"generation 4 is active; changed: {path}"), await ReloadAsync("y", "x", "z"));
-        Assert.Equal(isOfBackends ? ["b"] : null, _applied[^1].ChangedBackends);
-    }
-
-    [Fact]
-    public async Task Backend_with_the_notify_first_option_counts_as_changed_when_only_another_backend_was_edited()
-    {
-        const string more = "ha.backends.b { notify-first = true, check { }, servers.x.address = \"127.0.0.1:1\" }\n";
-        Write(more);
-        await _reloader.ReloadAsync();
-
-        Write($"{more}ha.backends.app.servers.s1.weight = 60");
-        await _reloader.ReloadAsync();
-
-        Assert.Equal(["app", "b"], _applied[^1].ChangedBackends!.Order());
     }
 
     [Fact]
