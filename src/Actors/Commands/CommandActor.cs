@@ -90,8 +90,11 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
     private void Prune()
     {
         var snapshot = _snapshot with { Intent = _intent.Current };
-        if (IntentPruner.MayPrune(snapshot) && _unreached.Find(snapshot).IsEmpty)
-            CleanUp(_pruner.Prune(_settings.Effective, snapshot));
+        var addresses = new AddressMigration(_settings.Effective, snapshot.Intent);
+        if (AddressMigration.HasEarlierRelease(snapshot, _settings.Current.Node.Name))
+            CleanUp(addresses.Expand());
+        else if (IntentPruner.MayPrune(snapshot) && _unreached.Find(snapshot).IsEmpty)
+            CleanUp(addresses.Compact() is { IsEmpty: false } step ? step : _pruner.Prune(_settings.Effective, snapshot));
     }
 
     private void CleanUp(ImmutableArray<IntentEntry> entries)
@@ -134,7 +137,11 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
+        var hasNewPeer = !snapshot.Reports.Keys.All(_snapshot.Reports.ContainsKey);
+        var hasJoined = snapshot.View.SelfIsUp && !_snapshot.View.SelfIsUp;
         _snapshot = snapshot;
+        if (hasNewPeer || hasJoined)
+            Prune();
         ExpireDrillPins();
         ReplyToCompleted();
     }

@@ -163,8 +163,6 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         }
 
         Context.Parent.Tell(Intent);
-        if (!Intent.Overrides.Entries.SequenceEqual(before.Overrides.Entries))
-            Context.Parent.Tell(Intent.Overrides);
         if (save)
             Save(null);
     }

@@ -99,20 +99,30 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
         var servers = WithoutFollowers(map.SelectServers(command.Backend, command.Server));
 
         // A command for an address does not enable a server that the configuration of one backend has disabled.
-        var changed = map.SelectBackends(command.Backend).Count > 0
-            ? servers
-            : servers.Where(each => !each.Server.Disabled || StateOf(each) != AdminState.Maint);
-        return SetServers(servers, changed, command.State, command.Weight);
+        var isForAddress = map.SelectBackends(command.Backend).Count == 0;
+        var changed = servers.FindAll(each => !isForAddress || !each.Server.Disabled || StateOf(each) != AdminState.Maint);
+        var states = command.State switch
+        {
+            null => [],
+            { } state when isForAddress && state != AdminState.Maint => AddressValues(command.Backend, changed, state),
+            { } state => changed.Select(each => ServerValue(each.Backend, each.Server, state)),
+        };
+        var weights = changed.SelectMany(each => OperatorIntent.ServerValues(each.Backend, each.Server.Name, null, command.Weight));
+        return new IntentCommand([.. states, .. weights], intent => string.Join('\n', Describe(servers, intent)));
     }
 
     public IntentCommand DrainAddress(ServerMessages.DrainAddress command)
     {
-        if (TrafficCommandValidator.Validate(settings, command) is { } refusal)
+        // A drain can be undone even after its servers have left the configuration.
+        var isUndo = !command.Drain && snapshot.Intent.ValueOf(AddressStates.KeyOf(command.Address)).Length > 0;
+        if (!isUndo && TrafficCommandValidator.Validate(settings, command) is { } refusal)
             return IntentCommand.Refused(refusal);
 
         var servers = WithoutFollowers(ServiceMap.Of(settings).SelectAddress(command.Address));
-        return SetServers(
-            servers, servers.Where(each => StateOf(each) != AdminState.Maint), command.Drain ? AdminState.Drain : AdminState.Ready, null);
+        var state = command.Drain ? AdminState.Drain : AdminState.Ready;
+        return new IntentCommand(
+            [.. AddressValues(command.Address, servers.FindAll(each => StateOf(each) != AdminState.Maint), state)],
+            intent => string.Join('\n', Describe(servers, intent).DefaultIfEmpty($"{command.Address}: {state.ToKeyword()}")));
     }
 
     public IntentCommand SetFrontend(AdminMessages.SetFrontend command)
@@ -148,21 +158,44 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
     private AdminState StateOf((string Backend, ServerSettings Server) each) =>
         snapshot.Intent.Overrides.StateOf(each.Backend, each.Server.Name, each.Server.Disabled);
 
-    private IntentCommand SetServers(
-        IReadOnlyList<(string Backend, ServerSettings Server)> selected,
-        IEnumerable<(string Backend, ServerSettings Server)> changed,
-        AdminState? state,
-        int? weight) => new(
-        [.. changed.SelectMany(each => OperatorIntent.ServerValues(each.Backend, each.Server.Name, state?.ToKeyword(), weight))],
-        intent => string.Join('\n', Describe(selected, intent)));
+    // The stamps order the commands for a server and for its address, even if this node's clock is behind.
+    private IntentValue ServerValue(string backend, ServerSettings server, AdminState state) => new(
+        AddressStates.OwnKeyOf(backend, server),
+        state.ToKeyword(),
+        MinStamp: new AddressStates(settings, snapshot.Intent).FindLatest(backend, server)?.Stamp + 1 ?? 0);
+
+    /// <summary>Sets the state of an address, and of those of its servers that have or need an entry of their own.</summary>
+    private IEnumerable<IntentValue> AddressValues(string address, List<(string Backend, ServerSettings Server)> servers, AdminState state)
+    {
+        var (intent, value) = (snapshot.Intent, state.ToKeyword());
+        var needsAll = AddressMigration.HasEarlierRelease(snapshot, settings.Node.Name);
+        var addresses = servers.Select(each => each.Server.Address).ToHashSet();
+        var ofRemovedSites = OrphanedCommands.Find(settings, intent).Where(entry => entry is { Kind: IntentKey.ServerState, Value: "drain" }
+            && addresses.Any(each => ServerSettings.IsGeneratedName(entry.Subject.Split('/')[^1], each)));
+        var keys = servers.Select(each => AddressStates.OwnKeyOf(each.Backend, each.Server))
+            .Concat(ofRemovedSites.Select(entry => entry.Key))
+            .Where(key => needsAll || intent.ValueOf(key).Length > 0)
+            .Prepend(AddressStates.KeyOf(address)).ToList();
+
+        var states = new AddressStates(settings, intent);
+        var isApplied = keys.TrueForAll(key => intent.ValueOf(key) == value)
+            && servers.TrueForAll(each => states.StateOf(each.Backend, each.Server) == state);
+        var latest = keys.Concat(servers.SelectMany(each => AddressStates.KeysOf(each.Server)))
+            .Max(key => intent.Entries.GetValueOrDefault(key)?.Stamp ?? 0);
+        return keys.Select(key => new IntentValue(key, value, MinStamp: isApplied ? 0 : latest + 1));
+    }
 
     /// <summary>Returns a line for each server. Those that are known by their address share a line.</summary>
     private IEnumerable<string> Describe(IEnumerable<(string Backend, ServerSettings Server)> servers, OperatorIntent intent)
     {
         var map = ServiceMap.Of(settings);
+        var states = new AddressStates(settings, intent);
         return from each in servers
                let set = intent.Overrides.Entries.GetValueOrDefault((each.Backend, each.Server.Name))
-               let values = $"{set?.State ?? TrafficOverride.NoState}{(set?.Weight >= 0 ? $", weight {set.Weight}" : "")}"
+               let state = states.FindLatest(each.Backend, each.Server) is null
+                   ? set?.State ?? TrafficOverride.NoState
+                   : states.StateOf(each.Backend, each.Server).ToKeyword()
+               let values = $"{state}{(set?.Weight >= 0 ? $", weight {set.Weight}" : "")}"
                let isAddress = each.Server.Title != each.Server.Name
                let name = isAddress ? each.Server.Address : map.Describe(each.Backend, each.Server.Name)
                group map.TitleOf(each.Backend) by (Line: $"{name}: {values}", isAddress) into same

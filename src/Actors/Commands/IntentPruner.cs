@@ -35,9 +35,10 @@ internal sealed class IntentPruner(TimeProvider time)
     public ImmutableArray<IntentEntry> Prune(ServiceSettings settings, ClusterSnapshot snapshot)
     {
         var entries = snapshot.Intent.Entries;
-        var ofServers = entries.Values.Where(entry => entry.Key.IsOfServer).ToList();
+        var ofServers = entries.Values.Where(entry => entry.Key.IsPrunable).ToList();
         var now = time.GetTimestamp();
-        _vanishedAt = FindVanished(ofServers, settings, snapshot).ToDictionary(key => key, key => _vanishedAt.GetValueOrDefault(key, now));
+        _vanishedAt = FindVanished(ofServers, settings, snapshot).Concat(FindVanishedAddresses(settings, snapshot.Intent))
+            .ToDictionary(key => key, key => _vanishedAt.GetValueOrDefault(key, now));
         if (entries.Count >= CrowdedEntries && ofServers.Count(IsUnused) >= MinDeletions)
             return [.. ofServers.GroupBy(entry => IntentShard.HorizonOf(entry.Key)).SelectMany(shard => Delete(shard, settings.Node.Name))];
 
@@ -59,11 +60,21 @@ internal sealed class IntentPruner(TimeProvider time)
         var backends = settings.Backends.Where(backend => !backend.IsDiscoveryPending).Select(backend => backend.Name).ToHashSet();
         var servers = OrphanedCommands.ServersOf(settings).ToHashSet();
         return from entry in entries
-               where entry is { Value.Length: > 0, Kind: not IntentKey.AddedServer } && !servers.Contains(entry.Subject)
+               where entry is { Value.Length: > 0, Key.IsOfServer: true, Kind: not IntentKey.AddedServer }
+               where !servers.Contains(entry.Subject)
                let names = entry.Subject.Split('/', 2)
                where backends.Contains(names[0])
                where snapshot.Reports.Keys.All(node => snapshot.Health.Find(node, names[0], names[^1]) is null)
                select entry.Key;
+    }
+
+    private static IEnumerable<IntentKey> FindVanishedAddresses(ServiceSettings settings, OperatorIntent intent)
+    {
+        if (intent.Addresses.IsEmpty || settings.Backends.Any(backend => backend.IsDiscoveryPending))
+            return [];
+
+        var inUse = settings.Backends.SelectMany(backend => backend.Servers).SelectMany(AddressStates.KeysOf);
+        return intent.Addresses.Select(entry => entry.Key).Except(inUse);
     }
 
     private bool IsUnused(IntentEntry entry) => entry.Value.Length == 0 || _vanishedAt.ContainsKey(entry.Key);

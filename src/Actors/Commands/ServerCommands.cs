@@ -91,10 +91,14 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
     }
 
     public ServerMessages.ServerStatus StatusOf(string backend, string name) =>
-        new(IsAdded(backend, name), intent.Overrides.StateOf(backend, name, Find(effective, backend, name)?.Disabled == true))
+        new(IsAdded(backend, name), StateOf(backend, name))
         {
             Version = intent.Entries.GetValueOrDefault(CreateKey(IntentKey.AddedServer, backend, name))?.Stamp ?? 0,
         };
+
+    private AdminState StateOf(string backend, string name) => Find(effective, backend, name) is { } server
+        ? new AddressStates(effective, intent).StateOf(backend, server)
+        : intent.Overrides.StateOf(backend, name);
 
     private bool IsAdded(string backend, string name) =>
         FindAddedEntry(backend, name) is not null && Find(configured, backend, name) is null;

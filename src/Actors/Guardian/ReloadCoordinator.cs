@@ -1,5 +1,6 @@
 using Akka.Actor;
 using HaActors.Actors.Common;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
 
@@ -95,17 +96,25 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
     /// <summary>Applies discovered and added servers. Unlike a reload, this restarts no actor and creates no revision.</summary>
     public void OnServerSourcesChanged()
     {
-        var before = settings.Effective;
+        var (before, overrides) = (settings.Effective, revisions.Overrides);
         revisions.UpdateServers();
         if (revisions.ServerChangesSince(before) is { Changed.IsEmpty: false } replaced)
             children.Route(replaced);
+        PublishOverrides(overrides);
+    }
+
+    private void PublishOverrides(OverrideTable before)
+    {
+        if (!revisions.Overrides.Entries.SequenceEqual(before.Entries))
+            children.Route(revisions.Overrides);
     }
 
     private void StartRevision()
     {
-        var before = settings.Effective;
+        var (before, overrides) = (settings.Effective, revisions.Overrides);
         revisions.Begin();
         children.OnSettingsChanged(new SettingsChanged(before, settings.Effective));
+        PublishOverrides(overrides);
         children.StartMissing();
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Event;
 using HaActors.Actors.Common;
 using HaActors.Actors.Discovery;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
 
@@ -35,8 +36,14 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
     }
 
     /// <summary>Updates the effective settings with the servers that are now discovered or added.</summary>
-    public void UpdateServers() =>
-        settings.Effective = EffectiveServers.Compute(settings.Pending ?? settings.Current, services.Intent.Current, services.Discovered);
+    public void UpdateServers()
+    {
+        var intent = services.Intent.Current;
+        settings.Effective = EffectiveServers.Compute(settings.Pending ?? settings.Current, intent, services.Discovered);
+        services.Overrides.Last = new AddressStates(settings.Effective, intent).ToOverrides();
+    }
+
+    public OverrideTable Overrides => services.Overrides.Last;
 
     /// <summary>
     /// Returns the message that brings actors with earlier settings up to date with the current server lists. Also discards the health

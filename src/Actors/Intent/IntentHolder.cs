@@ -13,10 +13,10 @@ public sealed class IntentHolder
     public OperatorIntent Current
     {
         get => _current;
-        set => (_current, Overrides.Last) = (value, value.Overrides);
+        set => _current = value;
     }
 
-    /// <summary>The server and frontend overrides, which the traffic actors read.</summary>
+    /// <summary>The server and frontend overrides, which the guardian derives and the traffic actors read.</summary>
     public OverrideHolder Overrides { get; } = new();
 
     /// <summary>Null if the node has no state folder.</summary>

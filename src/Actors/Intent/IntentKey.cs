@@ -5,7 +5,7 @@ namespace HaActors.Actors.Intent;
 /// never change.
 /// </summary>
 /// <param name="Kind">The type of setting. A node also stores and replicates keys whose kind it does not know.</param>
-/// <param name="Subject">The name of a node, VIP or frontend, or <c>BACKEND/SERVER</c>.</param>
+/// <param name="Subject">The name of a node, VIP or frontend, an address, or <c>BACKEND/SERVER</c>.</param>
 public readonly record struct IntentKey(string Kind, string Subject) : IComparable<IntentKey>
 {
     /// <summary>Value: <see cref="OperatorIntent.Drained"/>.</summary>
@@ -16,6 +16,9 @@ public readonly record struct IntentKey(string Kind, string Subject) : IComparab
 
     /// <summary>Value: ready, drain or maint.</summary>
     public const string ServerState = "server-state";
+
+    /// <summary>See <see cref="AddressStates"/>. Value: ready or drain.</summary>
+    public const string AddressState = "address-state";
 
     /// <summary>A server added at run time. Value: the text form of a server entry.</summary>
     public const string AddedServer = "server";
@@ -40,6 +43,9 @@ public readonly record struct IntentKey(string Kind, string Subject) : IComparab
 
     /// <summary>True if the subject is <c>BACKEND/SERVER</c>.</summary>
     public bool IsOfServer => Kind is ServerState or ServerWeight or AddedServer or ServerAddress;
+
+    /// <summary>True if discovery can bring ever new subjects, so that unused entries must be deleted.</summary>
+    public bool IsPrunable => IsOfServer || Kind == AddressState;
 
     public int CompareTo(IntentKey other) =>
         string.CompareOrdinal(Kind, other.Kind) is var byKind and not 0 ? byKind : string.CompareOrdinal(Subject, other.Subject);

@@ -65,7 +65,7 @@ internal sealed record IntentShard(ImmutableSortedDictionary<IntentKey, IntentEn
 
     /// <summary>The lowest stamp that an entry with this key can have.</summary>
     internal static long MinStampOf(ImmutableSortedDictionary<IntentKey, IntentEntry> known, IntentKey key) =>
-        key.IsOfServer && known.TryGetValue(HorizonOf(key), out var horizon) ? horizon.Stamp + 1 : 0;
+        key.IsPrunable && known.TryGetValue(HorizonOf(key), out var horizon) ? horizon.Stamp + 1 : 0;
 
     private static bool IsPruned(ImmutableSortedDictionary<IntentKey, IntentEntry> known, IntentEntry entry) =>
         entry.Stamp < MinStampOf(known, entry.Key);

@@ -27,6 +27,7 @@ public sealed class OperatorIntent : INodeMessage
         var set = entries.Values.Where(entry => entry.Value.Length > 0).ToLookup(entry => entry.Kind);
         Drains = set[IntentKey.Drain].Select(entry => entry.Subject).ToImmutableSortedSet(StringComparer.Ordinal);
         Pins = set[IntentKey.Pin].ToImmutableSortedDictionary(entry => entry.Subject, entry => entry.Value, StringComparer.Ordinal);
+        Addresses = [.. set[IntentKey.AddressState]];
         DrillMarkers = [.. set[IntentKey.DrillPin]];
         Forgotten = [.. set[IntentKey.Forgotten].Select(entry => new Absence(entry.Subject, entry.Value, entry.Stamp, IsExpected: true))];
         Servers = set[IntentKey.AddedServer].Concat(set[IntentKey.ServerAddress]).Where(entry => entry.HasValidValue)
@@ -46,12 +47,15 @@ public sealed class OperatorIntent : INodeMessage
     /// <summary>See <see cref="DrillPins"/>.</summary>
     public ImmutableArray<IntentEntry> DrillMarkers { get; }
 
+    /// <summary>See <see cref="AddressStates"/>.</summary>
+    public ImmutableArray<IntentEntry> Addresses { get; }
+
     public ImmutableArray<Absence> Forgotten { get; }
 
     /// <summary>The added servers and changed server addresses, by backend.</summary>
     public ILookup<string, IntentEntry> Servers { get; }
 
-    /// <summary>The states and weights of servers and frontends.</summary>
+    /// <summary>The states and weights of servers and frontends, without the states of their addresses.</summary>
     public OverrideTable Overrides { get; }
 
     /// <summary>A hash of the entries. It is equal on nodes that have the same entries.</summary>

@@ -70,9 +70,104 @@ public sealed class AddressCommandTests
         Assert.Equal("a1 b1 c1", In(AdminState.Drain));
     }
 
+    [Fact]
+    public void Drain_is_one_entry_that_covers_later_sites_and_ends_for_absent_ones()
+    {
+        Configure("ab");
+        Run(Commands.DrainAddress(new("10.0.0.21", true)));
+        Configure("ac");
+        Assert.Equal(("a1 c1", "address-state 10.0.0.21 = drain"), (In(AdminState.Drain), Stored()));
+
+        Configure("");
+        Assert.Equal("10.0.0.21: ready", Run(Commands.DrainAddress(new("10.0.0.21", false))));
+        Assert.Empty(OrphanedCommands.Find(_settings, _intent));
+        Configure("abc");
+        Assert.Equal("", In(AdminState.Drain));
+    }
+
+    [Fact]
+    public void Latest_command_for_server_address_or_host_decides_although_the_clock_stands_still()
+    {
+        Run(Commands.DrainAddress(new("10.0.0.21", true)));
+        Run(Commands.SetServer(new("b.test", "10.0.0.21", AdminState.Ready, null)));
+        Assert.Equal("a1 c1", In(AdminState.Drain));
+        Run(Commands.DrainAddress(new("10.0.0.21:80", false)));
+        Assert.Equal("", In(AdminState.Drain));
+        Run(Commands.DrainAddress(new("10.0.0.21", true)));
+        Run(Commands.SetServer(new("b.test", "10.0.0.21", null, 5)));
+        Assert.Equal("a1 b1 c1", In(AdminState.Drain));
+    }
+
+    [Fact]
+    public void Drain_ends_when_each_server_was_set_ready()
+    {
+        Configure("a");
+        Run(Commands.DrainAddress(new("10.0.0.21", true)));
+        Run(Commands.SetServer(new("a", "", AdminState.Ready, null)));
+
+        Compact();
+
+        Configure("abc");
+        Assert.Equal("", In(AdminState.Drain));
+    }
+
+    [Theory]
+    [InlineData("abc", "abc", true)]
+    [InlineData("ab", "a", true)]
+    [InlineData("a", "a", false)]
+    [InlineData("ab", "abc", false)]
+    public void Drain_of_an_earlier_release_becomes_one_entry_unless_that_widens_it(string drained, string sites, bool isMigrated)
+    {
+        Configure(sites);
+        foreach (var site in drained)
+            _intent = _intent.With(IntentKey.ServerState, $"{site}/{SampleSites.First}", "drain", now: 7);
+        var before = Stored();
+
+        Compact();
+        Assert.EndsWith(before, Stored());
+        Compact();
+
+        Assert.Equal(isMigrated ? "address-state 10.0.0.21:80 = drain" : before, Stored());
+    }
+
+    [Fact]
+    public void Undrain_discards_the_entry_of_a_removed_site()
+    {
+        _intent = _intent.With(IntentKey.ServerState, $"gone/{SampleSites.First}", "drain");
+
+        Run(Commands.DrainAddress(new("10.0.0.21", false)));
+
+        Assert.Empty(OrphanedCommands.Find(_settings, _intent));
+    }
+
+    [Fact]
+    public void Node_of_release_0_4_gets_an_entry_for_each_site_until_it_is_upgraded()
+    {
+        var mixed = Snapshots.Of(2).Reporting("h2", report => report with { Release = "0.4.0" });
+        Configure("a");
+        Run(new IntentCommands(_settings, mixed).DrainAddress(new("10.0.0.21", true)));
+        Assert.Equal(AdminState.Drain, _intent.Overrides.StateOf("a", SampleSites.First));
+
+        Configure("ab");
+        _intent = _intent.Merge(new AddressMigration(_settings, _intent).Expand());
+        Assert.Equal(AdminState.Drain, _intent.Overrides.StateOf("b", SampleSites.First));
+
+        Compact();
+        Assert.Equal(("a1 b1", "address-state 10.0.0.21 = drain"), (In(AdminState.Drain), Stored()));
+    }
+
+    private void Configure(string sites) =>
+        _settings = SampleSites.Settings with { Backends = SampleSites.Settings.Backends.RemoveAll(each => !sites.Contains(each.Name)) };
+
+    private void Compact() => _intent = _intent.Merge(new AddressMigration(_settings, _intent).Compact());
+
+    private string Stored() =>
+        string.Join(", ", _intent.Entries.Values.Where(entry => entry.Value.Length > 0).Select(OrphanedCommands.Describe));
+
     private string Run(IntentCommand command)
     {
-        _intent = command.Values.Aggregate(_intent, (intent, each) => intent.With(each.Key.Kind, each.Key.Subject, each.Value));
+        _intent = command.Values.Aggregate(
+            _intent, (intent, each) => intent.With(each.Key.Kind, each.Key.Subject, each.Value, each.MinStamp));
         return command.Describe(_intent);
     }
 
@@ -80,6 +175,6 @@ public sealed class AddressCommandTests
         ' ',
         from backend in SampleSites.Settings.Backends
         from server in backend.Servers.Index()
-        where _intent.Overrides.StateOf(backend.Name, server.Item.Name) == state
+        where new AddressStates(_settings, _intent).ToOverrides().StateOf(backend.Name, server.Item.Name) == state
         select $"{backend.Name}{server.Index + 1}");
 }

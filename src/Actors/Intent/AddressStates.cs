@@ -1,0 +1,64 @@
+using HaActors.Actors.Model;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Intent;
+
+/// <summary>
+/// Applies the states of addresses and hosts to the servers that have them. Of the commands for a server, its address and its host, the
+/// latest decides, except that a server stays in maintenance. Pure.
+/// </summary>
+/// <param name="settings">The effective settings.</param>
+internal sealed class AddressStates(ServiceSettings settings, OperatorIntent intent)
+{
+    /// <summary>Returns the key for an address, a host or a DNS name, however the operator has spelled it.</summary>
+    public static IntentKey KeyOf(string address) =>
+        new(IntentKey.AddressState, (address.EndsWith(']') ? address.Trim('[', ']') : address).ToLowerInvariant());
+
+    /// <summary>The keys of all address states that apply to a server.</summary>
+    public static IEnumerable<IntentKey> KeysOf(ServerSettings server) =>
+        new[] { server.Address, server.Host, server.DnsName }.OfType<string>().Select(KeyOf);
+
+    public static IntentKey OwnKeyOf(string backend, ServerSettings server) => new(IntentKey.ServerState, $"{backend}/{server.Name}");
+
+    public AdminState StateOf(string backend, ServerSettings server) =>
+        AdminStates.Parse(FindDeciding(backend, server)?.Value) ?? OwnStateOf(backend, server);
+
+    /// <summary>Returns the overrides with an entry for each server whose state comes from its address.</summary>
+    public OverrideTable ToOverrides() => new(intent.Overrides.Entries.SetItems(
+        from each in FindOverridden()
+        let weight = intent.Overrides.WeightOf(each.Backend, each.Server.Name, TrafficOverride.AsConfigured)
+        let entry = new TrafficOverride(each.Backend, each.Server.Name, each.By.Value, weight, each.By.Stamp, each.By.Node)
+        select KeyValuePair.Create(entry.Key, entry)));
+
+    /// <summary>The servers that have another state than their own entries give them.</summary>
+    public IEnumerable<(string Backend, ServerSettings Server, IntentEntry By)> FindOverridden() =>
+        from backend in intent.Addresses.IsEmpty ? [] : settings.Backends
+        from server in backend.Servers
+        let entry = FindDeciding(backend.Name, server)
+        where entry is not null && AdminStates.Parse(entry.Value) != OwnStateOf(backend.Name, server)
+        select (backend.Name, server, entry);
+
+    /// <summary>Returns the latest address state of a server, or null if it has none or its own state is later.</summary>
+    public IntentEntry? FindLatest(string backend, ServerSettings server)
+    {
+        var latest = KeysOf(server).Select(Find).MaxBy(entry => entry?.Stamp);
+        return Find(OwnKeyOf(backend, server))?.Stamp > latest?.Stamp ? null : latest;
+    }
+
+    private IntentEntry? FindDeciding(string backend, ServerSettings server) => OwnStateOf(backend, server) switch
+    {
+        AdminState.Maint => null,
+        AdminState.Ready when FollowsSite(backend, server) => null,
+        _ => FindLatest(backend, server),
+    };
+
+    private bool FollowsSite(string backend, ServerSettings server)
+    {
+        var map = ServiceMap.Of(settings);
+        return map.FindBackend(backend)?.SharesServersOf is { } pool && map.FindServer(pool, server.Name)?.Address == server.Address;
+    }
+
+    private AdminState OwnStateOf(string backend, ServerSettings server) => intent.Overrides.StateOf(backend, server.Name, server.Disabled);
+
+    private IntentEntry? Find(IntentKey key) => intent.Entries.GetValueOrDefault(key) is { Value.Length: > 0 } entry ? entry : null;
+}
