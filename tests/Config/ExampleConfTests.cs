@@ -40,6 +40,15 @@ public sealed class ExampleConfTests
         Assert.Equal(("h2", "10.77.0.12"), (settings.Services.Node.Name, settings.Services.Node.Address.ToString()));
     }
 
+    [Theory]
+    [MemberData(nameof(Examples))]
+    public void Two_readings_of_an_example_are_equal_by_value(string name)
+    {
+        ServiceSettings Read() => TestConfig.File(Path.Combine(Folder(), name)).Settings!.Services;
+
+        Assert.True(new SettingsComparer().AreEqual(Read(), Read()));
+    }
+
     private static string Folder([CallerFilePath] string file = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(file)!, "../../hocon"));
 }

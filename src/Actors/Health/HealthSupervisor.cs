@@ -48,7 +48,7 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         Receive<HealthMessages.IsolationChanged>(OnIsolationChanged);
         Receive<HealthMessages.NetworkRestored>(SendToChecks);
         Receive<ClusterSnapshot>(OnSnapshot);
-        Receive<SettingsChanged>(changed => Apply(changed.Next, changed.Backends.Names));
+        Receive<SettingsChanged>(changed => Apply(changed.Next, changed.Backends.Names.Union(WithLimitedRuns(changed.Next))));
         Receive<HealthCheckActor.CheckAll>(_ => CheckAll());
         Receive<ServerMessages.ServersReplaced>(replaced => Apply(replaced.Next, [.. replaced.Changed.Select(each => each.Name)]));
         Receive<Terminated>(ChildSupervision.Escalate);
@@ -70,6 +70,10 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
     private static ILookup<ServerName, (string Backend, ServerSettings Server)> FindTrackers(ServiceSettings settings) =>
         settings.Backends.SelectMany(backend => backend.Servers, (backend, server) => (Backend: backend.Name, Server: server))
             .Where(each => !each.Server.Health.Track.IsEmpty).ToLookup(each => each.Server.Health.Track[^1]);
+
+    // Every reload starts these checks again.
+    private static IEnumerable<string> WithLimitedRuns(ServiceSettings settings) =>
+        settings.Backends.Where(backend => backend.Servers.Any(each => backend.CheckOf(each)?.Runs > 0)).Select(backend => backend.Name);
 
     /// <summary>Applies the settings of a reload or of discovery.</summary>
     /// <param name="changed">The backends that were added, changed or removed.</param>

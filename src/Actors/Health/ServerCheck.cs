@@ -56,7 +56,8 @@ internal sealed class ServerCheck(
 
     /// <summary>Whether the check can continue with new settings, because they differ only in how traffic is handled.</summary>
     public bool Matches(BackendSettings nextBackend, ServerSettings next, SettingsComparer comparer) =>
-        nextBackend.Title == backend.Title
+        _check.Runs == 0
+        && nextBackend.Title == backend.Title
         && comparer.AreEqual(_check, nextBackend.CheckOf(next))
         && comparer.AreEqual(server, next with { Weight = server.Weight, Backup = server.Backup, Priority = server.Priority });
 
