@@ -58,7 +58,7 @@ public sealed class TestNode
 
     public static TestNode Start(
         string name, int port, FakeLan lan, ImmutableArray<VipSettings> vips, PlacementSettings placement, BackendSettings backend,
-        bool canPartition = false, bool isAuthenticated = false, OperatorIntent? intent = null)
+        bool canPartition = false, bool isAuthenticated = false, OperatorIntent? intent = null, ServiceSettings? settings = null)
     {
         var configuration = ConfigurationFactory.ParseString(Configuration(name, port));
         var overrides = ConfigurationFactory.ParseString(canPartition ? PartitionableConfig : ExactFailureDetector.Configuration);
@@ -84,10 +84,8 @@ public sealed class TestNode
             MoveTimeout = TestCluster.WaitTimeout,
             ReleaseTimeout = TestCluster.WaitTimeout,
         };
-        var guardian = system.ActorOf(
-            NodeGuardian.Props(
-                new ActiveSettings(Samples.Settings(name, vips) with { Placement = placement, Backends = [backend] }), services, timings),
-            "ha");
+        settings ??= Samples.Settings(name, vips) with { Placement = placement, Backends = [backend] };
+        var guardian = system.ActorOf(NodeGuardian.Props(new ActiveSettings(settings), services, timings), "ha");
         return new TestNode(name, system, guardian, engine, dataPlane, handover, probes) { Intent = services.Intent, Names = names };
     }
 

@@ -241,7 +241,10 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private void NotifyIfListenersReady()
     {
         if (_results.Count == _settings.Frontends.Length)
-            Context.Parent.Tell(new TrafficMessages.ListenersReady([.. _results.Values.OfType<string>()]) { Revision = _settings.Revision });
+        {
+            Context.Parent.Tell(
+                new TrafficMessages.ListenersReady([.. _results.Values.OfType<string>()]) { Revision = _settings.Revision });
+        }
     }
 
     private void OnSnapshot(ClusterSnapshot snapshot)

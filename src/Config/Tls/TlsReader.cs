@@ -14,25 +14,29 @@ internal static partial class TlsReader
 
     public static TlsSettings Read(Section section)
     {
-        var (sni, verify, ca) = ReadVerification(section);
-        return new TlsSettings(sni, verify, ca, section.GetDuration("expiry-warning", TimeSpan.Zero, MaxExpiryWarning));
+        var (sni, verify, ca, caHashes) = ReadVerification(section);
+        return new TlsSettings(sni, verify, ca, section.GetDuration("expiry-warning", TimeSpan.Zero, MaxExpiryWarning))
+        {
+            CaFingerprint = caHashes,
+        };
     }
 
     /// <summary>Reads how the server's certificate is verified.</summary>
-    public static (string? Sni, bool Verify, string? CaFile) ReadVerification(Section section)
+    public static (string? Sni, bool Verify, string? CaFile, string CaHashes) ReadVerification(Section section)
     {
         var sni = section.GetScalar("sni");
         if (sni is not null && !ServerNamePattern().IsMatch(sni.Text))
             section.Reading.Fail(sni, "must be a host name");
-        return (string.IsNullOrEmpty(sni?.Text) ? null : sni.Text, section.GetChoice("verify", Verify), ReadCaFile(section));
+        var (file, hashes) = ReadCaFile(section);
+        return (string.IsNullOrEmpty(sni?.Text) ? null : sni.Text, section.GetChoice("verify", Verify), file, hashes);
     }
 
-    private static string? ReadCaFile(Section section)
+    private static (string? File, string Hashes) ReadCaFile(Section section)
     {
         if (section.GetScalar("ca-file") is not { Text.Length: > 0 } file)
-            return null;
-        PemFile.ReadCertificates(section.Reading, file);
-        return file.Text;
+            return (null, "");
+        var certificates = PemFile.ReadCertificates(section.Reading, file) ?? [];
+        return (file.Text, string.Concat(certificates.Select(certificate => certificate.Thumbprint)));
     }
 
     [GeneratedRegex(@"^[A-Za-z0-9._-]*\z")]

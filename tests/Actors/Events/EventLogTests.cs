@@ -162,12 +162,11 @@ public sealed class EventLogTests : VirtualTimeTest
     }
 
     [Fact]
-    public void Existing_members_are_not_logged_as_joined_after_a_reload()
+    public void Members_of_the_first_snapshot_are_not_logged_as_joined()
     {
         var log = Start(EventLogActor.Props(Replication));
         log.Tell(Snapshots.Of(2));
 
-        log.Tell(ClusterSnapshot.Empty(Snapshots.Of(2).View.Self));
         log.Tell(Snapshots.Of(3));
 
         Assert.Equal(["h3 joined from 127.77.0.13:1"], QueryEvents(log, "").Select(row => $"{row.Subject} {row.Text}"));

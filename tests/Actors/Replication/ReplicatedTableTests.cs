@@ -74,8 +74,9 @@ public sealed class ReplicatedTableTests : VirtualTimeTest
         Assert.Contains("ha.replication.max-bans", Assert.Single(Services.Problems.Current).Text);
         Assert.True(Ban(bans, "192.0.2.1/32").Accepted);
 
-        // A reload replaces the actor.
-        Assert.True(Ban(StartBans(maxBans: 3), "192.0.2.2/32").Accepted);
+        var settings = Samples.Settings("h1", []);
+        bans.Tell(new SettingsChanged(settings, settings with { Replication = new() { MaxBans = 3 } }));
+        Assert.True(Ban(bans, "192.0.2.2/32").Accepted);
         Assert.Empty(Services.Problems.Current);
     }
 

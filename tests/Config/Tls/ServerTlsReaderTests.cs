@@ -53,6 +53,19 @@ public sealed class ServerTlsReaderTests : IDisposable
     }
 
     [Fact]
+    public void Renewed_ca_file_changes_the_check_that_uses_it()
+    {
+        var text = $$"""check { type = tls, ca-file = "{{_ca.CaFile}}" }""";
+        var before = Good(text).Check!.Probe;
+        Assert.Equal(before, Good(text).Check!.Probe);
+        using var other = new TestCa();
+
+        File.Copy(other.CaFile, _ca.CaFile, overwrite: true);
+
+        Assert.NotEqual(before, Good(text).Check!.Probe);
+    }
+
+    [Fact]
     public void Tls_checks_inherit_the_backend_tls_settings_unless_overridden()
     {
         var tls = $$"""tls { enabled = true, sni = www.test, ca-file = "{{_ca.CaFile}}" }""";

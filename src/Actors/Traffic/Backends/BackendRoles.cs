@@ -21,7 +21,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     /// <summary>How long the first choice may wait for the peers' reports.</summary>
     public static readonly TimeSpan MaxPeerWait = TimeSpan.FromSeconds(10);
 
-    // The first snapshots after a reload are incomplete, so the peers' earlier votes stand for up to this long.
+    // A node that joins again has no reports yet, so the peers' earlier votes stand for up to this long.
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(5);
 
     private readonly long _startedAt = services.Time.GetTimestamp();

@@ -18,7 +18,11 @@ public enum TlsUse
 /// <param name="Verify">Whether an untrusted, invalid or mismatched certificate fails the probe.</param>
 /// <param name="CaFile">PEM file of the only trusted CAs; null for the system's CAs.</param>
 /// <param name="ExpiryWarning">A probe warns if the certificate expires within this time; zero disables the warning.</param>
-public sealed record TlsSettings(string? Sni, bool Verify, string? CaFile, TimeSpan ExpiryWarning);
+public sealed record TlsSettings(string? Sni, bool Verify, string? CaFile, TimeSpan ExpiryWarning)
+{
+    /// <summary>The hashes of the certificates in <see cref="CaFile"/>, so that new content changes the settings.</summary>
+    public string CaFingerprint { get; init; } = "";
+}
 
 /// <summary>A TLS handshake (<c>type = tls</c>).</summary>
 public sealed record TlsProbeSettings(TlsSettings Tls) : ProbeSettings;
