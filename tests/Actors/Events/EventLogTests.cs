@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster;
-using HaActors.Actors.Cluster;
 using HaActors.Actors.Events;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
