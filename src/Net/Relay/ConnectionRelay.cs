@@ -28,9 +28,6 @@ public sealed partial class ConnectionRelay(
     // Where a takeover resets connections, a silent owner gets about as much time as keepalived's default timers give it.
     private static readonly TimeSpan PauseTolerance = TimeSpan.FromSeconds(2.5);
 
-    // Health checks fail while this node is cut off, and need this long to recover.
-    private static readonly TimeSpan CheckRecoveryTime = TimeSpan.FromSeconds(10);
-
     private readonly Lock _gate = new();
     private readonly PeerDirectory _peers = new();
     private readonly VipDrains _drains = new(network, logger);
@@ -48,7 +45,6 @@ public sealed partial class ConnectionRelay(
     private RelayResult _result = new(ImmutableDictionary<string, Neighbour>.Empty, []);
     private ImmutableHashSet<string> _soleVips = [];
     private HashSet<string> _blockedInterfaces = [];
-    private TimeSpan? _cutOffAt;
     private TimeSpan _grace;
     private int _expectedPeers;
     private TimeSpan? _listeningSince;
@@ -218,8 +214,6 @@ public sealed partial class ConnectionRelay(
         if (node.Phase == PeerPhase.Unproven && Now < UnheardUntil)
             _listeningSince = Now;
         _peers.Update(node, Now);
-        if (node.Phase is PeerPhase.Dead || node.IsLinkIsolated || node.MissesThisNode)
-            _cutOffAt = Now;
         if (node.Phase == PeerPhase.Unproven)
             RestartGrace();
     });
@@ -403,10 +397,7 @@ public sealed partial class ConnectionRelay(
         // Without a current report, any present peer may be the owner.
         var present = observed.FindAll(each => each.Peer.State == RelayPeerState.Present);
         var taken = link.Vips.Select(vip => vip.Name).Where(vip => present.Exists(each => MayOwn(each, vip))).ToHashSet();
-        var isConnected = _cutOffAt is not { } cutOffAt || Now > cutOffAt + CheckRecoveryTime;
         _drains.Abort(vip => taken.Contains(vip.Name) && _unfit.Contains(vip.Name), "a track has failed");
-        _drains.Abort(
-            vip => taken.Contains(vip.Name) && isConnected && _cluster.Unserved.Contains(vip.Name), "a required backend has failed");
         _drains.Abort(
             vip => taken.Contains(vip.Name) && present.TrueForAll(each => !MayOwn(each, vip.Name) || IsBlocked(link, each.Peer)),
             "the owner cannot pass segments to this node");
@@ -425,8 +416,6 @@ public sealed partial class ConnectionRelay(
         var known = link.Nodes.Peers;
         if (observed.Exists(each => each.Peer.State == RelayPeerState.Present && !known.Contains(each.Peer)))
             _sole.Doubt(Now);
-        if (known.Any(peer => peer.IsAbsent) && !known.Any(peer => peer.State == RelayPeerState.Present) && _cutOffAt is not null)
-            _cutOffAt = Now;
         AbortUselessDrains(link, observed);
 
         var left = link.Nodes.Update(observed.Select(each => each.Peer), _peers.IsIsolated(link.Vips[0].Interface), Now, _grace);

@@ -11,9 +11,6 @@ public sealed record RelayCluster(ImmutableArray<RelayMember> Members, Immutable
 {
     public static readonly RelayCluster Empty = new([], [], []);
 
-    /// <summary>The VIPs that require a backend which has failed on this node, but not on their owner.</summary>
-    public ImmutableHashSet<string> Unserved { get; init; } = [];
-
     public DrainLimit DrainLimit { get; init; }
 }
 

@@ -79,7 +79,6 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             [.. switching.Select(vip => vip.Name)],
             [.. snapshot.ExternalMasters().Keys])
         {
-            Unserved = [.. FindUnservedVips(snapshot)],
             DrainLimit = SelectDrainLimit(snapshot),
         });
         foreach (var vip in _awaitingOwner.ToArray())
@@ -109,13 +108,6 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         var isPeerUpgrading = !_relay.PausedPeers.IsEmpty || snapshot.Reports.Values.Any(report => report.IsUpgrading);
         return isPeerUpgrading ? DrainLimit.ExceptNew : DrainLimit.Normal;
     }
-
-    private IEnumerable<string> FindUnservedVips(ClusterSnapshot snapshot) =>
-        from backend in snapshot.Reports.GetValueOrDefault(NodeName)?.FailedBackends ?? []
-        from vip in _settings.Vips
-        where vip.Requires.Contains(backend) && snapshot.Reports.Values.Any(
-            report => report.Owned.Any(owned => owned.Vip == vip.Name) && !report.FailedBackends.Contains(backend))
-        select vip.Name;
 
     private void OnDisconnected(VipMessages.NodeDisconnected gone)
     {

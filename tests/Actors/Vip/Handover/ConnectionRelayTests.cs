@@ -354,26 +354,6 @@ public sealed class ConnectionRelayTests : IDisposable
         Assert.Equal(TimeSpan.Zero, _engine.PauseTolerance);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Failed_backend_ends_a_drain_unless_this_node_was_just_cut_off(bool wasCutOff)
-    {
-        OwnAndRelease();
-        if (wasCutOff)
-        {
-            Hear(PeerPhase.Dead);
-            Hear(PeerPhase.Alive);
-        }
-
-        _relay.SetCluster(new RelayCluster([Member], [], []) { Unserved = ["v1"] });
-        _clock.Advance(9);
-        Assert.Equal(wasCutOff, _kernel.Holds("v1"));
-
-        _clock.Advance(2);
-        Assert.Equal(["abort v1"], _kernel.Calls);
-    }
-
     public void Dispose() => _relay.Dispose();
 
     private void ReportLater(params string[] vips)
