@@ -57,7 +57,7 @@ internal static class Palettes
             [
                 Node,
                 new("wait", "yes: wait until the node has no VIPs or connections.", "-wait", "--wait") { Values = ["no", "yes"] },
-                new("timeout", "Maximum time to wait, such as 5m.", "-timeout", "--timeout") { Values = ["5m"] },
+                new("timeout", "Maximum time to wait. Allow more than drain-timeout.", "-timeout", "--timeout") { Values = ["6m"] },
             ],
             run => run.Console.DrainAsync(run["node"], run["wait"], run["timeout"], run.Progress, run.Disconnected)),
         new("node", "undrain", PbmLevel.Admin, "Allows a drained node to own VIPs again.",

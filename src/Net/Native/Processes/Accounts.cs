@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Native.Processes;
@@ -7,16 +8,24 @@ internal static unsafe partial class Accounts
 {
     private const int Range = 34;                   // ERANGE
 
+    // With these results an entry does not exist: 0, EPERM, ENOENT, ESRCH and EBADF (getpwnam_r(3)).
+    private static readonly int[] NotFound = [0, 1, 2, 3, 9];
+
+    private static readonly ConcurrentDictionary<string, (string Name, uint First, uint Second)> LastFound = [];
+
     /// <summary>The user ID and primary group of an account, from any configured account source; null if it does not exist.</summary>
     public static (uint User, uint Group)? Find(string name) =>
-        Lookup((entry, buffer, size, found) => getpwnam_r(name, entry, buffer, size, found)) is var (_, user, group) ? (user, group) : null;
+        Lookup($"user {name}", (entry, buffer, size, found) => getpwnam_r(name, entry, buffer, size, found)) is var (_, user, group)
+            ? (user, group)
+            : null;
 
     /// <summary>The name of the account with a user ID; null if there is none.</summary>
-    public static string? FindName(uint user) => Lookup((entry, buffer, size, found) => getpwuid_r(user, entry, buffer, size, found))?.Name;
+    public static string? FindName(uint user) =>
+        Lookup($"id {user}", (entry, buffer, size, found) => getpwuid_r(user, entry, buffer, size, found))?.Name;
 
     /// <summary>The ID of a group; null if it does not exist.</summary>
     public static uint? FindGroup(string name) =>
-        Lookup((entry, buffer, size, found) => getgrnam_r(name, entry, buffer, size, found))?.First;
+        Lookup($"group {name}", (entry, buffer, size, found) => getgrnam_r(name, entry, buffer, size, found))?.First;
 
     /// <summary>The groups that list an account as a member, and <paramref name="primary"/>.</summary>
     public static uint[] ListGroups(string name, uint primary)
@@ -28,11 +37,21 @@ internal static unsafe partial class Accounts
             return getgrouplist(name, primary, list, &count) < 0 ? [primary] : groups[..count];
     }
 
+    /// <summary>Returns the result of a lookup. If a directory service has failed, the entry that it last returned stands.</summary>
+    internal static (string Name, uint First, uint Second)? Remember(string key, int error, (string, uint, uint)? entry)
+    {
+        if (entry is { } current)
+            return LastFound[key] = current;
+        if (NotFound.Contains(error))
+            LastFound.TryRemove(key, out _);
+        return LastFound.TryGetValue(key, out var last) ? last : null;
+    }
+
     /// <summary>
     /// Returns the name and the two numbers after the password in struct passwd or struct group, whose layouts are the same on glibc and
     /// musl. For a group only the first number is valid.
     /// </summary>
-    private static (string Name, uint First, uint Second)? Lookup(LookupFunction call)
+    private static (string Name, uint First, uint Second)? Lookup(string key, LookupFunction call)
     {
         var entry = stackalloc byte[128];
         for (var size = 1024; size <= 1024 * 1024; size *= 4)
@@ -44,7 +63,7 @@ internal static unsafe partial class Accounts
                 if (error == Range)
                     continue;
                 var ids = (uint*)(entry + (2 * sizeof(nint)));
-                return error == 0 && found != 0 ? (Marshal.PtrToStringUTF8(*(nint*)entry)!, ids[0], ids[1]) : null;
+                return Remember(key, error, error == 0 && found != 0 ? (Marshal.PtrToStringUTF8(*(nint*)entry)!, ids[0], ids[1]) : null);
             }
         }
 
