@@ -53,4 +53,21 @@ internal sealed record NodeAddress(string Text, params EndPoint[] Places)
     }
 
     public override string ToString() => Text;
+
+    /// <summary>Returns <see cref="Places"/> with each address of a host name, so that a dead one cannot use up the timeout.</summary>
+    public async Task<EndPoint[]> ResolveAsync(TimeSpan timeout)
+    {
+        if (Places is not [DnsEndPoint named] || IPAddress.TryParse(named.Host, out _))
+            return Places;
+        try
+        {
+            var addresses = await Dns.GetHostAddressesAsync(named.Host).WaitAsync(timeout).ConfigureAwait(false);
+            return [.. addresses.Select(address => new IPEndPoint(address, named.Port))];
+        }
+        catch (Exception error) when (error is SocketException or TimeoutException)
+        {
+            // The connection attempt reports the error.
+            return Places;
+        }
+    }
 }

@@ -149,7 +149,7 @@ internal sealed class Session(NodeAddress node, TextWriter output, TextWriter er
     private async Task<FrameStream> ConnectAsync()
     {
         var reason = "";
-        foreach (var endpoint in node.Places)
+        foreach (var endpoint in await node.ResolveAsync(ConnectTimeout).ConfigureAwait(false))
         {
             var socket = endpoint is UnixDomainSocketEndPoint
                 ? new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified)

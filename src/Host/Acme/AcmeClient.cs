@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using HaActors.Actors.Model;
+using HaActors.Net.Common;
 using HaActors.Net.Model.Tls;
 
 namespace HaActors.Host.Acme;
@@ -29,7 +30,8 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
 
     public static HttpMessageHandler CreateHandler(AcmeSettings settings)
     {
-        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false };
+        var handler =
+            new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, ConnectCallback = Connector.ConnectHttpAsync };
         if (settings.TrustedRoots.Length > 0)
         {
             var policy =

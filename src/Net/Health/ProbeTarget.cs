@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Names;
 
@@ -11,9 +12,6 @@ namespace HaActors.Net.Health;
 /// <param name="SendProxy">The PROXY header to send first.</param>
 internal sealed record ProbeTarget(string Host, int Port, ProxyHeader SendProxy, IHostNames Names)
 {
-    // How long an address may be slow before the next one is tried as well (RFC 8305 section 5).
-    private static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(250);
-
     /// <summary>True if a probe tries every address of the host. See <see cref="IHostNames.ListAlternatives"/>.</summary>
     public bool TriesAllAddresses => Lookup.AsSpan().Count('/') == 1;
 
@@ -54,62 +52,18 @@ internal sealed record ProbeTarget(string Host, int Port, ProxyHeader SendProxy,
     {
         var address = await ResolveAsync(cancel).ConfigureAwait(false);
         if (!TriesAllAddresses || Names.ListAlternatives(Lookup).ToList() is not [_, ..] others)
-            return await ConnectAsync(createSocket(address), new IPEndPoint(address, Port), cancel).ConfigureAwait(false);
-        var (socket, accepting) = await ConnectToAnyAsync([address, .. others], createSocket, cancel).ConfigureAwait(false);
+            return await Connector.ConnectAsync(createSocket(address), new IPEndPoint(address, Port), cancel).ConfigureAwait(false);
+        var (socket, accepting) = await Connector.ConnectToAnyAsync([address, .. others], Port, createSocket, cancel).ConfigureAwait(false);
         if (!accepting.Equals(address))
             Names.Choose(Lookup, accepting);
         return socket;
     }
 
-    /// <summary>Returns the first connection that succeeds. If none does, throws the error of the first address.</summary>
-    private async Task<(Socket, IPAddress)> ConnectToAnyAsync(
-        IPAddress[] addresses, Func<IPAddress, Socket> createSocket, CancellationToken cancel)
-    {
-        using var losers = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        List<Task<Socket>> attempts = [];
-        foreach (var address in addresses)
-        {
-            attempts.Add(AttemptAsync(address));
-            await Task.WhenAny(attempts[^1], Task.Delay(AttemptDelay, losers.Token)).ConfigureAwait(false);
-            if (attempts.Exists(attempt => attempt.IsCompletedSuccessfully))
-                break;
-        }
-
-        await foreach (var ended in Task.WhenEach(attempts).ConfigureAwait(false))
-        {
-            if (ended.IsCompletedSuccessfully)
-                await losers.CancelAsync().ConfigureAwait(false);
-            _ = ended.Exception;
-        }
-
-        var winner = Math.Max(attempts.FindIndex(attempt => attempt.IsCompletedSuccessfully), 0);
-        foreach (var late in attempts.Skip(winner + 1).Where(attempt => attempt.IsCompletedSuccessfully))
-            (await late.ConfigureAwait(false)).Dispose();
-        return (await attempts[winner].ConfigureAwait(false), addresses[winner]);
-
-        async Task<Socket> AttemptAsync(IPAddress address) =>
-            await ConnectAsync(createSocket(address), new IPEndPoint(address, Port), losers.Token).ConfigureAwait(false);
-    }
-
     private static Task<Socket> ConnectUnixAsync(string path, CancellationToken cancel) => Path.Exists(path)
-        ? ConnectAsync(
+        ? Connector.ConnectAsync(
             new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified), new UnixDomainSocketEndPoint(path), cancel)
         // .NET reports a missing path as EADDRNOTAVAIL, which would look like a shortage of local ports.
         : throw new ProbeFailure(ProbeCode.L4CON, $"{path} does not exist");
-
-    private static async Task<Socket> ConnectAsync(Socket socket, EndPoint endpoint, CancellationToken cancel)
-    {
-        try
-        {
-            await socket.ConnectAsync(endpoint, cancel).ConfigureAwait(false);
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
 
     private async Task<IPAddress> ResolveAsync(CancellationToken cancel)
     {

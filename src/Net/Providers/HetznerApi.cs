@@ -3,6 +3,7 @@ using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 
@@ -24,6 +25,7 @@ internal sealed class HetznerApi(ProviderSettings settings, CallBudget budget, T
         AllowAutoRedirect = false,
         UseProxy = false,
         UseCookies = false,
+        ConnectCallback = Connector.ConnectHttpAsync,
         ConnectTimeout = TimeSpan.FromSeconds(5),
         PooledConnectionLifetime = TimeSpan.Zero,
     })
