@@ -91,6 +91,14 @@ public sealed record AcmeRenewal(string Id, long Replaces, ImmutableArray<Challe
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int ForgivenFailures { get; init; }
 
+    /// <summary>When the first of the <see cref="Failures"/> occurred. Null if there is none, or release 0.4 wrote the entry.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? FailingSince { get; init; }
+
+    /// <summary>When the failures no longer count against the CA's hourly limit on failed validations.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DateTimeOffset FailuresCountUntil { get; init; }
+
     /// <summary>Null until the <see cref="FailedNames"/> have been resolved.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NameLookups? Lookups { get; init; }

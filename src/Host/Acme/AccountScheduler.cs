@@ -135,6 +135,8 @@ internal sealed partial class AccountScheduler(AcmeContext context, Action? onAt
         }
 
         var failed = RenewalPolicy.AfterFailure(order.Current, result.Renewal, result.Error, context.Time.GetUtcNow());
+        if (order.Wanted.Settings.HasRateLimits)
+            failed = RenewalPolicy.KeepFailureLimit(failed, failed.FailedAt);
         _limits.ShareRetryAfter(order.Wanted, order.IsRenewal, result.Error, failed);
         context.Store(failed);
         LogFailure(context.Logger, order.Wanted.Settings.Names[0], failed.Error, failed.RetryAt);

@@ -16,6 +16,10 @@ namespace HaActors.Host.Acme;
 internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificates live)
 {
     private const string ProblemKind = ServiceProblems.Acme;
+    private const string RetryAdvice = ". After a correction, run haactors certificate retry";
+
+    // A problem's text is limited, and the advice must fit. The table of certificates has the whole error.
+    private const int MaxErrorBeforeAdvice = 170;
 
     // The worker receives all certificates with each change, so a large set is replaced less often.
     private const int CertificatesPerSecondOfDelay = 200;
@@ -113,10 +117,11 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
         var due = RenewalPolicy.GetDueTime(current, renewal, now);
         var wait = due <= now && !renewal.IsOrdering ? _limits.FindWait(wanted, current, renewal) : null;
         var error = (due <= now ? context.Table.Peers.ReasonNotToOrder(context.Time) : null) ?? DescribeDelay(wait, renewal);
+        var advised = error is not null && due > now && RenewalPolicy.CanRetryEarly(renewal, now) ? AddRetryAdvice(error) : error;
         if (current?.NotAfter > now && error is null)
             context.Problems.Clear(ProblemKind, wanted.Id);
         else
-            ReportProblem(wanted, current, error, isDelayed: renewal.Failures > 0 || wait is not null);
+            ReportProblem(wanted, current, advised, isDelayed: renewal.Failures > 0 || wait is not null);
 
         var state = renewal switch
         {
@@ -127,6 +132,11 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
         var next = wait?.Until ?? due;
         return new RenewalStatus(state, next == default ? null : next, error ?? "", renewal.Failures);
     }
+
+    // The start of an error names the step and its end the cause, so the middle is cut.
+    private static string AddRetryAdvice(string error) => error.Length <= MaxErrorBeforeAdvice
+        ? error + RetryAdvice
+        : $"{error[..(MaxErrorBeforeAdvice / 2)]}...{error[^(MaxErrorBeforeAdvice / 2)..]}{RetryAdvice}";
 
     // The limit comes first, because the cause of the last failure may have been corrected since.
     private static string? DescribeDelay(OrderWait? wait, AcmeRenewal renewal) =>

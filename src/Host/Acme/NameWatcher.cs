@@ -63,7 +63,8 @@ internal sealed partial class NameWatcher(AcmeContext context)
             return null;
 
         LogNewAddress(context.Logger, added[0]);
-        return renewal.RetryNow() with { Lookups = new([.. seen.Addresses.Concat(added).TakeLast(MaxAddresses)], seen.Changes + 1, now) };
+        var retried = RenewalPolicy.KeepFailureLimit(renewal.RetryNow(), now);
+        return retried with { Lookups = new([.. seen.Addresses.Concat(added).TakeLast(MaxAddresses)], seen.Changes + 1, now) };
     }
 
     private async Task<IPAddress[]> ResolveAsync(string name, CancellationToken stop)

@@ -23,6 +23,17 @@ internal static class RenewalPolicy
     // Enough for an error that lists many names, or has a link with a token.
     private const int MaxErrorLength = 4000;
 
+    // Let's Encrypt pauses a name at 1,152 unforgiven failures. Early attempts leave enough of them for the hourly ones around an expiry.
+    private const int MaxFailuresForEarlyAttempts = 500;
+
+    // Its hourly limit is a bucket of five failed validations, which regains one in this time.
+    private const int FailuresPerHour = 5;
+    private static readonly TimeSpan FailureCost = TimeSpan.FromHours(1) / FailuresPerHour;
+
+    // Attempts are hourly for this long after the first failure and after an expiry, when an operator is likely to correct the cause.
+    private static readonly TimeSpan HourlyPeriod = TimeSpan.FromDays(7);
+    private static readonly TimeSpan HourlyBeforeExpiry = TimeSpan.FromDays(3);
+
     private static readonly TimeSpan MaxClockSkew = TimeSpan.FromHours(1);
 
     /// <summary>Returns the time at which the next attempt to order the certificate is due.</summary>
@@ -55,6 +66,20 @@ internal static class RenewalPolicy
     public static bool CanRetryEarly(AcmeRenewal renewal, DateTimeOffset now) =>
         IsRepeat(renewal) && !renewal.IsOrdering && renewal.RefusedUntil <= now;
 
+    /// <summary>Advances the next attempt as far as the CA's limits allow. Returns null if they allow no earlier one.</summary>
+    public static AcmeRenewal? TryAdvance(AcmeRenewal renewal, DateTimeOffset now)
+    {
+        var earliest = Later(now, GetEndOfFailureLimit(renewal));
+        var unforgiven = renewal.Failures - (now - (renewal.FailingSince ?? now)).TotalDays;
+        return CanRetryEarly(renewal, now) && earliest < renewal.RetryAt && unforgiven < MaxFailuresForEarlyAttempts
+            ? renewal with { RetryAt = earliest, ForgivenFailures = Math.Min(renewal.ForgivenFailures + 1, renewal.Failures) }
+            : null;
+    }
+
+    /// <summary>Postpones the next attempt until the CA accepts another failed validation.</summary>
+    public static AcmeRenewal KeepFailureLimit(AcmeRenewal renewal, DateTimeOffset now) =>
+        GetEndOfFailureLimit(renewal) is var end && end > Later(now, renewal.RetryAt) ? renewal with { RetryAt = end } : renewal;
+
     /// <summary>Returns the record of a failed attempt, with the time of the next one.</summary>
     public static AcmeRenewal AfterFailure(AcmeCertificate? current, AcmeRenewal renewal, AcmeException error, DateTimeOffset now)
     {
@@ -66,16 +91,22 @@ internal static class RenewalPolicy
 
         // An outage passes without a sign, and its attempts spend no limit, so they stay hourly.
         var isPaused = error is { Status: HttpStatusCode.TooManyRequests, RetryAfter: null };
-        var maxSeconds = renewal.IsFinalized || (error.IsTransient && !isPaused) ? HourSeconds : DaySeconds;
+        var failingSince = renewal.FailingSince is { } since && since < now ? since : now;
+        var isNearExpiry = now > current?.NotAfter - HourlyBeforeExpiry && now < current?.NotAfter + HourlyPeriod;
+        var isHourly = error.IsTransient || isNearExpiry || now < failingSince + HourlyPeriod;
+        var maxSeconds = renewal.IsFinalized || (isHourly && !isPaused) ? HourSeconds : DaySeconds;
         if (IsRenewal(current, now))
             maxSeconds = Math.Clamp((current!.NotAfter - now).TotalSeconds / 10, HourSeconds, maxSeconds);
         var refusedUntil = now + error.RetryAfter ?? default;
+        var counted = Later(now, renewal.FailuresCountUntil) - now + (error.IsTransient ? TimeSpan.Zero : FailureCost);
         return next with
         {
             IsOrdering = false,
             Failures = renewal.Failures + 1,
             Error = PrintableText.From(error.Message[..Math.Min(error.Message.Length, MaxErrorLength)]).TrimEnd('.'),
             FailedAt = now,
+            FailingSince = failingSince,
+            FailuresCountUntil = now.AddSeconds(Math.Min(counted.TotalSeconds, HourSeconds)),
             RefusedUntil = refusedUntil,
             RetryAt = Later(now + GetBackoff(current, renewal.Failures + 1 - renewal.ForgivenFailures, maxSeconds), refusedUntil),
         };
@@ -98,6 +129,9 @@ internal static class RenewalPolicy
     // The backoff is limited so that at least six attempts fit into the last third of the certificate's lifetime.
     private static double MaxBackoffSeconds(AcmeCertificate? current, double limit = HourSeconds) =>
         current is null ? limit : Math.Clamp(LifetimeOf(current).TotalSeconds / 20, MinBackoffSeconds, limit);
+
+    private static DateTimeOffset GetEndOfFailureLimit(AcmeRenewal renewal) =>
+        Later(renewal.FailuresCountUntil, DateTimeOffset.UnixEpoch) - (FailureCost * (FailuresPerHour - 1));
 
     private static DateTimeOffset Later(DateTimeOffset a, DateTimeOffset b) => a > b ? a : b;
 

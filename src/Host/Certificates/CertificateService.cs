@@ -19,6 +19,7 @@ internal sealed class CertificateService : IDisposable
     private readonly Func<ServiceSettings> _settings;
     private readonly AcmeContext _acme;
     private readonly AcmeInstaller _installer;
+    private readonly Renewer _renewer;
     private readonly CertificateWatcher _watcher;
     private readonly ITimer _timer;
     private bool _usesAcme;
@@ -34,6 +35,8 @@ internal sealed class CertificateService : IDisposable
         var file = new AcmeStore(AcmeStore.DefaultPath, services.Acme, services.Problems, services.Time, logger);
         _acme = new AcmeContext(settings().Node.Name, services.Acme, file, services.Problems, services.Time, logger);
         _installer = new AcmeInstaller(_acme, services.Certificates);
+        _renewer = new Renewer(_acme, WakeUp);
+        RetryFailedOrders();
         _watcher = new CertificateWatcher(services.Certificates, services.Problems, services.Time, services.Logs.CreateLogger("tls"));
         _acme.Table.Applying += _installer.InstallChallenges;
         _acme.Table.WhenApplied = services.DataPlane.PingAsync;
@@ -54,19 +57,21 @@ internal sealed class CertificateService : IDisposable
     /// <summary>Completes the pending writes.</summary>
     public void Flush() => _acme.File.Flush();
 
+    /// <summary>Repeats the failed orders soon, within the limits of the CA.</summary>
+    public void RetryFailedOrders() => _renewer.RequestRetry();
+
     private void WakeUp() => _wakeUps.Writer.TryWrite(true);
 
     private async Task RunAsync()
     {
         // ACME orders and notify programs can take minutes, so they run as background tasks while this loop continues.
-        var renewer = new Renewer(_acme, WakeUp);
         var exporter = new CertificateExporter(_acme);
         var exporting = Task.CompletedTask;
         while (await _wakeUps.Reader.WaitToReadAsync() && _wakeUps.Reader.TryRead(out _))
         {
             Update(_settings());
             if (_usesAcme)
-                _ = ReportIfFailsAsync(() => renewer.RunAsync(_settings(), _stop.Token));
+                _ = ReportIfFailsAsync(() => _renewer.RunAsync(_settings(), _stop.Token));
             if (_usesAcme && exporting.IsCompleted)
                 exporting = ReportIfFailsAsync(() => exporter.RunAsync(_settings(), _stop.Token));
             await Task.Delay(PausePerCertificate * _acme.Table.Wanted.Length, _acme.Time);

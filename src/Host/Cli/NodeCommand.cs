@@ -190,6 +190,7 @@ internal static partial class NodeCommand
             services.Relay.NodeLeft += node => connections.OnNodeLeft(node.Name);
             using var certificates = new CertificateService(() => reloader.Current.Services, services);
             state.AddFlush(certificates.Flush);
+            reloader.FoundNoChange += certificates.RetryFailedOrders;
             foreach (var ban in banFile?.Load() ?? [])
                 services.Bans.TryMerge(ban, dataPlane.Guard.Bans, DateTimeOffset.UtcNow);
             logs.LineLost += cause => services.Tally.Increment("log", "lost", cause);

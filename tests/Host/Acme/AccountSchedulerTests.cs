@@ -174,26 +174,13 @@ public sealed class AccountSchedulerTests : SchedulerTest
     {
         Records = _ => [new IPAddress((long)Clock.Elapsed.TotalMinutes)];
         await ParkAsync();
+        Issuer.Attempts.Clear();
         await RunAsync(FromDays(30), FromMinutes(10));
         Assert.InRange(Issuer.Attempts.Count, 30, 100);
 
         Records = _ => [Settings.Node.Address];
         Issuer.WithoutDns.Clear();
         await RunAsync(FromMinutes(2), FromMinutes(1));
-        Assert.Single(Issuer.Expiries);
-    }
-
-    [Fact]
-    public async Task Only_a_reload_that_changes_the_order_ends_the_backoff()
-    {
-        await ParkAsync();
-        Issuer.WithoutDns.Clear();
-        Reload("parked.com");
-        await PassAsync();
-        Assert.Empty(Issuer.Expiries);
-
-        Reload([For("parked.com") with { DnsProgram = ["/bin/true"] }]);
-        await PassAsync();
         Assert.Single(Issuer.Expiries);
     }
 
@@ -238,7 +225,7 @@ public sealed class AccountSchedulerTests : SchedulerTest
     {
         Issuer.WithoutDns.Add("parked.com");
         Reload("parked.com");
-        await RunAsync(FromDays(4), FromMinutes(10));
+        await RunAsync(FromDays(7.5), FromMinutes(10));
         Assert.True(RenewalOf("parked.com").RetryAt > Clock.GetUtcNow().AddHours(1));
     }
 }

@@ -54,6 +54,12 @@ public abstract class SchedulerTest : AcmeTest
         _renewer = new Renewer(Node);
     }
 
+    protected void Restart()
+    {
+        FailOver();
+        _renewer.RequestRetry();
+    }
+
     protected Task PassAsync(TimeSpan after = default)
     {
         Clock.Elapsed += after;

@@ -37,7 +37,7 @@ public sealed class YearOfSitesTests(ITestOutputHelper output) : SchedulerTest
         output.WriteLine($"{Issuer.Attempts.Count} attempts, {attempts[parked[0]]} for a parked name; least validity left: {shortest}");
         Assert.Empty(Issuer.ExceededLimits);
         Assert.InRange(shortest.TotalDays, 25, 31);
-        Assert.All(parked, name => Assert.InRange(attempts[name], 350, 400));
+        Assert.All(parked, name => Assert.InRange(attempts[name], 380, 440));
         Assert.All(temporary, name => Assert.Equal(1, attempts[name]));
         Assert.Equal(working.Length, Node.Table.Entries.OfType<AcmeCertificate>().Count());
     }

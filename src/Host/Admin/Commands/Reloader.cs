@@ -164,6 +164,9 @@ internal sealed partial class Reloader
         }
     }
 
+    /// <summary>Raised by a reload that matches the active configuration.</summary>
+    public event Action? FoundNoChange;
+
     /// <summary>Creates a configuration reader for this machine.</summary>
     public HaConfigReader CreateReader() => new(_interfaces(), Environment.MachineName) { RunningNode = _current.Services.Node };
 
@@ -198,6 +201,7 @@ internal sealed partial class Reloader
         if (changes.IsEmpty && !haveFilesMoved)
         {
             _loaded = read;
+            FoundNoChange?.Invoke();
             return new CommandResult(true,
                 $"{source.Name} matches the active configuration (generation {_current.Services.Revision}); nothing was changed")
             {
