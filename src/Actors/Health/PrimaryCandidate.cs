@@ -14,14 +14,29 @@ internal sealed record PrimaryCandidate(ServerSettings Server, HealthMessages.Se
     /// <summary>The time between its probes.</summary>
     public TimeSpan Interval { get; init; }
 
+    /// <summary>True if its check, or the check that it tracks, queries a failover manager.</summary>
+    public bool IsManaged { get; init; }
+
+    public ManagerOpinion Manager => Check?.Last.Manager ?? ManagerOpinion.None;
+
     public bool IsReplica => Check?.Last.Code == ProbeCode.L7ROLE && !IsDenied;
 
     /// <summary>True if the server is usable and its last probe found a primary.</summary>
     public bool IsPrimary => Check is { Last: { Ok: true, Primary: not null } } && Check.State.IsUsable();
 
-    /// <summary>True if it is the primary according to the failover manager too.</summary>
-    public bool IsConfirmed => IsPrimary && Check!.Last.Manager == ManagerOpinion.Confirmed;
+    /// <summary>True if the failover manager responds, and does not name it.</summary>
+    public bool IsDenied => Manager is ManagerOpinion.Denied or ManagerOpinion.Replaced;
 
-    /// <summary>True if it reports being the primary, and the failover manager disagrees.</summary>
-    public bool IsDenied => Check?.Last.Manager == ManagerOpinion.Denied;
+    /// <summary>True if it reports being the primary, whether or not the failover manager agrees.</summary>
+    public bool ClaimsPrimary => IsPrimary || (IsDenied && Check?.Last.Code == ProbeCode.L7ROLE);
+
+    /// <summary>Whether no other server can be the primary.</summary>
+    public bool IsAloneAmong(IEnumerable<PrimaryCandidate> servers) =>
+        servers.All(other => other.Name == Name || other.IsReplica || other.IsExcluded);
+
+    /// <summary>Whether this server streams from a primary. An unnamed source counts only if no third server can be it.</summary>
+    public bool ReplicatesFrom(PrimaryCandidate primary, IEnumerable<PrimaryCandidate> servers) =>
+        IsReplica && primary.IsPrimary
+        && Check?.Last.ReplicationSource is { } source && source == primary.Check?.Last.ReplicationSource
+        && (source.Length > 0 || primary.IsAloneAmong(servers));
 }

@@ -7,9 +7,9 @@ using HaActors.Net.Health;
 namespace HaActors.Actors.Health;
 
 /// <summary>
-/// Chooses one of the servers that report being a backend's primary: the one that the failover manager confirms, or else one whose
-/// promotion this node observes, or else the one that most nodes use. A replaced primary is stale, because it will discard its writes when
-/// it is demoted. Immutable.
+/// Chooses one of the servers that report being a backend's primary. With a failover manager, <see cref="ManagedPrimary"/> decides.
+/// Otherwise it is one whose promotion this node observes, or else the one that most nodes use. A replaced primary is then stale, because
+/// it will discard its writes when it is demoted. Immutable.
 /// </summary>
 internal sealed record PrimaryChoice
 {
@@ -44,6 +44,12 @@ internal sealed record PrimaryChoice
     /// <summary>The server that this node chose last, even if it has failed since.</summary>
     public string? Latest => Own?.Server;
 
+    /// <summary>When <see cref="Latest"/> was chosen; 0 if there is none.</summary>
+    public long ChosenAtUnixMs => Own?.SinceUnixMs ?? 0;
+
+    [JsonInclude]
+    public bool IsManaged { get; private init; }
+
     // This node's latest choice, which remains after its server has failed.
     [JsonInclude]
     private PrimaryVote? Own { get; init; }
@@ -62,8 +68,9 @@ internal sealed record PrimaryChoice
     [JsonInclude]
     private bool AwaitsFirstChecks { get; init; }
 
-    public PrimaryChoice Next(IReadOnlyList<PrimaryCandidate> servers, DateTimeOffset now) =>
-        PeerFailovers.Aggregate(this, (choice, stale) => choice.HasMissed(stale, servers) ? choice.With(stale) : choice)
+    public PrimaryChoice Next(IReadOnlyList<PrimaryCandidate> servers, DateTimeOffset now) => servers.Any(each => each.IsManaged)
+        ? FollowManager(servers, now)
+        : PeerFailovers.Aggregate(this, (choice, stale) => choice.HasMissed(stale, servers) ? choice.With(stale) : choice)
             .Evaluate(servers, now);
 
     /// <summary>Adds a failover that this process has not seen.</summary>
@@ -72,6 +79,9 @@ internal sealed record PrimaryChoice
         Own = new PrimaryVote(stale.Successor, stale.SinceUnixMs, stale.IsObserved),
         Stale = Stale.Remove(stale.Successor).SetItem(stale.Server, Unverified),
     };
+
+    /// <summary>Whether another server has taken a server's place, even if that one has failed since.</summary>
+    public bool HasReplaced(string server) => (Server ?? server) != server || Stale.ContainsKey(server);
 
     public IEnumerable<StalePrimary> ListStale(string backend) => Own is null
         ? []
@@ -86,6 +96,11 @@ internal sealed record PrimaryChoice
 
         // The claim changes with every probe, and would make each result look new.
         var last = result.Last with { Primary = null };
+        if (IsManaged && result.Server != Server)
+            return result with { State = HealthState.Standby, Last = last.Ok ? last with { Code = ProbeCode.L7ROLE } : last };
+        // Peers recognize this node's choice by the word "primary".
+        if (last.IsRoleAssumed)
+            last = last with { Detail = $"last primary; {last.Detail}" };
         if (Server is null && Stale.ContainsKey(result.Server))
             return result with { State = HealthState.Standby, Last = last with { Code = ProbeCode.L7ROLE, Detail = "stale primary" } };
         if (Server is null)
@@ -102,6 +117,25 @@ internal sealed record PrimaryChoice
         return result with { Last = last, Since = DateTimeOffset.FromUnixTimeMilliseconds(Own.SinceUnixMs) };
     }
 
+    private PrimaryChoice FollowManager(IReadOnlyList<PrimaryCandidate> servers, DateTimeOffset now)
+    {
+        var chosen = ManagedPrimary.Choose(servers, this);
+        var since = chosen == Latest ? ChosenAtUnixMs : now.ToUnixTimeMilliseconds();
+        return new PrimaryChoice
+        {
+            IsManaged = true,
+            PeerVotes = PeerVotes,
+            PeerFailovers = PeerFailovers,
+            Server = chosen,
+            Own = chosen is null ? null : new PrimaryVote(chosen, since, IsSuccessor: false),
+            Rivals = [.. servers.Where(each => each.ClaimsPrimary && !each.IsExcluded && each.Name != chosen).Select(each => each.Name)],
+            // A result without a code is that of a peer, which has made its own choice.
+            Claims = servers.Where(each => each.Check is { } result && result.State.IsUsable())
+                .Where(each => chosen is not null || each.Check?.Last.Code != ProbeCode.Unknown)
+                .ToImmutableDictionary(each => each.Name, each => ClaimOf(each) ?? new PrimaryClaim(0, now)),
+        };
+    }
+
     private bool HasMissed(StalePrimary stale, IReadOnlyList<PrimaryCandidate> servers)
     {
         // While a peer uses the server, the votes decide.
@@ -109,8 +143,8 @@ internal sealed record PrimaryChoice
             return false;
         if (Own is { IsSuccessor: true } && Own.Server != stale.Successor && Own.SinceUnixMs >= stale.SinceUnixMs)
             return false;
-        return servers.Any(each => each.Name == stale.Server && each is { IsReplica: false, IsConfirmed: false })
-            && servers.Any(each => each.Name == stale.Successor && each is { IsReplica: false, IsExcluded: false, IsDenied: false });
+        return servers.Any(each => each.Name == stale.Server && !each.IsReplica)
+            && servers.Any(each => each.Name == stale.Successor && each is { IsReplica: false, IsExcluded: false });
     }
 
     private PrimaryChoice Evaluate(IReadOnlyList<PrimaryCandidate> servers, DateTimeOffset now)
@@ -121,9 +155,10 @@ internal sealed record PrimaryChoice
             Preferred = Own is null ? Preferred : null,
             Claims = servers.Where(each => ClaimOf(each) is not null).ToImmutableDictionary(each => each.Name, each => ClaimOf(each)!),
             Promotable = [.. servers.Where(IsPromotable).Select(each => each.Name)],
-            Stale = servers.Where(each => each.IsDenied || StaysStale(each, servers, now))
+            Stale = servers.Where(each => StaysStale(each, servers, now))
                 .ToImmutableDictionary(each => each.Name, each => LowestSeniorityOf(each, seesSuccessor)),
             Rivals = [],
+            IsManaged = false,
             AwaitsFirstChecks = false,
         };
         return next.Claims.IsEmpty ? next with { Server = null } : next.Choose([.. servers.Where(each => !each.IsExcluded)], now);
@@ -132,8 +167,7 @@ internal sealed record PrimaryChoice
     private PrimaryChoice Choose(List<PrimaryCandidate> servers, DateTimeOffset now)
     {
         var eligible = servers.FindAll(each => !each.IsReplica && !Stale.ContainsKey(each.Name));
-        // Two servers are confirmed until the next probe of the old primary.
-        var appointed = eligible.Where(each => each.IsConfirmed).MaxBy(each => each.Check!.Since) ?? FindPromoted(eligible);
+        var appointed = FindPromoted(eligible);
         var current = Own is not null && Own.Server == Server && Claims.ContainsKey(Own.Server) ? Own : null;
         var votes = current is null ? PeerVotes : PeerVotes.Add(current);
         var elected = appointed is null ? PrimaryVote.Count(votes.Where(vote => eligible.Exists(each => each.Name == vote.Server))) : null;
@@ -144,7 +178,7 @@ internal sealed record PrimaryChoice
 
         var chosen = appointed?.Name ?? elected ?? eligible.Where(each => Claims.ContainsKey(each.Name))
             .MinBy(each => (-Claims[each.Name].Seniority, each.Name != Preferred, each.Server.Backup, Claims[each.Name].StartedAt))?.Name;
-        var rivals = servers.FindAll(each => (each.IsPrimary || each.IsDenied) && each.Name != chosen);
+        var rivals = servers.FindAll(each => each.IsPrimary && each.Name != chosen);
         var next = this with { Server = chosen, Rivals = [.. rivals.Select(each => each.Name)] };
         if (chosen is null || !Claims.TryGetValue(chosen, out var claim))
             return next;
@@ -180,10 +214,12 @@ internal sealed record PrimaryChoice
 
     private bool StaysStale(PrimaryCandidate server, IReadOnlyList<PrimaryCandidate> servers, DateTimeOffset now)
     {
-        if (!Stale.TryGetValue(server.Name, out var seniority) || server.IsReplica || server.IsConfirmed)
+        if (!Stale.TryGetValue(server.Name, out var seniority) || server.IsReplica)
             return false;
         // An operator gives up the successor by setting it to maint, or by removing it.
         if (servers.FirstOrDefault(each => each.Name == Latest) is not { IsExcluded: false } successor)
+            return false;
+        if (successor.ReplicatesFrom(server, servers))
             return false;
 
         // Only the latest failover outweighs a peer's choice. Two nodes could otherwise keep different primaries.

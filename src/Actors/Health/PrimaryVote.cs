@@ -14,6 +14,12 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
     /// <summary>The end of a successor's check detail. Peers read it, so it must not change.</summary>
     public const string SuccessorSuffix = " after a failover";
 
+    /// <summary>The peer that has made the choice; empty for this node.</summary>
+    public string Node { get; init; } = "";
+
+    /// <summary>True if the failover manager confirms the server to that peer now.</summary>
+    public bool IsConfirmed { get; init; }
+
     public static ImmutableArray<PrimaryVote> OfPeers(ClusterSnapshot snapshot, string self, BackendSettings backend) =>
     [
         .. from node in snapshot.Reports.Keys
@@ -22,7 +28,11 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
            let health = snapshot.Health.Find(node, backend.Name, server.Name)
            where health is { Check: nameof(ProbeCode.L7OK) } && health.Address == server.Address
            where DisplayText.ParseHealthState(health.State) == HealthState.Up && health.Detail.Contains("primary", StringComparison.Ordinal)
-           select new PrimaryVote(server.Name, health.SinceUnixMs, health.Detail.EndsWith(SuccessorSuffix, StringComparison.Ordinal)),
+           select new PrimaryVote(server.Name, health.SinceUnixMs, health.Detail.EndsWith(SuccessorSuffix, StringComparison.Ordinal))
+           {
+               Node = node,
+               IsConfirmed = health.Detail.Contains(ProbeResult.ConfirmedBy, StringComparison.Ordinal),
+           },
     ];
 
     /// <summary>

@@ -64,9 +64,9 @@ internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
         // Cache the list of servers whose assignment can still change. It is short in a large cluster, where all nodes probe most servers,
         // and snapshots arrive several times a second.
         var undecided = _undecided ??= [.. _servers.Where(server => server.ProbedBy > 0 || !_withLocalResult.Contains(server.Name))];
-        foreach (var (name, address, probedBy) in undecided)
+        foreach (var (name, address, probedBy, host) in undecided)
         {
-            var assignment = AssignmentOf(snapshot, name, address, probedBy);
+            var assignment = AssignmentOf(snapshot, name, address, probedBy, host);
             if (_sent.GetValueOrDefault(name, ProbeAssignment.Initial) != assignment)
             {
                 _sent[name] = assignment;
@@ -75,10 +75,14 @@ internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
         }
     }
 
-    private ProbeAssignment AssignmentOf(ClusterSnapshot snapshot, ServerName server, string address, int count)
+    private ProbeAssignment AssignmentOf(ClusterSnapshot snapshot, ServerName server, string address, int count, string? host)
     {
         if (!_probers.TryGetValue(server, out var probers))
-            _probers[server] = probers = SharedProbing.SelectProbingNodes(server, _nodes, count);
+        {
+            _probers[server] = probers = host is null
+                ? SharedProbing.SelectProbingNodes(server, _nodes, count)
+                : SharedProbing.SelectNodeOn(host, _nodes, snapshot.View);
+        }
 
         // A node that is not yet a member has no peers to rely on.
         var isAssigned = count == 0 || !_nodes.Contains(_self) || probers.Contains(_self);
@@ -91,8 +95,10 @@ internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
            from server in backend.Servers
            let check = backend.CheckOf(server)
            where check is not null
-           select new CheckedServer(new ServerName(backend.Name, server.Name), server.Address, check.ProbedBy),
+           let host = check.IsProbedLocally ? server.Host : null
+           select new CheckedServer(new ServerName(backend.Name, server.Name), server.Address, check.ProbedBy, host),
     ];
 
-    private sealed record CheckedServer(ServerName Name, string Address, int ProbedBy);
+    /// <param name="ProbingHost">The machine whose node probes the server; null if any nodes may.</param>
+    private sealed record CheckedServer(ServerName Name, string Address, int ProbedBy, string? ProbingHost);
 }

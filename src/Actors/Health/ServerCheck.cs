@@ -31,6 +31,9 @@ internal sealed class ServerCheck(
     // The end of a slow server's check detail. Peers read it, so it must not change.
     private const string SlowSuffix = " (only slow)";
 
+    // A switch port can block for 50 s after its link has returned (IEEE 802.1D), and an unchanged result is reported every 10 s.
+    private static readonly TimeSpan LinkRecoveryTime = TimeSpan.FromSeconds(70);
+
     private readonly CheckSettings _check = backend.CheckOf(server)
         ?? throw new ArgumentException($"{backend.Name}/{server.Name} has no check", nameof(server));
     private IScheduledCheck? _running;
@@ -41,6 +44,7 @@ internal sealed class ServerCheck(
     private DateTimeOffset _since = services.HealthStates.Get(backend.Name, server)?.Since ?? services.Time.GetUtcNow();
     private long _generation;
     private long _failedBefore;
+    private long? _linkDownAt;
     private bool _isIsolated;
     private bool _hasDiscardedFailures;     // Since the last success. A flapping peer must not keep a dead server up.
     private bool _isAssumed;    // True while the server's state is assumed from init-state and no check has confirmed it.
@@ -88,11 +92,12 @@ internal sealed class ServerCheck(
             return;
         }
 
-        if (_isIsolated && _state.IsUsable() && MayResultFromIsolation(message.Report))
+        var report = message.Report with { Last = AttributeToOwnLink(message.Report.Last) };
+        if (_isIsolated && _state.IsUsable() && MayResultFromIsolation(report))
             return;
 
         StartRetries = 0;
-        _own = message.Report;
+        _own = report;
         _hasDiscardedFailures &= !_own.Last.Ok;
         _isAssumed &= _own.State is HealthState.GoingUp or HealthState.GoingDown;
         StopIfUnassigned();
@@ -174,6 +179,18 @@ internal sealed class ServerCheck(
     private static bool ProvesReply(ProbeResult failure) =>
         failure.Code is ProbeCode.L7STS or ProbeCode.L7ROLE or ProbeCode.L7RSP or ProbeCode.L6RSP
         || failure.Detail.Contains("refused", StringComparison.Ordinal);
+
+    /// <summary>The failure still counts, because new clients need another server or node. It must not end sessions.</summary>
+    private ProbeResult AttributeToOwnLink(ProbeResult result)
+    {
+        if (result.Ok || ProvesReply(result))
+            _linkDownAt = null;
+        else if (result.Code != ProbeCode.SOCKERR && services.Probes.LacksLinkTo(server))
+            _linkDownAt = services.Time.GetTimestamp();
+        return _linkDownAt is { } downAt && services.Time.GetElapsedTime(downAt) < LinkRecoveryTime
+            ? result with { IsOwnLinkDown = true, Detail = $"{result.Detail} (this node lost its link or route)" }
+            : result;
+    }
 
     private void Restart()
     {

@@ -22,6 +22,12 @@ internal static class SharedProbing
         ? [.. nodes]
         : [.. nodes.OrderByDescending(node => Score(node, server)).ThenBy(node => node, StringComparer.Ordinal).Take(count)];
 
+    /// <summary>Returns the node with a server's address or host name, or all nodes if none has it.</summary>
+    public static ImmutableArray<string> SelectNodeOn(string host, ImmutableArray<string> nodes, Membership view) =>
+        nodes.FirstOrDefault(node => view.Nodes[node].Host.Trim('[', ']') == host || node == host.Split('.')[0]) is { } local
+            ? [local]
+            : nodes;
+
     /// <summary>
     /// Returns the result that the probing nodes report for a server, or null if none of them has a current result from its own probe. One
     /// successful probe is enough to count the server as up, because a node that uses this result verifies separately that it can reach the

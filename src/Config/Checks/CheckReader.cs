@@ -58,6 +58,7 @@ internal static class CheckReader
         var outlastsInter = section.GetScalar("outlast-inter") is { Text: "auto" }
             ? timeout > inter || awaitsGreeting
             : section.GetBool("outlast-inter");
+        var isProbedLocally = section.GetScalar("probed-by") is { Text: "local" };
         return new CheckSettings(
             probe,
             inter,
@@ -76,7 +77,8 @@ internal static class CheckReader
             Runs = section.GetInt("runs", 0, 65535),
             Status = section.GetChoice("status", Statuses),
             SpreadPercent = section.GetInt("spread-checks", 0, 50),
-            ProbedBy = section.GetInt("probed-by", 0, 100),
+            ProbedBy = isProbedLocally ? 1 : section.GetInt("probed-by", 0, 100),
+            IsProbedLocally = isProbedLocally,
             Observe = section.GetChoice("observe", Layers),
             ErrorLimit = section.GetInt("error-limit", 1, 1000),
             OnError = section.GetChoice("on-error", Effects),

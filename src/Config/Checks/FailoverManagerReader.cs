@@ -40,7 +40,9 @@ internal static partial class FailoverManagerReader
             RejectOwn(check, "requires patroni-port", "patroni-tls");
         if (port == 0)
             return null;
-        return new PatroniSettings(port, usesTls ? tls : null);
+        string[] loginKeys = ["user", "password", "database"];
+        var logsIn = loginKeys.Any(key => check.GetText(key).Length > 0) || check.GetText("tls") != "none";
+        return new PatroniSettings(port, usesTls ? tls : null) { LogsIn = logsIn };
     }
 
     private static (string Host, int Port) ReadAddress(Section check, ConfigScalar item)

@@ -143,6 +143,12 @@ internal static partial class ProbeReader
 
         if ((Mail.Contains(type) || type == CheckType.Ldap) && user.Length == 0 != (password.Length == 0))
             section.Reading.Fail($"{section.Path}.user", user, "must be given together with password; set both or neither", section.Source);
+        if (!areDefaults && Mail.Contains(type) && user.Length > 0 && use == TlsUse.None)
+        {
+            section.Reading.Warnings.Add($"{section.Path}: the check logs in without TLS, which mail servers usually reject. "
+                + "Set tls = starttls, and sni to the name in the server's certificate.");
+        }
+
         return type switch
         {
             CheckType.Tls => new TlsProbeSettings(tls),

@@ -23,6 +23,11 @@ internal static class TrackChains
                         from server in backend.Servers
                         where server.Disabled
                         select new ServerName(backend.Name, server.Name)).ToHashSet();
+        var roles = (from backend in backends
+                     from server in backend.Servers
+                     where backend.RoleOf(server) is not null
+                     select (Name: new ServerName(backend.Name, server.Name), Role: backend.RoleOf(server)))
+            .ToLookup(each => each.Name, each => each.Role);
         return [.. backends.Select(backend => backend with { Servers = [.. backend.Servers.Select(WithChain)] })];
 
         ServerSettings WithChain(ServerSettings server)
@@ -34,7 +39,12 @@ internal static class TrackChains
                 chain.Add(further);
             return server with
             {
-                Health = server.Health with { Track = [.. chain], TrackedDisabled = [.. chain.Where(disabled.Contains)] },
+                Health = server.Health with
+                {
+                    Track = [.. chain],
+                    TrackedDisabled = [.. chain.Where(disabled.Contains)],
+                    TrackedRole = roles[chain[^1]].FirstOrDefault(),
+                },
             };
         }
     }

@@ -5,8 +5,8 @@ namespace HaActors.Config.Tls;
 /// <summary>Reads a backend's <c>tls</c> block and the files that it refers to.</summary>
 internal static class ServerTlsReader
 {
-    /// <summary>Returns null if connections to the servers do not use TLS.</summary>
-    public static TlsServerSettings? Read(Section section)
+    /// <returns>The settings for traffic, or null if it does not use TLS; and the client certificate for checks in either case.</returns>
+    public static (TlsServerSettings? Traffic, PemPair? Certificate) Read(Section section)
     {
         var isEnabled = section.GetBool("enabled");
         var trust = TlsReader.ReadVerification(section);
@@ -26,7 +26,7 @@ internal static class ServerTlsReader
                 (isEnabled && trust.CaFile is not null ? ReadFingerprint(section) : "") + section.Reading.FingerprintOf(crlFile),
         };
         section.RejectUnknownKeys();
-        return isEnabled ? settings : null;
+        return (isEnabled ? settings : null, settings.Certificate?.Pem);
     }
 
     private static string ReadFingerprint(Section section)

@@ -215,13 +215,22 @@ internal static class TrafficReader
         if (section.FindOwn("server-defaults") is not null)
             serverDefaults.RejectUnknownKeys();
         var trust = section.GetSection("tls");
-        var tls = ServerTlsReader.Read(trust);
+        var (tls, certificate) = ServerTlsReader.Read(trust);
         // Health checks inherit the backend's TLS settings, because a server presents the same certificate to checks as to regular traffic.
-        var certificate = tls?.Certificate?.Pem;
-        var (check, ownDefaults) = ReadCheck(section, tls is null ? checkDefaults : trust.WithFallback(checkDefaults), certificate);
+        if (tls is not null)
+            checkDefaults = trust.WithFallback(checkDefaults);
+        else if (certificate is not null && section.FindOwn("tls") is ConfigObject forChecks)
+            checkDefaults = checkDefaults.DefaultsFor(forChecks);
+        var (check, ownDefaults) = ReadCheck(section, checkDefaults, certificate);
         var servers = ServerList.Read(section)
             .SelectMany(entry => ReadServers(entry.Key, serverDefaults.DefaultsFor(entry.Value), ownDefaults, certificate))
             .ToImmutableArray();
+        if (tls is null && certificate is not null && trust.FindOwn("certificate") is { } unused
+            && !servers.Select(server => server.Health.Check).Append(check).Any(each => each is { Probe.UsesTls: true }))
+        {
+            section.Reading.Warnings.Add($"{unused.Path}: no connection presents it. Set tls.enabled = true, or use a check with TLS.");
+        }
+
         var http = HttpReader.ReadBackend(section) with { Route = section.Reading.Routes.GetValueOrDefault(name) };
         if (servers.IsEmpty && discovery is null && http is { Folder: null, Route: null, Rules.IsEmpty: true, ErrorFiles.IsEmpty: true })
         {

@@ -76,10 +76,10 @@ public readonly record struct HealthCounter(HealthState State, int Consecutive)
     /// <summary>
     /// Converts a "no new sessions" result to a failure if the server was down. From a server that was up, the response means that it is
     /// stopping. From a server that was down, it may mean that the service is not deployed yet (HAProxy configuration manual,
-    /// <c>disable-on-404</c>).
+    /// <c>disable-on-404</c>). An assumed role likewise passes only a server that is usable.
     /// </summary>
     public ProbeResult Interpret(ProbeResult result) =>
-        result.Code == ProbeCode.L7OKC && State is HealthState.Down or HealthState.GoingUp
+        (result.Code == ProbeCode.L7OKC && State is HealthState.Down or HealthState.GoingUp) || (result.IsRoleAssumed && !IsUsable)
             ? result with { Code = ProbeCode.L7STS }
             : result;
 

@@ -22,6 +22,9 @@ public interface IProbeFactory
     /// <summary>Creates a probe that queries a server's agent. The agent's reply is the detail of a successful result.</summary>
     /// <param name="check">Supplies the timeout.</param>
     IProbe CreateAgent(CheckSettings check, AgentSettings agent, ServerSettings server);
+
+    /// <summary>Whether this node has no route to a server now, or no link on the route's interface. Does not block.</summary>
+    bool LacksLinkTo(ServerSettings server) => false;
 }
 
 /// <summary>HAProxy's check result codes (its management guide, field <c>check_status</c>).</summary>
@@ -107,16 +110,38 @@ public enum LateResponse
 /// <summary>Whether a failover manager agrees that a database server has the required role.</summary>
 public enum ManagerOpinion
 {
-    /// <summary>There is no manager, or the server itself did not report the role.</summary>
+    /// <summary>There is no manager, or its opinion does not matter to this result.</summary>
     None,
 
+    /// <summary>The manager names this server, even if the server itself has failed the probe.</summary>
     Confirmed,
 
+    /// <summary>The manager does not name this server. That proves no failover: Patroni also responds so while it starts.</summary>
     Denied,
 
-    /// <summary>The manager could not be queried.</summary>
+    /// <summary>The manager could not be queried, or has no majority.</summary>
     Unavailable,
+
+    /// <summary>The manager has no majority, and the part that responds names another server.</summary>
+    Doubted,
+
+    /// <summary>The manager names another server as the primary.</summary>
+    Replaced,
 }
+
+/// <summary>Why a running server does not admit a check, although it may admit its clients.</summary>
+public enum RefusalKind
+{
+    Account,
+
+    /// <summary>All connection slots are taken. Administrators may have reserved ones.</summary>
+    Full,
+}
+
+/// <summary>A server's refusal of the check's login.</summary>
+/// <param name="Text">The server's message.</param>
+/// <param name="HidesRole">True if the check needed the login to find a database's role.</param>
+public sealed record LoginRefusal(RefusalKind Kind, string Text, bool HidesRole);
 
 /// <summary>The result of one probe.</summary>
 /// <param name="Detail">The status line or system error, at most 80 characters; may be empty.</param>
@@ -126,10 +151,28 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
     /// <summary>The prefix of the detail when a probe succeeded but found something that will need attention.</summary>
     public const string WarningPrefix = "warning: ";
 
+    /// <summary>Precedes the name of a failover manager in the detail. Peers read it, so it must not change.</summary>
+    public const string ConfirmedBy = "confirmed by ";
+
     /// <summary>Set if the server passed as the primary of a database that must have only one.</summary>
     public PrimaryClaim? Primary { get; init; }
 
     public ManagerOpinion Manager { get; init; }
+
+    /// <summary>
+    /// Identifies the primary that a replica streams from, or a primary that has such replicas; otherwise null. Empty if the server does
+    /// not reveal the identity.
+    /// </summary>
+    public string? ReplicationSource { get; init; }
+
+    /// <summary>True if the server runs but nothing confirms its role. Such a result keeps a server up, and never brings one up.</summary>
+    public bool IsRoleAssumed { get; init; }
+
+    /// <summary>Also set if the probe has passed on the word of a failover manager.</summary>
+    public LoginRefusal? Refusal { get; init; }
+
+    /// <summary>True if this node's own link explains the failure.</summary>
+    public bool IsOwnLinkDown { get; init; }
 
     public LateResponse Late { get; init; }
 

@@ -27,6 +27,11 @@ internal sealed class ProbeProgress
     /// <inheritdoc cref="ProbeResult.Primary"/>
     public PrimaryClaim? Primary { get; set; }
 
+    /// <inheritdoc cref="ProbeResult.ReplicationSource"/>
+    public string? ReplicationSource { get; set; }
+
+    public LoginRefusal? Refusal { get; set; }
+
     /// <inheritdoc cref="ProbeResult.IsRateLimited"/>
     public bool IsRateLimited { get; set; }
 }

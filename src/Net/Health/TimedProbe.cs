@@ -16,6 +16,7 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
 
     private Task _lateProbe = Task.CompletedTask;
     private volatile LateResponse _late = LateResponse.Awaited;
+    private volatile LoginRefusal? _lateRefusal;
 
     protected TimeProvider Time => time;
 
@@ -27,11 +28,20 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
             ? await RunAndContinueAsync(progress, cancel).ConfigureAwait(false)
             : await RunWithTimeoutAsync(progress, check.EffectiveTimeout, CancellationToken.None, cancel).ConfigureAwait(false);
         var isOverdue = check.AwaitsLateResponses && code is ProbeCode.L6TOUT or ProbeCode.L7TOUT;
+        // Mail servers delay the rejection of a password, often beyond the timeout.
+        if (isOverdue && _lateRefusal is { } refusal)
+            return new ProbeResult(ProbeCode.L7STS, refusal.Text, time.GetElapsedTime(start)) { Refusal = refusal };
         if (!isOverdue)
+        {
             _late = LateResponse.Awaited;
-        return new ProbeResult(code, ProbeText.Shorten(ProbeText.Redact(check.Probe.Secrets, detail)), time.GetElapsedTime(start))
+            _lateRefusal = null;
+        }
+
+        return new ProbeResult(code, Sanitize(detail), time.GetElapsedTime(start))
         {
             Primary = progress.Primary,
+            ReplicationSource = progress.ReplicationSource,
+            Refusal = progress.Refusal,
             IsRateLimited = progress.IsRateLimited,
             Late = isOverdue ? _late : LateResponse.None,
         };
@@ -57,15 +67,18 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
             return await attempt.ConfigureAwait(false);
         }
 
-        _lateProbe = RecordLateResponseAsync(attempt);
+        _lateProbe = RecordLateResponseAsync(attempt, progress);
         return TimedOut(progress.Layer);
     }
 
-    private async Task RecordLateResponseAsync(Task<(ProbeCode Code, string Detail)> attempt)
+    private async Task RecordLateResponseAsync(Task<(ProbeCode Code, string Detail)> attempt, ProbeProgress progress)
     {
         var (code, _) = await attempt.ConfigureAwait(false);
         _late = code is ProbeCode.L6OK or ProbeCode.L7OK ? LateResponse.Passed : LateResponse.None;
+        _lateRefusal = progress.Refusal;
     }
+
+    private string Sanitize(string detail) => ProbeText.Shorten(ProbeText.Redact(check.Probe.Secrets, detail));
 
     /// <param name="expire">Makes the attempt time out before the limit.</param>
     private async Task<(ProbeCode Code, string Detail)> RunWithTimeoutAsync(
@@ -84,6 +97,8 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
         }
         catch (ProbeFailure failure)
         {
+            if (failure.Refusal is { } kind && check.Status == CheckStatus.Enabled)
+                progress.Refusal = new LoginRefusal(kind, Sanitize(failure.Message), HidesRole: check.Probe.Role is not null);
             return (failure.Code, failure.Message);
         }
         catch (Exception error)

@@ -239,6 +239,9 @@ public sealed record BackendSettings(
     /// <summary>The check that probes a server; null for none.</summary>
     public CheckSettings? CheckOf(ServerSettings server) => server.Health.Track.IsEmpty ? server.Health.Check ?? Check : null;
 
+    /// <summary>The database role that a server's own check, or the check that it tracks, requires; null for none.</summary>
+    public RoleSettings? RoleOf(ServerSettings server) => CheckOf(server)?.Probe.Role ?? server.Health.TrackedRole;
+
     /// <summary>
     /// Whether the server's state comes from a health check: either its own check or the check of a server that it tracks.
     /// </summary>

@@ -84,11 +84,28 @@ public sealed class IsolatedCheckTests : VirtualTimeTest
         }
     }
 
+    [Theory]
+    [InlineData(50, true)]
+    [InlineData(80, false)]
+    public void Lost_link_explains_failures_for_as_long_as_a_switch_port_may_block(int seconds, bool explains)
+    {
+        StartWithHealthyServer();
+        var timeout = new CheckReport(HealthState.Down, new ProbeResult(ProbeCode.L4TOUT, "", default));
+        Probes.IsLinkDown = true;
+        _checks.Report(timeout);
+        Probes.IsLinkDown = false;
+        Clock.Advance(TimeSpan.FromSeconds(seconds));
+
+        _checks.Report(timeout);
+
+        Assert.Equal(explains, Received<HealthMessages.ServerChecked>()[^1].Last.IsOwnLinkDown);
+    }
+
     private bool IsReportedDown() => Received<HealthMessages.ServerChecked>().Any(result => result.State == HealthState.Down);
 
     private IActorRef StartWithHealthyServer()
     {
-        var services = new HealthServices(new FakeProbes(), _checks, new HealthStateStore(), Clock);
+        var services = new HealthServices(Probes, _checks, new HealthStateStore(), Clock);
         var check = Start(HealthCheckActor.Props(Samples.Backend, [new(Samples.Backend.Servers[0], default)], services));
         _checks.Report(new CheckReport(HealthState.Up, new ProbeResult(ProbeCode.L4OK, "", default)));
         return check;

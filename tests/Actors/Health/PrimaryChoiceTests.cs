@@ -41,6 +41,10 @@ public sealed class PrimaryChoiceTests
     [InlineData("a", "primary replica", "primary primary", "replica primary", "primary primary")]
     [InlineData("", "primary replica", "primary primary", "primary replica")]
     [InlineData("a", "senior replica", "senior primary", "primary primary", "senior replica")]
+    [InlineData("a", "primary replica", "down primary", "streaming following")]
+    [InlineData("", "primary replica", "down primary", "streaming replica")]
+    [InlineData("", "primary replica", "down primary", "primary following")]
+    [InlineData("", "primary replica down", "down primary down", "streaming following down")]
     public void Observed_promotion_is_followed_and_the_replaced_primary_stays_unused(string usable, params string[] steps) =>
         Assert.Equal(usable, steps.Select(Step).ToList()[^1]);
 
@@ -51,11 +55,31 @@ public sealed class PrimaryChoiceTests
     [InlineData("a", "confirmed replica", "confirmed denied", "primary primary")]
     [InlineData("b", "confirmed replica", "denied confirmed", "primary primary")]
     [InlineData("a", "confirmed replica", "denied confirmed", "confirmed down")]
+    [InlineData("", "confirmed replica", "primary primary", "primary primary")]
+    [InlineData("a", "confirmed replica", "primary primary", "primary maint")]
+    [InlineData("a", "confirmed replica", "primary down")]
+    [InlineData("", "confirmed replica", "doubted down")]
+    [InlineData("b", "replica unavailable")]
+    [InlineData("", "down unavailable")]
+    [InlineData("a", "unavailable down")]
     public void Failover_manager_overrules_peers_and_its_last_decision_outlasts_it(string usable, params string[] steps)
     {
         _choice = _choice with { PeerVotes = [new("a", 0, IsSuccessor: false), new("a", 0, IsSuccessor: false)] };
 
         Assert.Equal(usable, steps.Select(Step).ToList()[^1]);
+        Assert.Empty(_choice.ListStale("db"));
+    }
+
+    [Theory]
+    [InlineData("", "unavailable down")]
+    [InlineData("b", "unavailable doubted")]
+    [InlineData("a", "confirmed denied")]
+    public void Node_without_its_manager_follows_a_peer_that_has_a_confirmation(string usable, string step)
+    {
+        Step("confirmed replica");
+        _choice = _choice with { PeerVotes = [new("b", 0, IsSuccessor: false) { IsConfirmed = true }] };
+
+        Assert.Equal(usable, Step(step));
     }
 
     [Theory]
@@ -195,20 +219,21 @@ public sealed class PrimaryChoiceTests
 
     private static PrimaryCandidate Candidate(string found, int index)
     {
-        var server = new ServerSettings(index == 0 ? "a" : "b", "127.0.0.1", 1, 100, false);
+        var server = new ServerSettings($"{(char)('a' + index)}", "127.0.0.1", 1, 100, false);
         var (state, code) = found switch
         {
             "down" => (HealthState.Down, ProbeCode.L4CON),
             "failing" => (HealthState.GoingDown, ProbeCode.L7TOUT),
             "slow" => (HealthState.Starting, ProbeCode.L7TOUT),
             "interrupted" => (HealthState.Standby, ProbeCode.L7RSP),
-            "replica" or "denied" => (HealthState.Standby, ProbeCode.L7ROLE),
+            "replica" or "following" or "denied" => (HealthState.Standby, ProbeCode.L7ROLE),
             _ => (HealthState.Up, ProbeCode.L7OK),
         };
         var claim = new PrimaryClaim(found == "senior" ? 2 : 1, DateTimeOffset.UnixEpoch.AddHours(index));
         var last = new ProbeResult(code, "", default)
         {
             Primary = code == ProbeCode.L7OK && found != "galera" ? claim with { HasRestarted = found == "restarted" } : null,
+            ReplicationSource = found is "streaming" or "following" ? "" : null,
             Manager = Enum.TryParse<ManagerOpinion>(found, ignoreCase: true, out var opinion) ? opinion : ManagerOpinion.None,
         };
         var result = new HealthMessages.ServerChecked("db", server.Name, state, last, claim.StartedAt);
@@ -218,6 +243,8 @@ public sealed class PrimaryChoiceTests
     private string Step(string findings)
     {
         var servers = findings.Split(' ').Select(Candidate).ToList();
+        var isManaged = _choice.IsManaged || servers.Exists(each => each.Manager != ManagerOpinion.None);
+        servers = servers.ConvertAll(each => each with { IsManaged = isManaged });
         _now = _now.AddSeconds(1);
         _choice = _choice.Next(servers, _now);
         var usable = servers.Where(each => each.Check is not null && _choice.Apply(each.Check).State.IsUsable());

@@ -6,6 +6,20 @@ namespace HaActors.Config.Tests.Checks;
 
 public sealed class CheckReaderTests
 {
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("user = monitor", true)]
+    public void Patroni_check_logs_in_only_with_an_account_and_its_role_reaches_tracking_servers(string keys, bool logsIn)
+    {
+        var pooler = TestConfig.ReadValid($$"""
+            {{TestConfig.Node}}
+            ha.backends.db { servers.a.address = "10.0.0.1:5432", check { type = postgresql, patroni-port = 8008, {{keys}} } }
+            ha.backends.pooler.servers.a { address = "10.0.0.1:6432", track = "db/a" }
+            """).Services.Backends.Single(backend => backend.Name == "pooler");
+
+        Assert.Equal(new PatroniSettings(8008, null) { LogsIn = logsIn }, pooler.RoleOf(pooler.Servers[0])?.Manager);
+    }
+
     [Fact]
     public void Tls_check_is_read_with_its_defaults()
     {

@@ -12,6 +12,7 @@ public sealed class CheckCertificateTests
     [Theory]
     [InlineData("check.type = tls")]
     [InlineData("servers.s1.check.type = tls")]
+    [InlineData("check.type = tls, tls.enabled = off")]
     public async Task Check_presents_the_client_certificate_of_its_backend(string check)
     {
         using var ca = new TestCa();
@@ -37,5 +38,22 @@ public sealed class CheckCertificateTests
 
         Assert.Equal("client.test", ((X509Certificate2?)tls.RemoteCertificate)?.GetNameInfo(X509NameType.DnsName, forIssuer: false));
         Assert.True((await probing).Ok);
+    }
+
+    [Theory]
+    [InlineData("type = imap", "no connection presents it")]
+    [InlineData("type = imap, user = a, password = b", "logs in without TLS")]
+    public void Certificate_or_mail_login_without_tls_is_reported(string check, string warning)
+    {
+        using var ca = new TestCa();
+        var own = ca.Issue("client.test");
+        var text = $$"""
+            {{TestConfig.Node}}
+            ha.backends.app { servers = ["10.0.0.1:143"], check { {{check}} } }
+            ha.backends.app.tls { certificate = "{{own.Certificate}}", key = "{{own.Key}}" }
+            """;
+
+        Assert.Contains(warning, string.Concat(TestConfig.Text(text).Warnings));
+        Assert.Empty(TestConfig.Text($"{text}\nha.backends.app.check.tls = starttls").Warnings);
     }
 }

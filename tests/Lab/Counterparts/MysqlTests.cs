@@ -23,7 +23,7 @@ public sealed class MysqlTests
 
         // The server picks an authentication method at random for each unknown user.
         RunChecks(
-            "down( up){9}",
+            "up( up){9}",
             ["user = monitor, password = wrong", "user = monitor", .. Enumerable.Range(0, 8).Select(i => $"user = unknown{i}")]);
         Assert.Equal(
             "0\t1", Sql(3306, "SELECT COUNT_HANDSHAKE_ERRORS, COUNT_AUTHENTICATION_ERRORS >= 10 FROM performance_schema.host_cache"));
@@ -41,6 +41,8 @@ public sealed class MysqlTests
                   + (SELECT count(*) FROM mysql.general_log WHERE user_host LIKE '%node.test%' AND command_type = 'Quit')
                 FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Aborted_connects'
                 """));
+            if (checks[0].EndsWith("wrong", StringComparison.Ordinal))
+                Await("b0 cannot log in .*Access denied", () => site.Node.Pbm("status", "show").Output);
             site.Node.Kill();
         }
     }

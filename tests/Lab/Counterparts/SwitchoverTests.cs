@@ -57,7 +57,7 @@ public sealed class SwitchoverTests(ITestOutputHelper output)
         Programs.Start(
             $$"""
             {{Common}}
-            ha.check-defaults { type = postgresql, user = postgres, patroni-port = 8008 }
+            ha.check-defaults { type = postgresql, patroni-port = 8008 }
             ha.backends.replicas { check.role = replica, servers = ${ha.backends.primary.servers} }
             """,
             site.Node);
@@ -68,7 +68,7 @@ public sealed class SwitchoverTests(ITestOutputHelper output)
         Measure(site, "postgresql", "standby up up standby", () =>
             Run("curl", "-s", "--noproxy", "*", $"{First}:8008/switchover", "-d", """{"leader": "db1", "candidate": "db2"}"""));
         Await("streaming", () => Sql(Second, "SELECT state FROM pg_stat_replication"));
-        Measure(site, "postgresql", "up down standby standby", second.Kill);
+        Measure(site, "postgresql", "up standby standby down", second.Kill);
 
         Assert.Equal("f", Sql(Second, "SELECT pg_is_in_recovery()"));
         Await("cannot query the failover manager of db2", () => site.Node.Pbm("status", "show").Output);

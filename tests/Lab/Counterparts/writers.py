@@ -1,7 +1,8 @@
 """Usage: writers.py redis|postgresql STOP_FILE
 
 Writes ten numbers a second through the node on port 7100, and through four clients that ask the failover manager once a second, each at
-another moment. Connections stay open, as in a pool. At the end it prints how many acknowledged writes of each the primary lacks.
+another moment. Connections stay open, as in a pool, until the manager names another server.
+At the end it prints how many acknowledged writes of each the primary lacks.
 """
 import contextlib, http.client, os, socket, sys, threading, time
 
@@ -61,7 +62,7 @@ def write(index):
         try:
             if index > 0 and time.monotonic() >= next_query:
                 next_query += 1
-                if (primary := Database.find_primary()) != target:
+                if (primary := Database.find_primary()) not in (target, None):
                     target, connection = primary, None
             connection = connection or Database(target)
             connection.write(value := f"{os.getpid()}-{index}-{number}")

@@ -21,6 +21,10 @@ public sealed class FakeProbes : IProbeFactory
     /// <summary>The servers that report being a database's primary.</summary>
     public ConcurrentDictionary<string, PrimaryClaim> Primaries { get; } = new();
 
+    public bool IsLinkDown { get; set; }
+
+    public bool LacksLinkTo(ServerSettings server) => IsLinkDown;
+
     public IProbe Create(string backend, CheckSettings check, ServerSettings server) => new Probe(this, server.Name);
 
     /// <summary>The agent reply of each server. An agent without an entry is unreachable.</summary>

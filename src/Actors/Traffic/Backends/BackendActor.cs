@@ -235,11 +235,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     {
         _updatePending = _durationUpdatePending = false;
         Timers.Cancel(nameof(FirstResultsDelay));
-        _roles.ChoosePrimary(_backend, server => new PrimaryCandidate(
-            server,
-            _checks.GetValueOrDefault(server.Name),
-            _admin.StateOf(server) == AdminState.Maint || _admin.AgentDownReason(server) is not null));
-        _roles.WatchManager(_backend, _checks.Values);
+        _roles.Update(_backend, _checks, _admin);
         var changes = _changes.Update(StateOf, _admin.StateOf);
         var candidates = _backend.Servers.Select(CreateCandidate).ToList();
         var eligible = candidates.ConvertAll(UncheckedServers.ApplyInitState);
@@ -275,7 +271,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             IsResolving = _addresses.Values.All(host => host.Address is null) && _addresses.Values.Any(host => host.IsPending),
         };
         _pools.WhenApplied(() => Context.Parent.Tell(report));
-        _roles.CloseSessionsOfFormerPrimaries(_backend, candidates);
+        _roles.CloseSessionsOfFormerPrimaries(candidates);
         changes.ForEach(change => OnServerStateChanged(change.Server, change.IsUp, change.IsFirst));
         if (_changes.NextStep is { } step)
             Timers.StartSingleTimer(nameof(UpdateNow), UpdateNow.Instance, step);
@@ -327,6 +323,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             _changes.ApplySlowStart(server, _admin.WeightOf(server)))
         {
             CheckCode = IsCheckOverridden(server) ? null : ResultOf(server)?.Last.Code,
+            IsOwnLinkDown = ResultOf(server)?.Last.IsOwnLinkDown == true,
             IsSlow = ResultOf(server)?.Last.Late == LateResponse.Passed && _roles.MayUseWhileSlow(_backend, server),
         };
     }
@@ -361,7 +358,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         : _backend.IsChecked(server) ? HealthState.Starting : HealthState.Up;
 
     private HealthMessages.ServerChecked? ResultOf(ServerSettings server) =>
-        _checks.TryGetValue(server.Name, out var result) ? _roles.Primary.Apply(result) : null;
+        _checks.TryGetValue(server.Name, out var result) ? _roles.Apply(result) : null;
 
     private bool IsCheckOverridden(ServerSettings server) =>
         _addresses[server.Name].Address is null || _admin.AgentDownReason(server) is not null;

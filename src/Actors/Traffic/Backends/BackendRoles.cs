@@ -11,13 +11,11 @@ using HaActors.Net.Traffic.Stats;
 namespace HaActors.Actors.Traffic.Backends;
 
 /// <summary>
-/// Keeps the writes of a database backend on its primary. Owned by the <see cref="BackendActor"/>, whose log it uses.
+/// Decides how the check results of a backend count: keeps the writes of a database on its primary, and excuses refused logins. Owned by
+/// the <see cref="BackendActor"/>, whose log it uses.
 /// </summary>
 internal sealed class BackendRoles(string name, TrafficServices services, ILoggingAdapter log) : IDisposable
 {
-    private const string SecondPrimary = "second-primary";
-    private const string FailoverManager = "failover-manager";
-
     /// <summary>How long the first choice may wait for the peers' reports.</summary>
     public static readonly TimeSpan MaxPeerWait = TimeSpan.FromSeconds(10);
 
@@ -25,9 +23,10 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(5);
 
     private readonly long _startedAt = services.Time.GetTimestamp();
-    private readonly Dictionary<string, string?> _problems = [];
+    private readonly CheckWarnings _warnings = new(name, services.Problems, log);
+    private readonly RefusedLogins _logins = new();
     private HashSet<string> _closed = [];
-    private HashSet<string> _unmanaged = [];
+    private Dictionary<string, PrimaryCandidate> _writers = [];
     private bool _hasPeerWaitEnded;
 
     public PrimaryChoice Primary
@@ -40,7 +39,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         }
     } = services.HealthStates.Primaries.GetValueOrDefault(name, PrimaryChoice.None);
 
-    public static DatabaseRole? RoleOf(BackendSettings backend, ServerSettings server) => backend.CheckOf(server)?.Probe.Role?.Required;
+    public static DatabaseRole? RoleOf(BackendSettings backend, ServerSettings server) => backend.RoleOf(server)?.Required;
 
     /// <summary>Whether a check of the backend may select a primary, including the check of servers that are added later.</summary>
     public static bool MayHavePrimary(BackendSettings backend) =>
@@ -69,13 +68,30 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
 
     public void EndPeerWait() => _hasPeerWaitEnded = true;
 
-    public void ChoosePrimary(BackendSettings backend, Func<ServerSettings, PrimaryCandidate> describe)
+    /// <param name="checks">The latest results, by server.</param>
+    public void Update(BackendSettings backend, Dictionary<string, HealthMessages.ServerChecked> checks, ServerAdminStates admin)
     {
-        var candidates = backend.Servers.Where(server => MayBePrimary(backend, server))
-            .Select(server => describe(server) with { Interval = backend.CheckOf(server)?.Inter ?? TimeSpan.Zero });
-        Primary = (Primary with { AwaitsPeers = !_hasPeerWaitEnded }).Next([.. candidates], services.Time.GetUtcNow());
-        Report(SecondPrimary, Primary.Rivals.IsEmpty ? null : DescribeRivals(backend));
+        var inService = backend.Servers.Where(server => admin.StateOf(server) == AdminState.Ready && !IsExcluded(server));
+        _logins.Update([.. inService.Select(server => checks.GetValueOrDefault(server.Name)).OfType<HealthMessages.ServerChecked>()]);
+        var writers = backend.Servers.Where(server => MayBePrimary(backend, server) || RoleOf(backend, server) == DatabaseRole.Writable)
+            .Select(Describe).ToList();
+        _writers = writers.ToDictionary(each => each.Name);
+        var candidates = writers.FindAll(each => MayBePrimary(backend, each.Server));
+        Primary = (Primary with { AwaitsPeers = !_hasPeerWaitEnded }).Next(candidates, services.Time.GetUtcNow());
+        _warnings.Update(backend, checks.Values, Primary);
+
+        bool IsExcluded(ServerSettings server) => admin.StateOf(server) == AdminState.Maint || admin.AgentDownReason(server) is not null;
+
+        PrimaryCandidate Describe(ServerSettings server) =>
+            new(server, checks.TryGetValue(server.Name, out var result) ? _logins.Apply(result) : null, IsExcluded(server))
+            {
+                Interval = backend.CheckOf(server)?.Inter ?? TimeSpan.Zero,
+                IsManaged = backend.RoleOf(server)?.Manager is not null,
+            };
     }
+
+    /// <summary>Returns a server's check result as it counts for the backend.</summary>
+    public HealthMessages.ServerChecked Apply(HealthMessages.ServerChecked result) => Primary.Apply(_logins.Apply(result));
 
     /// <summary>A late response is too old to choose a primary, so only the latest one may continue.</summary>
     public bool MayUseWhileSlow(BackendSettings backend, ServerSettings server)
@@ -85,71 +101,27 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         return Primary.Latest == server.Name && (Primary.Server ?? server.Name) == server.Name;
     }
 
-    /// <summary>Reports the servers whose failover manager cannot be queried.</summary>
-    public void WatchManager(BackendSettings backend, IEnumerable<HealthMessages.ServerChecked> results)
-    {
-        var affected = results.Where(result => result.Last.Manager == ManagerOpinion.Unavailable).ToList();
-        // These servers have lost their Patroni and will be replaced. A timeout alone may only mean load.
-        _unmanaged = [.. affected.Where(result => result.Last.Late == LateResponse.None).Select(result => result.Server)];
-        Report(FailoverManager, affected.MinBy(result => result.Server, StringComparer.Ordinal) is { } first
-            ? $"Backend {name} cannot query the failover manager of {TitleOf(backend, first.Server)} ({first.Last.Detail}). "
-                + "Start it, or correct the check."
-            : null);
-    }
-
     /// <summary>
-    /// Closes the sessions to servers that are no longer the primary. A server that was demoted, or replaced while it hung, may keep its
-    /// connections open, and clients with connection pools would continue to send writes over them.
+    /// Closes the sessions to servers that were demoted or replaced. Such a server may keep its connections open, and clients
+    /// with connection pools would continue to send writes over them.
     /// </summary>
-    public void CloseSessionsOfFormerPrimaries(BackendSettings backend, List<ServerCandidate> servers)
+    public void CloseSessionsOfFormerPrimaries(List<ServerCandidate> servers)
     {
         var closed = servers.Where(IsFormerPrimary).Select(server => server.Settings.Name).ToHashSet();
         foreach (var server in closed.Except(_closed))
             _ = services.DataPlane.KillSessionsAsync(new SessionFilter(Backend: name, Server: server), SessionOutcome.ServerDown);
         _closed = closed;
-
-        bool IsFormerPrimary(ServerCandidate server) => server.State.ToStableState() switch
-        {
-            HealthState.Standby => RoleOf(backend, server.Settings) != DatabaseRole.Replica,
-            HealthState.Down when _unmanaged.Contains(server.Settings.Name) => MayBePrimary(backend, server.Settings),
-            HealthState.Down => Primary.Server is { } primary && primary != server.Settings.Name && MayBePrimary(backend, server.Settings),
-            _ => false,
-        };
     }
 
-    public void Dispose()
+    public void Dispose() => _warnings.Dispose();
+
+    private static bool MayBePrimary(BackendSettings backend, ServerSettings server) => RoleOf(backend, server) == DatabaseRole.Primary;
+
+    // A failed check or a missing confirmation proves nothing, and only stops new clients.
+    private bool IsFormerPrimary(ServerCandidate server)
     {
-        Report(SecondPrimary, null);
-        Report(FailoverManager, null);
-    }
-
-    private static bool MayBePrimary(BackendSettings backend, ServerSettings server) =>
-        RoleOf(backend, server) == DatabaseRole.Primary || !server.Health.Track.IsEmpty;
-
-    private static string TitleOf(BackendSettings backend, string server) => backend.Servers.First(each => each.Name == server).Title;
-
-    private string DescribeRivals(BackendSettings backend)
-    {
-        var rivals = string.Join(", ", Primary.Rivals.Select(rival => TitleOf(backend, rival)));
-        return Primary.Server is null
-            ? $"Backend {name} has only a stale primary: {rivals}. Restore its successor, or set that to maint to give up its writes."
-            : $"Backend {name} has a second primary: {rivals}. Only {TitleOf(backend, Primary.Server)} receives traffic. "
-                + "Demote the wrong one, or set it to maint.";
-    }
-
-    private void Report(string kind, string? problem)
-    {
-        if (problem == _problems.GetValueOrDefault(kind))
-            return;
-
-        _problems[kind] = problem;
-        if (problem is null)
-        {
-            services.Problems.Clear(kind, name);
-            return;
-        }
-
-        services.Problems.Raise(kind, name, problem);
-        log.Warning("{0}", problem);
+        if (server.State.IsUsable() || server.State == HealthState.Starting || !_writers.TryGetValue(server.Settings.Name, out var writer))
+            return false;
+        return writer.IsReplica || writer.Manager == ManagerOpinion.Replaced || Primary.HasReplaced(writer.Name);
     }
 }

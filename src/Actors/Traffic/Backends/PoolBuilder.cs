@@ -2,6 +2,7 @@ using System.Net;
 using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 
 namespace HaActors.Actors.Traffic.Backends;
 
@@ -19,6 +20,9 @@ public static class PoolBuilder
         var all = servers.ToList();
         var usable = all.Where(server => server.IsUsable).ToList();
         var open = usable.Where(server => server.AcceptsNewSessions).ToList();
+        // A mail check can take 12 s to fail, so new clients do not wait for the fall count.
+        if (open.Exists(server => server.State == HealthState.Up))
+            open.RemoveAll(server => server.State == HealthState.GoingDown && backend.CheckOf(server.Settings)?.Probe is MailProbeSettings);
         var active = open.Where(server => !server.Settings.Backup).ToList();
         var local = backend.PreferLocal
             ? active.Where(server => IPAddress.IsLoopback(server.Address!) || server.Address!.Equals(own)).ToList()
@@ -41,7 +45,8 @@ public static class PoolBuilder
     }
 
     private static bool IsUnresponsive(ServerCandidate server) =>
-        server is { State: HealthState.Down, IsSlow: false, CheckCode: not (null or ProbeCode.L7STS or ProbeCode.L7RSP) };
+        server is { State: HealthState.Down, IsSlow: false, IsOwnLinkDown: false }
+        && server.CheckCode is not (null or ProbeCode.L7STS or ProbeCode.L7RSP);
 
     /// <summary>The backups with the best SRV priority (RFC 2782), or else the first one.</summary>
     private static List<ServerCandidate> SelectBackups(List<ServerCandidate> backups) =>
@@ -64,6 +69,9 @@ public sealed record ServerCandidate(ServerSettings Settings, HealthState State,
 
     /// <summary>True if the server passes its check, but only after the timeout.</summary>
     public bool IsSlow { get; init; }
+
+    /// <inheritdoc cref="ProbeResult.IsOwnLinkDown"/>
+    public bool IsOwnLinkDown { get; init; }
 
     /// <summary>Whether the server is up or unchecked, has an address, and is not in maintenance.</summary>
     public bool IsUsable => State.IsUsable() && Address is not null && Admin != AdminState.Maint;

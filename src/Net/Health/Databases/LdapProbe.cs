@@ -15,6 +15,9 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
 
     private const byte Sequence = 0x30;
 
+    // See ResultCodeName.
+    private static readonly int[] AccountErrors = [8, 13, 48, 49];
+
     private static readonly Asn1Tag BindRequest = OperationTag(0);
     private static readonly Asn1Tag BindResponse = OperationTag(1);
     private static readonly Asn1Tag UnbindRequest = new(TagClass.Application, 2);
@@ -76,7 +79,11 @@ internal sealed class LdapProbe(CheckSettings check, LdapProbeSettings ldap, Pro
             _ = result.ReadOctetString();
             var diagnostic = ProbeText.ToPrintable(result.ReadOctetString());
             if (code != Success)
-                throw ProbeFailure.Refused($"result {code}{ResultCodeName(code)}{(diagnostic.Length == 0 ? "" : ": " + diagnostic)}");
+            {
+                throw ProbeFailure.Refused(
+                    $"result {code}{ResultCodeName(code)}{(diagnostic.Length == 0 ? "" : ": " + diagnostic)}",
+                    AccountErrors.Contains(code) ? RefusalKind.Account : null);
+            }
         }
         catch (AsnContentException)
         {

@@ -85,7 +85,7 @@ internal sealed class MysqlLogin(ProbeConnection connection, MysqlPackets packet
         await packets.SendAsync(new byte[method == Ed25519 ? Ed25519SignatureSize : 1], cancel).ConfigureAwait(false);
         return _password.Length == 0
             ? await packets.ReadAsync(cancel).ConfigureAwait(false)
-            : throw ProbeFailure.Refused($"unsupported authentication plugin {ProbeText.ToPrintable(method)}");
+            : throw ProbeFailure.Refused($"unsupported authentication plugin {ProbeText.ToPrintable(method)}", RefusalKind.Account);
     }
 
     private async Task<byte[]> ExchangeAsync(byte[] content, CancellationToken cancel)

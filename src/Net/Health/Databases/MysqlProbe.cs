@@ -19,8 +19,10 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
     private const int MaxPacketSize = 1 << 24;
     private const byte Latin1 = 8;                  // latin1_swedish_ci, which every version knows
 
-    // Login errors that affect every client: ER_CON_COUNT_ERROR, ER_SERVER_SHUTDOWN, ER_HOST_IS_BLOCKED and ER_SERVER_OFFLINE_MODE.
-    private static readonly int[] ServerErrors = [1040, 1053, 1129, 3032];
+    private const int TooManyConnections = 1040;    // ER_CON_COUNT_ERROR
+
+    // Login errors that affect every client: ER_SERVER_SHUTDOWN, ER_HOST_IS_BLOCKED and ER_SERVER_OFFLINE_MODE.
+    private static readonly int[] ServerErrors = [1053, 1129, 3032];
 
     private readonly TlsClient? _tls = settings.Tls is null ? null : new TlsClient(settings.Tls, check, server, time);
 
@@ -30,7 +32,7 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
         var packets = new MysqlPackets(connection, reader);
         var first = await packets.ReadAsync(cancel).ConfigureAwait(false);
         if (first[0] == Error)
-            return (ProbeCode.L7STS, ReadErrorMessage(first));
+            throw ToFailure(first, isLogin: false);
         var greeting = MysqlGreeting.Read(first);
         if (settings.Password is not null && greeting.Salt.Length == 0)
             throw ProbeFailure.Malformed("not a greeting from MySQL 5 or later");
@@ -48,10 +50,11 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
         var login = new MysqlLogin(connection, packets, settings.Password ?? "");
         await packets.SendAsync(BuildHandshakeResponse(login.InitialResponse(greeting.Salt)), cancel).ConfigureAwait(false);
         var reply = await login.RunAsync(await packets.ReadAsync(cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
-        if (reply is [Error, var low, var high, ..])
+        if (reply is [Error, _, _, ..])
         {
-            var servesOthers = settings.Password is null && role is null && !ServerErrors.Contains(low | (high << 8));
-            return servesOthers ? (ProbeCode.L7OK, greeting.Version) : (ProbeCode.L7STS, ReadErrorMessage(reply));
+            var failure = ToFailure(reply, isLogin: true);
+            var servesOthers = settings.Password is null && role is null && failure.Refusal == RefusalKind.Account;
+            return servesOthers ? (ProbeCode.L7OK, greeting.Version) : throw failure;
         }
 
         if (reply[0] != Ok)
@@ -59,13 +62,21 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
         connection.QuitMessage = MysqlPackets.QuitMessage;
         if (role is null)
             return (ProbeCode.L7OK, greeting.Version);
-        var state = await new MysqlReplication(packets, greeting.Version).QueryStateAsync(role.MeasuresLag, cancel).ConfigureAwait(false);
+        var state = await new MysqlReplication(packets, greeting.Version).QueryStateAsync(role, cancel).ConfigureAwait(false);
         return role.Evaluate(state, connection.Progress);
     }
 
     /// <summary>An error packet: 0xff, two bytes of number, the message.</summary>
     internal static string ReadErrorMessage(byte[] packet) =>
         packet.Length > 3 ? ProbeText.ToPrintable(packet.AsSpan(3)) : "the server sent an error without a message";
+
+    private static ProbeFailure ToFailure(byte[] error, bool isLogin)
+    {
+        var number = error is [_, var low, var high, ..] ? low | (high << 8) : 0;
+        if (number == TooManyConnections)
+            return ProbeFailure.Refused(ReadErrorMessage(error), RefusalKind.Full);
+        return ProbeFailure.Refused(ReadErrorMessage(error), isLogin && !ServerErrors.Contains(number) ? RefusalKind.Account : null);
+    }
 
     /// <summary>Builds the handshake response: the user, the length-prefixed authentication data and the method name.</summary>
     private byte[] BuildHandshakeResponse(byte[] proof) =>

@@ -23,16 +23,18 @@ internal sealed class MysqlReplication(MysqlPackets packets, string version)
         "'read_only', 'server_id', 'wsrep_on', 'wsrep_reject_queries', 'group_replication_single_primary_mode'";
 
     private const string Status =
-        "'Uptime', 'wsrep_local_state', 'wsrep_cluster_status', 'Binlog_snapshot_file', 'Binlog_snapshot_position'";
+        "'Uptime', 'wsrep_local_state', 'wsrep_cluster_status', 'Binlog_snapshot_file', 'Binlog_snapshot_position', 'Slaves_connected'";
+
+    private bool IsMariadb => version.Contains("MariaDB", StringComparison.Ordinal);
 
     /// <exception cref="ProbeFailure">A query failed, or the server would reject a client's queries.</exception>
-    public async Task<ReplicationState> QueryStateAsync(bool measuresLag, CancellationToken cancel)
+    public async Task<ReplicationState> QueryStateAsync(RoleCheck role, CancellationToken cancel)
     {
         var variables = await ShowGlobalAsync("VARIABLES", Variables, cancel).ConfigureAwait(false);
         var isReplica = (variables("read_only") ?? throw MalformedError()) != "OFF";
         var isGalera = variables("wsrep_on") == "ON";
         if (isReplica && !isGalera)
-            return measuresLag ? await QueryReplicaAsync(cancel).ConfigureAwait(false) : new(ReportedRole.Replica);
+            return await (role.MeasuresLag ? QueryReplicaAsync(cancel) : QuerySourceAsync(role, cancel)).ConfigureAwait(false);
 
         var status = await ShowGlobalAsync("STATUS", Status, cancel).ConfigureAwait(false);
         if (isGalera)
@@ -46,13 +48,39 @@ internal sealed class MysqlReplication(MysqlPackets packets, string version)
 
         // Only MariaDB and Percona Server have the position in their status.
         var position = ToPosition(variables("server_id"), status("Binlog_snapshot_file"), status("Binlog_snapshot_position"));
-        if (measuresLag && !version.Contains("MariaDB", StringComparison.Ordinal))
+        if (role.MeasuresLag && !IsMariadb)
             position ??= await QueryPositionAsync(variables("server_id"), cancel).ConfigureAwait(false);
+        var anonymousSource = ReplicationState.ParseNumber(status("Slaves_connected")) > 0 ? "" : null;
         return new(variables("group_replication_single_primary_mode") == "OFF" ? ReportedRole.SharedWriter : ReportedRole.Primary)
         {
             Position = position,
+            Source = IsMariadb ? anonymousSource : variables("server_id"),
             UptimeSeconds = ReplicationState.ParseNumber(status("Uptime")) ?? 0,
         };
+    }
+
+    /// <summary>Finds out whether a replica streams from a primary. Only MariaDB reveals that without a privilege.</summary>
+    private async Task<ReplicationState> QuerySourceAsync(RoleCheck role, CancellationToken cancel)
+    {
+        var replica = new ReplicationState(ReportedRole.Replica);
+        if (!role.QueriesSource)
+            return replica;
+        try
+        {
+            if (IsMariadb)
+            {
+                var status = await ShowGlobalAsync("STATUS", "'Slave_running'", cancel).ConfigureAwait(false);
+                return replica with { Source = status("Slave_running") == "ON" ? "" : null };
+            }
+
+            var state = await QueryReplicaAsync(cancel).ConfigureAwait(false);
+            return replica with { Source = state.LagSeconds is null ? null : state.Position?.Log };
+        }
+        catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS)
+        {
+            role.QueriesSource = false;
+            return replica;
+        }
     }
 
     /// <summary>Reports the largest lag of all replication channels. The statement needs MySQL 8.0.22 or MariaDB 10.5.</summary>

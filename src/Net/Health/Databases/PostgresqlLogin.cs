@@ -27,7 +27,7 @@ internal sealed class PostgresqlLogin(ProbeConnection connection, PostgresqlMess
             case Done:
                 return;
             case Clear when connection.TlsVersion.Length == 0:
-                throw ProbeFailure.Refused("the server requests a cleartext password, which requires TLS");
+                throw ProbeFailure.Refused("the server requests a cleartext password, which requires TLS", RefusalKind.Account);
             case Clear:
                 await SendAsync([.. Encoding.UTF8.GetBytes(password), 0], cancel).ConfigureAwait(false);
                 break;
@@ -38,7 +38,7 @@ internal sealed class PostgresqlLogin(ProbeConnection connection, PostgresqlMess
                 await RunScramAsync(cancel).ConfigureAwait(false);
                 break;
             case var kind:
-                throw ProbeFailure.Refused($"unsupported authentication method {kind}");
+                throw ProbeFailure.Refused($"unsupported authentication method {kind}", RefusalKind.Account);
         }
 
         await ReadAuthMessageAsync(Done, cancel).ConfigureAwait(false);

@@ -71,7 +71,16 @@ internal sealed class PostgresqlMessages(ReplyReader reader)
     public static ProbeFailure ToFailure(byte[] error)
     {
         var fields = Encoding.Latin1.GetString(error).Split('\0');
-        return new ProbeFailure(ProbeCode.L7STS, ProbeText.ToPrintable(Field('M'))) { ServerCode = Field('C') };
+        RefusalKind? refusal = Field('C') switch
+        {
+            // PostgreSQL manual, "Error Codes": class 28 is authorization, 3D000 an unknown database and 42501 a missing privilege.
+            ['2', '8', ..] or "3D000" or "42501" => RefusalKind.Account,
+            "53300" => RefusalKind.Full,
+            // PgBouncer has one code for all errors.
+            "08P01" when Field('M').Contains("authentication failed", StringComparison.Ordinal) => RefusalKind.Account,
+            _ => null,
+        };
+        return new ProbeFailure(ProbeCode.L7STS, ProbeText.ToPrintable(Field('M'))) { ServerCode = Field('C'), Refusal = refusal };
 
         string Field(char type) => Array.Find(fields, field => field.StartsWith(type))?[1..] ?? "";
     }

@@ -16,7 +16,7 @@ internal static class RedisReplication
         await reader.SendLineAsync("INFO", cancel).ConfigureAwait(false);
         var head = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
         if (head is ['-', .. var error])
-            throw ProbeFailure.Refused(ProbeText.ToPrintable(error));
+            throw RedisSession.ToFailure(error);
         if (head is not ['$', .. var digits] || !ushort.TryParse(digits, CultureInfo.InvariantCulture, out var length))
             throw ProbeFailure.Malformed($"invalid reply to INFO: {ProbeText.ToPrintable(head)}");
 
@@ -28,9 +28,12 @@ internal static class RedisReplication
         // The link has been down "since -1" if it has never been up.
         var replica = Number("master_link_down_since_seconds") == -1 ? ReportedRole.EmptyReplica : ReportedRole.Replica;
         var offset = Number("slave_repl_offset") ?? Number("master_repl_offset");
-        return new ReplicationState(fields["role"].Contains("master") ? ReportedRole.Primary : replica)
+        var isPrimary = fields["role"].Contains("master");
+        var isLinked = fields["master_link_status"].Contains("up");
+        return new ReplicationState(isPrimary ? ReportedRole.Primary : replica)
         {
-            LagSeconds = fields["master_link_status"].Contains("up") ? Number("master_last_io_seconds_ago") : null,
+            Source = isPrimary || isLinked ? fields["master_replid"].FirstOrDefault() : null,
+            LagSeconds = isLinked ? Number("master_last_io_seconds_ago") : null,
             Position = offset is null ? null : new LogPosition(fields["master_replid"].FirstOrDefault(""), offset.Value),
             Seniority = Number("connected_slaves") ?? 0,
             RunId = fields["run_id"].FirstOrDefault(),

@@ -40,11 +40,18 @@ internal sealed class RedisSession(ProbeConnection connection)
         return items;
     }
 
+    public static ProbeFailure ToFailure(string error) => ProbeFailure.Refused(ProbeText.ToPrintable(error), error.Split(' ') switch
+    {
+        ["WRONGPASS" or "NOAUTH" or "NOPERM", ..] or ["ERR", "AUTH", ..] or ["ERR", "invalid", "password"] => RefusalKind.Account,
+        ["ERR", "max", "number", "of", "clients", ..] => RefusalKind.Full,
+        _ => null,
+    });
+
     private static int ParseLength(char type, string line) =>
         line.StartsWith(type) && ushort.TryParse(line.AsSpan(1), out var length) ? length : throw Unexpected(line);
 
     private static ProbeFailure Unexpected(string reply) => reply.StartsWith('-')
-        ? ProbeFailure.Refused(ProbeText.ToPrintable(reply[1..]))
+        ? ToFailure(reply[1..])
         : ProbeFailure.Malformed($"unexpected Redis reply: {ProbeText.ToPrintable(reply)}");
 
     /// <returns>The first line of the reply.</returns>

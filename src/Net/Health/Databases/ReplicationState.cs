@@ -28,6 +28,9 @@ internal sealed record ReplicationState(ReportedRole Role)
     /// <summary>What a primary has written or a replica has applied; null if unknown.</summary>
     public LogPosition? Position { get; init; }
 
+    /// <inheritdoc cref="ProbeResult.ReplicationSource"/>
+    public string? Source { get; init; }
+
     /// <summary>See <see cref="PrimaryClaim"/>.</summary>
     public long Seniority { get; init; }
 

@@ -11,9 +11,13 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
 
     public bool MeasuresLag => _settings.MaxLag > TimeSpan.Zero;
 
+    /// <summary>Whether a replica's source is worth an extra query. A probe clears it if the account lacks the privilege.</summary>
+    public bool QueriesSource { get; set; } = check.Probe.Role is { Required: DatabaseRole.Primary };
+
     /// <summary>The detail omits the measured lag, because every change of that text is sent to all nodes.</summary>
     public (ProbeCode Code, string Detail) Evaluate(ReplicationState state, ProbeProgress progress)
     {
+        progress.ReplicationSource = state.Source;
         if (state.Role is ReportedRole.Replica or ReportedRole.EmptyReplica)
             return EvaluateReplica(state);
 

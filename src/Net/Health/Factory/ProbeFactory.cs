@@ -17,6 +17,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     private readonly IHostNames _names = names ?? new HostNames();
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly PrimaryPositions _positions = new(time ?? TimeProvider.System);
+    private readonly OwnLinks _links = new(time ?? TimeProvider.System);
 
     // The server's host name is passed to a check program unresolved, because the program decides where to connect.
     public IProbe Create(string backend, CheckSettings check, ServerSettings server) => check.Probe is ProgramProbeSettings program
@@ -26,7 +27,8 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     private IProbe CreateWithManager(string backend, CheckSettings check, ProbeTarget target) => check.Probe.Role?.Manager switch
     {
         SentinelSettings sentinel => new SentinelProbe(Create(backend, check, target), check, sentinel, target, _time),
-        PatroniSettings patroni => new PatroniProbe(Create(backend, check, target), check, patroni, target, _time),
+        PatroniSettings patroni => new PatroniProbe(
+            patroni.LogsIn ? Create(backend, check, target) : null, RoleCheckOf(backend, check, target)!, check, patroni, target, _time),
         _ => Create(backend, check, target),
     };
 
@@ -51,6 +53,9 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
 
     public IProbe CreateAgent(CheckSettings check, AgentSettings agent, ServerSettings server) =>
         new AgentProbe(check, agent, TargetOf(server), _time);
+
+    public bool LacksLinkTo(ServerSettings server) =>
+        !server.IsUnixSocket && _names.Find(server.Lookup).Address is { } address && _links.IsDownTowards(address);
 
     private RoleCheck? RoleCheckOf(string backend, CheckSettings check, ProbeTarget target) => check.Probe.Role is null
         ? null

@@ -36,7 +36,11 @@ internal sealed class HttpProbe : Probe
         _request = [.. Encoding.UTF8.GetBytes(string.Join("\r\n", lines)), .. body];
     }
 
-    private bool ChecksBody => _http.ExpectedText.Length > 0 || _http.ExpectedPattern is not null || !_http.BodyTests.IsEmpty;
+    /// <summary>Receives the status and the body of each response whose status is expected.</summary>
+    public Action<int, string>? OnResponse { get; init; }
+
+    private bool ChecksBody =>
+        OnResponse is not null || _http.ExpectedText.Length > 0 || _http.ExpectedPattern is not null || !_http.BodyTests.IsEmpty;
 
     protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
     {
@@ -75,6 +79,7 @@ internal sealed class HttpProbe : Probe
                 new HttpBody(head.AsSpan(parsed.Start, parsed.End - parsed.Start), _http.Method == "HEAD" || parsed.Status is 204 or 304);
             body.Add(head.AsSpan(parsed.End, length - parsed.End));
             var mismatch = await CheckBodyAsync(body, connection, head, cancel).ConfigureAwait(false);
+            OnResponse?.Invoke(parsed.Status, body.Text);
             return mismatch is null ? (ProbeCode.L7OK, parsed.StatusLine) : (ProbeCode.L7RSP, mismatch);
         }
     }

@@ -1,10 +1,11 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using HaActors.Net.Model.Checks;
 
 namespace HaActors.Net.Health.Mail;
 
 /// <summary>The steps common to the mail protocols: greeting, TLS, optional login and quit.</summary>
-internal abstract class MailProbe : Probe
+internal abstract partial class MailProbe : Probe
 {
     private readonly TlsClient? _tls;
 
@@ -49,8 +50,15 @@ internal abstract class MailProbe : Probe
             await SendHelloAsync(reader, cancel).ConfigureAwait(false);
         }
 
-        if (Mail.Login is { } login)
-            await LogInAsync(reader, login, cancel).ConfigureAwait(false);
+        try
+        {
+            if (Mail.Login is { } login)
+                await LogInAsync(reader, login, cancel).ConfigureAwait(false);
+        }
+        catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS && !ServerFaultPattern().IsMatch(failure.Message))
+        {
+            throw ProbeFailure.Refused(failure.Message, RefusalKind.Account);
+        }
 
         return (ProbeCode.L7OK, greeting);
     }
@@ -62,4 +70,8 @@ internal abstract class MailProbe : Probe
         await reader.SendLineAsync(command, cancel).ConfigureAwait(false);
         return await ReadReplyAsync(reader, cancel).ConfigureAwait(false);
     }
+
+    // Login errors that affect every user: status 4xx of SMTP, and the response codes of IMAP (RFC 5530) and POP3 (RFC 3206).
+    [GeneratedRegex(@"^4|\[(UNAVAILABLE|SERVERBUG|SYS/)", RegexOptions.IgnoreCase)]
+    private static partial Regex ServerFaultPattern();
 }

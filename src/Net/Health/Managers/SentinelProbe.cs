@@ -4,20 +4,19 @@ using HaActors.Net.Model.Checks;
 
 namespace HaActors.Net.Health.Managers;
 
-/// <summary>
-/// Passes a Redis primary only if the Sentinel with the latest epoch names it. If no Sentinel replies, the server's own result stands:
-/// Sentinels that are down promote no other server.
-/// </summary>
+/// <summary>Adds to the probe of a Redis primary whether a majority of the Sentinels names it. Remembers nothing between runs.</summary>
 internal sealed class SentinelProbe : IProbe
 {
-    // How long the other Sentinels may take once most have replied, so that a dead one does not delay a switchover.
+    // How long the other Sentinels may take once most agree, so that a dead one does not delay a switchover.
     private static readonly TimeSpan MinorityWait = TimeSpan.FromMilliseconds(50);
+
+    // The same if most have replied but disagree.
+    private static readonly TimeSpan TieBreakWait = TimeSpan.FromMilliseconds(250);
 
     private readonly IProbe _database;
     private readonly ProbeTarget _server;
     private readonly TimeProvider _time;
     private readonly SentinelQuery[] _sentinels;
-    private SentinelReply? _latest;
 
     public SentinelProbe(IProbe database, CheckSettings check, SentinelSettings settings, ProbeTarget server, TimeProvider time)
     {
@@ -32,21 +31,28 @@ internal sealed class SentinelProbe : IProbe
         ];
     }
 
+    private int Majority => (_sentinels.Length / 2) + 1;
+
     public async Task<ProbeResult> RunAsync(CancellationToken cancel)
     {
         var probe = _database.RunAsync(cancel);
-        var results = await QueryAllAsync(cancel).ConfigureAwait(false);
+        var (replies, error) = await QueryAllAsync(cancel).ConfigureAwait(false);
         var own = await probe.ConfigureAwait(false);
-        if (_sentinels.Where((_, i) => results[i].Ok).Select(sentinel => sentinel.Reply!).MaxBy(each => each.Epoch) is not { } reply)
-            return own.Ok ? own.Annotate(ManagerOpinion.Unavailable, $"Sentinel: {results[0].Detail}") : own;
-        if (reply.Epoch < _latest?.Epoch && (reply.Host != _latest.Host || reply.Port != _latest.Port))
-            return own.Ok ? own.Annotate(ManagerOpinion.Unavailable, "Sentinel has missed a failover") : own;
+        var others = replies.FindAll(reply => !IsThisServer(reply, own.Primary));
+        if (replies.Count - others.Count >= Majority)
+            return (own.Refusal is null ? own : own with { Code = ProbeCode.L7OK, Detail = "primary" }).Confirm("Sentinel");
+        // A failed probe has no run ID, so the named server may be this one under another address.
+        if (others.Count >= Majority)
+            return own.Ok ? own.Deny(ManagerOpinion.Replaced, $"Sentinel names {Describe(others[0])}") : own;
 
-        _latest = reply;
-        return IsThisServer(reply, own.Primary)
-            ? own.Confirm("Sentinel")
-            : own.Deny($"Sentinel names {ProbeText.ToPrintable(reply.Host)}:{reply.Port}");
+        if (own.Refusal is not null)
+            own = own.AssumeRole();
+        return others.Find(other => replies.TrueForAll(reply => reply.Epoch <= other.Epoch)) is { } latest
+            ? own.LeaveUnconfirmed(ManagerOpinion.Doubted, $"Sentinel: no majority; one names {Describe(latest)}")
+            : own.LeaveUnconfirmed(ManagerOpinion.Unavailable, $"Sentinel: {(replies.Count == 0 ? error : "no majority")}");
     }
+
+    private static string Describe(SentinelReply reply) => $"{ProbeText.ToPrintable(reply.Host)}:{reply.Port}";
 
     // Sentinel may know the server by another name, or on another network.
     private bool IsThisServer(SentinelReply reply, PrimaryClaim? claim)
@@ -56,19 +62,21 @@ internal sealed class SentinelProbe : IProbe
         return reply.Port == _server.Port && (reply.Host == _server.Host || reply.Host == $"{_server.Names.Find(_server.Lookup).Address}");
     }
 
-    private async Task<ProbeResult[]> QueryAllAsync(CancellationToken cancel)
+    private async Task<(List<SentinelReply> Replies, string FirstError)> QueryAllAsync(CancellationToken cancel)
     {
         using var enough = new CancellationTokenSource(Timeout.InfiniteTimeSpan, _time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, enough.Token);
-        var missing = (_sentinels.Length / 2) + 1;
-        return await Task.WhenAll(_sentinels.Select(QueryAsync)).ConfigureAwait(false);
-
-        async Task<ProbeResult> QueryAsync(SentinelQuery sentinel)
+        var queries = Array.ConvertAll(_sentinels, sentinel => sentinel.RunAsync(linked.Token));
+        List<SentinelReply> replies = [];
+        await foreach (var query in Task.WhenEach(queries).ConfigureAwait(false))
         {
-            var result = await sentinel.RunAsync(linked.Token).ConfigureAwait(false);
-            if (result.Ok && Interlocked.Decrement(ref missing) == 0)
-                enough.CancelAfter(MinorityWait);
-            return result;
+            if (!(await query.ConfigureAwait(false)).Ok || _sentinels[Array.IndexOf(queries, query)].Reply is not { } reply)
+                continue;
+            replies.Add(reply);
+            if (replies.Count >= Majority)
+                enough.CancelAfter(replies.CountBy(Describe).Any(named => named.Value >= Majority) ? MinorityWait : TieBreakWait);
         }
+
+        return (replies, (await queries[0].ConfigureAwait(false)).Detail);
     }
 }

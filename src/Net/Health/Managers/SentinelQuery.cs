@@ -36,6 +36,9 @@ internal sealed class SentinelQuery(CheckSettings check, SentinelSettings settin
         }
 
         var isSettled = fields["ip"].Contains(host) && fields["port"].Contains(portText);
+        // This happens if the Sentinel has restarted with a file from before a failover.
+        if (isSettled && fields["role-reported"].Contains("slave"))
+            throw ProbeFailure.Refused("it monitors a replica");
         Reply = new SentinelReply(epoch, host, port, isSettled ? fields["runid"].FirstOrDefault() : null);
         return (ProbeCode.L7OK, "");
     }

@@ -38,7 +38,7 @@ public sealed record CheckSettings(
     /// <summary>True if one probe at a time may continue after its timeout, to find out whether the server is only slow.</summary>
     public bool AwaitsLateResponses { get; init; }
 
-    /// <summary>The backend's client certificate, which a probe with TLS presents as traffic does. Null for none.</summary>
+    /// <summary>The backend's client certificate, which a probe with TLS presents. Null for none.</summary>
     public PemPair? ClientCertificate { get; init; }
 
     /// <summary>Where probes connect; null: the server's own host (HAProxy <c>addr</c>).</summary>
@@ -80,6 +80,9 @@ public sealed record CheckSettings(
 
     /// <summary>How many nodes probe each server; the others use their results. 0 means all nodes.</summary>
     public int ProbedBy { get; init; }
+
+    /// <summary>True if the one probing node is the node on the server's machine. Without such a node, all nodes probe.</summary>
+    public bool IsProbedLocally { get; init; }
 
     /// <summary>Which errors in live traffic count against the server.</summary>
     public ObserveLayer Observe { get; init; }

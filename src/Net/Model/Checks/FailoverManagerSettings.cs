@@ -13,4 +13,8 @@ public sealed record SentinelSettings(ImmutableArray<(string Host, int Port)> Ad
 
 /// <summary>Patroni's REST API on the host of each server.</summary>
 /// <param name="Tls">Null for plain HTTP.</param>
-public sealed record PatroniSettings(int Port, TlsSettings? Tls) : FailoverManagerSettings;
+public sealed record PatroniSettings(int Port, TlsSettings? Tls) : FailoverManagerSettings
+{
+    /// <summary>True if the check also logs in to PostgreSQL.</summary>
+    public bool LogsIn { get; init; }
+}

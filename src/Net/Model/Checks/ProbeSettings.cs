@@ -8,6 +8,12 @@ public abstract record ProbeSettings
     /// <summary>For database checks: the required replication state. Null if it is not queried.</summary>
     public RoleSettings? Role { get; init; }
 
+    /// <summary>Whether the probe makes a TLS handshake with the server or its failover manager.</summary>
+    public bool UsesTls => this is TlsProbeSettings or HttpProbeSettings { Tls: not null } or GrpcProbeSettings { Tls: not null }
+        or MailProbeSettings { Tls: not null } or LdapProbeSettings { Tls: not null } or ScriptProbeSettings { Tls: not null }
+        or RedisProbeSettings { Tls: not null } or PostgresqlProbeSettings { Tls: not null } or MysqlProbeSettings { Tls: not null }
+        or { Role.Manager: PatroniSettings { Tls: not null } };
+
     private protected ProbeSettings()
     {
     }

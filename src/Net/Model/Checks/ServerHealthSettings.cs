@@ -19,6 +19,9 @@ public sealed record ServerHealthSettings(AgentSettings? Agent, ImmutableArray<S
     /// <summary>The servers in <see cref="Track"/> that start in maintenance.</summary>
     public ImmutableArray<ServerName> TrackedDisabled { get; init; } = [];
 
+    /// <summary>The database role that the check at the end of <see cref="Track"/> requires; null for none.</summary>
+    public RoleSettings? TrackedRole { get; init; }
+
     /// <summary>Null to use the backend's check.</summary>
     public CheckSettings? Check { get; init; }
 

@@ -72,6 +72,29 @@ public sealed class RoleTests
         Assert.Equal(expected, (await server.ProbeAsync(settings)).Code);
     }
 
+    [Theory]
+    [InlineData("role:master", "abc")]
+    [InlineData("role:slave\r\nmaster_link_status:up", "abc")]
+    [InlineData("role:slave\r\nmaster_link_status:down", null)]
+    public async Task Redis_replica_names_its_source_only_while_it_is_linked(string fields, string? source)
+    {
+        var info = $"{fields}\r\nmaster_replid:abc\r\n";
+        using var server = ScriptedServer.SendingAndStayingOpen($"+PONG\r\n${info.Length}\r\n{info}\r\n");
+        var settings = new RedisProbeSettings(null, null, null) { Role = new RoleSettings(DatabaseRole.Primary, TimeSpan.Zero) };
+
+        Assert.Equal(source, (await server.ProbeAsync(settings)).ReplicationSource);
+    }
+
+    [Fact]
+    public async Task Mysql_replica_is_standby_without_the_privilege_to_read_its_source()
+    {
+        var denied = Packet([0xff, 0xcb, 4, (byte)'x'], 1);
+
+        var result = await ProbeMysqlAsync(new(DatabaseRole.Primary, TimeSpan.Zero), Result("Value", ["read_only", "ON"]), denied);
+
+        Assert.Equal((ProbeCode.L7ROLE, null), (result.Code, result.ReplicationSource));
+    }
+
     private static async Task<ProbeCode> ProbeMysqlAsync(byte[] first, byte[] second) =>
         (await ProbeMysqlAsync(new RoleSettings(DatabaseRole.Any, 5 * Second), first, second)).Code;
 

@@ -16,9 +16,9 @@ public sealed class FailoverManagerTests
 
     [Theory]
     [InlineData(1, 1, "other", ManagerOpinion.Confirmed)]
-    [InlineData(2, 2, "other", ManagerOpinion.Denied)]
+    [InlineData(2, 2, "other", ManagerOpinion.Replaced)]
     [InlineData(2, 2, "own", ManagerOpinion.Confirmed)]
-    [InlineData(1, 2, "own", ManagerOpinion.Denied)]
+    [InlineData(1, 2, "own", ManagerOpinion.Replaced)]
     public async Task Sentinel_names_a_server_by_address_or_by_run_id(int described, int named, string runId, ManagerOpinion expected)
     {
         using var sentinel = ScriptedServer.SendingAndStayingOpen(Reply(1, described, named, runId));
@@ -28,20 +28,51 @@ public sealed class FailoverManagerTests
         Assert.Equal((expected, expected == ManagerOpinion.Confirmed), (result.Manager, result.Ok));
     }
 
-    [Fact]
-    public async Task Latest_epoch_wins_without_waiting_for_a_silent_Sentinel()
+    // Each digit is the port that one Sentinel names, and its epoch. The Sentinel "x" fails, and "s" is silent.
+    [Theory]
+    [InlineData("s11", ManagerOpinion.Confirmed)]
+    [InlineData("s22", ManagerOpinion.Replaced)]
+    [InlineData("1xx", ManagerOpinion.Unavailable)]
+    [InlineData("2xx", ManagerOpinion.Doubted)]
+    [InlineData("s12", ManagerOpinion.Doubted)]
+    public async Task Only_a_majority_of_the_Sentinels_decides(string named, ManagerOpinion expected)
     {
-        using var silent = ScriptedServer.SendingAndStayingOpen("");
-        using var outdated = ScriptedServer.SendingAndStayingOpen(Reply(1, 1, 1));
-        using var current = ScriptedServer.SendingAndStayingOpen(Reply(2, 2, 2));
+        var sentinels = named.Select(each => ScriptedServer.SendingAndStayingOpen(each switch
+        {
+            's' => "",
+            'x' => "-ERR\r\n",
+            _ => Reply(each - '0', each - '0', each - '0'),
+        })).ToArray();
 
-        var result = await Sentinels(silent, outdated, current).RunAsync(default).WaitAsync(TimeSpan.FromMinutes(1));
+        var result = await Sentinels(sentinels).RunAsync(default).WaitAsync(TimeSpan.FromMinutes(1));
 
-        Assert.Equal((ProbeCode.L7ROLE, "primary; Sentinel names 127.0.0.1:2"), (result.Code, result.Detail));
+        Array.ForEach(sentinels, each => each.Dispose());
+        Assert.Equal((expected, expected != ManagerOpinion.Replaced), (result.Manager, result.Ok));
     }
 
     [Fact]
-    public async Task Sentinel_that_has_missed_a_failover_confirms_nothing()
+    public async Task Primary_that_rejects_the_account_passes_if_Sentinel_names_it()
+    {
+        using var redis = ScriptedServer.SendingAndStayingOpen("-NOAUTH required\r\n");
+        using var sentinel = ScriptedServer.SendingAndStayingOpen(Reply(1, redis.Port, redis.Port));
+        var manager = new SentinelSettings([("127.0.0.1", sentinel.Port)], "main", NoLogin);
+
+        var result = await redis.ProbeAsync(NoLogin with { Role = new(DatabaseRole.Primary, default) { Manager = manager } });
+
+        Assert.Equal((true, ManagerOpinion.Confirmed, "NOAUTH required"), (result.Ok, result.Manager, result.Refusal?.Text));
+    }
+
+    [Fact]
+    public async Task Sentinel_that_monitors_a_replica_has_no_opinion()
+    {
+        using var sentinel = ScriptedServer.SendingAndStayingOpen(
+            List("ip", "127.0.0.1", "port", "2", "config-epoch", "0", "role-reported", "slave") + List("127.0.0.1", "2"));
+
+        Assert.Equal(ManagerOpinion.Unavailable, (await Sentinels(sentinel).RunAsync(default)).Manager);
+    }
+
+    [Fact]
+    public async Task Sentinel_that_restarts_with_an_older_epoch_is_followed()
     {
         var replies = new Queue<string>([Reply(2, 2, 2), Reply(1, 1, 1)]);
         using var sentinel = new ScriptedServer(async stream =>
@@ -51,8 +82,8 @@ public sealed class FailoverManagerTests
         });
         var probe = Sentinels(sentinel);
 
-        Assert.Equal(ManagerOpinion.Denied, (await probe.RunAsync(default)).Manager);
-        Assert.Equal(ManagerOpinion.Unavailable, (await probe.RunAsync(default)).Manager);
+        Assert.Equal(ManagerOpinion.Replaced, (await probe.RunAsync(default)).Manager);
+        Assert.Equal(ManagerOpinion.Confirmed, (await probe.RunAsync(default)).Manager);
     }
 
     [Theory]
@@ -66,20 +97,6 @@ public sealed class FailoverManagerTests
         var result = await Sentinels(sentinel).RunAsync(default);
 
         Assert.Equal((ProbeCode.L7OK, ManagerOpinion.Unavailable), (result.Code, result.Manager));
-    }
-
-    [Theory]
-    [InlineData(DatabaseRole.Primary, "/primary", 200, ProbeCode.L7OK, ManagerOpinion.Confirmed)]
-    [InlineData(DatabaseRole.Replica, "/replica", 503, ProbeCode.L7ROLE, ManagerOpinion.Denied)]
-    [InlineData(DatabaseRole.Any, "/read-only", 404, ProbeCode.L7STS, ManagerOpinion.Unavailable)]
-    public async Task Patroni_must_confirm_the_role(DatabaseRole role, string path, int status, ProbeCode code, ManagerOpinion opinion)
-    {
-        using var api = ScriptedServer.Dialogue("", ($"GET {path} ", $"HTTP/1.0 {status} X\r\n\r\n"));
-        var probe = new PatroniProbe(new Primary(), CheckOf(role), new PatroniSettings(api.Port, null), Target, TimeProvider.System);
-
-        var result = await probe.RunAsync(default);
-
-        Assert.Equal((code, opinion), (result.Code, result.Manager));
     }
 
     [Theory]
@@ -103,18 +120,16 @@ public sealed class FailoverManagerTests
     }
 
     [Theory]
-    [InlineData("mail.example.org", ProbeCode.L7OK, ManagerOpinion.Confirmed)]
-    [InlineData("other.example.org", ProbeCode.L6RSP, ManagerOpinion.Unavailable)]
-    public async Task Patroni_is_queried_over_tls(string sni, ProbeCode code, ManagerOpinion opinion)
+    [InlineData("mail.example.org", ManagerOpinion.Confirmed)]
+    [InlineData("other.example.org", ManagerOpinion.Unavailable)]
+    public async Task Patroni_is_queried_over_tls(string sni, ManagerOpinion opinion)
     {
         using var certificate = new TestCertificate(Hour);
-        using var api = ServeTls(certificate, [.. "GET /primary "u8], "HTTP/1.0 200 X\r\n\r\n", "HTTP/1.0 404 X\r\n\r\n");
+        using var api = ServeTls(certificate, [.. "GET /primary "u8], "HTTP/1.0 200 X\r\nContent-Length: 0\r\n\r\n", "?\r\n");
         var settings = new PatroniSettings(api.Port, new TlsSettings(sni, Verify: true, certificate.PemFile, default));
-        var probe = new PatroniProbe(new Primary(), CheckOf(DatabaseRole.Primary), settings, Target, TimeProvider.System);
+        var probe = new PostgresqlProbeSettings("", null) { Role = new(DatabaseRole.Primary, default) { Manager = settings } };
 
-        var result = await probe.RunAsync(default);
-
-        Assert.Equal((code, opinion), (result.Code, result.Manager));
+        Assert.Equal(opinion, (await api.ProbeAsync(probe)).Manager);
     }
 
     private static ScriptedServer ServeTls(TestCertificate certificate, byte[] expected, string reply, string refusal) => new(async plain =>

@@ -1,0 +1,40 @@
+using HaActors.Actors.Messages;
+using HaActors.Net.Health;
+
+namespace HaActors.Actors.Health;
+
+/// <summary>
+/// Keeps the servers of one backend in service that refuse the check's login while no other server admits it. The cause is then the
+/// check's account or the load, and closing the port would help no client.
+/// </summary>
+internal sealed class RefusedLogins
+{
+    private HashSet<string> _excused = [];
+    private HashSet<string> _usable = [];
+
+    /// <param name="results">The results of the servers that may get new clients.</param>
+    public void Update(IReadOnlyCollection<HealthMessages.ServerChecked> results)
+    {
+        var isRefusedEverywhere = !results.Any(Passes);
+        _excused = [.. results.Where(result => IsRising(result) || (isRefusedEverywhere && MayServe(result))).Select(each => each.Server)];
+        _usable = [.. results.Where(result => Apply(result).State.IsUsable()).Select(result => result.Server)];
+    }
+
+    /// <summary>Returns a server's check result as it counts for the backend.</summary>
+    public HealthMessages.ServerChecked Apply(HealthMessages.ServerChecked result) =>
+        _excused.Contains(result.Server) ? result with { State = HealthState.Up } : result;
+
+    // A result that comes from a peer has its code in the detail.
+    private static bool Passes(HealthMessages.ServerChecked result) => result.State.IsUsable()
+        && (result.Last.Ok || (result.Last.Code == ProbeCode.Unknown && result.Last.Detail.Contains(": L7OK", StringComparison.Ordinal)));
+
+    private bool IsRising(HealthMessages.ServerChecked result) => result.State == HealthState.GoingUp && _excused.Contains(result.Server);
+
+    // A database that was in service and is full has kept its sessions. A rejected account could hide a change of role for days.
+    private bool MayServe(HealthMessages.ServerChecked result) => result.Last switch
+    {
+        { Ok: false, Refusal.HidesRole: false } => true,
+        { Code: ProbeCode.L7STS, Refusal.Kind: RefusalKind.Full, Manager: ManagerOpinion.None } => _usable.Contains(result.Server),
+        _ => false,
+    };
+}

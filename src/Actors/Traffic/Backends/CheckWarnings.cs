@@ -1,0 +1,83 @@
+using Akka.Event;
+using HaActors.Actors.Health;
+using HaActors.Actors.Messages;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Traffic.Backends;
+
+/// <summary>Reports what the checks of one backend find apart from the servers' states, as problems of the node and in its log.</summary>
+internal sealed class CheckWarnings(string name, NodeProblems problems, ILoggingAdapter log) : IDisposable
+{
+    private const string SecondPrimary = "second-primary";
+    private const string SplitPrimary = "split-primary";
+    private const string FailoverManager = "failover-manager";
+    private const string CheckLogin = "check-login";
+
+    private readonly Dictionary<string, string> _raised = [];
+
+    public void Update(BackendSettings backend, IReadOnlyCollection<HealthMessages.ServerChecked> results, PrimaryChoice primary)
+    {
+        Report(SecondPrimary, DescribeRivals(backend, primary));
+        Report(SplitPrimary, DescribeSplit(backend, primary));
+        Report(FailoverManager, Find(last => last.Manager is ManagerOpinion.Unavailable or ManagerOpinion.Doubted) is { } unmanaged
+            ? $"Backend {name} cannot query the failover manager of {TitleOf(backend, unmanaged.Server)} ({unmanaged.Last.Detail}). "
+                + "Start it, or correct the check."
+            : null);
+        Report(CheckLogin, Find(last => last.Refusal?.Kind == RefusalKind.Account) is { Last.Refusal: { } refusal } rejected
+            ? $"Backend {name} cannot log in to check {TitleOf(backend, rejected.Server)}: {refusal.Text.TrimEnd('.', ' ')}. "
+                + "Correct the account, or the check's user, password or tls."
+            : null);
+
+        HealthMessages.ServerChecked? Find(Func<ProbeResult, bool> matches) =>
+            results.Where(result => matches(result.Last)).MinBy(result => result.Server, StringComparer.Ordinal);
+    }
+
+    public void Dispose()
+    {
+        foreach (var kind in _raised.Keys)
+            problems.Clear(kind, name);
+    }
+
+    private static string TitleOf(BackendSettings backend, string server) =>
+        backend.Servers.FirstOrDefault(each => each.Name == server)?.Title ?? server;
+
+    private string? DescribeRivals(BackendSettings backend, PrimaryChoice primary)
+    {
+        var rivals = string.Join(", ", primary.Rivals.Select(rival => TitleOf(backend, rival)));
+        return primary switch
+        {
+            { Rivals.IsEmpty: true } => null,
+            { Server: { } chosen } => $"Backend {name} has a second primary: {rivals}. This node writes only to "
+                + $"{TitleOf(backend, chosen)}. Demote the wrong one, or set it to maint.",
+            { Latest: { } successor } => $"Backend {name} has only a stale primary: {rivals}. Restore its successor, or give up the "
+                + $"successor's writes with: haactors lb set-server {name} {TitleOf(backend, successor)} --state maint",
+            _ => $"Backend {name} has no confirmed primary, so {rivals} gets no new clients. If the failover manager is down, exclude the "
+                + $"other servers with: haactors lb set-server {name} SERVER --state maint",
+        };
+    }
+
+    private string? DescribeSplit(BackendSettings backend, PrimaryChoice primary) =>
+        primary.Server is { } own && primary.PeerVotes.FirstOrDefault(vote => vote.Server != own) is { } other
+            ? $"The nodes write to different primaries of backend {name}: this node to {TitleOf(backend, own)}, and {other.Node} to "
+                + $"{TitleOf(backend, other.Server)}. If this lasts, set the wrong server to maint."
+            : null;
+
+    private void Report(string kind, string? problem)
+    {
+        if (problem == _raised.GetValueOrDefault(kind))
+            return;
+
+        if (problem is null)
+        {
+            _raised.Remove(kind);
+            problems.Clear(kind, name);
+            return;
+        }
+
+        _raised[kind] = problem;
+        problems.Raise(kind, name, problem);
+        log.Warning("{0}", problem);
+    }
+}
