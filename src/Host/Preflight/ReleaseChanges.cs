@@ -46,6 +46,22 @@ internal sealed class ReleaseChanges(ConfigResult read)
 
     private Change[] ListDisruptiveChanges() =>
     [
+        new(
+            Vips(vip => !vip.Requires.IsEmpty),
+            "a failed backend in requires no longer resets connections; on-marked-down = shutdown-sessions closes them"),
+        new(
+            Checks(check => check.Probe.Role?.Manager is SentinelSettings),
+            "a majority of the listed Sentinels must name the primary; remove retired ones from the list"),
+        new(
+            Checks(check => check.Probe.Role?.Manager is PatroniSettings),
+            "the last primary stays in use while Patroni is silent, and the check needs no account"),
+        new(
+            Checks(check => check.Probe.Role is null && check.Probe.Secrets.Any(secret => secret.Length > 0)),
+            "the servers stay up if all of them refuse the check's login"),
+        new(
+            Backends(backend => backend is { Tls: null, Check.ClientCertificate: not null }),
+            "checks use the certificate, ca-file, sni and verify of the tls block even without tls.enabled"),
+        new(Checks(check => check.Probe is MailProbeSettings), "new clients avoid a server after one failed probe"),
     ];
 
     private Change[] ListOtherChanges() =>
