@@ -79,7 +79,7 @@ internal static class NodeActors
             .Receives<ServerMessages.ServersReplaced>()
             .Receives<TrafficMessages.StopAccepting>()
             .Receives<TrafficMessages.DrainSessions>()
-            .ReplacedByReload();
+            .Receives<SettingsChanged>();
 
         yield return new ChildSpec("health", settings => HealthSupervisor.Props(settings, services.Health, timings))
             .AsCritical()

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Event;
 using HaActors.Actors.Common;
 using HaActors.Actors.Guardian;
 using HaActors.Actors.Intent;
@@ -14,7 +13,6 @@ namespace HaActors.Actors;
 /// </summary>
 public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
 {
-    private readonly ReplyQueue _replies = new(Context.Self);
     private readonly ActiveSettings _settings;
     private readonly ChildRouter _children;
     private readonly ChildRecovery _recovery;
@@ -30,7 +28,7 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
         _settings = settings;
         _children = new ChildRouter(Context, children, settings);
         _recovery = new ChildRecovery(_children, () => Timers, services.Time);
-        _reload = new ReloadCoordinator(_children, settings, new RevisionSwitch(services, settings, Context.GetLogger()), _replies);
+        _reload = new ReloadCoordinator(_children, settings, new RevisionSwitch(services, settings));
         _reload.Start();
     }
 
@@ -69,9 +67,6 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
                 break;
             case GuardianMessages.Reconfigure reconfigure:
                 _reload.OnReconfigure(reconfigure.Next, Sender);
-                break;
-            case ReplyQueue.Arrived:
-                _replies.Run();
                 break;
             case Terminated terminated:
                 if (!OnStopped(terminated.ActorRef))

@@ -20,6 +20,7 @@ using HaActors.Proxy.Http;
 using HaActors.Proxy.Http2;
 using HaActors.Proxy.Http2.FlowControl;
 using HaActors.Proxy.Limits;
+using HaActors.Proxy.Listening;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Stick;
 using HaActors.Proxy.Supervision;
@@ -32,7 +33,7 @@ namespace HaActors.Proxy;
 /// callers' threads. It guards its state with a lock that no loop takes, and posts changes to the loops. The node reaches it through
 /// <see cref="IDataPlane"/>, which describes the operations.
 /// </summary>
-public sealed class DataPlane : IDisposable
+public sealed partial class DataPlane : IDisposable
 {
     // Matches HAProxy's rate, "over last elapsed second" (management.txt, section 9.1).
     private static readonly TimeSpan RateInterval = TimeSpan.FromSeconds(1);
@@ -45,7 +46,6 @@ public sealed class DataPlane : IDisposable
     private readonly ResourceBudget _budget;
     private readonly FrontendRegistry _frontends;
     private readonly PoolRegistry _pools;
-    private readonly SortedDictionary<string, SharedBackend> _backends = new(StringComparer.Ordinal);
     private readonly StickTableRegistry _stick = new();
     private readonly CacheRegistry _caches;
     private readonly FileCache _files;
@@ -56,6 +56,7 @@ public sealed class DataPlane : IDisposable
     private volatile ListenQueueCounters _kernel = ListenQueueCounters.None;
     private readonly SessionLog? _log;
     private LoopWatchdog? _watchdog;
+    private Compilation? _compiling;
     private long _readings;
     private bool _disposed;
 
@@ -93,11 +94,15 @@ public sealed class DataPlane : IDisposable
         _caches = factory.Caches;
         _files = factory.Files;
         _loops = new LoopGroup([.. Enumerable.Range(0, count).Select(factory.Create)]);
-        _pools = new PoolRegistry(_loops, _caches);
-        _frontends = new FrontendRegistry(_loops, _budget, Certificates, _pools);
+        _pools = new PoolRegistry(_loops, _caches, _stick, Certificates);
+        _frontends = new FrontendRegistry(_loops, _budget, Certificates);
         Certificates.Changed += RefreshCertificates;
         foreach (var loop in Loops)
+        {
+            loop.Backends.Get = name => _compiling?.Resolve(name, loop) ?? _pools.Find(name)?.Loops[loop.Index] ?? loop.Backends.None;
             loop.Start();
+        }
+
         _rateTimer = new Timer(_ => OnSecond());
         _kernelPollTimer =
             new Timer(_ => _kernel = ListenQueueCounters.Read().Since(_kernelBaseline), null, KernelInterval, KernelInterval);
@@ -147,12 +152,6 @@ public sealed class DataPlane : IDisposable
         InternalErrors = Faults.Total,
     };
 
-    public void OpenFrontend(FrontendSettings frontend)
-    {
-        OpenFrontend(frontend, (settings, endpoint, isOwn) => ListenSockets.Open(settings, endpoint, Loops.Length, isOwn));
-        ChangeQuic(quic => quic.OpenOwn(frontend));
-    }
-
     internal void ChangeQuic(Action<QuicRegistry> change) => ChangeUnlessDisposed(() => change(_frontends.Quic));
 
     public ImmutableArray<QuicCount> CountQuicConnections()
@@ -161,47 +160,47 @@ public sealed class DataPlane : IDisposable
             return _disposed ? [] : _frontends.Quic.CountConnections();
     }
 
-    /// <summary>Opens a frontend with listening sockets from another source. The data plane closes the sockets that it has taken.</summary>
-    internal void OpenFrontend(FrontendSettings frontend, BindOpener opener)
-    {
-        lock (_lock)
-        {
-            ObjectDisposedException.ThrowIf(_disposed, this);
-            // There are no rates to sample before the first frontend opens.
-            if (_frontends.IsEmpty)
-                _rateTimer.Change(RateInterval, RateInterval);
-            _frontends.Open(frontend, opener);
-        }
-    }
-
     /// <summary>
-    /// Closes the frontend's listeners. Connections that are already queued are served. The ports are free when the call returns.
+    /// Compiles a configuration and switches to it. If compiling fails, nothing changes. <see cref="Listen"/> must follow, to close the
+    /// endpoints that are gone.
     /// </summary>
-    public void CloseFrontend(string frontend) => ChangeUnlessDisposed(() => _frontends.Close(frontend));
-
-    /// <summary>Like <see cref="CloseFrontend"/>, for every frontend.</summary>
-    public void CloseFrontends() => ChangeUnlessDisposed(_frontends.CloseAll);
-
-    public void BeginRevision() => ChangeUnlessDisposed(_frontends.BeginRevision);
-
-    public void CommitRevision() => ChangeUnlessDisposed(_frontends.CommitRevision);
-
-    /// <summary>Replaces the client lists. In an open revision, they take effect together with its rules.</summary>
-    public void SetClientLists(ClientLists lists) => ChangeUnlessDisposed(() => _frontends.SetClientLists(lists));
-
-    public void ReplacePool(ServerPool pool)
+    /// <param name="takeBinds">Called once the configuration has compiled. The data plane then owns the sockets.</param>
+    internal void Apply(ProxyConfiguration configuration, Func<BindTable, List<Bind>> takeBinds)
     {
         lock (_lock)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            if (!_backends.TryGetValue(pool.Name, out var shared))
-                _backends[pool.Name] = shared = new SharedBackend(pool.Name, [.. Loops]);
-            shared.PoolWithCertificate = pool.Tls?.Certificate is null ? null : pool;
-            if (pool.Tls is { Certificate: { } certificate } tls)
-                pool = pool with { Tls = tls with { Certificate = Certificates.Resolve(certificate) } };
-            _pools.Replace(shared.CreatePlan(pool, _stick.UpdateTable(pool.Name, pool.Balancing.Stick)));
+            var next = _compiling = new Compilation();
+            try
+            {
+                _pools.Compile(configuration.Pools, next);
+                _frontends.Compile(configuration, next);
+            }
+            finally
+            {
+                _compiling = null;
+            }
+
+            var binds = takeBinds(_frontends.Binds);
+            // There are no rates to sample before the first frontend.
+            if (_frontends.Settings.IsEmpty)
+                _rateTimer.Change(RateInterval, RateInterval);
+            List<Action<EventLoop>> changes = [];
+            _pools.Activate(configuration.Pools, next, changes);
+            next.Commits.ForEach(commit => commit());
+            _frontends.Switch(binds, changes);
         }
     }
+
+    /// <inheritdoc cref="FrontendRegistry.Listen"/>
+    internal void Listen(Func<BindTable, List<Bind>> takeBinds) => ChangeUnlessDisposed(() =>
+    {
+        _frontends.Listen(takeBinds(_frontends.Binds));
+        Prune();
+    });
+
+    /// <summary>Replaces the usable servers of a backend. The pool's HTTP and TLS settings are ignored.</summary>
+    internal void SetServers(ServerPool pool) => ChangeUnlessDisposed(() => _pools.SetServers(pool));
 
     /// <summary>Empties the response caches for good. Their counters remain.</summary>
     public void CloseCaches() => _caches.CloseAll();
@@ -213,10 +212,10 @@ public sealed class DataPlane : IDisposable
         {
             _budget.SetOldWorkerMemory(memory);
             _frontends.SetOldSessions(frontends);
-            foreach (var (name, shared) in _backends)
+            foreach (var (name, shared) in _pools.Shared)
             {
-                if (shared.SetOldSessions(servers[name]))
-                    _loops.Post((loop, _) => loop.Backends.Get(name).DispatchWaiting());
+                if (shared.SetOldSessions(servers[name]) && _pools.Find(name) is { } backend)
+                    _loops.Post((_, i) => backend.Loops[i].DispatchWaiting());
             }
         });
 
@@ -310,10 +309,10 @@ public sealed class DataPlane : IDisposable
     {
         lock (_lock)
         {
-            if (_disposed || _frontends.Find(query.Frontend) is not { } shared)
+            if (_disposed || _frontends.Find(query.Frontend, loop: 0) is not { } frontend)
                 return [new RouteStep("result", $"The connection is refused, because frontend {query.Frontend} is not open.")];
             // Run the trace as a task, so that an exception reaches the caller instead of stopping the event loop.
-            var trace = new Task<ImmutableArray<RouteStep>>(new RouteTracer(Loops[0], shared.Loops[0], query).Trace);
+            var trace = new Task<ImmutableArray<RouteStep>>(new RouteTracer(Loops[0], frontend, query).Trace);
             Loops[0].Post(_ => trace.RunSynchronously(TaskScheduler.Default));
             return trace.WaitAsync(LoopGroup.ChangeTimeout).GetAwaiter().GetResult();
         }
@@ -327,7 +326,7 @@ public sealed class DataPlane : IDisposable
             // Reset on each loop's own thread, because only that loop may write to its counter cells.
             _loops.Run((_, i) =>
             {
-                foreach (var shared in _backends.Values)
+                foreach (var shared in _pools.Shared.Values)
                     shared.ResetPeaks(i);
             });
         }
@@ -339,7 +338,7 @@ public sealed class DataPlane : IDisposable
         {
             return new DataPlaneCounters(
                 _frontends.ReadCounters(),
-                [.. _backends.Select(entry => entry.Value.ReadCounters(_caches.ReadCounters(entry.Key)))])
+                [.. _pools.Shared.Select(entry => entry.Value.ReadCounters(_caches.ReadCounters(entry.Key)))])
             {
                 Sequence = ++_readings,
                 LostLogLines = _log?.Dropped ?? 0,
@@ -377,7 +376,6 @@ public sealed class DataPlane : IDisposable
             if (_disposed)
                 return;
             _disposed = true;
-            _frontends.CloseStaged();
             _watchdog?.Dispose();
             _rateTimer.Dispose();
             _kernelPollTimer.Dispose();
@@ -406,16 +404,22 @@ public sealed class DataPlane : IDisposable
     {
         lock (_lock)
         {
+            Prune();
             _frontends.SampleRates();
-            foreach (var shared in _backends.Values)
+            foreach (var shared in _pools.Shared.Values)
                 shared.SampleRates();
         }
+    }
+
+    private void Prune()
+    {
+        _frontends.Prune();
+        _pools.Prune();
     }
 
     private void RefreshCertificates() => ChangeUnlessDisposed(() =>
     {
         _frontends.RefreshCertificates();
-        foreach (var pool in _backends.Values.Select(shared => shared.PoolWithCertificate).OfType<ServerPool>())
-            ReplacePool(pool);
+        _pools.RefreshCertificates();
     });
 }

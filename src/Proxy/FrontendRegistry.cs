@@ -7,109 +7,115 @@ using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Limits;
-using HaActors.Proxy.Rules;
+using HaActors.Proxy.Listening;
 using HaActors.Proxy.Tls;
 
 namespace HaActors.Proxy;
 
-/// <summary>The open and closed frontends of a data plane. Applies their settings and listeners to the loops. Not thread-safe.</summary>
-internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, LiveCertificates certificates, PoolRegistry pools)
+/// <summary>The frontends of a data plane. Compiles them, and applies them and their listeners to the loops. Not thread-safe.</summary>
+internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, LiveCertificates certificates)
 {
     private readonly SortedDictionary<string, SharedFrontend> _frontends = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, CompiledFrontend> _staged = [];
-    private readonly BindTable _binds = new();
     private readonly SessionLimit _sessionLimit = new();
+    private Dictionary<string, CompiledFrontend> _active = [];
     private Dictionary<string, long> _oldSessions = [];
 
-    /// <summary>The guard of the latest revision, which may still be open.</summary>
+    public BindTable Binds { get; } = new();
+
+    /// <summary>The client lists of the active configuration, and the bans.</summary>
     public ClientGuard Guard { get; private set; } = new();
 
     public LimitRegistry Limits { get; } = new();
 
     public TicketKeyRing TicketKeys { get; } = new();
 
-    public QuicRegistry Quic => field ??= new QuicRegistry(loops, _binds, TicketKeys);
+    public QuicRegistry Quic => field ??= new QuicRegistry(loops, Binds, TicketKeys);
 
     public int MaxSessions => _sessionLimit.MaxSessions;
 
-    public bool IsEmpty => _frontends.Count == 0;
+    public ImmutableArray<FrontendSettings> Settings => [.. _active.Values.Select(frontend => frontend.Settings)];
 
-    public SharedFrontend? Find(string name) => _frontends.GetValueOrDefault(name);
+    public LoopFrontend? Find(string name, int loop) => _active.GetValueOrDefault(name)?.Loops[loop];
 
-    /// <inheritdoc cref="IDataPlane.OpenFrontendAsync"/>
-    public void Open(FrontendSettings frontend, BindOpener opener)
+    /// <summary>Compiles the frontends that have changed, or that refer to a changed backend. The compilation activates them.</summary>
+    public void Compile(ProxyConfiguration configuration, Compilation next)
     {
-        var shared = Find(frontend.Name) ?? new SharedFrontend(frontend.Name, loops.All.Length, _sessionLimit);
-        shared.SetOldSessions(_oldSessions.GetValueOrDefault(frontend.Name));
-        // Load TLS before opening anything, so an unusable certificate changes nothing.
-        var tls = frontend.Tls is null
-            ? null
-            : new TlsTerminator(
-                frontend.Name, frontend.Tls with { ServesQuic = frontend.Http3 }, TicketKeys, certificates, shared.Loops[0].Tls);
-        // Built off the loop threads, because compiling hundreds of regular expressions would stall traffic.
-        HttpFrontend?[] http =
-            [.. loops.All.Select(loop => frontend.Http is null ? null : new HttpFrontend(frontend.Http, loop, frontend.Name))];
-        ConnectionRules?[] rules = [.. loops.All.Select(loop => ConnectionRules.Create(frontend, loop.Rules))];
-        var wasOpen = _binds.ByFrontend.Contains(frontend.Name);
-        var opened = _binds.OpenMissing(frontend, opener);
-        var taken = _binds.Assign(frontend, opened);
-        var tables = Limits.UpdateLimits(frontend.Name, frontend.Limits);
-        ClientLimits[] limits = [.. loops.All.Select(loop => new ClientLimits(Guard, tables, frontend.Http is not null, loop))];
-        _frontends[frontend.Name] = shared;
-        var compiled = new CompiledFrontend(shared, frontend, tls, http, rules, limits);
-        // A frontend that has nothing in common with the previous revision need not wait. Checks of that revision may connect to it.
-        if (_binds.IsHolding && (wasOpen || taken.Count > 0 || frontend.ServedBackends().Any(pools.MayBeOutdated)))
+        var guard = Guard;
+        if (!next.Comparer.AreEqual(guard.Lists, configuration.Clients))
         {
-            _staged[frontend.Name] = compiled;
-            return;
+            guard = new ClientGuard { Bans = Guard.Bans, Ports = Guard.Ports };
+            guard.ApplyLists(configuration.Clients);
         }
 
-        _staged.Remove(frontend.Name);
-        Activate([compiled], replacePools: null);
+        var compiled = configuration.Frontends.ToDictionary(frontend => frontend.Name, frontend => Compile(frontend, guard, next));
+        next.Commits.Add(() =>
+        {
+            Guard = guard;
+            _active = compiled;
+            Limits.RetainFrontends(compiled.Keys);
+        });
     }
 
-    public void Close(string frontend) => Close(_binds.Remove(bind => bind.Frontend == frontend));
-
-    public void CloseAll() => Close(_binds.Remove(_ => true));
-
-    /// <summary>Closes the frontends that wait for their revision, whose sockets a loop that stops may not know.</summary>
-    public void CloseStaged() => Close(_binds.Remove(bind => _staged.ContainsKey(bind.Frontend)));
-
-    /// <inheritdoc cref="IDataPlane.BeginRevision"/>
-    public void BeginRevision()
+    /// <summary>Switches each loop to the active configuration, between two of its events.</summary>
+    /// <param name="binds">Any other endpoint keeps its previous frontend until <see cref="Listen"/> closes it.</param>
+    /// <param name="changes">The changes of the backends.</param>
+    public void Switch(List<Bind> binds, List<Action<EventLoop>> changes)
     {
-        _binds.IsHolding = true;
-        pools.BeginRevision();
+        Binds.Assign(binds);
+        var quic = Quic;
+        loops.Run((loop, i) =>
+        {
+            changes.ForEach(change => change(loop));
+            foreach (var (name, shared) in _frontends)
+            {
+                var former = shared.Loops[i].Latest;
+                shared.Loops[i].Latest = Find(name, i);
+                if (former is { IsRetired: true })
+                    loop.Frontends.Retired.Add(former);
+            }
+
+            foreach (var bind in binds)
+                loop.Frontends.SetListener(_active[bind.Frontend].Loops[i], bind.Sockets[i]);
+            quic.FollowListeners(loop);
+            loop.Frontends.Retired.Sweep();
+        });
     }
 
-    /// <inheritdoc cref="DataPlane.SetClientLists"/>
-    public void SetClientLists(ClientLists lists)
+    /// <summary>Listens on exactly these endpoints. The connections that are queued on any other one are served.</summary>
+    public void Listen(List<Bind> binds)
     {
-        if (_binds.IsHolding)
-            Guard = new ClientGuard { Bans = Guard.Bans, Ports = Guard.Ports };
-        Guard.ApplyLists(lists);
-    }
+        var removed = Binds.Replace(binds);
+        Guard.Ports = Binds.Ports;
+        budget.Listeners = loops.All.Length * binds.Sum(bind => _active[bind.Frontend].Settings.Http3 ? 2 : 1);
+        _sessionLimit.MaxSessions = budget.MaxSessions(budget.Listeners);
+        foreach (var bind in binds)
+        {
+            foreach (var socket in bind.Sockets)
+                ListenSockets.ApplySettings(socket, _active[bind.Frontend].Settings);
+        }
 
-    /// <inheritdoc cref="IDataPlane.CommitRevisionAsync"/>
-    public void CommitRevision()
-    {
-        CompiledFrontend[] staged = [.. _staged.Values];
-        _staged.Clear();
-        _binds.IsHolding = false;
-        Activate(staged, pools.CommitRevision());
-        if (staged.Length > 0)
-            RefreshCertificates();
+        Switch(binds, [loop => removed.ForEach(bind => loop.Frontends.RemoveListener(bind.Sockets[loop.Index]))]);
     }
 
     /// <summary>Loads renewed certificates for use in new handshakes. Listeners and open connections are not affected.</summary>
     public void RefreshCertificates()
     {
-        foreach (var shared in _frontends.Values)
+        foreach (var frontend in _active.Values)
         {
-            if (shared.Settings?.Tls is null || shared.Loops[0].Tls is not { } previous || !previous.IsOutdated())
+            if (frontend.Loops[0].Tls is not { } previous || !previous.IsOutdated())
                 continue;
             var renewed = previous.Renew();
-            loops.Run((_, i) => shared.Loops[i].Tls = renewed);
+            loops.Run((_, i) => frontend.Loops[i].Tls = renewed);
+        }
+    }
+
+    /// <summary>Forgets the removed frontends that have no sessions left.</summary>
+    public void Prune()
+    {
+        foreach (var name in _frontends.Keys.Except(_active.Keys).Except(Binds.All.Select(bind => bind.Frontend)).ToList())
+        {
+            if (!_frontends[name].HasSessions)
+                _frontends.Remove(name);
         }
     }
 
@@ -123,7 +129,7 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
 
     public void SampleRates()
     {
-        var binds = _binds.ByFrontend;
+        var binds = Binds.ByFrontend;
         foreach (var (name, shared) in _frontends)
             shared.SampleRates(binds[name]);
     }
@@ -136,70 +142,56 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
 
     public ImmutableArray<FrontendCounters> ReadCounters()
     {
-        var binds = _binds.ByFrontend;
+        var binds = Binds.ByFrontend;
         return [.. _frontends.Select(entry => entry.Value.ReadCounters(entry.Key, isOpen: binds.Contains(entry.Key)))];
     }
 
-    /// <summary>Applies frontends and pools between two events of each loop.</summary>
-    private void Activate(CompiledFrontend[] frontends, Action<EventLoop>? replacePools)
+    private CompiledFrontend Compile(FrontendSettings frontend, ClientGuard guard, Compilation next)
     {
-        var binds = _binds.ByFrontend;
-        var quic = Quic;
-        loops.Run((loop, i) =>
+        var known = _active.GetValueOrDefault(frontend.Name);
+        var (tls, tlsInputs) = LoadTls(frontend, known, next);
+        if (known is not null && guard == Guard && tls == known.Loops[0].Tls && next.IsUnchanged(known.Inputs)
+            && next.Comparer.AreEqual(known.Settings, frontend))
         {
-            foreach (var (shared, settings, tls, http, rules, limits) in frontends)
-            {
-                shared.Loops[i].Apply(settings, loop, tls, http[i], rules[i], limits[i]);
-                foreach (var bind in binds[settings.Name])
-                    loop.Frontends.SetListener(shared.Loops[i], bind.Sockets[i]);
-            }
+            return known;
+        }
 
-            if (replacePools is not null)
-            {
-                foreach (var closed in _frontends.Values.Select(shared => shared.Loops[i]).Where(local => local.IsClosed))
-                    closed.KeepBackendRules();
-                // Also for the frontends that the revision has removed, or could not open.
-                foreach (var shared in _frontends.Values)
-                    shared.Loops[i].Limits?.Guard = Guard;
-                replacePools(loop);
-            }
-
-            quic.FollowListeners(loop);
+        var shared = _frontends.GetValueOrDefault(frontend.Name) ?? new SharedFrontend(loops.All.Length, _sessionLimit);
+        var tables = Limits.CreateLimits(frontend.Name, frontend.Limits, out var activateLimits);
+        LoopFrontend[] locals = [];
+        var inputs = next.Run(() => locals = [.. loops.All.Select(CompileFor)]);
+        var backends = next.FindReachable(inputs);
+        foreach (var (i, local) in locals.Index())
+            local.Backends = [.. backends.Select(backend => backend.Loops[i])];
+        next.Commits.Add(() =>
+        {
+            activateLimits();
+            _frontends[frontend.Name] = shared;
+            shared.MaxConnections = frontend.MaxConnections;
+            shared.SetOldSessions(_oldSessions.GetValueOrDefault(frontend.Name));
         });
-        foreach (var frontend in frontends)
-        {
-            frontend.Shared.Settings = frontend.Settings;
-            foreach (var socket in binds[frontend.Settings.Name].SelectMany(bind => bind.Sockets))
-                ListenSockets.ApplySettings(socket, frontend.Settings);
-        }
+        return new CompiledFrontend(frontend, locals, inputs, tlsInputs);
 
-        Close(_binds.RemoveUnconfigured());
+        LoopFrontend CompileFor(EventLoop loop) =>
+            new(shared.Loops[loop.Index], frontend, loop, tls, new ClientLimits(guard, tables, frontend.Http is not null, loop));
     }
 
-    private void Close(List<Bind> removed)
+    private (TlsTerminator? Tls, PartInputs Inputs) LoadTls(FrontendSettings frontend, CompiledFrontend? known, Compilation next)
     {
-        if (removed.Count > 0)
+        var tls = known?.Loops[0].Tls;
+        if (frontend.Tls is not { } settings)
+            return (null, new PartInputs([], []));
+        // OpenSSL itself reads a certificate that comes without its content, so a change would go unnoticed.
+        if (known is not null && known.Settings.Http3 == frontend.Http3 && next.Comparer.AreEqual(known.Settings.Tls, settings)
+            && next.IsUnchanged(known.TlsInputs) && settings.Certificates.All(each => certificates.Resolve(each).Pem is not null))
         {
-            var quic = Quic;
-            loops.Run((loop, i) =>
-            {
-                foreach (var bind in removed)
-                    loop.Frontends.RemoveListener(bind.Sockets[i]);
-                quic.FollowListeners(loop);
-            });
+            return (tls, known.TlsInputs);
         }
 
-        Guard.Ports = _binds.Ports;
-        budget.Listeners = loops.All.Length * _binds.All.Sum(bind => Find(bind.Frontend) is { Settings.Http3: true } ? 2 : 1);
-        _sessionLimit.MaxSessions = budget.MaxSessions(budget.Listeners);
+        var inputs = next.Run(
+            () => tls = new TlsTerminator(frontend.Name, settings with { ServesQuic = frontend.Http3 }, TicketKeys, certificates, tls));
+        return (tls, inputs);
     }
 
-    /// <summary>A frontend that is ready for the loops. The arrays are indexed by loop.</summary>
-    private sealed record CompiledFrontend(
-        SharedFrontend Shared,
-        FrontendSettings Settings,
-        TlsTerminator? Tls,
-        HttpFrontend?[] Http,
-        ConnectionRules?[] Rules,
-        ClientLimits[] Limits);
+    private sealed record CompiledFrontend(FrontendSettings Settings, LoopFrontend[] Loops, PartInputs Inputs, PartInputs TlsInputs);
 }

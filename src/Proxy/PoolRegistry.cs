@@ -1,109 +1,121 @@
 using System.Collections.Immutable;
-using HaActors.Net.Common;
+using HaActors.Net.Certificates;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Cache;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Stick;
 
 namespace HaActors.Proxy;
 
-/// <summary>The pools that the loops use, and those that wait for their revision to be committed. Not thread-safe.</summary>
-internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches)
+/// <summary>The backends of a data plane: those of the active configuration, and those that sessions still use. Not thread-safe.</summary>
+internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches, StickTableRegistry stick, LiveCertificates certificates)
 {
-    private readonly Dictionary<string, PoolPlan> _active = [];
-    private readonly Dictionary<string, PoolPlan> _staged = [];
+    private readonly SortedDictionary<string, SharedBackend> _shared = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<CompiledBackend>> _retired = [];
+    private Dictionary<string, CompiledBackend> _active = [];
 
-    // The backends that had a pool when the open revision began; null if none is open.
-    private HashSet<string>? _previous;
+    public IReadOnlyDictionary<string, SharedBackend> Shared => _shared;
 
-    public void BeginRevision() => _previous ??= [.. _active.Keys];
+    public ImmutableDictionary<string, ServerPool> Pools => _active.ToImmutableDictionary(each => each.Key, each => each.Value.Pool);
 
-    /// <summary>True if a request for the backend could get the settings of an earlier revision.</summary>
-    public bool MayBeOutdated(string backend) => _previous?.Contains(backend) == true;
+    public CompiledBackend? Find(string backend) => _active.GetValueOrDefault(backend);
 
-    public void Replace(PoolPlan plan)
+    /// <summary>Adds the backends to a compilation. Compiles only those that have changed, or that refer to a changed one.</summary>
+    public void Compile(ImmutableDictionary<string, ServerPool> pools, Compilation next)
     {
-        var name = plan.Pool.Name;
-        // Each revision reads the settings anew, so the same object means that only the state of the servers has changed.
-        if (!MayBeOutdated(name) || (ReferenceEquals(_active[name].Pool.Http, plan.Pool.Http) && !_staged.ContainsKey(name)))
+        var unchanged = _active.Values.Where(known => pools.TryGetValue(known.Pool.Name, out var pool)
+            && known.HasPolicyOf(pool, next.Comparer) && next.Comparer.AreEqual(known.Pool.Members, pool.Members)).ToList();
+        do
+            next.Replaced.UnionWith(pools.Keys.Concat(_active.Keys).Except(unchanged.Select(known => known.Pool.Name)));
+        while (unchanged.RemoveAll(known => !next.IsUnchanged(known.Inputs)) > 0);
+
+        foreach (var (name, pool) in pools)
+            next.Backends[name] = next.Replaced.Contains(name) ? new CompiledBackend(pool, loops.All) : _active[name];
+        foreach (var name in next.Replaced)
+            next.Backends.GetValueOrDefault(name)?.Compile(next, certificates);
+    }
+
+    /// <summary>Makes compiled backends the active ones. Adds what each loop must do for that.</summary>
+    public void Activate(ImmutableDictionary<string, ServerPool> pools, Compilation next, List<Action<EventLoop>> changes)
+    {
+        foreach (var name in next.Replaced)
         {
-            caches.Configure(name, plan.Pool.Http.Cache);
-            Activate(plan);
-            return;
+            var backend = next.Backends.GetValueOrDefault(name);
+            var table = stick.UpdateTable(name, backend?.Pool.Balancing.Stick);
+            caches.Configure(name, backend?.Pool.Http.Cache);
+            if (Find(name) is { } former)
+                Retire(former, changes);
+            if (backend is null)
+                continue;
+            backend.Stick = table;
+            if (!_shared.ContainsKey(name))
+                _shared[name] = new SharedBackend(name, [.. loops.All]);
         }
 
-        if (_staged.GetValueOrDefault(name) is { Discarded.IsEmpty: false } earlier)
-            plan = plan with { Discarded = [.. earlier.Discarded.Union(plan.Discarded).Except(plan.Servers.Select(NameOf))] };
-        _staged[name] = plan;
-        if (FollowHealth(_active[name], plan) is { } updated)
-            Activate(updated);
-    }
-
-    /// <summary>Ends the open revision. Returns the change for each loop.</summary>
-    public Action<EventLoop> CommitRevision()
-    {
-        PoolPlan[] plans = [.. _staged.Values];
-        _staged.Clear();
-        _previous = null;
-        foreach (var plan in plans)
+        foreach (var (name, backend) in next.Backends)
         {
-            caches.Configure(plan.Pool.Name, plan.Pool.Http.Cache);
-            SetActive(plan);
+            if (next.Replaced.Contains(name) || !next.Comparer.AreEqual(backend.Pool, backend.WithOwnSettings(pools[name])))
+                SetServers(backend, pools[name], changes);
         }
 
-        return loop => loop.Backends.SwitchRevision(plans);
+        _active = next.Backends;
     }
 
-    private static string NameOf(PlannedServer server) => server.Settings.Name;
-
-    /// <summary>
-    /// A revision may wait seconds for first checks. Meanwhile, the servers that both revisions use alike must still leave and join the
-    /// active pool. Returns null if none does, or if no server would remain.
-    /// </summary>
-    private static PoolPlan? FollowHealth(PoolPlan active, PoolPlan next)
+    /// <summary>Does not wait for the loops, so a connection that arrives meanwhile may use a server of the previous pool.</summary>
+    public void SetServers(ServerPool servers)
     {
-        var common = active.Pool.Members.IntersectBy(next.Pool.Members.Select(server => server.Membership()), server => server.Membership())
-            .Select(server => server.Identity()).ToHashSet();
-        // A backup must not stand in yet for a server that only the next revision takes out of service.
-        if (active.Pool.Servers.Any(server => !common.Contains(server.Identity())))
-            common.ExceptWith(active.Pool.Members.Where(server => server.Backup).Select(server => server.Identity()));
-        var known = active.Servers.ToDictionary(NameOf);
-        ImmutableArray<PlannedServer> servers =
-        [
-            .. active.Servers.Where(server => !common.Contains(server.Settings.Identity())),
-            .. next.Servers.Where(server => common.Contains(server.Settings.Identity()))
-                .Select(server => known.GetValueOrDefault(NameOf(server), server) with { OnlyBound = server.OnlyBound }),
-        ];
-        ImmutableArray<PoolServer> open = [.. servers.Where(server => !server.OnlyBound).Select(server => server.Settings)];
-        if (open.IsEmpty || (servers.Length == known.Count && servers.All(server => known.GetValueOrDefault(NameOf(server)) == server)))
-            return null;
-        return active with
+        List<Action<EventLoop>> changes = [];
+        SetServers(_active[servers.Name], servers, changes);
+        loops.Post((loop, _) => changes.ForEach(change => change(loop)));
+    }
+
+    public void RefreshCertificates()
+    {
+        foreach (var backend in _active.Values.Where(backend => backend.TryLoadTls(certificates)))
+            SetServers(backend.Pool);
+    }
+
+    /// <summary>Forgets the replaced and removed backends that no session uses any more.</summary>
+    public void Prune()
+    {
+        foreach (var (name, retired) in _retired)
         {
-            Pool = active.Pool with { Servers = open },
-            Servers = servers,
-            Table = active.Table is null ? null : CreateTable(overflow: false),
-            OverflowTable = active.Table is null ? null : CreateTable(overflow: true),
-            Discarded = [],
-        };
-
-        MaglevTable CreateTable(bool overflow) => SharedBackend.CreateHashTable(open.Where(server => server.Overflow == overflow));
+            retired.RemoveAll(backend => Array.TrueForAll(backend.Loops, local => local.IsReleased));
+            if (retired.Count > 0)
+                continue;
+            if (_active.ContainsKey(name) || (!_shared[name].HasSessions && _shared.Remove(name)))
+                _retired.Remove(name);
+        }
     }
 
-    // All pools of a backend share its failover policy, so a staged pool must not change it.
-    private void SetActive(PoolPlan plan)
+    private void Retire(CompiledBackend backend, List<Action<EventLoop>> changes)
     {
-        var now = Environment.TickCount64;
-        if (plan.Failover is { } failover)
-            failover.SetServers([.. plan.Servers.Where(server => !server.OnlyBound).Select(server => server.Load.Record)], now);
-        else
-            _active.GetValueOrDefault(plan.Pool.Name)?.Failover?.SetServers([], now);
-        _active[plan.Pool.Name] = plan;
+        _retired.TryAdd(backend.Pool.Name, []);
+        _retired[backend.Pool.Name].Add(backend);
+        changes.Add(loop =>
+        {
+            backend.Loops[loop.Index].Retire();
+            loop.Frontends.Retired.Add(backend.Loops[loop.Index]);
+        });
     }
 
-    // Does not wait for the loops. It is acceptable that a connection arriving meanwhile uses a server of the previous pool.
-    private void Activate(PoolPlan plan)
+    private void SetServers(CompiledBackend backend, ServerPool servers, List<Action<EventLoop>> changes)
     {
-        SetActive(plan);
-        loops.Post((loop, _) => loop.Backends.Get(plan.Pool.Name).ReplacePool(plan));
+        var shared = _shared[servers.Name];
+        if (KeepAliveChange.Between(Find(servers.Name)?.Pool.Unresponsive ?? [], servers) is { } keepAlive)
+            changes.Add(loop => loop.Backends.WatchUnresponsiveServers(keepAlive));
+        // A waiting session of an earlier configuration must not reach a drained server or a former primary either.
+        foreach (var retired in _retired.GetValueOrDefault(servers.Name) ?? [])
+        {
+            var followed = retired.SetServers(retired.Pool.WithHealthOf(servers), shared, isRetired: true);
+            changes.Add(loop => retired.Loops[loop.Index].ReplacePool(followed));
+        }
+
+        var plan = backend.SetServers(servers, shared, isRetired: false);
+        shared.SetFailoverServers(plan);
+        changes.Add(loop => backend.Loops[loop.Index].ReplacePool(plan));
     }
 }

@@ -6,6 +6,7 @@ using HaActors.Net.Traffic;
 using HaActors.Net.Wire;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Listening;
 
 namespace HaActors.Proxy;
 

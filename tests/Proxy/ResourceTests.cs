@@ -120,13 +120,8 @@ public sealed class ResourceTests
         using var file = File.OpenHandle("/dev/null");
         // epoll rejects this descriptor until it is replaced by a socket.
         var refused = dup((int)file.DangerousGetHandle());
-        var frontend = new LoopFrontend("late", new SessionLimit(), new CounterCell(FrontendCounter.Count));
-        plane.Plane.RunOnEveryLoop((loop, _) =>
-        {
-            frontend.Apply(
-                plane.Frontend, loop, tls: null, http: null, rules: null, new ClientLimits(plane.Plane.Guard, [], isHttp: false, loop));
-            loop.Frontends.SetListener(frontend, refused);
-        });
+        var frontend = new LoopFrontend(new(new SessionLimit()), plane.Frontend, plane.Plane.Loops[0], tls: null, ClientLimits.None);
+        plane.Plane.RunOnEveryLoop((loop, _) => loop.Frontends.SetListener(frontend, refused));
         WaitUntil(() => frontend.Counters.Read(FrontendCounter.AcceptPauses) > 1, "two attempts");
         using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         client.Connect(bind.LocalEndPoint!);

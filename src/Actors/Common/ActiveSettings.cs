@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using HaActors.Net.Model;
 
 namespace HaActors.Actors.Common;
@@ -22,14 +21,6 @@ public sealed class ActiveSettings(ServiceSettings start)
         get => _pending;
         set => _pending = value;
     }
-
-    /// <summary>
-    /// Frontends that a reload has removed but that keep listening until the new frontends are open. Used by the guardian only.
-    /// </summary>
-    internal ImmutableHashSet<string> RemovedFrontends { get; set; } = [];
-
-    /// <summary>Backends whose cache a reload has removed, until no frontend uses them any more. Used by the guardian only.</summary>
-    internal ImmutableHashSet<string> RemovedCaches { get; set; } = [];
 
     /// <summary><see cref="Current"/> with the servers that were discovered or changed at run time. Set by the guardian.</summary>
     public ServiceSettings Effective

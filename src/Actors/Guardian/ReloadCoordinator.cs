@@ -11,7 +11,7 @@ namespace HaActors.Actors.Guardian;
 /// activates the new settings, starts those children again and replies once every listener has tried to open its port. The redundancy
 /// engine and the data plane keep serving throughout.
 /// </summary>
-internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings settings, RevisionSwitch revisions, ReplyQueue replies)
+internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings settings, RevisionSwitch revisions)
 {
     private readonly List<IActorRef> _startRequesters = [];
     private GuardianMessages.StartResult? _startResult;
@@ -64,17 +64,6 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
     public bool IsStopping(IActorRef child) => _stopping.Contains(child);
 
     public void OnListenersReady(TrafficMessages.ListenersReady ready)
-    {
-        var requester = _requester;
-        replies.Add(revisions.CompleteAsync(), () =>
-        {
-            // A reload that has begun meanwhile gets its own result.
-            if (ReferenceEquals(requester, _requester))
-                Reply(ready);
-        });
-    }
-
-    private void Reply(TrafficMessages.ListenersReady ready)
     {
         _startResult = new GuardianMessages.StartResult(ready.Failures.IsEmpty ? null : string.Join("; ", ready.Failures));
         foreach (var requester in _startRequesters)

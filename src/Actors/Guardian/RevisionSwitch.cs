@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Akka.Event;
 using HaActors.Actors.Common;
 using HaActors.Actors.Discovery;
 using HaActors.Actors.Intent;
@@ -9,7 +8,7 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Guardian;
 
 /// <summary>Adapts the services that outlive the actors to a new revision of the settings.</summary>
-internal sealed class RevisionSwitch(NodeServices services, ActiveSettings settings, ILoggingAdapter log)
+internal sealed class RevisionSwitch(NodeServices services, ActiveSettings settings)
 {
     /// <summary>Makes the pending settings current, if there are any. Runs after the old actors have stopped.</summary>
     public void Begin()
@@ -22,9 +21,6 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
         // forever.
         var previous = settings.Current;
         (settings.Current, settings.Pending) = (next, null);
-        settings.RemovedFrontends = settings.RemovedFrontends.Union(FrontendNamesOf(previous)).Except(FrontendNamesOf(next));
-        settings.RemovedCaches = settings.RemovedCaches.Union(CachesOf(previous)).Except(CachesOf(next));
-        services.DataPlane.BeginRevision();
         foreach (var vip in previous.Vips.ExceptBy(next.Vips.Select(vip => vip.Name), vip => vip.Name))
         {
             services.Redundancy.Close(vip.Name, Cause);
@@ -58,31 +54,5 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
         return new ServerMessages.ServersReplaced(next, changed);
     }
 
-    /// <summary>
-    /// Switches the traffic to the current revision, and closes the listeners that it does not have. Runs after its frontends have opened,
-    /// so that a port that passes from one frontend to another is never closed. Also empties the caches of removed backends.
-    /// </summary>
-    /// <returns>A task that completes when the worker has switched.</returns>
-    public Task CompleteAsync()
-    {
-        foreach (var frontend in settings.RemovedFrontends)
-        {
-            log.Info("Frontend {0} stops accepting: {1}", frontend, Cause);
-            _ = services.DataPlane.CloseFrontendAsync(frontend);
-        }
-
-        settings.RemovedFrontends = [];
-        var committed = services.DataPlane.CommitRevisionAsync();
-        foreach (var backend in settings.RemovedCaches)
-            _ = services.DataPlane.PurgeCacheAsync(new CachePurge { Backend = backend });
-        settings.RemovedCaches = [];
-        return committed;
-    }
-
     private string Cause => $"it was removed in configuration revision {settings.Current.Revision}";
-
-    private static IEnumerable<string> FrontendNamesOf(ServiceSettings revision) => revision.Frontends.Select(frontend => frontend.Name);
-
-    private static IEnumerable<string> CachesOf(ServiceSettings revision) =>
-        revision.Backends.Where(backend => backend.Http.Cache is not null).Select(backend => backend.Name);
 }

@@ -9,11 +9,6 @@ namespace HaActors.Actors.Messages;
 /// <summary>Messages between the traffic supervisor, the listeners, the connection handlers and the guardian of one node.</summary>
 public static class TrafficMessages
 {
-    /// <summary>
-    /// Reports whether a listener could open its frontend. The failure is null on success, and otherwise one sentence with the reason.
-    /// </summary>
-    public sealed record ListenerResult(string Frontend, string? Failure) : INodeMessage;
-
     /// <summary>Reports that a frontend cannot be opened, or that it has opened after an earlier failure.</summary>
     public sealed record FrontendWarning(string Frontend, string Text) : INodeMessage;
 

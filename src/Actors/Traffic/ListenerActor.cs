@@ -12,7 +12,7 @@ using HaActors.Net.Traffic;
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// Keeps one frontend open. Created by the traffic supervisor, one per frontend. Reports once whether the frontend could be opened, and
+/// Keeps one frontend open. Created by the traffic supervisor, one per frontend. Closes it for a drain, and
 /// retries while it should be open. The frontend stays open when the actor stops, because the data plane outlives the actor system.
 /// </summary>
 internal sealed class ListenerActor : ReceiveActor, IWithTimers
@@ -23,59 +23,52 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ReplyQueue _replies = new(Context.Self);
-    private readonly FrontendSettings _frontend;
+    private readonly string _name;
     private readonly IDataPlane _dataPlane;
     private readonly NodeProblems _problems;
     private bool _drained;
     private bool _stopped;
     private string? _reportedFailure;
+    private string? _loggedEndpoints;
 
     /// <param name="drained">True if the frontend should not listen for now.</param>
-    public ListenerActor(FrontendSettings frontend, IDataPlane dataPlane, NodeProblems problems, bool drained)
+    public ListenerActor(string frontend, IDataPlane dataPlane, NodeProblems problems, bool drained)
     {
-        (_frontend, _dataPlane, _problems, _drained) = (frontend, dataPlane, problems, drained);
+        (_name, _dataPlane, _problems, _drained) = (frontend, dataPlane, problems, drained);
 
         Receive<TrafficMessages.StopAccepting>(_ => Stop());
-        Receive<OverrideTable>(overrides => SetDrained(overrides.StateOf("", _frontend.Name) != AdminState.Ready));
+        Receive<OverrideTable>(overrides => SetDrained(overrides.StateOf("", _name) != AdminState.Ready));
         Receive<ReplyQueue.Arrived>(_ => _replies.Run());
         Receive<TryAgain>(_ => Open());
+        Receive<Applied>(applied => OnResult(applied.Failure));
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(FrontendSettings frontend, IDataPlane dataPlane, NodeProblems problems, bool drained) =>
+    public static Props Props(string frontend, IDataPlane dataPlane, NodeProblems problems, bool drained) =>
         Akka.Actor.Props.Create(() => new ListenerActor(frontend, dataPlane, problems, drained));
 
-    protected override void PreStart()
-    {
-        if (_drained)
-            _replies.Add(_dataPlane.CloseFrontendAsync(_frontend.Name), () => Report(null));
-        else
-            Open(Report);
+    private void Open() => _replies.Add(ReplyQueue.GetRejectionAsync(_dataPlane.OpenFrontendAsync(_name)), OnResult);
 
-        void Report(string? failure) => Context.Parent.Tell(new TrafficMessages.ListenerResult(_frontend.Name, failure));
+    private void OnResult(string? failure)
+    {
+        if (_drained || _stopped)
+            return;
+        if (failure is not null)
+            OnRejected(failure);
+        else if (_dataPlane.Configuration?.Frontends.FirstOrDefault(each => each.Name == _name) is { } frontend)
+            OnOpened(frontend);
     }
 
-    /// <param name="report">Gets the error, or null on success.</param>
-    private void Open(Action<string?>? report = null) =>
-        _replies.Add(ReplyQueue.GetRejectionAsync(_dataPlane.OpenFrontendAsync(_frontend)), failure =>
-        {
-            if (failure is null)
-                OnOpened();
-            else if (!_drained && !_stopped)
-                OnRejected(failure);
-            report?.Invoke(failure);
-        });
-
-    private void OnOpened()
+    private void OnOpened(FrontendSettings frontend)
     {
-        _log.Info(
-            "Frontend {0} listens on {1} for {2}",
-            _frontend.Name,
-            string.Join(' ', _frontend.Endpoints),
-            _frontend.Backend.Length == 0 ? "its rules" : $"backend {_frontend.Backend}");
+        var target = frontend.Backend.Length == 0 ? "its rules" : $"backend {frontend.Backend}";
+        var endpoints = $"{string.Join(' ', frontend.Endpoints)} for {target}";
+        if (endpoints != _loggedEndpoints)
+            _log.Info("Frontend {0} listens on {1}", _name, _loggedEndpoints = endpoints);
+        Timers.Cancel(nameof(TryAgain));
         ReportFailure(null);
-        _problems.Clear(ServiceProblems.Listen, _frontend.Name);
+        _problems.Clear(ServiceProblems.Listen, _name);
     }
 
     private void OnRejected(string failure)
@@ -83,7 +76,7 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
         ReportFailure(failure);
         // Each retry raises the problem again. Once the frontend is drained or removed, the retries stop and the problem expires.
         _problems.Raise(
-            ServiceProblems.Listen, _frontend.Name, $"frontend {_frontend.Name} cannot listen: {failure}", lifetime: RetryInterval * 5);
+            ServiceProblems.Listen, _name, $"frontend {_name} cannot listen: {failure}", lifetime: RetryInterval * 5);
         Timers.StartSingleTimer(nameof(TryAgain), TryAgain.Instance, RetryInterval);
     }
 
@@ -94,10 +87,10 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
 
         _reportedFailure = failure;
         if (failure is not null)
-            _log.Error("Frontend {0} cannot listen: {1}", _frontend.Name, failure);
+            _log.Error("Frontend {0} cannot listen: {1}", _name, failure);
 
         Context.Parent.Tell(
-            new TrafficMessages.FrontendWarning(_frontend.Name, failure is null ? "is listening again" : $"cannot listen: {failure}"));
+            new TrafficMessages.FrontendWarning(_name, failure is null ? "is listening again" : $"cannot listen: {failure}"));
     }
 
     private void SetDrained(bool drained)
@@ -121,10 +114,13 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
     private void Close(string cause)
     {
         Timers.Cancel(nameof(TryAgain));
-        _reportedFailure = null;
+        _reportedFailure = _loggedEndpoints = null;
         _replies.Add(
-            _dataPlane.CloseFrontendAsync(_frontend.Name), () => _log.Info("Frontend {0} stopped accepting: {1}", _frontend.Name, cause));
+            _dataPlane.CloseFrontendAsync(_name), () => _log.Info("Frontend {0} stopped accepting: {1}", _name, cause));
     }
+
+    /// <summary>A configuration in which the frontend should listen has become active.</summary>
+    internal sealed record Applied(string? Failure) : INodeMessage;
 
     private sealed class TryAgain : INodeMessage
     {

@@ -15,8 +15,9 @@ using HaActors.Net.Traffic.Stats;
 namespace HaActors.Actors.Traffic;
 
 /// <summary>
-/// Owns the backends, their connection handlers and the listeners, and distributes the data plane's counters to all of them. One per
-/// node, created by the guardian.
+/// Owns the backends, their connection handlers and the listeners, and distributes the data plane's counters to all of them. After
+/// a reload it replaces the actors of the changed backends, awaits their first checks, and applies the whole configuration. One per node,
+/// created by the guardian.
 /// </summary>
 internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 {
@@ -26,23 +27,28 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     // Unchanged counters are sent only on every tenth poll. The repeat lets a restarted actor catch up.
     private const int PollsPerResend = 10;
 
+    private const string RejectedProblem = "backend-outdated";
+
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ReplyQueue _replies = new(Context.Self);
     private readonly IActorRef _self = Context.Self;
     private readonly TrafficServices _services;
     private readonly NodeTimings _timings;
-    private readonly Dictionary<string, IActorRef> _backends = [];
-    private readonly Dictionary<string, IActorRef> _handlers = [];
-    private readonly Dictionary<string, IActorRef> _listeners = [];
-    private readonly BackendChildren _children = new(Context);
-    private readonly PendingListeners _pending = new();
-    private readonly Dictionary<string, string?> _results = [];
-    private readonly HashSet<string> _failedFrontends = [];        // frontends whose current listeners have failed at least once
+    private readonly ConfigurationSender _sender;
+    private readonly TrafficChildren _children = new(Context);
+    private readonly AwaitedBackends _awaited = new();
     private readonly HashSet<string> _withPrimary = [];            // backends that agree on a database primary with the peers
     private readonly ResourceWarnings _resourceWarnings;
     private readonly Http2Warnings _http2Warnings;
     private readonly Dictionary<string, ImmutableArray<ServerCounters>> _read = [];
     private ServiceSettings _settings;
+    private OverrideTable _overrides;
+    private ClusterSnapshot? _snapshot;
+    private string? _rejection;
+    private bool _isSent;       // the data plane has been given the current settings
+    private bool _isClosed;
     private DrainProgress? _drain;
     private Task _refresh = Task.CompletedTask;
     private int _readings;
@@ -51,22 +57,22 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     public TrafficSupervisor(ServiceSettings settings, TrafficServices services, NodeTimings timings)
     {
         (_settings, _services, _timings) = (settings, services, timings);
+        _overrides = services.Overrides.Last;
+        _sender = new ConfigurationSender(services.DataPlane);
         _resourceWarnings = new ResourceWarnings(services.Time);
         _http2Warnings = new Http2Warnings(services.Time);
         var sessions = new SessionCommands(services.DataPlane, _log);
 
         // A check result may arrive for a backend that a reload has just removed.
-        Receive<HealthMessages.ServerChecked>(result => _backends.GetValueOrDefault(result.Backend)?.Tell(result));
+        Receive<HealthMessages.ServerChecked>(result => _children.Backends.GetValueOrDefault(result.Backend)?.Tell(result));
         Receive<OverrideTable>(SetOverrides);
         Receive<HealthMessages.AgentStateChanged>(OnAgentStateChanged);
         Receive<HealthMessages.BackendChanged>(OnBackendChanged);
         Receive<HealthMessages.TrafficErrors>(errors => Context.Parent.Tell(errors));
         Receive<HealthMessages.ServerReturned>(returned => Context.Parent.Tell(returned));
-        Receive<FirstCheckTimedOut>(_ => OnFirstCheckTimedOut());
-        Receive<BackendActor.PoolSet>(set => _pending.Release(set.Backend).ForEach(StartListener));
+        Receive<FirstCheckTimedOut>(_ => StopAwaitingChecks());
         Receive<TrafficMessages.BackendTraffic>(traffic => Context.Parent.Tell(traffic));
-        Receive<TrafficMessages.ListenerResult>(OnListenerResult);
-        Receive<TrafficMessages.FrontendWarning>(OnListenerWarning);
+        Receive<TrafficMessages.FrontendWarning>(warning => Context.Parent.Tell(warning));
         Receive<EventMessages.WarningRaised>(warned => Context.Parent.Tell(warned));
         Receive<TrafficMessages.StopAccepting>(StopAccepting);
         Receive<TrafficMessages.DrainSessions>(Drain);
@@ -79,10 +85,10 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<AdminMessages.GetSessions>(query => sessions.ListAsync(query).PipeTo(Sender, Self));
         Receive<AdminMessages.KillSessions>(command => sessions.KillAsync(command).PipeTo(Sender, Self));
         Receive<AdminMessages.ResetPeaks>(_ => sessions.ResetPeaksAsync().PipeTo(Sender, Self));
-        Receive<ReloadMessages.StopBackends>(OnStopBackends);
-        Receive<ReloadMessages.BackendsReplaced>(OnBackendsReplaced);
+        Receive<SettingsChanged>(OnSettingsChanged);
+        Receive<ApplyAgain>(_ => Apply());
         Receive<ServerMessages.ServersReplaced>(OnServersReplaced);
-        Receive<Terminated>(_children.OnTerminated);
+        Receive<Terminated>(OnTerminated);
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -94,80 +100,93 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
     protected override void PreStart()
     {
-        // The client lists must be applied before any client can connect.
-        _services.DataPlane.Guard.ApplyLists(_settings.Clients);
-        _services.DataPlane.Limits.RetainFrontends(_settings.Frontends.Select(frontend => frontend.Name));
-        StartChildren(_settings.Backends, areAllPortsOpen: _services.IsUpgraded && _settings.Revision == 1);
+        if (_services is { IsUpgraded: false, DataPlane.Configuration: null } && !_settings.Frontends.IsEmpty)
+            Context.Parent.Tell(TrafficMessages.ListenersPending.Instance);
+        StartBackends();
+        Timers.StartPeriodicTimer(nameof(ReadCounters), ReadCounters.Instance, TimeSpan.Zero, _timings.CountersInterval);
         _services.DataPlane.CountersPushed += NotifyOfCounters;
     }
 
     protected override void PostStop() => _services.DataPlane.CountersPushed -= NotifyOfCounters;
 
-    /// <summary>Starts the actors of these backends, and the listeners that are missing.</summary>
-    private void StartChildren(IEnumerable<BackendSettings> backends, bool areAllPortsOpen = false)
+    private void OnSettingsChanged(SettingsChanged change)
     {
-        var known = _services.DataPlane.KnownBackends.ToHashSet();
-        _pending.AwaitsLookups = areAllPortsOpen || known.Count > 0;
-        foreach (var backend in backends)
+        _settings = change.Next;
+        _isSent = false;
+        Timers.Cancel(nameof(ApplyAgain));
+        // The programs of notify-first run after every reload.
+        foreach (var name in change.Backends.Names.Union(_settings.Backends.Where(each => each.Notify.First).Select(each => each.Name)))
         {
-            var name = backend.Name;
-            _pending.AddBackend(name);
-            if (BackendRoles.MayHavePrimary(backend))
-                _withPrimary.Add(name);
-            _backends[name] = _children.Start(
-                BackendActor.Props(backend, _settings.Node, _services, isNew: !known.Contains(name)), $"backend-{name}", name);
-            _handlers[name] =
-                _children.Start(ConnectionHandlerActor.Props(backend, _services.DataPlane, _services.Time), $"connections-{name}", name);
+            _children.Stop(_children.Backends, name);
+            _awaited.Remove(name);
+            _withPrimary.Remove(name);
+            _read.Remove(name);
         }
 
-        var open = _services.DataPlane.KnownFrontends.ToHashSet();
-        var ports = _services.DataPlane.Guard.Ports.Union(_services.DataPlane.Guard.ForwardedPorts);
-        if (!areAllPortsOpen && open.Count == 0 && !_settings.Frontends.IsEmpty)
-            Context.Parent.Tell(TrafficMessages.ListenersPending.Instance);
-        foreach (var frontend in _settings.Frontends.Where(frontend => !_listeners.ContainsKey(frontend.Name)))
+        foreach (var backend in change.Backends.Changed)
+            _children.Handlers.GetValueOrDefault(backend.Name)?.Tell(new ServerMessages.UpdateServers(backend));
+        foreach (var backend in change.Backends.Removed)
+            _children.Stop(_children.Handlers, backend.Name);
+        foreach (var frontend in change.Frontends.Removed)
         {
-            _results.Remove(frontend.Name);
-            _failedFrontends.Remove(frontend.Name);
-            var isPortOpen = areAllPortsOpen || open.Contains(frontend.Name) || frontend.Binds.Any(bind => ports.Contains(bind.Port));
-            if (!_pending.TryHold(frontend, isPortOpen))
-                StartListener(frontend);
+            _log.Info("Frontend {0} stops accepting: a reload has removed it", frontend.Name);
+            _children.Stop(_children.Listeners, frontend.Name);
         }
 
-        NotifyIfListenersReady();
-        _readings = 0;
-        var timeout = areAllPortsOpen ? _timings.FirstCheckTimeoutAfterUpgrade : _timings.FirstCheckTimeout;
+        StartBackends();
+    }
+
+    private void OnTerminated(Terminated ended)
+    {
+        _children.OnTerminated(ended);
+        StartBackends();
+    }
+
+    /// <summary>Starts the missing actors of the backends, once their predecessors have stopped.</summary>
+    private void StartBackends()
+    {
+        if (_children.IsStopping)
+            return;
+        var isUpgrading = _services is { IsUpgraded: true, DataPlane.Configuration: null };
+        var needs = (from frontend in _settings.Frontends
+                     let need = isUpgrading ? BackendProgress.Checked : NeedOf(frontend)
+                     from backend in frontend.ServedBackends()
+                     where !_isClosed
+                     select (backend, need)).ToLookup(each => each.backend, each => each.need);
+        foreach (var backend in _settings.Backends.Where(backend => !_children.Backends.ContainsKey(backend.Name)))
+        {
+            _awaited.Add(backend.Name, needs[backend.Name].Append(BackendProgress.HasPool).Max());
+            StartBackend(backend, _settings.Revision);
+        }
+
+        var timeout = isUpgrading ? _timings.FirstCheckTimeoutAfterUpgrade : _timings.FirstCheckTimeout;
         Timers.StartSingleTimer(nameof(FirstCheckTimedOut), FirstCheckTimedOut.Instance, timeout);
-        Timers.StartPeriodicTimer(nameof(ReadCounters), ReadCounters.Instance, TimeSpan.Zero, _timings.CountersInterval);
+        ApplyIfReady();
     }
 
-    private void OnStopBackends(ReloadMessages.StopBackends command)
+    // An open port can wait for the first checks. A new one waits only for addresses, which a starting process has done already.
+    private BackendProgress NeedOf(FrontendSettings frontend)
     {
-        foreach (var backend in command.Backends)
-        {
-            _backends.Remove(backend);
-            _withPrimary.Remove(backend);
-            _handlers.Remove(backend);
-            _read.Remove(backend);
-            _pending.RemoveBackend(backend);
-        }
-
-        // The revision is committed when the listeners have opened again, and they wait for the pools of their backends.
-        // Restarts failed listeners too, so that the reload's reply lists everything that could not be applied.
-        var ending = new List<IActorRef>();
-        foreach (var frontend in _settings.Frontends.Where(each =>
-            command.Backends.Overlaps(each.ServedBackends()) || _failedFrontends.Contains(each.Name)))
-        {
-            if (_listeners.Remove(frontend.Name, out var listener))
-                ending.Add(listener);
-        }
-
-        _children.Stop(command.Backends, ending);
+        if (_services.DataPlane.Configuration is not { } active)
+            return BackendProgress.HasPool;
+        var ports = frontend.Binds.Select(bind => bind.Port).ToHashSet();
+        var isOpen = active.Frontends.Any(open => open.Name == frontend.Name || open.Binds.Any(bind => ports.Contains(bind.Port)));
+        return isOpen ? BackendProgress.Checked : BackendProgress.Resolved;
     }
 
-    private void OnBackendsReplaced(ReloadMessages.BackendsReplaced replaced)
+    private void StartBackend(BackendSettings backend, int revision)
     {
-        _settings = replaced.Next;
-        StartChildren(replaced.BackendsToStart);
+        var name = backend.Name;
+        var props = BackendActor.Props(
+            backend, _settings.Node, _services, pool => _sender.ReplacePoolAsync(pool with { Revision = revision }));
+        _children.Backends[name] = _children.Start(props, $"backend-{name}");
+        if (BackendRoles.MayHavePrimary(backend) && _withPrimary.Add(name) && _snapshot is not null)
+            _children.Backends[name].Tell(_snapshot);
+        if (!_children.Handlers.ContainsKey(name))
+        {
+            _children.Handlers[name] =
+                _children.Start(ConnectionHandlerActor.Props(backend, _services.DataPlane, _services.Time), $"connections-{name}");
+        }
     }
 
     private void OnServersReplaced(ServerMessages.ServersReplaced replaced)
@@ -175,39 +194,75 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         _settings = replaced.Next;
         foreach (var backend in replaced.Changed)
         {
-            _backends[backend.Name].Tell(new ServerMessages.UpdateServers(backend));
-            _handlers[backend.Name].Tell(new ServerMessages.UpdateServers(backend));
+            _children.Backends.GetValueOrDefault(backend.Name)?.Tell(new ServerMessages.UpdateServers(backend));
+            _children.Handlers.GetValueOrDefault(backend.Name)?.Tell(new ServerMessages.UpdateServers(backend));
             _read.Remove(backend.Name);
         }
     }
 
-    private void StartListener(FrontendSettings frontend) => _listeners[frontend.Name] = _children.Start(
-        ListenerActor.Props(
-            frontend, _services.DataPlane, _services.Problems, _services.Overrides.Last.StateOf("", frontend.Name) != AdminState.Ready),
-        $"listener-{frontend.Name}",
-        frontend.Backend);
-
     private void OnBackendChanged(HealthMessages.BackendChanged changed)
     {
+        if (_children.WasStopped(Sender))
+            return;
         Context.Parent.Tell(changed);
-        _pending.Release(changed).ForEach(StartListener);
+        _awaited.OnReport(changed);
+        ApplyIfReady();
     }
 
-    private void OnFirstCheckTimedOut()
+    private void StopAwaitingChecks()
     {
-        var awaited = _pending.StopAwaitingChecks(out var released);
-        foreach (var backend in awaited)
+        _awaited.AwaitOnlyPools();
+        ApplyIfReady();
+    }
+
+    private void ApplyIfReady()
+    {
+        if (!_isSent && _awaited.IsEmpty && !_children.IsStopping)
+            Apply();
+    }
+
+    private void Apply()
+    {
+        _isSent = true;
+        var revision = _settings.Revision;
+        var names = _settings.Frontends.Select(frontend => frontend.Name).ToList();
+        var closed = names.Where(name => _isClosed || _overrides.StateOf("", name) != AdminState.Ready).ToImmutableHashSet();
+        foreach (var name in names.Where(name => !_isClosed && !_children.Listeners.ContainsKey(name)))
         {
-            if (_backends.TryGetValue(backend, out var actor))
-                actor.Tell(BackendActor.SetPoolNow.Instance);
-            else
-                released.AddRange(_pending.Release(backend));
+            var props = ListenerActor.Props(name, _services.DataPlane, _services.Problems, closed.Contains(name));
+            _children.Listeners[name] = _children.Start(props, $"listener-{name}");
         }
 
-        released.ForEach(StartListener);
+        _replies.Add(_sender.ApplyAsync(_settings, closed), result =>
+        {
+            if (revision == _settings.Revision)
+                OnApplied(result, names.Except(closed));
+        });
     }
 
-    private void StartWaitingListeners() => _pending.ReleaseAll().ForEach(StartListener);
+    private void OnApplied(ApplyResult result, IEnumerable<string> listening)
+    {
+        ImmutableArray<string> failures = [.. result.Failures.Values.Order(StringComparer.Ordinal)];
+        if (result.Rejection is null)
+        {
+            _services.Problems.Clear(RejectedProblem, "");
+            foreach (var name in listening)
+                _children.Listeners[name].Tell(new ListenerActor.Applied(result.Failures.GetValueOrDefault(name)));
+        }
+        else
+        {
+            var text = $"the proxy has not accepted the configuration: {result.Rejection}";
+            if (result.Rejection != _rejection)
+                _log.Error("This node: {0}", text);
+            _services.Problems.Raise(RejectedProblem, "", text);
+            Timers.StartSingleTimer(nameof(ApplyAgain), new ApplyAgain(), RetryDelay);
+            failures = [text];
+        }
+
+        _rejection = result.Rejection;
+        RequestCounters();
+        Context.Parent.Tell(new TrafficMessages.ListenersReady(failures) { Revision = _settings.Revision });
+    }
 
     /// <summary>Forwards an agent's state to its backend and to the backends whose servers track that server.</summary>
     private void OnAgentStateChanged(HealthMessages.AgentStateChanged message)
@@ -216,43 +271,24 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         foreach (var backend in _settings.Backends.Where(each =>
             each.Name == message.Backend || each.Servers.Any(tracker => tracker.Health.Track.Contains(server))))
         {
-            _backends.GetValueOrDefault(backend.Name)?.Tell(message);
+            _children.Backends.GetValueOrDefault(backend.Name)?.Tell(message);
         }
     }
 
     private void SetOverrides(OverrideTable overrides)
     {
-        foreach (var child in _backends.Values.Concat(_listeners.Values))
+        _overrides = overrides;
+        foreach (var child in _children.Backends.Values.Concat(_children.Listeners.Values))
             child.Tell(overrides);
-    }
-
-    private void OnListenerWarning(TrafficMessages.FrontendWarning message)
-    {
-        _failedFrontends.Add(message.Frontend);
-        Context.Parent.Tell(message);
-    }
-
-    private void OnListenerResult(TrafficMessages.ListenerResult result)
-    {
-        _results[result.Frontend] = result.Failure;
-        NotifyIfListenersReady();
-    }
-
-    private void NotifyIfListenersReady()
-    {
-        if (_results.Count == _settings.Frontends.Length)
-        {
-            Context.Parent.Tell(
-                new TrafficMessages.ListenersReady([.. _results.Values.OfType<string>()]) { Revision = _settings.Revision });
-        }
     }
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
+        _snapshot = snapshot;
         var self = _settings.Node.Name;
         SetStopping(snapshot.Drains.Contains(self) || (snapshot.IsStopping(self) && !snapshot.IsPaused(self)));
         foreach (var backend in _withPrimary)
-            _backends[backend].Tell(snapshot);
+            _children.Backends[backend].Tell(snapshot);
     }
 
     private void SetStopping(bool isStopping)
@@ -264,13 +300,13 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
     private void StopAccepting(TrafficMessages.StopAccepting stop)
     {
-        StartWaitingListeners();
-        foreach (var listener in _listeners.Values)
+        _isClosed = true;
+        StopAwaitingChecks();
+        foreach (var listener in _children.Listeners.Values)
             listener.Tell(stop);
     }
 
-    // Adds zero counters for frontends that have been drained since the process started. They were never opened, so the data plane has no
-    // counters for them.
+    // The kernel has no counters for a frontend that has been drained since the process started.
     private DataPlaneCounters WithUnopenedFrontends(DataPlaneCounters counters) => counters with
     {
         Frontends = counters.Frontends.AddRange(
@@ -333,7 +369,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Context.Parent.Tell(new TrafficMessages.AllCountersRead(WithUnopenedFrontends(counters)));
         UpdateDrain(drain => drain with { Clients = counters.Frontends.Sum(frontend => frontend.Sessions) });
         var isForAll = _drain is not null || _readings++ % PollsPerResend == 0;
-        foreach (var (backend, handler) in _handlers)
+        foreach (var (backend, handler) in _children.Handlers)
         {
             var servers = backends.GetValueOrDefault(backend)?.Servers ?? [];
             if (!isForAll && _read.TryGetValue(backend, out var before) && servers == before)
@@ -357,8 +393,8 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
     private void Drain(TrafficMessages.DrainSessions drain)
     {
-        _drain = new DrainProgress(Sender, _handlers.Count);
-        foreach (var handler in _handlers.Values)
+        _drain = new DrainProgress(Sender, _children.Handlers.Count);
+        foreach (var handler in _children.Handlers.Values)
             handler.Tell(drain);
 
         Timers.StartPeriodicTimer(nameof(ReadCounters), ReadCounters.Instance, TimeSpan.Zero, DrainReadInterval);
@@ -374,6 +410,8 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             _drain = null;
         }
     }
+
+    private sealed record ApplyAgain : INodeMessage;
 
     private sealed class CountersPushed : INodeMessage, IDeadLetterSuppression
     {

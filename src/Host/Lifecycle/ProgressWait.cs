@@ -5,7 +5,7 @@ namespace HaActors.Host.Lifecycle;
 /// node that has stopped working on it.
 /// </summary>
 /// <param name="readCpuTime">The CPU time of this process.</param>
-/// <param name="readOpenSteps">Odd while the worker opens a frontend, which has its own timeout.</param>
+/// <param name="readOpenSteps">Odd while the worker compiles a configuration, which has its own timeout.</param>
 internal sealed class ProgressWait(Func<TimeSpan> readCpuTime, Func<long> readOpenSteps, TimeProvider time)
 {
     // An idle node uses less than this share of a processor.

@@ -1,6 +1,6 @@
 using HaActors.Net.Model;
 using HaActors.Net.Native.Quic;
-using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Listening;
 
 namespace HaActors.Host.Preflight;
 

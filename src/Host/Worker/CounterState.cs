@@ -5,7 +5,7 @@ using HaActors.Proxy.Protocol;
 namespace HaActors.Host.Worker;
 
 /// <summary>The sum of all workers' counters. The control thread updates it, and any thread may read it without waiting.</summary>
-internal sealed class CounterState(ControlThread control, WorkerSet workers, FrontendState frontends)
+internal sealed class CounterState(ControlThread control, WorkerSet workers, ListenerState listeners, ConfigurationState configuration)
 {
     private const int MaxFaults = 256;
 
@@ -61,8 +61,8 @@ internal sealed class CounterState(ControlThread control, WorkerSet workers, Fro
 
     private void Sum()
     {
-        var sum = workers.SumCounters();
-        HashSet<string> open = [.. frontends.Open, .. workers.InheritedFrontends];
+        var sum = workers.SumCounters(configuration.Exists ? configuration.Active : null);
+        HashSet<string> open = [.. listeners.Binds.All.Select(bind => bind.Frontend), .. workers.InheritedFrontends];
         _sum = sum with { Frontends = [.. sum.Frontends.Select(each => each with { IsOpen = open.Contains(each.Frontend) })] };
     }
 }

@@ -22,7 +22,7 @@ internal sealed class GrantTable(TimeProvider time)
     /// <param name="item">The path of a socket, or a folder.</param>
     public bool Allows(object item) => _items.TryGetValue(item, out var revoked) && !HasExpired(revoked);
 
-    /// <summary>Replaces the grants of an owner, such as a backend.</summary>
+    /// <summary>Replaces the grants of an owner, such as the active configuration.</summary>
     public void Set(string owner, BrokerGrants grants)
     {
         if (_byOwner.GetValueOrDefault(owner, BrokerGrants.None).Items.SequenceEqual(grants.Items))

@@ -74,7 +74,11 @@ public sealed record BrokerGrants(ImmutableArray<string> Sockets, ImmutableArray
 
     internal IEnumerable<object> Items => Sockets.Concat<object>(Folders);
 
-    internal static BrokerGrants Of(ServerPool pool) => new(
-        [.. pool.Members.Concat(pool.Servers).Concat(pool.BoundOnly).Where(each => each.IsUnixSocket).Select(each => each.Host).Distinct()],
-        pool.Http.Folder is { } folder ? [folder] : []);
+    internal static BrokerGrants Of(IEnumerable<ServerPool> pools)
+    {
+        var servers = pools.SelectMany(pool => pool.Members.Concat(pool.Servers).Concat(pool.BoundOnly));
+        return new(
+            [.. servers.Where(server => server.IsUnixSocket).Select(server => server.Host).Distinct()],
+            [.. pools.Select(pool => pool.Http.Folder).OfType<StaticFolder>().Distinct()]);
+    }
 }

@@ -11,7 +11,7 @@ namespace HaActors.Host.Worker;
 /// </summary>
 internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
 {
-    // Owns the grants of the previous program. No backend has this name.
+    // Owns the grants of the previous program.
     private const string PreviousProgram = "";
 
     private readonly ControlThread _control;
@@ -41,12 +41,12 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
             EndedCounters = inherited?.EndedCounters,
         };
         OldLoad = new OldWorkerLoad(control, Workers);
-        Frontends = new FrontendState(_options.Loops, inherited?.Listeners ?? [], logger);
-        Quic = new QuicEndpointSet(control, Workers, Frontends, _options, logger);
-        Counters = new CounterState(control, Workers, Frontends);
-        Pools = new PoolState(_broker.Grants);
+        Listeners = new ListenerState(_options.Loops, inherited?.Listeners ?? [], logger);
+        Configuration = new ConfigurationState(Listeners, _broker.Grants);
+        Quic = new QuicEndpointSet(control, Workers, Configuration, _options, logger);
+        Counters = new CounterState(control, Workers, Listeners, Configuration);
         Log = new LogState(_broker);
-        Shared = new SharedState(control, () => Workers.Current, Pools);
+        Shared = new SharedState(control, () => Workers.Current, Configuration);
         foreach (var descriptor in inherited?.Descriptors ?? [])
             FileDescriptor.SetCloseOnExec(descriptor);
         if (inherited?.Standby is { } previous)
@@ -69,13 +69,13 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
 
     public StandbyBroker Standby { get; }
 
-    public FrontendState Frontends { get; }
+    public ListenerState Listeners { get; }
 
     public QuicEndpointSet Quic { get; }
 
     public CounterState Counters { get; }
 
-    public PoolState Pools { get; }
+    public ConfigurationState Configuration { get; }
 
     public LogState Log { get; }
 
@@ -123,7 +123,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
 
     public void RetireInherited()
     {
-        Frontends.CloseInherited();
+        Listeners.CloseInherited();
         RetireOld();
         _broker.Grants.Set(PreviousProgram, BrokerGrants.None);
     }
@@ -142,7 +142,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
             Workers.WaitUntilIdle();
             _broker.Pause();
             handoff.SetResult(new ProxyHandoff(
-                _options.Loops, [.. Workers.All.Select(worker => worker.Hold())], Frontends.Hold(), _broker.Queue, _broker.Grants.All)
+                _options.Loops, [.. Workers.All.Select(worker => worker.Hold())], Listeners.Hold(), _broker.Queue, _broker.Grants.All)
             {
                 EndedCounters = Workers.EndedCounters,
                 Standby = Standby.Hold(),
@@ -164,7 +164,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         IsDisposed = true;
         DismissSuccessor();
         OldLoad.Dispose();
-        Frontends.Dispose();
+        Listeners.Dispose();
         Workers.Dispose();
         Quic.Dispose();
         Standby.Dispose();
@@ -190,19 +190,12 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         Shared.Replay(worker);
         Log.Replay(worker);
         worker.Send(new WorkerRequest.SetStopping(IsStopping));
-        Pools.Replay(worker);
-        if (Pools.HasStickTables)
-            Workers.CopyStickEntries(worker, backend: null);
+        Configuration.Replay(worker);
+        if (Configuration.HasStickTables)
+            Workers.CopyStickEntries(worker);
         OldLoad.SendTo(worker);
         // Last, because the worker then accepts clients.
-        Frontends.Replay(worker);
-        if (Frontends.IsRevisionOpen)
-        {
-            worker.Send(new WorkerRequest.BeginRevision());
-            Pools.ReplayRevision(worker);
-            Frontends.ReplayRevision(worker);
-        }
-
+        Listeners.Replay(worker);
         // Unlike the commands, this call fails if the worker has ended meanwhile.
         Counters.Subscribe(worker);
         LogStarted(_logger, worker.Id, _sandbox);
@@ -240,7 +233,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     {
         try
         {
-            StartWorker(Started.IsCompleted ? Pools.NeedsTransparentSockets : _options.NeedsTransparentSockets);
+            StartWorker(Started.IsCompleted ? Configuration.NeedsTransparentSockets : _options.NeedsTransparentSockets);
             Report(null);
             return null;
         }

@@ -1,7 +1,7 @@
 using System.Net;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
-using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Listening;
 using HaActors.Proxy.Protocol;
 
 namespace HaActors.Host.Worker;

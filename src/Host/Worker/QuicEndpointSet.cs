@@ -4,7 +4,7 @@ using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Quic;
-using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Listening;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Worker;
@@ -20,7 +20,7 @@ internal sealed partial class QuicEndpointSet : IDisposable
     private readonly Dictionary<IPEndPoint, QuicEndpoint> _endpoints = [];
     private readonly ControlThread _control;
     private readonly WorkerSet _workers;
-    private readonly FrontendState _frontends;
+    private readonly ConfigurationState _configuration;
     private readonly WorkerOptions _options;
     private readonly ILogger _logger;
     private Dictionary<string, string> _failures = [];
@@ -28,11 +28,12 @@ internal sealed partial class QuicEndpointSet : IDisposable
     private Timer? _timer;
     private bool _isDisposed;
 
-    public QuicEndpointSet(ControlThread control, WorkerSet workers, FrontendState frontends, WorkerOptions options, ILogger logger)
+    public QuicEndpointSet(
+        ControlThread control, WorkerSet workers, ConfigurationState configuration, WorkerOptions options, ILogger logger)
     {
         _control = control;
         _workers = workers;
-        _frontends = frontends;
+        _configuration = configuration;
         _options = options;
         _logger = logger;
         Connections = new WorkerQuicConnections(control, () => _endpoints.Values.SelectMany(endpoint => endpoint.Readers).Distinct());
@@ -61,7 +62,7 @@ internal sealed partial class QuicEndpointSet : IDisposable
     {
         // A new socket on one address would take the packets of a wildcard's open connections, so the wildcard serves that bind too.
         var bound = _endpoints.Where(each => each.Value.IsBound).Select(each => each.Key);
-        var wanted = _frontends.QuicBinds.GroupBy(bind => bind.Endpoint.FindReceiver(bound) ?? bind.Endpoint)
+        var wanted = _configuration.QuicBinds.GroupBy(bind => bind.Endpoint.FindReceiver(bound) ?? bind.Endpoint)
             .ToDictionary(binds => binds.Key, binds => binds.First().Frontend);
         if (_isDisposed || (wanted.Count == 0 && _endpoints.Count == 0))
             return;
@@ -76,8 +77,8 @@ internal sealed partial class QuicEndpointSet : IDisposable
                 failures.TryAdd(frontend, $"frontend {frontend} serves no HTTP/3 on UDP {ListenSockets.FormatEndpoint(address)}: {reason}");
         }
 
-        // An open revision, or a worker of the previous program, may still accept on the other endpoints.
-        var isSettled = !_frontends.IsRevisionOpen && _workers.Old.All(worker => worker.IsRetired);
+        // A worker of the previous program may still accept on the other endpoints.
+        var isSettled = _workers.Old.All(worker => worker.IsRetired);
         _unused = isSettled ? [.. _endpoints.Keys.Except(wanted.Keys)] : [];
         Report(failures);
     }

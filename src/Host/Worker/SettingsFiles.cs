@@ -3,12 +3,13 @@ using HaActors.Net.Files;
 using HaActors.Net.Folders;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
+using HaActors.Net.Traffic;
 using HaActors.Proxy.Rules;
 
 namespace HaActors.Host.Worker;
 
 /// <summary>
-/// Reads the files that settings name instead of containing them: CAs, revocation lists and maps. Each method throws a
+/// Reads the files that settings name instead of containing them: CAs, revocation lists and maps. Throws a
 /// <see cref="ListenException"/> if a file cannot be read, or not in time.
 /// </summary>
 internal static class SettingsFiles
@@ -19,7 +20,23 @@ internal static class SettingsFiles
     // The files whose last read is overdue and has not returned. They fail at once, so that retries delay nothing.
     private static readonly ConcurrentDictionary<string, bool> Hung = [];
 
-    public static FileSnapshot Read(FrontendSettings frontend) => Record($"ha.frontends.{frontend.Name}", () =>
+    public static FileSnapshot Read(ProxyConfiguration configuration)
+    {
+        // Each file is read once, so all settings get the same content.
+        Dictionary<string, byte[]> loaded = [];
+        return FileSnapshot.Record(
+            ReadParts, (file, read) => loaded.GetValueOrDefault(file) ?? (loaded[file] = LoadOnDiskThread(file, read)));
+
+        void ReadParts()
+        {
+            foreach (var frontend in configuration.Frontends)
+                Read(frontend);
+            foreach (var pool in configuration.Pools.Values)
+                Read(pool);
+        }
+    }
+
+    private static void Read(FrontendSettings frontend) => ReadFor($"ha.frontends.{frontend.Name}", () =>
     {
         if (frontend.Tls is { } tls)
         {
@@ -32,20 +49,18 @@ internal static class SettingsFiles
             ReadMaps(condition);
     });
 
-    public static FileSnapshot ReadTrust(ServerPool pool) => Record($"ha.backends.{pool.Name}", () =>
+    private static void Read(ServerPool pool) => ReadFor($"ha.backends.{pool.Name}", () =>
     {
         if (pool.Tls is { Verify: true } tls)
             ReadAll(tls.CaFile, tls.CrlFile);
+        ReadMaps([.. pool.Http.Rules, .. pool.Http.ResponseRules]);
     });
 
-    public static FileSnapshot ReadMaps(ServerPool pool) =>
-        Record($"ha.backends.{pool.Name}", () => ReadMaps([.. pool.Http.Rules, .. pool.Http.ResponseRules]));
-
-    private static FileSnapshot Record(string key, Action read)
+    private static void ReadFor(string key, Action read)
     {
         try
         {
-            return FileSnapshot.Record(read, LoadOnDiskThread);
+            read();
         }
         catch (InputFileException error)
         {

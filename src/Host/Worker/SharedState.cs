@@ -13,15 +13,14 @@ namespace HaActors.Host.Worker;
 internal sealed class SharedState
 {
     private readonly ConcurrentDictionary<IPNetwork, long> _changedBans = [];
-    private readonly PoolState _pools;
+    private readonly ConfigurationState _configuration;
     private CertificateReplacements _accepted = new([], []);
     private int _isBanUpdateQueued;
 
     /// <param name="current">Returns the worker, on the control thread.</param>
-    public SharedState(ControlThread control, Func<WorkerProcess?> current, PoolState pools)
+    public SharedState(ControlThread control, Func<WorkerProcess?> current, ConfigurationState configuration)
     {
-        _pools = pools;
-        Guard.ListsChanged += () => control.Post(() => SendLists(current()));
+        _configuration = configuration;
         TicketKeys.Changed += () => control.Post(() => SendTicketKeys(current()));
         Certificates.ChallengesChanged += () => control.Post(() => SendChallenges(current()));
         // The certificate service is not an actor, and must learn whether the worker rejects a certificate.
@@ -43,14 +42,11 @@ internal sealed class SharedState
 
     public void Replay(WorkerProcess worker)
     {
-        SendLists(worker);
         worker.Send(new SetBans([.. Guard.Bans.All().Select(ban => new NetworkBan(ban.Network, ban.EndUnixMs))]));
         SendTicketKeys(worker);
         worker.Apply(new SetCertificates(_accepted, FileSnapshot.Empty));
         SendChallenges(worker);
     }
-
-    private void SendLists(WorkerProcess? worker) => worker?.Send(new SetClientLists(Guard.Lists));
 
     private void SendTicketKeys(WorkerProcess? worker) => worker?.Send(new SetTicketKeys([.. TicketKeys.All.Select(key => key.Export())]));
 
@@ -58,7 +54,7 @@ internal sealed class SharedState
     private void SendCertificates(WorkerProcess? worker)
     {
         var certificates = Certificates.Export();
-        worker?.Apply(new SetCertificates(certificates, _pools.RenewalFiles));
+        worker?.Apply(new SetCertificates(certificates, _configuration.RenewalFiles));
         _accepted = certificates;
     }
 

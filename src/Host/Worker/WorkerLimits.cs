@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
@@ -17,12 +16,13 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
 
     private static readonly TimeSpan RefusalsTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<string, ImmutableArray<LimitSettings>> _settings = [];
+    private volatile Dictionary<string, ImmutableArray<LimitSettings>> _settings = [];
     private ImmutableArray<LimitRefusals> _refusals = [];
 
     public bool HasLimits => _settings.Any(frontend => !frontend.Value.IsEmpty);
 
-    public void SetSettings(FrontendSettings frontend) => _settings[frontend.Name] = frontend.Limits;
+    public void SetSettings(IEnumerable<FrontendSettings> frontends) =>
+        _settings = frontends.ToDictionary(frontend => frontend.Name, frontend => frontend.Limits);
 
     public async Task<ImmutableArray<LimitHit>> TakeHitsAsync(int max) =>
     [
@@ -73,14 +73,6 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
                select new LimitInfo(frontend.Key, limit, refusals[new LimitName(frontend.Key, limit.Name)].FirstOrDefault()),
         ];
     }
-
-    public void RetainFrontends(IEnumerable<string> frontends) => control.Post(() =>
-    {
-        ImmutableArray<string> names = [.. frontends];
-        foreach (var gone in _settings.Keys.Except(names))
-            _settings.TryRemove(gone, out _);
-        current()?.Send(new WorkerRequest.RetainLimits(names));
-    });
 
     // A hit can ban its network on all nodes, so it must not be wider than the limit's key allows.
     private static bool IsOneClient(IPNetwork? network, LimitKey key) => network is not { } client

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Certificates;
@@ -29,8 +28,6 @@ public sealed class WorkerProxy : IDataPlane
     private readonly Lock _logLock = new();
     private readonly ProxyLifecycle _proxy;
     private readonly WorkerLimits _limits;
-    private readonly ConcurrentDictionary<string, bool> _frontends = [];
-    private readonly ConcurrentDictionary<string, bool> _backends = [];
     private long _openSteps;
 
     /// <summary>Begins to start the first worker. Requests are queued meanwhile.</summary>
@@ -78,9 +75,7 @@ public sealed class WorkerProxy : IDataPlane
 
     public DataPlaneCounters Counters => _proxy.Counters.Latest;
 
-    public IEnumerable<string> KnownFrontends => _frontends.Keys.Union(Counters.Frontends.Select(each => each.Frontend));
-
-    public IEnumerable<string> KnownBackends => _backends.Keys.Union(Counters.Backends.Select(each => each.Backend));
+    public ProxyConfiguration? Configuration => _proxy.Configuration.Exists ? _proxy.Configuration.Active : null;
 
     public Task Silence => _control.Silence;
 
@@ -101,20 +96,18 @@ public sealed class WorkerProxy : IDataPlane
     /// <summary>The number of old workers that still have connections.</summary>
     public int RetiredWorkers => _control.Run(() => _proxy.Workers.Old.Count);
 
-    /// <summary>Increases when a frontend begins and ends to open, so it is odd meanwhile. Does not wait for the worker.</summary>
+    /// <summary>Increases before and after a configuration is applied, so it is odd meanwhile. Does not wait for the worker.</summary>
     public long OpenSteps => Volatile.Read(ref _openSteps);
 
     private WorkerProcess? Current => _proxy.Workers.Current;
 
-    public Task OpenFrontendAsync(FrontendSettings frontend) => ChangeFrontendsAsync(frontends =>
+    public Task<ImmutableDictionary<string, string>> ApplyAsync(ProxyConfiguration configuration) => _control.RunAsync(() =>
     {
         ObjectDisposedException.ThrowIf(_proxy.IsDisposed, this);
         Interlocked.Increment(ref _openSteps);
         try
         {
-            frontends.OpenFrontend(frontend, Current);
-            _limits.SetSettings(frontend);
-            _frontends[frontend.Name] = true;
+            return Apply(configuration);
         }
         finally
         {
@@ -122,33 +115,24 @@ public sealed class WorkerProxy : IDataPlane
         }
     });
 
-    public Task CloseFrontendAsync(string frontend) => ChangeFrontendsAsync(frontends => frontends.CloseFrontend(frontend, Current));
-
-    public void BeginRevision() => _control.Post(() =>
+    public Task OpenFrontendAsync(string frontend) => _control.RunAsync(() =>
     {
-        _proxy.Frontends.BeginRevision();
-        _proxy.Pools.BeginRevision();
-        Current?.Send(new WorkerRequest.BeginRevision());
+        ObjectDisposedException.ThrowIf(_proxy.IsDisposed, this);
+        _proxy.Configuration.Open(frontend, Current);
+        OnListenersChanged();
     });
 
-    public Task CommitRevisionAsync() => ChangeFrontendsAsync(frontends =>
+    public Task CloseFrontendAsync(string frontend) => _control.RunAsync(() =>
     {
-        frontends.CommitRevision();
-        _proxy.Pools.CommitRevision();
-        Current?.Send(new WorkerRequest.CommitRevision());
+        _proxy.Configuration.Close(frontend, Current);
+        OnListenersChanged();
     });
 
     public Task ReplacePoolAsync(ServerPool pool) => _control.RunAsync(() =>
     {
-        if (pool.Balancing.SourceClient && Current is { HasTransparentSockets: false })
-            ReplaceWorkerFor(pool);
-        var previous = _proxy.Pools.Find(pool.Name);
-        _proxy.Pools.Replace(pool, Current);
-        _backends[pool.Name] = true;
-        if (KeepAliveChange.Between(previous?.Unresponsive ?? [], pool) is { } change)
-            _proxy.Workers.SendToOld(change);
-        if (previous is null && pool.Balancing.Stick is not null && Current is not null)
-            _proxy.Workers.CopyStickEntries(Current, pool.Name);
+        var previous = _proxy.Configuration.Active;
+        _proxy.Configuration.SetServers(pool, Current);
+        UpdateOldWorkers(previous, pool.Name);
     });
 
     public void SetStopping(bool isStopping) => _control.Post(() =>
@@ -196,7 +180,7 @@ public sealed class WorkerProxy : IDataPlane
     }
 
     public async Task<ImmutableArray<StickEntry>> TakeStickChangesAsync(int max) =>
-        _proxy.Pools.HasStickTables ? await CallAsync([], new WorkerRequest.TakeStickChanges(max)) : [];
+        _proxy.Configuration.HasStickTables ? await CallAsync([], new WorkerRequest.TakeStickChanges(max)) : [];
 
     public Task<StickPage> ReadStickEntriesAsync(string? backend, StickCursor from, int max) =>
         CallAsync(new StickPage([], null), new WorkerRequest.ReadStickEntries(backend, from, max));
@@ -265,12 +249,35 @@ public sealed class WorkerProxy : IDataPlane
 
     private Task<T[]> AskAllAsync<T>(Func<WorkerProcess, T> job) => _control.RunAsync(() => _proxy.Workers.AskAllAsync(job)).Unwrap();
 
-    private Task ChangeFrontendsAsync(Action<FrontendState> change) => _control.RunAsync(() =>
+    private ImmutableDictionary<string, string> Apply(ProxyConfiguration next)
     {
-        change(_proxy.Frontends);
-        Guard.Ports = _proxy.Frontends.Ports;
+        if (Current is { HasTransparentSockets: false } && next.Pools.Values.FirstOrDefault(one => one.Balancing.SourceClient) is { } pool)
+            ReplaceWorkerFor(pool);
+        var previous = _proxy.Configuration.Active;
+        var failures = _proxy.Configuration.Apply(next, Current);
+        _limits.SetSettings(next.Frontends);
+        if (!new SettingsComparer().AreEqual(Guard.Lists, next.Clients))
+            Guard.ApplyLists(next.Clients);
+        foreach (var backend in next.Pools.Keys)
+            UpdateOldWorkers(previous, backend);
+        OnListenersChanged();
+        return failures;
+    }
+
+    private void OnListenersChanged()
+    {
+        Guard.Ports = _proxy.Listeners.Binds.Ports;
         _proxy.Quic.Update();
-    });
+    }
+
+    private void UpdateOldWorkers(ProxyConfiguration previous, string backend)
+    {
+        if (_proxy.Configuration.Active.Pools.TryGetValue(backend, out var pool)
+            && KeepAliveChange.Between(previous.Pools.GetValueOrDefault(backend)?.Unresponsive ?? [], pool) is { } change)
+        {
+            _proxy.Workers.SendToOld(change);
+        }
+    }
 
     // A worker cannot regain a capability.
     private void ReplaceWorkerFor(ServerPool pool)

@@ -108,7 +108,7 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
             LogRetired(logger, worker.Id);
             if (Current is not { } current)
                 continue;
-            CopyStickEntries(worker, current, backend: null);
+            CopyStickEntries(worker, current);
             CopyCounts(worker, current);
         }
 
@@ -116,11 +116,10 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
     }
 
     /// <summary>Copies the stick tables of the workers that accept clients. The receiver needs them before it accepts any.</summary>
-    /// <param name="backend">Null for all backends.</param>
-    public void CopyStickEntries(WorkerProcess to, string? backend)
+    public void CopyStickEntries(WorkerProcess to)
     {
         foreach (var worker in All.Where(worker => worker != to && !worker.IsRetired))
-            CopyStickEntries(worker, to, backend);
+            CopyStickEntries(worker, to);
     }
 
     /// <summary>Lets the old workers end the idle sessions of a dead server. Those of release 0.3 cannot.</summary>
@@ -141,10 +140,12 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
     }
 
     /// <summary>Adds up the last counters of all workers since the node started.</summary>
-    public DataPlaneCounters SumCounters()
+    /// <param name="active">Null if it is not known yet.</param>
+    public DataPlaneCounters SumCounters(ProxyConfiguration? active)
     {
+        _ended = _ended is null ? null : CounterSum.WithoutRemoved(_ended, active);
         var all = All.OrderByDescending(worker => (worker == Current, worker.Generation)).Select(worker => worker.Counters).Append(_ended);
-        return all.OfType<DataPlaneCounters>().DefaultIfEmpty(NoCounters).Aggregate(CounterSum.Add);
+        return CounterSum.WithoutRemoved(all.OfType<DataPlaneCounters>().DefaultIfEmpty(NoCounters).Aggregate(CounterSum.Add), active);
     }
 
     public Task ResetPeaksAsync()
@@ -160,12 +161,12 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
         WaitUntilIdle();
     }
 
-    private static void CopyStickEntries(WorkerProcess from, WorkerProcess to, string? backend)
+    private static void CopyStickEntries(WorkerProcess from, WorkerProcess to)
     {
         var cursor = StickCursor.Start;
         for (var pages = 0; cursor is not null && pages < MaxStickPages; pages++)
         {
-            var page = from.CallOr(new StickPage([], null), new WorkerRequest.ReadStickEntries(backend, cursor, StickPageSize));
+            var page = from.CallOr(new StickPage([], null), new WorkerRequest.ReadStickEntries(Backend: null, cursor, StickPageSize));
             to.CallOr([], new WorkerRequest.MergeStickEntries([.. page.Entries]));
             cursor = page.Next;
         }

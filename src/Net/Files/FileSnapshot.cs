@@ -36,9 +36,6 @@ internal sealed record FileSnapshot(Dictionary<string, byte[]> Contents)
         }
     }
 
-    public static FileSnapshot Merge(IEnumerable<FileSnapshot> snapshots) =>
-        new(snapshots.SelectMany(snapshot => snapshot.Contents).DistinctBy(file => file.Key).ToDictionary());
-
     /// <summary>Runs an action that can read only the files of this snapshot.</summary>
     public void Replay(Action read)
     {
@@ -59,8 +56,14 @@ internal sealed record FileSnapshot(Dictionary<string, byte[]> Contents)
         ? null
         : _replaying.Contents.GetValueOrDefault(file) ?? throw new InputFileException(file, "the node has not supplied the file");
 
-    /// <summary>Like <see cref="Find"/>, but also null for a file that was not recorded.</summary>
-    public static byte[]? FindIfRecorded(string file) => _replaying?.Contents.GetValueOrDefault(file);
+    /// <summary>Like <see cref="Find"/>, but also null for a file that was not recorded. Counts as reading the file.</summary>
+    public static byte[]? FindIfRecorded(string file)
+    {
+        var content = _replaying?.Contents.GetValueOrDefault(file);
+        if (content is not null)
+            Add(file, content);
+        return content;
+    }
 
     /// <summary>Reads a file in the way that the current recording requires.</summary>
     public static byte[] Load(string file, Func<byte[]> read) => _load is null ? read() : _load(file, read);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Model;
@@ -15,8 +14,12 @@ namespace HaActors.Net.Forwarding;
 /// <param name="proxy">Disposed together with this object, as is the kernel forwarder.</param>
 public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel) : IDataPlane
 {
-    private readonly ConcurrentDictionary<string, bool> _hasServers = [];
-    private readonly ConcurrentDictionary<string, bool> _isForwarded = [];
+    // Keeps the requests to the proxy and the kernel in the order of the changes. Nothing waits while holding it.
+    private readonly Lock _order = new();
+
+    // The frontends that the kernel forwards. Locked while rules are loaded, which may take seconds.
+    private readonly Dictionary<string, FrontendSettings> _forwarded = [];
+    private volatile ProxyConfiguration _wanted = ProxyConfiguration.Empty;
 
     public event Action? CountersPushed
     {
@@ -32,34 +35,57 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
 
     public DataPlaneCounters Counters => Sum(proxy.Counters, kernel.Read());
 
-    public IEnumerable<string> KnownFrontends => proxy.KnownFrontends.Union(kernel.Read().Frontends.Select(each => each.Frontend));
-
-    public IEnumerable<string> KnownBackends => proxy.KnownBackends;
+    public ProxyConfiguration? Configuration => proxy.Configuration is null ? null : _wanted;
 
     public Task Silence => proxy.Silence;
 
-    // Opens the frontend in its new data plane before closing it in the old one, so no client is refused.
-    public async Task OpenFrontendAsync(FrontendSettings frontend)
+    // A frontend whose mode changes opens in its new data plane before it closes in the old one, so no client is refused.
+    public async Task<ImmutableDictionary<string, string>> ApplyAsync(ProxyConfiguration configuration)
     {
-        _isForwarded[frontend.Name] = frontend.Kernel is not null;
-        if (frontend.Kernel is not null)
+        lock (_order)
         {
-            kernel.Open(frontend);
-            Guard.ForwardedPorts = kernel.Ports;
-            await proxy.CloseFrontendAsync(frontend.Name);
-            return;
+            foreach (var pool in configuration.Pools.Values.Where(pool => pool != _wanted.Pools.GetValueOrDefault(pool.Name)))
+                kernel.ReplacePool(pool);
+            _wanted = configuration;
         }
 
-        await proxy.OpenFrontendAsync(frontend);
-        // A reload may have changed the mode again meanwhile.
-        if (!_isForwarded[frontend.Name])
-            CloseForwarded(frontend.Name);
+        var unforwarded = await Task.Run(() => OpenForwarded(only: null));
+        Task<ImmutableDictionary<string, string>> applying;
+        lock (_order)
+            applying = proxy.ApplyAsync(_wanted with { Frontends = _wanted.Frontends.RemoveAll(frontend => frontend.Kernel is not null) });
+        var failures = (await applying).SetItems(unforwarded.Select(each => KeyValuePair.Create(each.Key, each.Value.Message)));
+        CloseForwarded(frontend => !failures.ContainsKey(frontend));
+        lock (_order)
+            kernel.RetainPools(_wanted.Pools.Keys);
+        return failures;
+    }
+
+    public async Task OpenFrontendAsync(string frontend)
+    {
+        Task opening;
+        lock (_order)
+        {
+            _wanted = _wanted.WithOpen(frontend);
+            opening = proxy.OpenFrontendAsync(frontend);
+        }
+
+        if (OpenForwarded(frontend).TryGetValue(frontend, out var failure))
+            throw failure;
+        await opening;
+        CloseForwarded(frontend.Equals);
     }
 
     public Task CloseFrontendAsync(string frontend)
     {
-        CloseForwarded(frontend);
-        return proxy.CloseFrontendAsync(frontend);
+        Task closing;
+        lock (_order)
+        {
+            _wanted = _wanted.WithClosed(frontend);
+            closing = proxy.CloseFrontendAsync(frontend);
+        }
+
+        CloseForwarded(frontend.Equals);
+        return closing;
     }
 
     public Task<ImmutableArray<FailureCount>> TakeFailuresAsync() => proxy.TakeFailuresAsync();
@@ -68,29 +94,20 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
 
     public Task<ImmutableArray<RouteStep>> TraceRouteAsync(RouteQuery query) => proxy.TraceRouteAsync(query);
 
-    public void BeginRevision() => proxy.BeginRevision();
-
-    public Task CommitRevisionAsync() => proxy.CommitRevisionAsync();
-
     // The kernel does not wait for the worker, which may be stopped.
-    public async Task ReplacePoolAsync(ServerPool pool)
+    public Task ReplacePoolAsync(ServerPool pool)
     {
-        var hadServers = HasServers(pool.Name);
-        _hasServers[pool.Name] = !pool.Servers.IsEmpty;
-        kernel.ReplacePool(pool);
-        try
+        lock (_order)
         {
-            await proxy.ReplacePoolAsync(pool);
-        }
-        catch (ListenException)
-        {
-            _hasServers.TryUpdate(pool.Name, hadServers, comparisonValue: true);
-            throw;
+            _wanted = _wanted.WithServers(pool);
+            if (_wanted.Pools.TryGetValue(pool.Name, out var active))
+                kernel.ReplacePool(active);
+            return proxy.ReplacePoolAsync(pool);
         }
     }
 
     /// <summary>Whether the last pool of a backend had a server for new connections.</summary>
-    public bool HasServers(string backend) => _hasServers.GetValueOrDefault(backend);
+    public bool HasServers(string backend) => Configuration?.Pools.GetValueOrDefault(backend) is { Servers.IsEmpty: false };
 
     public async Task<int> KillSessionsAsync(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed)
     {
@@ -128,10 +145,47 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
         proxy.Dispose();
     }
 
-    private void CloseForwarded(string frontend)
+    private IEnumerable<FrontendSettings> ListForwarded() => _wanted.Listening().Where(frontend => frontend.Kernel is not null);
+
+    /// <summary>Gives the kernel the frontends that are new or have changed. Returns the failures.</summary>
+    private Dictionary<string, ListenException> OpenForwarded(string? only)
     {
-        kernel.Close(frontend);
-        Guard.ForwardedPorts = kernel.Ports;
+        Dictionary<string, ListenException> failures = [];
+        lock (_forwarded)
+        {
+            foreach (var frontend in ListForwarded().Where(frontend => only is null || only == frontend.Name))
+            {
+                try
+                {
+                    if (!new SettingsComparer().AreEqual(_forwarded.GetValueOrDefault(frontend.Name), frontend))
+                        kernel.Open(frontend);
+                    _forwarded[frontend.Name] = frontend;
+                }
+                catch (ListenException error)
+                {
+                    failures[frontend.Name] = error;
+                }
+            }
+
+            Guard.ForwardedPorts = kernel.Ports;
+        }
+
+        return failures;
+    }
+
+    /// <summary>Closes the matching frontends that the kernel should no longer forward.</summary>
+    private void CloseForwarded(Func<string, bool> matches)
+    {
+        lock (_forwarded)
+        {
+            foreach (var frontend in _forwarded.Keys.Except(ListForwarded().Select(each => each.Name)).Where(matches).ToList())
+            {
+                kernel.Close(frontend);
+                _forwarded.Remove(frontend);
+            }
+
+            Guard.ForwardedPorts = kernel.Ports;
+        }
     }
 
     private static DataPlaneCounters Sum(DataPlaneCounters read, ForwardingSnapshot forwarded)

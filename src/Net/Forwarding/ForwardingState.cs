@@ -73,6 +73,13 @@ internal sealed class ForwardingState
         return true;
     }
 
+    /// <summary>Forgets the other backends, unless a closed frontend may still have connections to them.</summary>
+    public void RetainPools(IEnumerable<string> backends)
+    {
+        foreach (var removed in _pools.Keys.Except(backends).Except(_frontends.Values.Select(frontend => frontend.Backend)).ToList())
+            _pools.Remove(removed);
+    }
+
     /// <summary>
     /// True if a client's next packet reaches the same server without conntrack state: the server is chosen by hash and does not see a
     /// node's address.

@@ -139,6 +139,9 @@ public sealed partial class KernelForwarding : IDisposable
     /// <summary>Replaces a backend's servers for new connections. UDP flows to a removed server move to another one.</summary>
     public void ReplacePool(ServerPool pool) => TryPost(() => _isStale |= _state.SetPool(pool) || _direct.Uses(pool.Name));
 
+    /// <inheritdoc cref="ForwardingState.RetainPools"/>
+    public void RetainPools(IEnumerable<string> backends) => TryPost(() => _state.RetainPools(backends));
+
     /// <summary>
     /// Ends the matching connections; clients notice when they next send. Connections that can be forwarded without conntrack state are not
     /// interrupted.

@@ -31,20 +31,64 @@ public sealed record ServerPool : BackendPolicy
     /// <summary>The names of the servers that are down and whose host may be dead. Their connections get short keepalives.</summary>
     public ImmutableArray<string> Unresponsive { get; init; } = [];
 
+    /// <summary>The names of the servers that are missing only because they await their first lookup or check.</summary>
+    public ImmutableArray<string> Undecided { get; init; } = [];
+
     /// <summary>All servers of the backend, including unusable ones. The data plane may discard the state of any other server.</summary>
     public ImmutableArray<ServerSettings> Members { get; init; } = [];
 
-    /// <summary>True if the <see cref="Members"/> of both pools have the same <see cref="ServerSettings.Membership"/>.</summary>
-    public bool HasSameMembers(ServerPool other) =>
-        Members.Select(server => server.Membership()).SequenceEqual(other.Members.Select(server => server.Membership()));
+    /// <summary>The revision that introduced the backend's settings. Pools of the same revision differ only in their servers.</summary>
+    public int Revision { get; init; }
 
     /// <summary>True if checks select servers by database role. A server that has left the pool may then work in another role.</summary>
     public bool SelectsByRole { get; init; }
 
+    /// <summary>
+    /// Takes the state of the servers that a pool of a later configuration uses alike. The other servers keep their last state, and no
+    /// server is added, because this pool's guards say nothing about it.
+    /// </summary>
+    public ServerPool WithHealthOf(ServerPool later)
+    {
+        var common = Members.IntersectBy(later.Members.Select(server => server.Membership()), server => server.Membership())
+            .ExceptBy(later.Undecided, server => server.Name).ToDictionary(server => server.Name);
+        var others = Others(Servers).ToList();
+        // A backup must not stand in for a server that only the later configuration takes out of service.
+        var chosen = Common(later.Servers).Where(server => !server.Backup || others.Count == 0).ToList();
+        // A backend with one primary must not get two.
+        ImmutableArray<PoolServer> servers = SelectsByRole && chosen.Count > 0 ? [.. chosen] : [.. others, .. chosen];
+        // A usable server stays in service if only a server of the later configuration has displaced it.
+        if (servers.IsEmpty && !later.Servers.IsEmpty)
+            servers = [.. Servers.IntersectBy(later.BoundOnly.Select(server => server.Name), server => server.Name)];
+        var positions = Members.Index().ToDictionary(each => each.Item.Name, each => each.Index);
+        var usable = Others(BoundOnly).Concat(Common(later.Servers)).Concat(Common(later.BoundOnly));
+        return this with
+        {
+            Servers = [.. servers.OrderBy(server => positions.GetValueOrDefault(server.Name))],
+            BoundOnly = [.. usable.ExceptBy(servers.Select(server => server.Name), server => server.Name)],
+            Restarting = [.. Others(Restarting), .. Common(later.Restarting)],
+            AwaitsRestart = AwaitsRestart || later.AwaitsRestart,
+            Unresponsive = [.. Unresponsive.Except(common.Keys), .. later.Unresponsive.Where(common.ContainsKey)],
+        };
+
+        IEnumerable<PoolServer> Others(ImmutableArray<PoolServer> own) => own.Where(server => !common.ContainsKey(server.Name));
+
+        IEnumerable<PoolServer> Common(ImmutableArray<PoolServer> theirs) =>
+            from server in theirs
+            where common.ContainsKey(server.Name)
+            select new PoolServer(common[server.Name], server.Endpoint.Address)
+            {
+                Weight = server.Weight,
+                MaxConnections = server.MaxConnections,
+                Overflow = server.Overflow,
+                IsSpare = server.IsSpare,
+            };
+    }
+
     /// <summary>Compares the server lists by content.</summary>
     public bool Equals(ServerPool? other) =>
         base.Equals(other) && Servers.SequenceEqual(other.Servers) && BoundOnly.SequenceEqual(other.BoundOnly)
-        && Unresponsive.SequenceEqual(other.Unresponsive)
+        && Unresponsive.SequenceEqual(other.Unresponsive) && Revision == other.Revision && Members.SequenceEqual(other.Members)
+        && Undecided.SequenceEqual(other.Undecided)
         && Restarting.SequenceEqual(other.Restarting) && AwaitsRestart == other.AwaitsRestart && SelectsByRole == other.SelectsByRole;
 
     public override int GetHashCode() => HashCode.Combine(Name, Servers.Length);

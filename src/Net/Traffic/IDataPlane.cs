@@ -12,26 +12,22 @@ namespace HaActors.Net.Traffic;
 /// </summary>
 public interface IDataPlane : IDisposable
 {
-    /// <summary>
-    /// Binds and listens on every endpoint of the frontend, on every loop. If the frontend is already open, applies the new settings.
-    /// </summary>
-    /// <exception cref="ListenException">An endpoint cannot be bound. No socket of the frontend is then left open.</exception>
-    Task OpenFrontendAsync(FrontendSettings frontend);
+    /// <summary>The active configuration with its current servers; null before the first.</summary>
+    ProxyConfiguration? Configuration { get; }
+
+    /// <summary>Replaces the whole configuration at once, and frees what the new one does not name.</summary>
+    /// <returns>The reason for each frontend that cannot bind an endpoint. Such a frontend keeps the endpoints that it had.</returns>
+    /// <exception cref="ListenException">A file or a setting cannot be used. The previous configuration stays active.</exception>
+    Task<ImmutableDictionary<string, string>> ApplyAsync(ProxyConfiguration configuration);
+
+    /// <summary>Makes a frontend of the active configuration listen on all of its endpoints.</summary>
+    /// <exception cref="ListenException">An endpoint cannot be bound.</exception>
+    Task OpenFrontendAsync(string frontend);
 
     /// <summary>Stops listening. Open sessions continue until they end or are killed.</summary>
     Task CloseFrontendAsync(string frontend);
 
-    /// <summary>
-    /// Prepares another configuration. Until it is committed, clients get the previous settings of all frontends and backends,
-    /// on the previous endpoints, and a server that fails still leaves its pool. No request sees a mixture of both configurations.
-    /// </summary>
-    void BeginRevision();
-
-    /// <summary>Switches to the frontends and pools that were set meanwhile, and closes the endpoints that no frontend has now.</summary>
-    Task CommitRevisionAsync();
-
-    /// <summary>Replaces the servers that new connections of a backend may use.</summary>
-    /// <exception cref="ListenException">A TLS file for the servers cannot be used. The previous servers remain.</exception>
+    /// <summary>Replaces the usable servers of a backend; see <see cref="ProxyConfiguration.WithServers"/>. Compiles nothing.</summary>
     Task ReplacePoolAsync(ServerPool pool);
 
     /// <summary>Marks the node as draining or stopping. All clients are still served; rule conditions can test the flag.</summary>
@@ -103,12 +99,6 @@ public interface IDataPlane : IDisposable
 
     /// <summary>Completes when <see cref="Counters"/> includes all traffic from before this call.</summary>
     Task RefreshCountersAsync();
-
-    /// <summary>The frontends that have been open, even before an upgrade.</summary>
-    IEnumerable<string> KnownFrontends { get; }
-
-    /// <summary>The backends that have had a pool, even before an upgrade.</summary>
-    IEnumerable<string> KnownBackends { get; }
 
     /// <summary>Is complete while a worker sends no heartbeats. Otherwise it completes when one falls silent.</summary>
     Task Silence { get; }

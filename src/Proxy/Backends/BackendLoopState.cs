@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic;
 using HaActors.Proxy.Broker;
@@ -6,10 +5,9 @@ using HaActors.Proxy.Core;
 
 namespace HaActors.Proxy.Backends;
 
-/// <summary>The backends and server connections of one loop. Used by one thread.</summary>
+/// <summary>The server connections of one loop. Used by one thread.</summary>
 internal sealed class BackendLoopState(EventLoop loop) : IDisposable
 {
-    private readonly ConcurrentDictionary<string, LoopBackend> _backends = [];
     private readonly int _maxIdle = loop.Memory.Budget.IdleConnections;
 
     /// <summary>Connects to Unix sockets for a sandboxed process; null to connect directly.</summary>
@@ -30,22 +28,11 @@ internal sealed class BackendLoopState(EventLoop loop) : IDisposable
     /// </summary>
     public bool CanKeepIdle => IdleConnections < _maxIdle;
 
-    /// <summary>Counts the switches to another configuration.</summary>
-    public int Revision { get; private set; }
+    /// <summary>Returns a backend of the configuration that is being compiled. Sessions use only the references that it returned.</summary>
+    public Func<string, LoopBackend> Get { get; set; } = name => new LoopBackend(loop, name);
 
-    /// <summary>Replaces the pools that a reload has changed.</summary>
-    public void SwitchRevision(PoolPlan[] plans)
-    {
-        Revision++;
-        foreach (var plan in plans)
-            Get(plan.Pool.Name).ReplacePool(plan);
-    }
-
-    /// <summary>
-    /// Returns the named backend and creates it on first use, because a frontend may open before its pool is known. Callable from any
-    /// thread, but the returned object may be used only on the loop's thread.
-    /// </summary>
-    public LoopBackend Get(string name) => _backends.GetOrAdd(name, static (name, loop) => new LoopBackend(loop, name), loop);
+    /// <summary>A backend without a name or servers.</summary>
+    public LoopBackend None { get; } = new(loop, "");
 
     /// <summary>
     /// Starts or stops short keepalives on the connections to a backend's servers. They end the sessions of a dead host, and leave those of
@@ -53,19 +40,16 @@ internal sealed class BackendLoopState(EventLoop loop) : IDisposable
     /// </summary>
     public void WatchUnresponsiveServers(KeepAliveChange change)
     {
-        if (!_backends.TryGetValue(change.Backend, out var backend))
-            return;
-
         var failed = change.Failed.ToHashSet();
         var returned = change.Returned.ToHashSet();
         foreach (var connection in Connections.All)
         {
-            if (connection.Fd < 0 || connection.IsStream || connection.Server.Backend != backend)
+            if (connection.Fd < 0 || connection.IsStream || connection.Server.Backend.Name != change.Backend)
                 continue;
             if (failed.Contains(connection.Server.Name))
                 Sockets.StartShortKeepAlive(connection.Fd);
             else if (returned.Contains(connection.Server.Name))
-                Sockets.StopShortKeepAlive(connection.Fd, backend.Settings.Balancing.TcpKeepAlive);
+                Sockets.StopShortKeepAlive(connection.Fd, connection.Server.Backend.Settings.Balancing.TcpKeepAlive);
         }
     }
 

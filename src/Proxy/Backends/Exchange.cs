@@ -23,7 +23,7 @@ namespace HaActors.Proxy.Backends;
 /// <item>Connecting, Settling or Open, on TryAgain: as for AcquireServer, or Pausing before retrying the same server.</item>
 /// <item>Pausing, on the timer: Connecting.</item>
 /// <item>With server-failover, when no server is left to try: Holding. Holding, on the timer: as for AcquireServer.</item>
-/// <item>Any state, on Release or a successful TryRouteAgain: None.</item>
+/// <item>Any state, on Release: None.</item>
 /// </list>
 /// If the exchange cannot continue, it keeps its state and sets <see cref="Failure"/>.
 /// </remarks>
@@ -300,17 +300,6 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         ReleaseSlot();
     }
 
-    /// <summary>Releases everything if the owner starts over. See <see cref="IExchangeOwner.TryRouteAgain"/>.</summary>
-    public bool TryRouteAgain()
-    {
-        if (!owner.TryRouteAgain())
-            return false;
-        Release();
-        Server = null;
-        Search.Assigned = Search.Connected = -1;
-        return true;
-    }
-
     private EventLoop Loop { get; } = session.Client.Loop;
 
     private ReadOnlySpan<LoopServer> Tried => CollectionsMarshal.AsSpan(_tried);
@@ -333,7 +322,8 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
             return;
         }
 
-        if (!mustWait)
+        // The servers of a replaced configuration say nothing about those of the active one.
+        if (!mustWait && !Backend.IsRetired)
             failover.Policy.Outage.Observe(Loop.Now);
         if (!mustWait && !failover.CanHold)
         {
@@ -376,8 +366,6 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
             HasSlot = true;
         }
 
-        if (TryRouteAgain())
-            return;
         if (server is null)
         {
             if (State == ExchangeState.Queued)

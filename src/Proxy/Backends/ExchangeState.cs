@@ -46,12 +46,6 @@ internal interface IExchangeOwner
     HoldLimit HoldLimit => HoldLimit.None;
 
     /// <summary>
-    /// Returns true if the owner has scheduled a new selection of its backend, because a reload has changed that backend's servers. The
-    /// rules that admitted the request say nothing about the new servers.
-    /// </summary>
-    bool TryRouteAgain() => false;
-
-    /// <summary>
     /// Called when the server connection is ready, so the owner can send its initial data. A call of <see cref="Process"/> follows.
     /// </summary>
     void OnConnected();

@@ -2,7 +2,6 @@ using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
-using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends.Balance;
@@ -15,7 +14,8 @@ using HaActors.Proxy.Tls;
 namespace HaActors.Proxy.Backends;
 
 /// <summary>
-/// A backend's state on one loop: its servers, queues and balancers. Used by sessions of both modes; changed only on the loop's thread.
+/// A backend of one configuration on one loop. Only its usable servers change; a reload that changes anything else creates a successor,
+/// which shares its queues, slots and counters. Used by sessions of both modes; changed only on the loop's thread.
 /// </summary>
 internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
 {
@@ -34,10 +34,7 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
 
     public EventLoop Loop => loop;
 
-    /// <summary>
-    /// The backend's counters, indexed by <see cref="ExchangeCounter"/>. They are replaced when this loop receives the backend's first
-    /// server pool, so earlier counts are lost.
-    /// </summary>
+    /// <summary>The backend's counters, indexed by <see cref="ExchangeCounter"/>.</summary>
     public CounterCell Counters { get; private set; } = new(ExchangeCounter.Count);
 
     /// <summary>The backend's configured settings, such as its balancing algorithm.</summary>
@@ -69,8 +66,11 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     /// <summary>The stick table, or null if there is none.</summary>
     public StickTable? Stick { get; private set; }
 
-    /// <summary>The <see cref="BackendLoopState.Revision"/> in which the configured or discovered servers last changed.</summary>
-    public int MembersRevision { get; private set; }
+    /// <summary>True once a reload has replaced or removed the backend. It then serves only the sessions that began before.</summary>
+    public bool IsRetired { get; private set; }
+
+    /// <summary>True after <see cref="Release"/>. Any thread may read it.</summary>
+    public bool IsReleased { get; private set; }
 
     /// <summary>Sessions in the backend's queue, across all loops.</summary>
     public int Waiting => _queueState?.Count ?? 0;
@@ -80,21 +80,15 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     /// </summary>
     public void ReplacePool(PoolPlan plan)
     {
-        if (_queueState is null)
-        {
-            _queueState = plan.Waiting;
-            _backendQueue = new WaitQueue(_queueState, loop.Index);
-        }
-
-        if (!plan.Pool.HasSameMembers((ServerPool)Settings))
-            OnMembersChanged();
+        if (IsReleased)
+            return;
+        _queueState = plan.Waiting;
+        _backendQueue = _queueState.QueueOf(loop.Index);
         Counters = plan.Cells[loop.Index];
         var former = _pool;
         foreach (var server in former)
             (server.InPool, server.AcceptsNewSessions, server.StickId) = (false, false, -1);
         var pool = plan.Pool;
-        if (KeepAliveChange.Between(((ServerPool)Settings).Unresponsive, pool) is { } change)
-            loop.Backends.WatchUnresponsiveServers(change);
         (Settings, Stick, Http) = (pool, plan.Stick, plan.Http[loop.Index]);
         LoopServer[] first =
             [.. plan.Servers.Where(each => !each.Settings.Overflow && !each.OnlyBound).Select(each => GetOrCreateServer(each, plan.Tls))];
@@ -121,13 +115,29 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         foreach (var removed in former.Where(server => !server.InPool))
         {
             RequeueWaiters(removed);
-            removed.Idle.Clear();
-            removed.Http2Connections.ForEach(streams => streams.Retire());
+            removed.StopReuse();
         }
 
         foreach (var server in plan.Discarded)
             _known.Remove(server);
         DispatchWaiting();
+    }
+
+    public void Retire()
+    {
+        IsRetired = true;
+        foreach (var server in _pool)
+            server.StopReuse();
+    }
+
+    /// <summary>Frees what tunnels and responses in progress do not need. Call it once no other session can reach the backend.</summary>
+    public void Release()
+    {
+        IsReleased = true;
+        Http = null;
+        Stick = null;
+        var route = Settings.Http.Route is { } full ? new RouteSettings(full.Target) : null;
+        Settings = Settings with { Http = Settings.Http with { Rules = [], ResponseRules = [], ErrorFiles = [], Route = route } };
     }
 
     /// <summary>
@@ -279,12 +289,14 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     /// <summary>Releases a server slot, or hands it to a waiter.</summary>
     public void ReleaseSlot(LoopServer server)
     {
+        var latest = IsRetired ? server.Load.Locals[loop.Index] ?? server : server;
+        var servesAny = server.AcceptsNewSessions || latest.AcceptsNewSessions;
         // Do not hand over the slot if maxconn has been lowered and the server is now above it.
-        if (HasWaiters(server) && server.Load.Open <= server.MaxConnections && TryHandOverSlot(server))
+        if (HasWaiters(server, servesAny) && server.Load.Open <= latest.MaxConnections && TryHandOverSlot(server, servesAny))
             return;
         server.Load.Release();
         // Check again: a session may have been queued just before the release, without seeing the free slot.
-        if (HasWaiters(server) && server.TryAcquireSlot() && !TryHandOverSlot(server))
+        if (HasWaiters(server, servesAny) && latest.TryAcquireSlot() && !TryHandOverSlot(server, servesAny))
             server.Load.Release();
     }
 
@@ -293,13 +305,33 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     /// </summary>
     public void GrantSlot(LoopServer server)
     {
-        var own = server.Queue.First;
-        var any = server.AcceptsNewSessions ? _backendQueue!.First : null;
-        var next = own is null ? any : any is null || own.Since <= any.Since ? own : any;
-        if (next is null)
-            ReleaseSlot(server);
-        else
-            GrantSlotTo(server, next);
+        var next = server.Queue.First;
+        for (var any = _backendQueue?.First; any is not null && (next is null || any.Since < next.Since); any = any.Next)
+        {
+            if (any.Backend.FindOwn(server) is not { AcceptsNewSessions: true })
+                continue;
+            next = any;
+            break;
+        }
+
+        if (next?.Backend.FindOwn(server) is { } own)
+        {
+            GrantSlotTo(own, next);
+            return;
+        }
+
+        // The oldest waiter has left, or its configuration lacks the server. Another handover could come back here for ever.
+        server.Load.Release();
+        foreach (var local in server.Load.Locals)
+            local?.Backend.Loop.Post(local.DispatchCallback);
+    }
+
+    /// <summary>Returns this configuration's object for a server of any configuration, or null.</summary>
+    private LoopServer? FindOwn(LoopServer server)
+    {
+        if (server.Backend == this)
+            return server;
+        return _known.TryGetValue(server.Name, out var own) && own.Load == server.Load ? own : null;
     }
 
     private static void GrantSlotTo(LoopServer server, QueueTicket ticket)
@@ -323,17 +355,17 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         return best;
     }
 
-    private bool HasWaiters(LoopServer server) => server.Load.Waiting.Count > 0 || (server.AcceptsNewSessions && _queueState!.Count > 0);
+    private bool HasWaiters(LoopServer server, bool servesAny) => server.Load.Waiting.Count > 0 || (servesAny && _queueState!.Count > 0);
 
     /// <summary>Hands a slot to the loop with the oldest waiter. Returns false if there is no waiter.</summary>
-    private bool TryHandOverSlot(LoopServer server)
+    private bool TryHandOverSlot(LoopServer server, bool servesAny)
     {
         var target = -1;
         var earliest = long.MaxValue;
         for (var i = 0; i < _queueState!.Loops; i++)
         {
             var since = Math.Min(
-                server.Load.Waiting.OldestWaitingSince(i), server.AcceptsNewSessions ? _queueState.OldestWaitingSince(i) : long.MaxValue);
+                server.Load.Waiting.OldestWaitingSince(i), servesAny ? _queueState.OldestWaitingSince(i) : long.MaxValue);
             if (since < earliest && server.Load.Locals[i] is not null)
                 (target, earliest) = (i, since);
         }
@@ -346,37 +378,43 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         return true;
     }
 
-    private void OnMembersChanged()
-    {
-        MembersRevision = loop.Backends.Revision;
-        foreach (var server in _pool)
-            server.Queue.RouteOutdatedAgain();
-        _backendQueue!.RouteOutdatedAgain();
-    }
-
     // Moves the waiters of a removed server to the backend's queue.
     private void RequeueWaiters(LoopServer removed)
     {
-        while (removed.Queue.First is { } ticket)
+        for (var next = removed.Queue.First; next is { } ticket;)
         {
+            next = ticket.Next;
+            if (ticket.Backend != this)
+                continue;
             ticket.Cancel();
             _backendQueue!.Add(ticket);
         }
     }
 
-    /// <summary>Gives the free slots to the sessions that wait on this loop.</summary>
+    /// <summary>Gives the free slots to the sessions that wait on this loop, whichever configuration they belong to.</summary>
     public void DispatchWaiting()
     {
-        foreach (var server in _pool)
+        foreach (var server in _known.Values)
         {
-            while (server.Queue.First is { } ticket && server.TryAcquireSlot())
-                GrantSlotTo(server, ticket);
+            while (server.Queue.First is { } ticket && ticket.Backend.FindOwn(server) is { } own && own.TryAcquireSlot())
+                GrantSlotTo(own, ticket);
         }
 
-        while (_backendQueue?.First is { } ticket
-            && (TryAcquireSlot(ticket.Exchange.Hash, [], null, out _) ?? TryAcquireAnySlot()) is { } server)
+        LoopBackend? full = null;
+        for (var ticket = _backendQueue?.First; ticket is not null;)
         {
-            GrantSlotTo(server, ticket);
+            var backend = ticket.Backend;
+            var hash = ticket.Exchange.Hash;
+            if (backend != full && (backend.TryAcquireSlot(hash, [], null, out _) ?? backend.TryAcquireAnySlot()) is { } free)
+            {
+                GrantSlotTo(free, ticket);
+                // The session may have changed the queue.
+                ticket = _backendQueue?.First;
+                continue;
+            }
+
+            full = backend;
+            ticket = ticket.Next;
         }
     }
 
@@ -399,7 +437,8 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         {
             _known[planned.Settings.Name] = server =
                 new LoopServer(this, planned.Settings.Name, planned.Load, planned.Cells[loop.Index], loop.Index);
-            planned.Load.Locals[loop.Index] = server;
+            if (!IsRetired || planned.Load.Locals[loop.Index] is null)
+                planned.Load.Locals[loop.Index] = server;
         }
 
         server.Apply(planned.Settings, planned.Settings.SkipsTls ? null : tls);

@@ -9,7 +9,7 @@ using HaActors.Proxy.Tls;
 
 namespace HaActors.Proxy.Backends;
 
-/// <summary>A server's state on one loop. The object lives as long as the process. Changed only on the loop's thread.</summary>
+/// <summary>A server of one <see cref="LoopBackend"/>. Changed only on the loop's thread.</summary>
 internal sealed class LoopServer : BalancedServer
 {
     /// <param name="load">Shared with the other loops.</param>
@@ -17,9 +17,10 @@ internal sealed class LoopServer : BalancedServer
     public LoopServer(LoopBackend backend, string name, ServerLoad load, CounterCell counters, int loop)
     {
         (Backend, Name, Load, Counters) = (backend, name, load, counters);
-        Queue = new WaitQueue(load.Waiting, loop);
+        Queue = load.Waiting.QueueOf(loop);
         Idle = new IdleConnectionPool(backend);
         GrantSlotCallback = _ => Backend.GrantSlot(this);
+        DispatchCallback = _ => Backend.DispatchWaiting();
     }
 
     public LoopBackend Backend { get; }
@@ -37,6 +38,9 @@ internal sealed class LoopServer : BalancedServer
 
     /// <summary>The action that a loop posts to hand over a slot on this server. Cached, so a handover allocates nothing.</summary>
     public Action<EventLoop> GrantSlotCallback { get; }
+
+    /// <summary>Like <see cref="GrantSlotCallback"/>, for a slot that has been released.</summary>
+    public Action<EventLoop> DispatchCallback { get; }
 
     /// <summary>The idle HTTP connections to this server.</summary>
     public IdleConnectionPool Idle { get; }
@@ -109,6 +113,13 @@ internal sealed class LoopServer : BalancedServer
         UnixPath = settings.IsUnixSocket ? Encoding.UTF8.GetBytes(settings.Host) : null;
         MaxConnections = settings.MaxConnections == 0 ? ServerLoad.NoLimit : settings.MaxConnections;
         Cookie = Encoding.ASCII.GetBytes(settings.Cookie.Length > 0 ? settings.Cookie : settings.Name);
+    }
+
+    /// <summary>Closes the idle connections, and opens no more streams on the others.</summary>
+    public void StopReuse()
+    {
+        Idle.Clear();
+        Http2Connections.ForEach(streams => streams.Retire());
     }
 
     /// <summary>Opens a stream on an existing HTTP/2 connection. Returns null if none has capacity.</summary>

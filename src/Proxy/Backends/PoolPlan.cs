@@ -17,20 +17,22 @@ namespace HaActors.Proxy.Backends;
 /// <param name="Cells">The backend's counters, by loop.</param>
 /// <param name="Table">The hash table of the primary servers; null for non-hashing algorithms.</param>
 /// <param name="Stick">The stick table, or null.</param>
-/// <param name="Tls">The TLS client configuration; null without TLS.</param>
 /// <param name="OverflowTable">The hash table of the overflow servers.</param>
-/// <param name="Http">The backend's HTTP processing, by loop; null entries if it has none.</param>
 internal sealed record PoolPlan(
     ServerPool Pool,
     SharedQueueState Waiting,
     ImmutableArray<CounterCell> Cells,
     ImmutableArray<PlannedServer> Servers,
     StickTable? Stick,
-    TlsConnector? Tls,
     MaglevTable? Table,
-    MaglevTable? OverflowTable,
-    ImmutableArray<HttpRules?> Http)
+    MaglevTable? OverflowTable)
 {
+    /// <summary>The TLS client configuration; null without TLS.</summary>
+    public TlsConnector? Tls { get; init; }
+
+    /// <summary>The backend's HTTP processing, by loop; null entries if it has none.</summary>
+    public ImmutableArray<HttpRules?> Http { get; init; }
+
     /// <summary>The names of servers that were removed from the backend and whose state the loops must now discard.</summary>
     public ImmutableArray<string> Discarded { get; init; } = [];
 

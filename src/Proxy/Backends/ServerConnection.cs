@@ -67,7 +67,7 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     /// <summary>True if the connection can carry another request. May read from the socket to check.</summary>
     // A readable connection must be probed, because unexpected data or a close would be mistaken for the next response.
     public bool CanReuse =>
-        !IsStream && !HungUp && _server!.InPool && _generation == _server.Generation
+        !IsStream && !HungUp && _server is { InPool: true, Backend.IsRetired: false } && _generation == _server.Generation
         && (_http2?.CanOpenStream ?? (!Readable || ProbeIdle()));
 
     /// <summary>See <see cref="Http2Stream.IsWebSocketDenied"/>.</summary>

@@ -22,7 +22,7 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     public SharedQueueState Waiting { get; } = new(loops);
 
     /// <summary>
-    /// The server's <c>LoopServer</c> on each loop; null if that loop has not created it yet. Each entry is written by its loop's thread.
+    /// The server's latest <c>LoopServer</c> on each loop; null if that loop has none yet. Each entry is written by its loop's thread.
     /// </summary>
     public LoopServer?[] Locals { get; } = new LoopServer?[loops];
 

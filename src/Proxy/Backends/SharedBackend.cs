@@ -5,9 +5,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Core;
-using HaActors.Proxy.Rules;
 using HaActors.Proxy.Stick;
-using HaActors.Proxy.Tls;
 
 namespace HaActors.Proxy.Backends;
 
@@ -30,25 +28,17 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     private readonly RateMeter _requestRate = new();
     private long _plans;
     private (string Server, long Sessions)[] _oldSessions = [];
-    private TlsConnector? _tls;
     private FailoverPolicy? _failover;      // created for the first pool with server-failover
-    private (HttpPoolSettings? Settings, ImmutableArray<HttpRules?> Loops) _http;
     private readonly SharedQueueState _waiting = new(loops.Length);
     private readonly ImmutableArray<CounterCell> _cells = [.. loops.Select(_ => new CounterCell(ExchangeCounter.Count))];
 
-    /// <summary>The backend's latest pool, kept only if the pool uses a TLS client certificate that may be renewed.</summary>
-    public ServerPool? PoolWithCertificate { get; set; }
+    public bool HasSessions => _servers.Values.Any(server => server.Load.Open > 0);
 
     /// <summary>Converts a pool to the form that the event loops use. A server that is added again keeps its counters.</summary>
     /// <param name="stick">The backend's stick table, or null if it has none.</param>
-    /// <exception cref="ListenException">A TLS file cannot be used.</exception>
-    public PoolPlan CreatePlan(ServerPool pool, StickTable? stick)
+    /// <param name="isRetired">True for the pool of a replaced configuration, which does not say which servers are removed.</param>
+    public PoolPlan CreatePlan(ServerPool pool, StickTable? stick, bool isRetired = false)
     {
-        if (pool.Tls != _tls?.Settings)
-            _tls = pool.Tls is null ? null : new TlsConnector(pool.Name, pool.Tls);
-        // Rebuild the HTTP rules only if their settings have changed, because compiling regular expressions is slow.
-        if (!ReferenceEquals(pool.Http, _http.Settings))
-            _http = (pool.Http, [.. loops.Select(loop => HttpRules.Create(pool.Http, loop.Rules))]);
         ImmutableArray<PlannedServer> servers =
         [
             .. pool.Servers.Select(server => PlanServer(server, stick, false)),
@@ -56,7 +46,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
         ];
         ImmutableArray<PlannedServer> restarting = [.. pool.Restarting.Select(server => PlanServer(server, null, true))];
         var failover = pool.Balancing.Failover is null ? null : _failover ??= new FailoverPolicy();
-        var discarded = DiscardRemovedServers(pool);
+        var discarded = isRetired ? [] : DiscardRemovedServers(pool);
         if (!discarded.IsEmpty)
             stick?.RetainServers(_servers.Keys.Concat(pool.Members.Select(server => server.Name)).ToHashSet());
         if (_sortedServers.Length != _servers.Count || !discarded.IsEmpty)
@@ -72,16 +62,19 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
             _cells,
             servers,
             stick,
-            _tls,
             hashes ? CreateHashTable(pool.Servers.Where(server => !server.Overflow)) : null,
-            hashes ? CreateHashTable(pool.Servers.Where(server => server.Overflow)) : null,
-            _http.Loops)
+            hashes ? CreateHashTable(pool.Servers.Where(server => server.Overflow)) : null)
         {
             Discarded = discarded,
             Restarting = restarting,
             Failover = failover,
         };
     }
+
+    /// <summary>Gives the failover policy, which all configurations share, the servers of the active one.</summary>
+    public void SetFailoverServers(PoolPlan plan) => _failover?.SetServers(
+        [.. plan.Servers.Where(server => plan.Failover is not null && !server.OnlyBound).Select(server => server.Load.Record)],
+        Environment.TickCount64);
 
     /// <summary>Replaces the sessions that old workers have on the servers. Returns true if they have changed.</summary>
     public bool SetOldSessions(IEnumerable<(string Server, long Sessions)> sessions)
@@ -138,7 +131,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
         return _cachedCounters = [.. _sortedServers.Select(server => server.ReadCounters())];
     }
 
-    public static MaglevTable CreateHashTable(IEnumerable<PoolServer> servers) =>
+    private static MaglevTable CreateHashTable(IEnumerable<PoolServer> servers) =>
         new([.. servers.Select(server => (server.Name, server.Weight))]);
 
     /// <summary>

@@ -7,10 +7,15 @@ namespace HaActors.Proxy.Backends;
 internal sealed class SharedQueueState
 {
     private readonly long[] _since;
+    private readonly WaitQueue?[] _queues;
     private int _count;
     private int _peak;
 
-    public SharedQueueState(int loops) => Array.Fill(_since = new long[loops], long.MaxValue);
+    public SharedQueueState(int loops)
+    {
+        Array.Fill(_since = new long[loops], long.MaxValue);
+        _queues = new WaitQueue?[loops];
+    }
 
     /// <summary>The number of waiting sessions across all loops.</summary>
     public int Count => Volatile.Read(ref _count);
@@ -22,6 +27,9 @@ internal sealed class SharedQueueState
     public void ResetPeak() => Volatile.Write(ref _peak, Count);
 
     public int Loops => _since.Length;
+
+    /// <summary>A loop's part of the queue, in which the sessions of all configurations wait. Only for that loop's thread.</summary>
+    public WaitQueue QueueOf(int loop) => _queues[loop] ??= new WaitQueue(this, loop);
 
     /// <summary>The arrival time of a loop's oldest waiter, or <see cref="long.MaxValue"/> if it has none.</summary>
     public long OldestWaitingSince(int loop) => Volatile.Read(ref _since[loop]);

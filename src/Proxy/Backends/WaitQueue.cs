@@ -9,6 +9,11 @@ internal sealed class QueueTicket(Exchange exchange)
 
     public Exchange Exchange => exchange;
 
+    /// <summary>The backend of the configuration under which the exchange began.</summary>
+    public LoopBackend Backend => exchange.Backend!;
+
+    public QueueTicket? Next => Node.Next?.Value;
+
     /// <summary>The loop time of arrival, in milliseconds.</summary>
     public long Since { get; set; }
 
@@ -35,17 +40,6 @@ internal sealed class WaitQueue(SharedQueueState shared, int loop)
         var position = shared.Count + 1;
         shared.AddWaiter(loop, First!.Since);
         return position;
-    }
-
-    /// <summary>Offers each waiter <see cref="Exchange.TryRouteAgain"/>, oldest first, so that they return in the same order.</summary>
-    public void RouteOutdatedAgain()
-    {
-        for (var node = _tickets.First; node is not null;)
-        {
-            var exchange = node.Value.Exchange;
-            node = node.Next;
-            exchange.TryRouteAgain();
-        }
     }
 
     public void Remove(QueueTicket ticket)

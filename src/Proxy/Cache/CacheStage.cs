@@ -55,6 +55,9 @@ internal sealed class CacheStage(EventLoop loop, CacheRegistry registry) : Reque
             return Bypass(context, cache, NotStoredReason.Method);
         if (head.Body != BodyKind.None || head.RequestsUpgrade || !Request.TryLoad(context) || Request.NeedsServer)
             return Bypass(context, cache, NotStoredReason.Request);
+        // The cache may by now have responses of servers that the request's own configuration does not name.
+        if (context.Backend is { IsRetired: true })
+            return Bypass(context, cache, NotStoredReason.Request);
         var stored = cache.Find(Request, loop.Memory.HeadBuffer, out var vary);
         if (context.Client.Trace is { } trace)
             return Explain(context, cache, stored, trace);

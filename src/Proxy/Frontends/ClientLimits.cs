@@ -11,6 +11,8 @@ namespace HaActors.Proxy.Frontends;
 /// <summary>Applies a frontend's limits on one loop. Allocates nothing. May be created on any thread.</summary>
 internal sealed class ClientLimits
 {
+    public static readonly ClientLimits None = new(new ClientGuard(), [], isHttp: false, loop: null!);
+
     private readonly Limit[] _limits;
     private readonly Dictionary<string, Limit> _bySite;
     private readonly bool _countsErrors;
@@ -20,13 +22,17 @@ internal sealed class ClientLimits
     {
         Guard = guard;
         _limits = [.. limits.Where(table => !table.Settings.IsOfSite).Select(table => new Limit(table, isHttp, loop))];
+        Tables = [.. _limits.Select(limit => limit.Table)];
         _bySite = limits.Where(table => table.Settings.IsOfSite)
             .ToDictionary(table => table.Settings.Name, table => new Limit(table, isHttp, loop));
         _countsErrors = limits.Any(table => table.Settings.Count == LimitCount.Errors);
         _countsBytes = limits.Any(table => table.Settings.Count == LimitCount.BytesOut);
     }
 
-    public ClientGuard Guard { get; set; }
+    public ClientGuard Guard { get; }
+
+    /// <summary>What a connection must keep for <see cref="OnConnectionClosed"/>.</summary>
+    public LimitTable[] Tables { get; }
 
     /// <summary>True if there are no limits, so requests need no check.</summary>
     public bool IsEmpty => _limits.Length == 0 && _bySite.Count == 0;
@@ -63,12 +69,12 @@ internal sealed class ClientLimits
     }
 
     /// <summary>Removes a closed connection from the counts of open connections.</summary>
-    public void OnConnectionClosed(in SocketName client, uint entered)
+    public static void OnConnectionClosed(LimitTable[] tables, in SocketName client, uint entered)
     {
         for (var i = 0; entered != 0; i++, entered >>= 1)
         {
             if ((entered & 1) != 0)
-                _limits[i].Table.RemoveConnection(LimitSource.FromAddress(client.AddressBytes, _limits[i].Table.Settings.Key));
+                tables[i].RemoveConnection(LimitSource.FromAddress(client.AddressBytes, tables[i].Settings.Key));
         }
     }
 

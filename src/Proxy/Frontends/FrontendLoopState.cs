@@ -39,6 +39,11 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
     /// <summary>The addresses that have moved to another node. Shared by the loops, and never modified.</summary>
     public HashSet<WireAddress> DrainingAddresses { get; set; } = [];
 
+    public RetiredSettings Retired => field ??= new RetiredSettings(loop);
+
+    public IEnumerable<Listener> Listeners => _listeners.Values;
+
+    /// <summary>Includes the objects that are not in use.</summary>
     public IEnumerable<Session> Sessions => Pools.SelectMany(pool => pool.All);
 
     private List<LoopPool<Session>> Pools => field ??= [TcpSessions, HttpSessions, StreamSessions];
@@ -100,8 +105,8 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
     {
         if (!frontend.IsClosed)
             return;
-        foreach (var session in HttpSessions.All)
-            session.CloseWhenIdle(frontend);
+        foreach (var session in HttpSessions.All.Where(each => each.CurrentPhase is not null && each.Frontend.Runtime == frontend.Runtime))
+            session.CloseWhenIdle();
     }
 
     /// <summary>Returns a session ID that is unique within the process.</summary>

@@ -13,15 +13,14 @@ namespace HaActors.Proxy.Frontends;
 /// </summary>
 internal sealed class HttpFrontend : HttpRules
 {
-    private Dictionary<LoopBackend, HttpRules?>? _keptRules;
-
     /// <param name="name">The frontend's name.</param>
-    public HttpFrontend(HttpSettings settings, EventLoop loop, string name)
+    public HttpFrontend(HttpSettings settings, EventLoop loop, string name, HttpFrontend? previous = null)
         : base(settings, loop.Rules, settings.RulesSeeChanges)
     {
         Settings = settings;
+        BareSettings = settings with { Rules = [], ResponseRules = [], ErrorFiles = [], Sites = [], MonitorFail = null };
         RequestIdHeader = Encoding.ASCII.GetBytes(settings.RequestIdHeader);
-        Sites = settings.Sites.IsEmpty ? null : new SiteTable(name, settings.Sites, loop);
+        Sites = settings.Sites.IsEmpty ? null : new SiteTable(name, settings.Sites, loop, previous?.Sites);
         Reserved = ReservedHeaders.CreateIfAny(
             settings, settings.SharedIdentityHeaders.Append(settings.RequestIdHeader).Where(header => header.Length > 0));
         MonitorUri = [.. settings.MonitorUri.Select(character => (byte)character)];
@@ -31,6 +30,9 @@ internal sealed class HttpFrontend : HttpRules
     }
 
     public HttpSettings Settings { get; }
+
+    /// <summary>The settings without those that can be large, for log records and long sessions.</summary>
+    public HttpSettings BareSettings { get; }
 
     /// <summary>Null if the frontend has no sites.</summary>
     public SiteTable? Sites { get; }
@@ -52,14 +54,6 @@ internal sealed class HttpFrontend : HttpRules
     public HeaderCaptures RequestCaptures { get; }
 
     public HeaderCaptures ResponseCaptures { get; }
-
-    /// <summary>Returns the backend's rules of the same revision as this frontend, or null if it has none.</summary>
-    public HttpRules? RulesOf(LoopBackend backend) =>
-        _keptRules is not null && _keptRules.TryGetValue(backend, out var kept) ? kept : backend.Http;
-
-    /// <summary>Remembers the current rules of the backends, for the clients that remain after a reload has removed the frontend.</summary>
-    public void KeepBackendRules(IEnumerable<LoopBackend> backends) =>
-        _keptRules ??= backends.Distinct().ToDictionary(backend => backend, backend => backend.Http);
 
     /// <summary>
     /// Returns the complete error response, preferring the backend's. Empty means that the connection closes without a response.

@@ -25,7 +25,7 @@ internal sealed class LoadShedder(EventLoop loop, List<LoopPool<Session>> sessio
     // An estimate of a stalled session's buffers. It only serves to compare frontends.
     private const int StalledBytes = 32 * 1024;
 
-    private readonly Dictionary<LoopFrontend, long> _weights = [];
+    private readonly Dictionary<FrontendRuntime, long> _weights = [];
     private readonly PriorityQueue<Session, (bool IsLight, SessionWait Wait, long Since, bool IsExact)> _candidates = new();
     private long _heavyWeight;
     private long _nextWeighing;
@@ -115,7 +115,7 @@ internal sealed class LoadShedder(EventLoop loop, List<LoopPool<Session>> sessio
     {
         if (loop.Now >= _nextWeighing)
             Weigh();
-        return _weights.GetValueOrDefault(frontend) > _heavyWeight;
+        return _weights.GetValueOrDefault(frontend.Runtime) > _heavyWeight;
     }
 
     /// <summary>Estimates the memory of each frontend. A frontend is heavy if it holds more than half as much as the heaviest.</summary>
@@ -131,7 +131,7 @@ internal sealed class LoadShedder(EventLoop loop, List<LoopPool<Session>> sessio
             {
                 if (session.CurrentPhase is null)
                     continue;
-                ref var weight = ref CollectionsMarshal.GetValueRefOrAddDefault(_weights, session.Frontend, out _);
+                ref var weight = ref CollectionsMarshal.GetValueRefOrAddDefault(_weights, session.Frontend.Runtime, out _);
                 weight += MemoryCost.Session + (session.Client.IsSecure ? MemoryCost.Tls : 0) + session.BufferedBytes;
                 if (IsStalled(session.Wait))
                     weight += StalledBytes + GetSocketBufferBytes(session);

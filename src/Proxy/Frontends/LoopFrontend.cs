@@ -10,29 +10,52 @@ using HaActors.Proxy.Tls;
 
 namespace HaActors.Proxy.Frontends;
 
-/// <summary>A frontend's state on one loop. Changed only on the loop's thread; any thread may read its counters.</summary>
-/// <param name="name">The frontend's name.</param>
-/// <param name="counters">Indexed by <see cref="FrontendCounter"/>.</param>
-internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell counters)
+/// <summary>
+/// A frontend of one configuration, compiled for one loop. It refers to the backends of that configuration. May be created on any thread,
+/// but is used only on the loop's.
+/// </summary>
+internal sealed class LoopFrontend
 {
-    /// <summary>
-    /// The frontend's current settings. A change applies from the next accepted connection or request. An open session sees the change the
-    /// next time it reads a setting.
-    /// </summary>
-    public FrontendSettings Settings { get; private set; } = null!;
+    public LoopFrontend(FrontendRuntime runtime, FrontendSettings settings, EventLoop loop, TlsTerminator? tls, ClientLimits limits)
+    {
+        Runtime = runtime;
+        Counters = runtime.Counters;
+        Settings = settings;
+        Tls = tls;
+        Limits = limits;
+        Backend = loop.Backends.Get(settings.Backend);
+        Http = settings.Http is null ? null : new HttpFrontend(settings.Http, loop, settings.Name, runtime.Latest?.Http);
+        Rules = ConnectionRules.Create(settings, loop.Rules);
+        ServerNames = settings.ServerNames.IsEmpty
+            ? null
+            : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.Backends.Get(rule.Backend)))]);
+        Format = LogFormat.FromSetting(settings.LogFormat, isHttp: Http is not null);
+        IsTls = tls is not null;
+    }
 
-    public string Name => name;
+    public FrontendRuntime Runtime { get; }
 
-    public LoopBackend Backend { get; private set; } = null!;
+    public FrontendSettings Settings { get; private set; }
 
-    public CounterCell Counters => counters;
+    public string Name => Settings.Name;
 
-    public List<Listener> Listeners { get; } = [];
+    public LoopBackend Backend { get; private set; }
 
-    /// <summary>The binds on which it accepts HTTP/3 now.</summary>
-    public List<QuicBind> QuicBinds { get; } = [];
+    /// <summary>Every backend that a session of this frontend can use, also through the rules of another backend.</summary>
+    public LoopBackend[] Backends { get; set; } = [];
 
-    public PendingConnections Pending { get; } = new(limit);
+    public CounterCell Counters { get; }
+
+    public List<Listener> Listeners => Runtime.Listeners;
+
+    public List<QuicBind> QuicBinds => Runtime.QuicBinds;
+
+    public PendingConnections Pending => Runtime.Pending;
+
+    /// <summary>True once a reload has replaced or removed the frontend.</summary>
+    public bool IsRetired => Runtime.Latest != this;
+
+    public bool IsTls { get; }
 
     /// <summary>True if the frontend no longer accepts connections. Open ones should end soon.</summary>
     public bool IsClosed => Listeners.Count == 0;
@@ -57,49 +80,48 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     public ConnectionRules? Rules { get; private set; }
 
     /// <summary>The per-client limits.</summary>
-    public ClientLimits Limits { get; private set; } = null!;
+    public ClientLimits Limits { get; private set; }
 
     /// <summary>
     /// True if more than half of the frontend's or node's slots are in use. Clients are then not tarpitted, because a tarpitted client
     /// occupies a slot.
     /// </summary>
-    public bool IsHalfFull => limit.Open * 2 > Settings.MaxConnections || limit.IsNodeHalfFull;
+    public bool IsHalfFull => Runtime.Limit.Open * 2 > Settings.MaxConnections || Runtime.Limit.IsNodeHalfFull;
 
     /// <summary>True if the frontend needs the server name from the ClientHello in mode tcp.</summary>
     public bool NeedsServerName => ServerNames is not null || Rules is { NeedsServerName: true };
 
     /// <summary>The format of the frontend's log lines.</summary>
-    public LogFormat Format { get; private set; } = LogFormat.Tcp;
+    public LogFormat Format { get; }
 
     /// <summary>True if the frontend's sessions or, in mode http, its requests are logged.</summary>
     public bool IsLogging => Settings.Log && Backend.Loop.Frontends.HasLog;
 
-    public void Apply(
-        FrontendSettings settings, EventLoop loop, TlsTerminator? tls, HttpFrontend? http, ConnectionRules? rules, ClientLimits limits)
+    /// <summary>Frees what tunnels and responses in progress do not need. Call it once no other session has this frontend.</summary>
+    public void Release()
     {
-        if (http is null)
-            KeepBackendRules();
-        (Settings, Backend, Tls, Http, Rules, Limits) = (settings, loop.Backends.Get(settings.Backend), tls, http, rules, limits);
-        ServerNames = settings.ServerNames.IsEmpty
-            ? null
-            : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.Backends.Get(rule.Backend)))]);
-        Format = LogFormat.FromSetting(settings.LogFormat, isHttp: http is not null);
+        var loop = Backend.Loop;
+        Settings = Settings with { Http = Http?.BareSettings, Tls = null, ConnectionRules = [], ServerNames = [], Limits = [] };
+        Http = Http is null ? null : new HttpFrontend(Http.BareSettings, loop, Name);
+        Backend = loop.Backends.None;
+        Backends = [];
+        Tls = null;
+        Rules = null;
+        ServerNames = null;
+        Limits = ClientLimits.None;
     }
-
-    /// <summary>Call it before other backend rules take effect, if the frontend gets no HTTP settings that belong to them.</summary>
-    public void KeepBackendRules() => Http?.KeepBackendRules(Settings.ServedBackends().Select(Backend.Loop.Backends.Get));
 
     /// <summary>True if a new connection is rejected immediately, rather than with a response to its first request.</summary>
     public bool RejectsConnection(in LimitDecision decision) => decision.Blocks && !(decision.NeedsResponse && Http is not null);
 
     /// <summary>Reserves a slot for a session. Returns false if maxconn is reached.</summary>
-    public bool TryAcquireSlot() => limit.TryAcquire(Settings.MaxConnections);
+    public bool TryAcquireSlot() => Runtime.Limit.TryAcquire(Settings.MaxConnections);
 
     /// <summary>True if the node has no free slot for any frontend.</summary>
-    public bool IsNodeFull => limit.IsNodeFull;
+    public bool IsNodeFull => Runtime.Limit.IsNodeFull;
 
     /// <summary>Releases a slot that no session used.</summary>
-    public void ReleaseSlot() => limit.Release();
+    public void ReleaseSlot() => Runtime.Limit.Release();
 
     /// <summary>Counts and logs the end of a session of mode tcp.</summary>
     public void Log(Session session, SessionOutcome outcome, SessionPhase phase)
@@ -130,7 +152,7 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     /// <summary>Logs a session, or a request with its text.</summary>
     public void Log(ref SessionRecord record, ReadOnlySpan<byte> text, EventLoop loop)
     {
-        (record.OpenOfNode, record.OpenOfFrontend) = ((int)limit.OpenOfAll, (int)limit.Open);
+        (record.OpenOfNode, record.OpenOfFrontend) = ((int)Runtime.Limit.OpenOfAll, (int)Runtime.Limit.Open);
         loop.Frontends.Log(record, text);
     }
 
@@ -139,12 +161,12 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     {
         Client = session.Source,
         Frontend = Name,
-        Backend = (exchange.Backend ?? Backend).Name,
+        Backend = exchange.Backend?.Name ?? Settings.Backend,
         Server = exchange.Server?.Name ?? "",
         ServerSettings = exchange.Server?.Settings,
         Site = exchange.Backend?.Settings.Site,
         Format = Format,
-        IsTls = Tls is not null,
+        IsTls = IsTls,
         Began = session.Accepted,
         Waited = SessionRecord.Elapsed(session.Accepted, exchange.Search.Assigned),
         Connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected),
@@ -163,28 +185,28 @@ internal sealed class LoopFrontend(string name, SessionLimit limit, CounterCell 
     };
 
     public FailureKind DescribeFailure(Exchange exchange, int status, SessionOutcome outcome, bool isDenied) =>
-        new(name, exchange.Backend?.Name ?? "", exchange.Server?.Name ?? "", status, outcome, isDenied);
+        new(Name, exchange.Backend?.Name ?? "", exchange.Server?.Name ?? "", status, outcome, isDenied);
 
     /// <summary>Counts the end of a request in mode http.</summary>
     /// <param name="statusClass">See <see cref="ExchangeCounter.StatusClassOf"/>.</param>
     public void CountRequest(int statusClass, SessionOutcome outcome, bool isIntercepted, bool denied)
     {
-        counters.Add(FrontendCounter.Requests, 1);
-        counters.Add(FrontendCounter.Responses + statusClass, 1);
+        Counters.Add(FrontendCounter.Requests, 1);
+        Counters.Add(FrontendCounter.Responses + statusClass, 1);
         if (isIntercepted)
-            counters.Add(FrontendCounter.Intercepted, 1);
+            Counters.Add(FrontendCounter.Intercepted, 1);
         if (denied)
-            counters.Add(FrontendCounter.Denied, 1);
+            Counters.Add(FrontendCounter.Denied, 1);
         else if (outcome is SessionOutcome.BadRequest or SessionOutcome.RequestTimeout)
-            counters.Add(FrontendCounter.BadRequests, 1);
+            Counters.Add(FrontendCounter.BadRequests, 1);
     }
 
     /// <summary>Counts the end of a session and resumes listeners that were paused at the limit.</summary>
     public void OnSessionEnded(SessionOutcome outcome)
     {
-        limit.Release();
-        counters.Add(FrontendCounter.Ended, 1);
-        counters.Add(FrontendCounter.Outcome + (int)outcome, 1);
+        Runtime.Limit.Release();
+        Counters.Add(FrontendCounter.Ended, 1);
+        Counters.Add(FrontendCounter.Outcome + (int)outcome, 1);
         foreach (var listener in Listeners)
             listener.ResumeIfPausedAtLimit();
     }

@@ -31,6 +31,10 @@ internal sealed class LoopSite
     /// <summary>True if a client without TLS is redirected.</summary>
     public bool IsRedirectedToHttps { get; }
 
+    /// <summary>True if compiling these settings now would give the same result.</summary>
+    public bool IsCompiledFrom(SiteSettings settings, EventLoop loop, SettingsComparer comparer) =>
+        comparer.AreEqual(Settings, settings) && _byBackend.All(path => path.Value.Backend == loop.Backends.Get(path.Key));
+
     /// <summary>Finds the path that serves the request, and the others that apply to it too.</summary>
     public LoopPath Select(RequestHead head, ReadOnlySpan<byte> bytes, PathMatches matches)
     {

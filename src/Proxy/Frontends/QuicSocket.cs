@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using HaActors.Net.Traffic;
 using HaActors.Net.Wire;
+using HaActors.Proxy.Listening;
 using static HaActors.Net.Common.QuicConnectionId;
 
 namespace HaActors.Proxy.Frontends;

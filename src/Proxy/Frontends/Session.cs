@@ -2,6 +2,7 @@ using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
+using HaActors.Net.Native.Tls;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire;
@@ -10,6 +11,7 @@ using HaActors.Proxy.Core;
 using HaActors.Proxy.Limits;
 using HaActors.Proxy.Preface;
 using HaActors.Proxy.Rules;
+using HaActors.Proxy.Tls;
 
 namespace HaActors.Proxy.Frontends;
 
@@ -21,7 +23,8 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
 
     private TrackedTables _tracked;
     private TrackedTables _trackedRequest;
-    private ClientLimits? _limits;      // the limits that count this session while it is open
+    private Admission _admission;
+    private LimitTable[] _limits = [];      // the limits that count this session while it is open
     private uint _entered;
     private bool _yielded;
 
@@ -36,7 +39,15 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
 
     public long Id { get; private set; }
 
+    /// <summary>The configuration of the TCP session, or of the current HTTP request.</summary>
     public LoopFrontend Frontend { get; private set; } = null!;
+
+    public AdmissionState Admission => _admission.State;
+
+    public ClientAuthPolicy? ClientAuth => _admission.ClientAuth ?? Client.ClientAuth;
+
+    /// <summary>True once the PROXY header and the TLS handshake are complete.</summary>
+    public virtual bool IsEstablished => Endpoints.IsResolved && (!Client.IsSecure || OpenSsl.IsHandshakeComplete(Client.Tls));
 
     public Connection Client { get; }
 
@@ -62,9 +73,10 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     public SocketName Source => Visitor?.Address ?? Endpoints.Source;
 
     /// <summary>
-    /// True if the client may stay connected: the frontend is open and still in mode http, and neither node nor address is draining.
+    /// True if the client may stay connected: the frontend is open and still admits it, and neither node nor address is draining.
     /// </summary>
-    public bool AllowsKeepAlive => Frontend is { IsClosed: false, Http: not null } && !Loop.Frontends.IsNodeStopping && !HasAddressMoved;
+    public bool AllowsKeepAlive =>
+        !Frontend.IsClosed && Admission == AdmissionState.Admitted && !Loop.Frontends.IsNodeStopping && !HasAddressMoved;
 
     private bool HasAddressMoved => Loop.Frontends.DrainingAddresses is { Count: > 0 } draining
         && Client.LocalName is { Family: SocketName.FamilyIPv4 or SocketName.FamilyIPv6 } local
@@ -91,9 +103,27 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     /// <summary>Takes over an accepted socket.</summary>
     public virtual void Start(LoopFrontend frontend, int client, in SocketName source) => Begin(frontend, client, source);
 
-    /// <summary>Ends the session at the next opportunity if it belongs to the frontend, which has closed.</summary>
-    public virtual void CloseWhenIdle(LoopFrontend frontend)
+    /// <summary>Ends an HTTP connection at the next opportunity, because its frontend has closed or no longer admits it.</summary>
+    public virtual void CloseWhenIdle()
     {
+    }
+
+    /// <summary>Adapts to the active configuration, and adds the frontends whose rules and backends the session may still use.</summary>
+    public abstract void FollowReload(HashSet<LoopFrontend> needed);
+
+    /// <summary>Returns the frontend for the next request of an HTTP connection.</summary>
+    protected LoopFrontend ReviewAdmission()
+    {
+        if (_admission.Review(this))
+            CloseWhenIdle();
+        return _admission.Frontend ?? Frontend;
+    }
+
+    /// <summary>Switches to the frontend for the next request. Not while this session has a request.</summary>
+    protected void UseLatestFrontend()
+    {
+        if (Frontend.IsRetired)
+            Frontend = ReviewAdmission();
     }
 
     public void OnFault() => Kill(SessionOutcome.InternalError);
@@ -173,8 +203,8 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     /// <summary>Applies the frontend's limits and connection rules. Returns false if the client is rejected.</summary>
     protected bool TryAdmit(in ClientPreface preface)
     {
-        _limits = Frontend.Limits;
-        LimitDecision = _limits.OnConnection(this, out _entered);
+        LimitDecision = Frontend.Limits.OnConnection(this, out _entered);
+        _limits = _entered == 0 ? [] : Frontend.Limits.Tables;
         if (Frontend.RejectsConnection(LimitDecision))
         {
             Frontend.Counters.Add(FrontendCounter.Denied, 1);
@@ -204,8 +234,10 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     {
         if (!_tracked.IsEmpty)
             _tracked.Release(Endpoints.Source.AddressBytes);
-        _limits?.OnConnectionClosed(Endpoints.Source, _entered);
-        (_limits, LimitDecision) = (null, default);
+        ClientLimits.OnConnectionClosed(_limits, Endpoints.Source, _entered);
+        _limits = [];
+        _entered = 0;
+        LimitDecision = default;
     }
 
     /// <summary>Counts bytes from and to the client.</summary>
@@ -218,7 +250,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
         if (bytesOut > 0)
         {
             Frontend.Counters.Add(FrontendCounter.BytesOut, bytesOut);
-            Frontend.Limits.OnBytesSent(Source, Loop.Now, bytesOut);
+            Frontend.Runtime.Latest?.Limits.OnBytesSent(Source, Loop.Now, bytesOut);
         }
     }
 
@@ -227,6 +259,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     {
         (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.Frontends.NextSessionId(), frontend, Loop.Now, 0, 0);
         Visitor = null;
+        _admission = new(frontend);
         Endpoints.Begin(source, frontend.Settings.AcceptProxy);
         Client.Attach(client, connected: true);
         Exchange.Reset();
@@ -238,6 +271,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
         Id = Loop.Frontends.NextSessionId();
         Frontend = frontend;
         Accepted = Loop.Now;
+        _admission = new(frontend);
         Endpoints.Begin(source, expectsHeader: false);
         Endpoints.Set(source, transport.LocalName);
         Client.Attach(transport);
@@ -247,6 +281,8 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     /// <summary>Starts a session for one request on a connection that another session owns.</summary>
     protected void Begin(Session parent)
     {
+        parent.UseLatestFrontend();
+        _admission = parent._admission.ForStream();
         (Id, Frontend, Accepted, BytesIn, BytesOut) = (Loop.Frontends.NextSessionId(), parent.Frontend, Loop.Now, 0, 0);
         (Endpoints, LimitDecision) = (parent.Endpoints, parent.LimitDecision);
         Visitor = null;
@@ -275,6 +311,6 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     private bool BelongsTo(string backend, string? server) =>
         Exchange.HasSlot
             ? Exchange.Backend!.Name == backend && (server is null || Exchange.Server!.Name == server)
-            : server is null && (Exchange.IsWaiting ? Exchange.Backend! : Frontend.Backend).Name == backend;
+            : server is null && (Exchange.IsWaiting ? Exchange.Backend!.Name : Frontend.Settings.Backend) == backend;
 }
 

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
-using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Listening;
 
 namespace HaActors.Proxy.Frontends;
 
-/// <summary>The data plane's state for an open or closed frontend: its settings and its counters on every loop.</summary>
+/// <summary>The data plane's state for a frontend, which outlasts reloads: its slots, rates and counters.</summary>
 internal sealed class SharedFrontend
 {
     private readonly SessionLimit _limit;
@@ -15,17 +15,18 @@ internal sealed class SharedFrontend
     private int _queueSize;
 
     /// <param name="all">The session limit across all frontends.</param>
-    public SharedFrontend(string name, int loops, SessionLimit all)
+    public SharedFrontend(int loops, SessionLimit all)
     {
         _limit = new SessionLimit(all);
-        Loops = [.. Enumerable.Range(0, loops).Select(_ => new LoopFrontend(name, _limit, new CounterCell(FrontendCounter.Count)))];
+        Loops = [.. Enumerable.Range(0, loops).Select(_ => new FrontendRuntime(_limit))];
     }
 
-    /// <summary>The settings with which the frontend was last opened.</summary>
-    public FrontendSettings? Settings { get; set; }
+    public int MaxConnections { get; set; }
+
+    public bool HasSessions => _limit.Open > 0;
 
     /// <summary>Indexed by loop.</summary>
-    public ImmutableArray<LoopFrontend> Loops { get; }
+    public ImmutableArray<FrontendRuntime> Loops { get; }
 
     /// <summary>Samples the rates and checks the accept queues. Called once a second.</summary>
     public void SampleRates(IEnumerable<Bind> binds)
@@ -70,7 +71,7 @@ internal sealed class SharedFrontend
             PeakRequestRate = _requestRate.Peak,
             Answers = [.. Enumerable.Range(FrontendCounter.Responses, ExchangeCounter.StatusClasses).Select(Sum)],
             PeakSessions = _limit.Peak,
-            MaxConnections = Settings?.MaxConnections ?? 0,
+            MaxConnections = MaxConnections,
             IsOpen = isOpen,
             FullQueues = _fullQueues,
             QueueSize = _queueSize,

@@ -10,17 +10,20 @@ namespace HaActors.Proxy.Frontends;
 internal sealed class SiteTable
 {
     private readonly ServerNameMap<LoopSite> _byHost = new(wildcardsSpanLabels: true);
+    private readonly Dictionary<string, LoopSite> _byName = [];
     private readonly LoopSite? _other;
 
     /// <param name="frontend">The frontend's name.</param>
-    public SiteTable(string frontend, ImmutableArray<SiteSettings> sites, EventLoop loop)
+    /// <param name="previous">The table before a reload, whose unchanged sites are reused; or null.</param>
+    public SiteTable(string frontend, ImmutableArray<SiteSettings> sites, EventLoop loop, SiteTable? previous)
     {
         var text = new char[sites.Any(site => site.Paths[0].Pattern is not null) ? loop.Memory.BufferSize : 0];
+        var comparer = new SettingsComparer();
         ImmutableArray<SitePath> redirect = [new SitePath("", SiteSettings.RedirectBackend)];
         ToHttps = new LoopSite(new SiteSettings(["redirect to HTTPS"], UsesTls: false, redirect), loop, text);
         foreach (var site in sites)
         {
-            var compiled = site.Frontend == frontend ? new LoopSite(site, loop, text) : ToHttps;
+            var compiled = site.Frontend == frontend ? _byName[site.Name] = Compile(site) : ToHttps;
             foreach (var host in site.HostNames)
             {
                 if (host == SiteSettings.AnyHost)
@@ -29,6 +32,11 @@ internal sealed class SiteTable
                     _byHost.Add(host, compiled);
             }
         }
+
+        LoopSite Compile(SiteSettings site) =>
+            previous?._byName.GetValueOrDefault(site.Name) is { } known && known.IsCompiledFrom(site, loop, comparer)
+                ? known
+                : new LoopSite(site, loop, text);
     }
 
     /// <summary>Stands for the sites that use TLS, for a client that does not.</summary>

@@ -185,7 +185,7 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
             RejectStream(stream, Http2Error.Protocol);
         // The request may have been in flight when we sent the last GOAWAY. Refuse only this stream, so that later frames on it do not
         // cause a connection error, which would end the streams that are still being served.
-        else if (StreamCount >= MaxStreams || _isClosing)
+        else if (StreamCount >= MaxStreams || _isClosing || _owner.Admission == AdmissionState.Refused)
             RejectStream(stream, Http2Error.RefusedStream);
         else if (StreamCount > 0 && !Loop.Frontends.Shedder.TryAdmitConcurrentStream(_owner.Frontend))
             RejectStream(stream, Http2Error.RefusedStream);

@@ -74,7 +74,7 @@ internal sealed class HttpRequest(HttpSession session)
         {
             var input = Loop.Memory.Input[..available];
             Context ??= Loop.Pipeline.Contexts.Rent();
-            Context.Head.AcceptsNonAscii = session.Http?.Sites is not null;
+            Context.Head.AcceptsNonAscii = session.Http.Sites is not null;
             error = session.Client.Protocol.ParseRequestHead(Context.Head, input);
             if (error == HeadError.Incomplete && available == Loop.Memory.BufferSize)
                 error = input.Contains((byte)'\n') ? HeadError.TooLarge : HeadError.TargetTooLong;
@@ -144,22 +144,6 @@ internal sealed class HttpRequest(HttpSession session)
         if (context.MaxBodySize > 0)
             Body.Limit(context.MaxBodySize);
         return writer.Overflowed ? 431 : StatusOf(Body.State);
-    }
-
-    /// <summary>Undoes <see cref="Serialize"/> or <see cref="BeginSubrequest"/>, so that the request can be routed again.</summary>
-    /// <returns>False if a part of the body has been streamed to a server, which fixes its framing.</returns>
-    public bool TryWithdraw()
-    {
-        if (Body.Replay is not null)
-            return false;
-        var context = Context!;
-        if (!IsSubrequest && context.MaxBodySize > 0)
-            Body.RemoveLimit(context.MaxBodySize);
-        EndSubrequest();
-        CookieServer = null;
-        context.ReleaseResponders();
-        context.Cache = default;
-        return true;
     }
 
     /// <summary>Makes <see cref="Upstream"/> send the subrequest of a stage instead of the client's request.</summary>

@@ -11,7 +11,6 @@ using HaActors.Proxy.Http2;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
-using HaActors.Proxy.Tls;
 
 namespace HaActors.Proxy.Http;
 
@@ -76,12 +75,7 @@ internal class HttpSession : Session, IPipelineClient
 
     public override Exchange Exchange => _transaction.Exchange;
 
-    /// <summary>
-    /// The frontend's HTTP settings. If a reload has switched the frontend to mode tcp, the settings that the last request used.
-    /// </summary>
-    public HttpFrontend Http => Frontend.Http ?? _transaction.Http;
-
-    public ClientAuthPolicy? ClientAuth => Client.ClientAuth;
+    public HttpFrontend Http => Frontend.Http!;
 
     public override SessionPhase? CurrentPhase => _phase switch
     {
@@ -121,7 +115,7 @@ internal class HttpSession : Session, IPipelineClient
     {
         Begin(frontend, client, source);
         frontend.Pending.Add(this);
-        AwaitFirstRequest(frontend.Http!);
+        AwaitFirstRequest();
         // Register before the first read, because the request has often not arrived yet.
         if (!Client.TryRegister())
             End(SessionOutcome.NoResources, abort: true);
@@ -131,20 +125,19 @@ internal class HttpSession : Session, IPipelineClient
 
     /// <summary>Starts the only request of a stream.</summary>
     /// <param name="owner">The session that owns the client connection.</param>
-    protected void BeginStream(Session owner, HttpFrontend http, IStreamChannel stream)
+    protected void BeginStream(Session owner, IStreamChannel stream)
     {
         Client.Attach(stream, owner.Client);
         Begin(owner);
         Exchange.Reuse!.Private = owner.Exchange.Reuse!.Private;
-        AwaitFirstRequest(http);
+        AwaitFirstRequest();
     }
 
-    private void AwaitFirstRequest(HttpFrontend http)
+    private void AwaitFirstRequest()
     {
-        _transaction.Http = http;
         _transaction.Reset();
         (_phase, _requests, _headBegun) = (Phase.Idle, 0, false);
-        _deadline = Loop.Now + http.RequestTimeout;
+        _deadline = Loop.Now + Http.RequestTimeout;
     }
 
     public bool IsAuthenticatedFor(LoopBackend backend) =>
@@ -174,18 +167,40 @@ internal class HttpSession : Session, IPipelineClient
     }
 
     /// <summary>
-    /// Closes an idle client soon after its frontend has closed. The short delay lets a request that is already in flight arrive. That
-    /// request is served, and its response announces that the connection will close.
+    /// A short delay lets a request that is already in flight arrive. That request is served, and its response announces that the
+    /// connection will close. A refused client is closed at once, unless its first request is still due, which gets 421.
     /// </summary>
-    public override void CloseWhenIdle(LoopFrontend frontend)
+    public override void CloseWhenIdle()
     {
-        if (!ReferenceEquals(Frontend, frontend) || _phase is not (Phase.Idle or Phase.Streams) || _headBegun)
-            return;
         if (_phase == Phase.Streams)
             _streams!.BeginShutdown();
-        else
+        else if (_phase != Phase.Idle || _headBegun)
+            return;
+        else if (Admission == AdmissionState.Refused && _requests > 0)
+            StartLingering(SessionOutcome.ClientClosed);
+        else if (Admission != AdmissionState.Refused)
             _deadline = Math.Min(_deadline, Loop.Now + IdleGraceMilliseconds);
         ArmTimer();
+    }
+
+    public override void FollowReload(HashSet<LoopFrontend> needed)
+    {
+        if (_phase is Phase.Tunnel or Phase.Lingering)
+            return;
+        if (_phase != Phase.Transaction)
+            UseLatestFrontend();
+        if (Client.Protocol.IsPersistent)
+            needed.Add(ReviewAdmission());
+
+        var request = _phase == Phase.Transaction ? _transaction.Request.Context : null;
+        if (request is { Frontend.IsRetired: true } && _transaction.State == TransactionPhase.Responding)
+        {
+            request.ReleaseRules();
+            return;
+        }
+
+        needed.Add(Frontend);
+        needed.Add(request?.Frontend ?? Frontend);
     }
 
     public override void Expire()
@@ -279,7 +294,11 @@ internal class HttpSession : Session, IPipelineClient
                 return true;
             Frontend.Pending.Remove(this);
             (_phase, _headBegun) = (Phase.Transaction, false);
-            if (error == HeadError.None)
+            UseLatestFrontend();
+            // The client may repeat the request on a new connection (RFC 9110 section 15.5.20).
+            if (Admission == AdmissionState.Refused)
+                _transaction.Fail(421, SessionOutcome.BadRequest);
+            else if (error == HeadError.None)
                 _transaction.Begin(available, isFirst: ++_requests == 1 && Client.Protocol.IsPersistent);
             else
                 _transaction.Fail(error.ToStatusCode(), SessionOutcome.BadRequest);
@@ -292,7 +311,7 @@ internal class HttpSession : Session, IPipelineClient
             if (_requests == 0)
                 Client.QuickAck();
             // As in HAProxy, the timeout of the first request starts at accept.
-            _deadline = (_requests == 0 ? Accepted : Loop.Now) + _transaction.Http.RequestTimeout;
+            _deadline = (_requests == 0 ? Accepted : Loop.Now) + Http.RequestTimeout;
         }
 
         if (result != ReceiveResult.Nothing)
@@ -395,12 +414,13 @@ internal class HttpSession : Session, IPipelineClient
                 _transaction.Request.Unread.MoveTo(_transaction.Request.Body);
                 return true;
             case AfterTransaction.NextRequest:
+                UseLatestFrontend();
                 _phase = Phase.Idle;
-                _deadline = Loop.Now + _transaction.Http.KeepAliveTimeout;
+                _deadline = Loop.Now + Http.KeepAliveTimeout;
                 // The frontend may have been closed while the response was being sent, after the response head had already announced
                 // keep-alive.
-                if (Frontend.IsClosed)
-                    _deadline = Math.Min(_deadline, Loop.Now + IdleGraceMilliseconds);
+                if (Frontend.IsClosed || Admission != AdmissionState.Admitted)
+                    CloseWhenIdle();
                 return true;
             case AfterTransaction.Linger:
                 return StartLingering(_transaction.Outcome);

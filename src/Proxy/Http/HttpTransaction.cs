@@ -22,7 +22,7 @@ namespace HaActors.Proxy.Http;
 /// <item>Routing: Connecting after the last stage or for a subrequest; otherwise Suspended, Buffering, Tarpit or Responding.</item>
 /// <item>Suspended, on Resume: Routing.</item>
 /// <item>Buffering, when the body is complete or the buffer is full: Routing.</item>
-/// <item>Connecting, once connected: AwaitingResponse. Routing if a reload has changed the servers meanwhile.</item>
+/// <item>Connecting, once connected: AwaitingResponse.</item>
 /// <item>AwaitingResponse: Responding; Connecting for a retry; Routing after a subrequest; Ended on status 101.</item>
 /// <item>Any phase: Responding with an error page on Fail; Ended when the response is complete or on Abort.</item>
 /// </list>
@@ -55,7 +55,7 @@ internal sealed class HttpTransaction : IExchangeOwner
 
     public HttpResponse Response { get; }
 
-    public HttpFrontend Http { get; set; } = null!;
+    public HttpFrontend Http => _session.Http;
 
     /// <summary>The session's outcome if it ends with this transaction.</summary>
     public SessionOutcome Outcome { get; private set; }
@@ -125,17 +125,15 @@ internal sealed class HttpTransaction : IExchangeOwner
     /// <param name="isFirst">True for the first of a connection's successive requests.</param>
     public void Begin(int available, bool isFirst)
     {
-        // A reload applies to existing connections from their next request.
-        Http = _session.Http;
         _phase = TransactionPhase.Routing;
         _reuse.IsFirst = isFirst;
         _departure = default;
         var input = Client.Loop.Memory.Input;
         _session.Visitor = Visitor.Read(_session.Frontend.Limits.Guard, _session.Endpoints.Source, _session.IsTls, Context.Head, input);
-        Context.Begin(_session, _session.Frontend, Http, input);
+        Context.Begin(_session, _session.Frontend, input);
         Request.BeginBody(available);
         Context.EscapeTarget();
-        Accounting.Begin(Http, Context.Head, Context.Bytes);
+        Accounting.Begin(Context.Head, Context.Bytes);
     }
 
     /// <summary>Continues a suspended request, unless it has timed out, or a response that waits for content.</summary>
@@ -149,15 +147,6 @@ internal sealed class HttpTransaction : IExchangeOwner
     }
 
     void IExchangeOwner.Process() => _session.Process();
-
-    bool IExchangeOwner.TryRouteAgain()
-    {
-        if (!Context.PredatesServersOf(Exchange.Backend!) || !Request.TryWithdraw())
-            return false;
-        _phase = TransactionPhase.Routing;
-        _session.ScheduleResume();
-        return true;
-    }
 
     /// <summary>Makes as much progress as possible. Returns true once the transaction has ended.</summary>
     public bool Process()
@@ -302,8 +291,6 @@ internal sealed class HttpTransaction : IExchangeOwner
     private void Route()
     {
         var result = Client.Loop.Pipeline.Run(Context);
-        if (Context.IsRestarted)
-            Http = _session.Http;
         Exchange.Backend = Context.SubrequestBackend ?? Context.Backend;
         Accounting.Route = Context.Backend ?? (LoopBackend?)Context.Rules.Backend;
         if (result == StageResult.Continue)

@@ -17,7 +17,6 @@ namespace HaActors.Proxy.Http;
 /// </summary>
 internal sealed class RequestAccounting(Session session, Exchange exchange)
 {
-    private HttpFrontend _http = null!;
     // The request's text for the log, held from its arrival until the end of the response. Null if the request will not be logged.
     private RequestLogText? _logText;
     private HttpRecord _record;
@@ -53,12 +52,12 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
 
     private EventLoop Loop => session.Client.Loop;
 
+    private HttpFrontend Http => session.Frontend.Http!;
+
     /// <summary>Starts accounting once the head is complete.</summary>
-    /// <param name="http">The frontend, which specifies the headers to capture.</param>
-    public void Begin(HttpFrontend http, RequestHead head, ReadOnlySpan<byte> bytes)
+    public void Begin(RequestHead head, ReadOnlySpan<byte> bytes)
     {
         Begin();
-        _http = http;
         _headAt = Loop.Now;
         _excerpt.Set(head.RequestLine(bytes));
         head.TryGetValue(bytes, "host"u8, out var host);
@@ -72,8 +71,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _logText.Begin(head.RequestLine(bytes));
         if (session.Frontend.Format.NeedsDetails)
             _logText.AddDetails(head, bytes);
-        if (!http.RequestCaptures.IsEmpty)
-            _logText.AddRequest(http.RequestCaptures, head, bytes);
+        if (!Http.RequestCaptures.IsEmpty)
+            _logText.AddRequest(Http.RequestCaptures, head, bytes);
     }
 
     /// <summary>Records the server's response head.</summary>
@@ -81,8 +80,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     {
         _responseAt = Loop.Now;
         _record.Status = head.Status;
-        if (_logText is not null && !_http.ResponseCaptures.IsEmpty)
-            _logText.AddResponse(_http.ResponseCaptures, head, bytes);
+        if (_logText is not null && !Http.ResponseCaptures.IsEmpty)
+            _logText.AddResponse(Http.ResponseCaptures, head, bytes);
     }
 
     /// <summary>Records that a complete or partial request failed with an error status.</summary>
@@ -162,7 +161,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         // A rejection by a limit does not count as a client error. If it did, a client that retries too early would keep exceeding a limit
         // on client errors and never be admitted.
         if (_record.Status is >= 400 and < 500 && !LimitDecision.Blocks)
-            session.Frontend.Limits.OnClientError(session.Source, Loop.Now);
+            session.Frontend.Runtime.Latest?.Limits.OnClientError(session.Source, Loop.Now);
         if (session.Frontend.IsLogging && LimitDecision is not { Blocks: true, ShouldLog: false })
             Log(outcome, phase, wait, connect, response, total);
         Discard();
@@ -273,8 +272,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         if (_logText is not null)
         {
             text = _logText.Complete(User);
-            (http.DetailsLength, record.HttpSettings) = (_logText.DetailsLength, _http.Settings);
-            (http.CapturesRequest, http.CapturesResponse) = (!_http.RequestCaptures.IsEmpty, !_http.ResponseCaptures.IsEmpty);
+            (http.DetailsLength, record.HttpSettings) = (_logText.DetailsLength, Http.BareSettings);
+            (http.CapturesRequest, http.CapturesResponse) = (!Http.RequestCaptures.IsEmpty, !Http.ResponseCaptures.IsEmpty);
             (http.LineLength, http.RequestHeadersLength, http.ResponseHeadersLength) =
                 (_logText.LineLength, _logText.RequestHeadersLength, _logText.ResponseHeadersLength);
         }

@@ -25,7 +25,7 @@ internal sealed class StreamSession : HttpSession, IStreamOwner
     /// <param name="isEnd">True if there is no body.</param>
     public void Start(HttpSession owner, Http2Connection connection, int id, Http1RequestWriter request, bool isEnd)
     {
-        BeginStream(owner, owner.Http, _stream);
+        BeginStream(owner, _stream);
         _stream.Open(connection, id, request.IsHead ? OutgoingMessageKind.HeadResponse : OutgoingMessageKind.Response);
         _stream.ReceiveHead(request, isEnd);
     }

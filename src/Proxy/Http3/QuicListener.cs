@@ -48,7 +48,7 @@ internal sealed class QuicListener : IQuicListener, IEventHandler
     public void SetBinds(QuicBind[] binds)
     {
         _binds = binds;
-        foreach (var session in Sessions.Where(session => session.Frontend != FindFrontend(session.LocalAddress)))
+        foreach (var session in Sessions.Where(session => session.Frontend.Runtime != FindFrontend(session.LocalAddress)?.Runtime))
             session.BeginShutdown();
     }
 

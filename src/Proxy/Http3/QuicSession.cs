@@ -36,7 +36,6 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
     private readonly Http3LoopState _shared;
     private readonly QuicTransport _transport;
     private readonly RequestStreams _streams;
-    private HttpFrontend _firstHttp = null!;
     private Shutdown _shutdown;
     private long _graceDeadline;
     private long _timerDeadline;
@@ -62,7 +61,9 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
 
     public WireAddress LocalAddress { get; private set; }
 
-    public HttpFrontend Http => Frontend.Http ?? _firstHttp;
+    public HttpFrontend Http => Frontend.Http!;
+
+    public override bool IsEstablished => Quic.IsEstablished && _isValidated;
 
     public bool ExpectsMore => _streams.Requests > 0;
 
@@ -100,7 +101,6 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
         _transport.LocalName = path.Local;
         Begin(frontend, _transport, path.Remote);
         frontend.Pending.Add(this);
-        _firstHttp = frontend.Http!;
         _shutdown = Shutdown.None;
         _timerDeadline = long.MaxValue;
         _isValidated = initial.Original is not null;
@@ -129,6 +129,14 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
             return;
         _shutdown = Shutdown.Wanted;
         ScheduleResume();
+    }
+
+    public override void CloseWhenIdle() => BeginShutdown();
+
+    public override void FollowReload(HashSet<LoopFrontend> needed)
+    {
+        UseLatestFrontend();
+        needed.Add(Frontend);
     }
 
     public override void Process()

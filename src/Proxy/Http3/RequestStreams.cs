@@ -82,7 +82,7 @@ internal sealed class RequestStreams(Http3LoopState shared, QuicSession session)
     {
         if (!session.AllowsKeepAlive)
             session.BeginShutdown();
-        if (Requests >= QuicConnection.MaxRequests || IsFlooded)
+        if (Requests >= QuicConnection.MaxRequests || IsFlooded || session.Admission == AdmissionState.Refused)
             return false;
         if (Requests > 0 && !shared.Loop.Frontends.Shedder.TryAdmitConcurrentStream(session.Frontend))
             return false;

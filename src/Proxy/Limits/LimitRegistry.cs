@@ -97,19 +97,35 @@ public sealed class LimitRegistry
         }
     }
 
+    /// <summary>Creates a frontend's limits and activates them.</summary>
+    internal ImmutableArray<LimitTable> UpdateLimits(string frontend, ImmutableArray<LimitSettings> limits)
+    {
+        var tables = CreateLimits(frontend, limits, out var activate);
+        activate();
+        return tables;
+    }
+
     /// <summary>
     /// Rebuilds a frontend's limits from its settings. A limit keeps its counts if its metric, key and period are unchanged.
     /// </summary>
-    internal ImmutableArray<LimitTable> UpdateLimits(string frontend, ImmutableArray<LimitSettings> limits)
+    /// <param name="activate">Makes the registry use the result. Nothing changes until then.</param>
+    internal ImmutableArray<LimitTable> CreateLimits(string frontend, ImmutableArray<LimitSettings> limits, out Action activate)
     {
         lock (_lock)
         {
             var former = _limits.GetValueOrDefault(frontend, []).Union(_counting.GetValueOrDefault(frontend, []))
                 .ToDictionary(table => table.Settings.Name);
             var shared = limits.Where(limit => limit.IsOfSite).GroupBy(SharedNameOf).ToDictionary(sites => sites.Key, CreateShared);
-            var tables = _limits[frontend] =
+            ImmutableArray<LimitTable> tables =
                 [.. limits.Select(limit => Create(limit, limit.IsOfSite ? shared[SharedNameOf(limit)] : null))];
-            _counting[frontend] = [.. tables.Where(table => !table.Settings.IsOfSite), .. shared.Values];
+            activate = () =>
+            {
+                lock (_lock)
+                {
+                    _limits[frontend] = tables;
+                    _counting[frontend] = [.. tables.Where(table => !table.Settings.IsOfSite), .. shared.Values];
+                }
+            };
             return tables;
 
             LimitTable Create(LimitSettings limit, LimitTable? counts) =>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using HaActors.Net.Common;
 
 namespace HaActors.Proxy.Limits;
@@ -120,10 +119,24 @@ internal sealed class RateTable(TimeSpan period, int clients = RateTable.Default
 /// <summary>The rate tables that tracking rules refer to by name. They are shared by all loops and survive reloads.</summary>
 internal sealed class RateTableRegistry
 {
-    private readonly ConcurrentDictionary<(string Name, TimeSpan Period), RateTable> _tables = new();
-    private readonly ConcurrentDictionary<string, OpenConnections> _open = new();
+    // Weak, so that a table is freed with the last rule that uses it.
+    private readonly Dictionary<(string Name, TimeSpan? Period), WeakReference> _tables = [];
 
-    public RateTable GetRates(string name, TimeSpan period) => _tables.GetOrAdd((name, period), static key => new RateTable(key.Period));
+    public RateTable GetRates(string name, TimeSpan period) => GetOrAdd((name, period), () => new RateTable(period));
 
-    public OpenConnections GetConnectionCounts(string name) => _open.GetOrAdd(name, static _ => new OpenConnections());
+    public OpenConnections GetConnectionCounts(string name) => GetOrAdd((name, null), () => new OpenConnections());
+
+    private T GetOrAdd<T>((string Name, TimeSpan? Period) key, Func<T> create)
+    {
+        lock (_tables)
+        {
+            if (_tables.GetValueOrDefault(key)?.Target is T known)
+                return known;
+            foreach (var freed in _tables.Where(each => !each.Value.IsAlive))
+                _tables.Remove(freed.Key);
+            var table = create();
+            _tables[key] = new WeakReference(table);
+            return table;
+        }
+    }
 }

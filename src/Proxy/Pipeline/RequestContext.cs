@@ -27,7 +27,6 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     private PooledBuffer _outgoing;
     private int _outgoingLength;
     private RequestId _id;
-    private int _revision;
     private uint? _draw;
     private IAwaitedWork? _awaited;
     private MessageChanges? _responseChanges;
@@ -38,8 +37,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public LoopFrontend Frontend { get; private set; } = null!;
 
-    /// <summary>The frontend's settings when the request began. A reload changes them only by <see cref="RestartIfOutdated"/>.</summary>
-    public HttpFrontend Http { get; private set; } = null!;
+    /// <summary>The frontend's settings when the request began.</summary>
+    public HttpFrontend Http => Frontend.Http!;
 
     public RequestHead Head => head;
 
@@ -53,9 +52,6 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     /// <summary>The position in the <see cref="RequestPipeline"/>.</summary>
     public int StageIndex { get; set; }
-
-    /// <summary>True if the request passes the stages for a second time, and has therefore been counted.</summary>
-    public bool IsRestarted { get; private set; }
 
     /// <summary>Null if no site has the request's host.</summary>
     public LoopSite? Site { get; set; }
@@ -122,40 +118,22 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     public long Deadline { get; private set; }
 
     /// <summary>Starts a request after <see cref="Head"/> has been parsed.</summary>
-    public void Begin(IPipelineClient client, LoopFrontend frontend, HttpFrontend http, ReadOnlySpan<byte> received)
+    public void Begin(IPipelineClient client, LoopFrontend frontend, ReadOnlySpan<byte> received)
     {
         Client = client;
         Frontend = frontend;
         Cache = default;
         _received = Memory.Rent(head.Length);
         received[..head.Length].CopyTo(_received.Span);
-        UseSettings(http);
+        UseSettings(Http);
     }
 
-    /// <summary>
-    /// Routes the request again from the start if a reload has happened while it waited, as for a login. Otherwise it would pass some
-    /// rules of the old configuration and some of the new one, which together may lack a guard that each of them has.
-    /// </summary>
-    public void RestartIfOutdated()
+    /// <summary>Lets go of the rules, so that a long response does not keep those of a replaced configuration.</summary>
+    public void ReleaseRules()
     {
-        if (_revision == loop.Backends.Revision || ContentSource is not null || Interceptor is not null || Frontend.Http is not { } http)
-            return;
-        ResetRouting();
-        IsRestarted = true;
-        head.ParseAgain(_received.Span[..head.Length]);
-        UseSettings(http);
-    }
-
-    /// <summary>True if the request was routed before a reload that changed the backend's servers, and can be routed again.</summary>
-    public bool PredatesServersOf(LoopBackend backend) => backend.MembersRevision > _revision && Frontend.Http is not null;
-
-    /// <summary>Gives up the file or the cache's fetch, which would prevent <see cref="RestartIfOutdated"/>.</summary>
-    public void ReleaseResponders()
-    {
-        ContentSource?.Release();
-        ContentSource = null;
-        Interceptor?.Release();
-        Interceptor = null;
+        Site = null;
+        BackendRules = null;
+        PendingLogin = null;
     }
 
     /// <summary>Percent-encodes the bytes of the target that are outside ASCII, unless the head would become too large.</summary>
@@ -194,18 +172,16 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         // A login service's redirect must not be cached in place of the page either.
         var isError = SubrequestBackend is not null || response["HTTP/1.1 ".Length] >= '4';
         foreach (var addition in Paths.Additions)
-            RulesOf(addition)?.Added?.Headers?.AppendMissing(response, ResponseHeaders, isError);
+            addition.Backend.Http?.Added?.Headers?.AppendMissing(response, ResponseHeaders, isError);
         SiteHeaders?.AppendMissing(response, ResponseHeaders, isError);
     }
-
-    public HttpRules? RulesOf(LoopPath path) => Http.RulesOf(path.Backend);
 
     /// <summary>Returns the rules of the first addition that sets a key, or else those of the backend.</summary>
     public HttpRules? FindRules(Func<AddedKeys, bool> setsKey)
     {
         foreach (var addition in Paths.Additions)
         {
-            if (RulesOf(addition) is { Added: { } added } rules && setsKey(added.Keys))
+            if (addition.Backend.Http is { Added: { } added } rules && setsKey(added.Keys))
                 return rules;
         }
 
@@ -219,7 +195,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public void SelectBackend(LoopBackend backend)
     {
-        BackendRules = Http.RulesOf(backend);
+        BackendRules = backend.Http;
         // The pools differ if an operator has taken a server out of the path alone.
         Backend = BackendRules?.SlotsOf is LoopBackend pool && pool.ServerCount == backend.ServerCount ? pool : backend;
         Rules = default;
@@ -311,24 +287,23 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         ResponseFilters.Release();
         _awaited?.Cancel(this);
         _awaited = null;
-        ReleaseResponders();
+        ContentSource?.Release();
+        ContentSource = null;
+        Interceptor?.Release();
+        Interceptor = null;
         BackgroundReceiver?.Release();
         BackgroundReceiver = null;
         ResetRouting();
-        IsRestarted = false;
         BodyBufferSize = 0;
         _id = default;
         _draw = null;
         Client = null!;
-        Http = null!;
         Response = default;
         ServerName = null;
     }
 
     private void UseSettings(HttpFrontend http)
     {
-        Http = http;
-        _revision = loop.Backends.Revision;
         head.NormalizesPath = http.Settings.NormalizesPath;
         head.NormalizesHost = http.Settings.NormalizesHost;
         http.Reserved?.RemoveFrom(head, Bytes);

@@ -29,7 +29,6 @@ internal sealed class RequestPipeline
     /// <summary>Runs the stages that the request has not passed yet, until one responds or suspends it.</summary>
     public StageResult Run(RequestContext request)
     {
-        request.RestartIfOutdated();
         for (; request.StageIndex < _stages.Length; request.StageIndex++)
         {
             var result = _stages[request.StageIndex].OnRequest(request);

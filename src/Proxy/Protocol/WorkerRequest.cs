@@ -20,19 +20,16 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 /// only numbers and nullable properties. The same holds for WatchServers and the requests about QUIC, which release 0.3 lacks.
 /// </remarks>
 [JsonDerivedType(typeof(Start), nameof(Start))]
-[JsonDerivedType(typeof(OpenFrontend), nameof(OpenFrontend))]
-[JsonDerivedType(typeof(CloseFrontend), nameof(CloseFrontend))]
+[JsonDerivedType(typeof(Apply), nameof(Apply))]
+[JsonDerivedType(typeof(Listen), nameof(Listen))]
 [JsonDerivedType(typeof(OpenQuicSockets), nameof(OpenQuicSockets))]
 [JsonDerivedType(typeof(CloseQuicSockets), nameof(CloseQuicSockets))]
 [JsonDerivedType(typeof(CountQuicConnections), nameof(CountQuicConnections))]
 [JsonDerivedType(typeof(CloseQuicConnections), nameof(CloseQuicConnections))]
-[JsonDerivedType(typeof(BeginRevision), nameof(BeginRevision))]
-[JsonDerivedType(typeof(CommitRevision), nameof(CommitRevision))]
 [JsonDerivedType(typeof(ReplacePool), nameof(ReplacePool))]
 [JsonDerivedType(typeof(WatchServers), nameof(WatchServers))]
 [JsonDerivedType(typeof(SetStopping), nameof(SetStopping))]
 [JsonDerivedType(typeof(SetDrainingAddresses), nameof(SetDrainingAddresses))]
-[JsonDerivedType(typeof(SetClientLists), nameof(SetClientLists))]
 [JsonDerivedType(typeof(SetBans), nameof(SetBans))]
 [JsonDerivedType(typeof(SetTicketKeys), nameof(SetTicketKeys))]
 [JsonDerivedType(typeof(SetCertificates), nameof(SetCertificates))]
@@ -50,7 +47,6 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(MergeCounts), nameof(MergeCounts))]
 [JsonDerivedType(typeof(SweepCounts), nameof(SweepCounts))]
 [JsonDerivedType(typeof(ReadRefusals), nameof(ReadRefusals))]
-[JsonDerivedType(typeof(RetainLimits), nameof(RetainLimits))]
 [JsonDerivedType(typeof(PurgeCache), nameof(PurgeCache))]
 [JsonDerivedType(typeof(TakeFailures), nameof(TakeFailures))]
 [JsonDerivedType(typeof(TakeTopSample), nameof(TakeTopSample))]
@@ -71,10 +67,12 @@ internal abstract record WorkerRequest
     /// <param name="Build">The node's <see cref="WorkerJson.Build"/>.</param>
     internal sealed record Start(Guid Build, int Loops, ProxyLimits Limits) : WorkerRequest<WorkerStarted>;
 
-    /// <summary>Carries the listening sockets of each endpoint in <paramref name="Opened"/>.</summary>
-    internal sealed record OpenFrontend(FrontendSettings Frontend, FileSnapshot Files, ImmutableArray<IPEndPoint> Opened) : Command;
+    /// <summary>A whole configuration. Carries sockets like <see cref="Listen"/>, but closes none.</summary>
+    internal sealed record Apply(
+        ProxyConfiguration Configuration, FileSnapshot Files, ImmutableArray<FrontendEndpoint> Endpoints) : Command;
 
-    internal sealed record CloseFrontend(string Frontend) : Command;
+    /// <summary>All endpoints to listen on. Carries the sockets of those that are new.</summary>
+    internal sealed record Listen(ImmutableArray<FrontendEndpoint> Endpoints) : Command;
 
     /// <summary>Carries a row of the endpoint's UDP sockets.</summary>
     /// <param name="Node">The node's tag in connection IDs.</param>
@@ -88,25 +86,19 @@ internal abstract record WorkerRequest
 
     internal sealed record WatchServers(KeepAliveChange Change) : Command;
 
-    internal sealed record BeginRevision : Command;
-
-    internal sealed record CommitRevision : Command;
-
-    /// <param name="KeepsHttp">True if the pool's HTTP settings are omitted, because they are those of its predecessor.</param>
-    internal sealed record ReplacePool(ServerPool Pool, bool KeepsHttp, FileSnapshot Files) : Command;
+    /// <param name="Pool">Without its HTTP and TLS settings.</param>
+    internal sealed record ReplacePool(ServerPool Pool) : Command;
 
     internal sealed record SetStopping(bool IsStopping) : Command;
 
     internal sealed record SetDrainingAddresses(ImmutableArray<IPAddress> Addresses) : Command;
-
-    internal sealed record SetClientLists(ClientLists Lists) : Command;
 
     internal sealed record SetBans(ImmutableArray<NetworkBan> Bans) : Command;
 
     /// <param name="Keys">Exported, the current one first.</param>
     internal sealed record SetTicketKeys(ImmutableArray<string> Keys) : Command;
 
-    /// <param name="Files">Those of the pools with a client certificate, which load them again.</param>
+    /// <param name="Files">Those that the pools with a client certificate load again.</param>
     internal sealed record SetCertificates(CertificateReplacements Certificates, FileSnapshot Files) : Command;
 
     internal sealed record SetChallenges(ImmutableArray<Challenge> Challenges) : Command;
@@ -139,8 +131,6 @@ internal abstract record WorkerRequest
     internal sealed record SweepCounts : WorkerRequest<ImmutableArray<LimitName>>;
 
     internal sealed record ReadRefusals : WorkerRequest<ImmutableArray<LimitRefusals>>;
-
-    internal sealed record RetainLimits(ImmutableArray<string> Frontends) : Command;
 
     internal sealed record PurgeCache(CachePurge Purge) : WorkerRequest<int>;
 

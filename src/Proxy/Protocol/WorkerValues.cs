@@ -12,6 +12,10 @@ internal sealed record RequestFailure(string Failure, int Errno)
     public static ReadOnlySpan<byte> JsonPrefix => """{"Failure":"""u8;
 }
 
+/// <summary>An endpoint on which a frontend listens.</summary>
+/// <param name="IsNew">True if the request carries its sockets.</param>
+internal sealed record FrontendEndpoint(string Frontend, IPEndPoint Endpoint, bool IsNew);
+
 /// <summary>The keys of <c>ha.node</c> that size the proxy. See <see cref="Net.Model.NodeSettings"/>.</summary>
 public sealed record ProxyLimits(int BufferSize, int Http2MemoryMegabytes, int MemoryBudgetMegabytes, int MaxDescriptors);
 

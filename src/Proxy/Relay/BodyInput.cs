@@ -92,13 +92,6 @@ internal struct BodyInput
             _remaining -= long.MaxValue - maxLength;
     }
 
-    /// <summary>Undoes a <see cref="Limit"/> of the same length.</summary>
-    public void RemoveLimit(long maxLength)
-    {
-        if (Framing is BodyFraming.Chunks or BodyFraming.Frames)
-            _remaining += long.MaxValue - maxLength;
-    }
-
     /// <summary>Processes bytes that were read, and returns the number that belong to the body.</summary>
     /// <param name="output">The range of the buffer to forward.</param>
     public int Consume(Span<byte> buffer, int at, int count, out Span<byte> output)

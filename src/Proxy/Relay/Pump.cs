@@ -142,9 +142,6 @@ internal sealed class Pump
             State = PumpState.TooLarge;
     }
 
-    /// <inheritdoc cref="BodyInput.RemoveLimit"/>
-    public void RemoveLimit(long maxLength) => _input.RemoveLimit(maxLength);
-
     /// <summary>Prepares for <see cref="FillBuffer"/>.</summary>
     /// <param name="consumed">The output of <see cref="ConsumeInput"/> so far. It is converted to plain content in place.</param>
     /// <returns>Its new length.</returns>

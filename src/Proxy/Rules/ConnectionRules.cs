@@ -54,6 +54,19 @@ internal sealed class ConnectionRules
     public bool TryAdmitDecrypted(IRuleClient client, in ClientPreface preface, ref IRuleBackend? backend) =>
         Apply(_firstDeferred, _rules.Length, client, preface, ref backend);
 
+    /// <summary>True if the rules would admit an open HTTP connection. Does not count it again.</summary>
+    public bool StillAdmits(IRuleClient client)
+    {
+        var view = new MessageView(default, null!, null, 0, client, null);
+        foreach (var rule in _rules)
+        {
+            if (rule.Action is HttpAction.Reject or HttpAction.Allow && rule.When?.Evaluate(view) != false)
+                return rule.Action is HttpAction.Allow;
+        }
+
+        return true;
+    }
+
     private bool Apply(int first, int end, IRuleClient client, in ClientPreface preface, ref IRuleBackend? backend)
     {
         RequestHead? request = null;

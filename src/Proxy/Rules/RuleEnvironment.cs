@@ -12,7 +12,7 @@ internal sealed class RuleEnvironment(LoopMemory memory)
     /// <summary>The per-client rates that rules track. Shared by all loops.</summary>
     public required RateTableRegistry Rates { get; init; }
 
-    /// <summary>Returns the backend with a name. May be called from any thread.</summary>
+    /// <summary>Returns a backend of the configuration that is being compiled.</summary>
     public required Func<string, IRuleBackend> GetBackend { get; init; }
 
     public required Func<bool> IsNodeStopping { get; init; }

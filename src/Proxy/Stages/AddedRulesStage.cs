@@ -9,7 +9,7 @@ internal sealed class AddedRulesStage(RuleStage rules) : RequestStage("added-rul
     {
         foreach (var path in request.Paths.Additions)
         {
-            if (request.Paths.Selected!.Includes(path) || request.RulesOf(path) is not { Added: { } added } own)
+            if (request.Paths.Selected!.Includes(path) || path.Backend.Http is not { Added: { } added } own)
                 continue;
             request.Client.Trace?.Add("site", $"{path.Settings.Prefix} adds its keys");
             own.Reserved?.RemoveFrom(request.Head, request.Bytes);
@@ -24,7 +24,7 @@ internal sealed class AddedRulesStage(RuleStage rules) : RequestStage("added-rul
     {
         foreach (var path in request.Paths.Additions)
         {
-            if (!request.Paths.Selected!.Includes(path) && request.RulesOf(path)?.Added?.ResponseRules is { IsEmpty: false } added)
+            if (!request.Paths.Selected!.Includes(path) && path.Backend.Http?.Added?.ResponseRules is { IsEmpty: false } added)
                 RuleStage.Apply(added, request, ref response);
         }
     }

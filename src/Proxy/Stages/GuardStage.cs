@@ -12,7 +12,7 @@ internal sealed class GuardStage(RuleStage rules) : RequestStage("guards")
     {
         for (; request.Paths.NextGuard is { } path; request.Paths.PassGuard())
         {
-            if (request.RulesOf(path)?.Guards is not { } guards)
+            if (path.Backend.Http?.Guards is not { } guards)
                 return request.Fail(503, $"the guards of {path.Settings.Prefix} are not loaded", SessionOutcome.NoServer);
             request.Client.Trace?.Add(Name, $"those of {path.Settings.Prefix} apply too");
             if (rules.Apply(guards, request) is var result and not StageResult.Continue)

@@ -17,7 +17,7 @@ internal sealed class LimitStage() : RequestStage("limits")
         var visitor = request.Client.Visitor;
         if (visitor is { Address: var address } && frontend.Limits.Guard.IsBanned(address.AddressBytes))
             decision = LimitDecision.Banned;
-        if (!decision.Blocks && !frontend.Limits.IsEmpty && !request.IsRestarted)
+        if (!decision.Blocks && !frontend.Limits.IsEmpty)
             decision = frontend.Limits.OnRequest(request.View(), request.Site?.Settings.Id, request.Paths);
         if (!decision.Blocks)
             return StageResult.Continue;

@@ -13,7 +13,7 @@ internal sealed class SiteHeaderStage(RuleStage rules) : RequestStage("headers")
             return StageResult.Continue;
         for (var i = additions.Count - 1; i >= 0; i--)
         {
-            if (request.RulesOf(additions[i])?.Added is { } added && rules.Apply(added.RequestHeaders, request) == StageResult.Respond)
+            if (additions[i].Backend.Http?.Added is { } added && rules.Apply(added.RequestHeaders, request) == StageResult.Respond)
                 return StageResult.Respond;
         }
 
@@ -30,7 +30,7 @@ internal sealed class SiteHeaderStage(RuleStage rules) : RequestStage("headers")
 
         Set(request.SiteHeaders, request, ref response);
         for (var i = request.Paths.Additions.Count - 1; i >= 0; i--)
-            Set(request.RulesOf(request.Paths.Additions[i])?.Added?.Headers, request, ref response);
+            Set(request.Paths.Additions[i].Backend.Http?.Added?.Headers, request, ref response);
     }
 
     private static void Set(SiteHeaders? headers, RequestContext request, ref ResponseEditor response)

@@ -18,7 +18,7 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
         var path = site.Select(request.Head, request.Bytes, request.Paths);
         request.Site = site;
         request.Rules.Backend = path.Backend;
-        request.SiteHeaders = request.RulesOf(path)?.SiteHeaders;
+        request.SiteHeaders = path.Backend.Http?.SiteHeaders;
         request.Client.Trace?.Add(Name, $"{site.Settings.Name} {path.Settings.Prefix}".TrimEnd());
         return StageResult.Continue;
     }
@@ -33,6 +33,7 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
             return site is { IsRedirectedToHttps: true } ? sites.ToHttps : site;
         // A redirect would loop. The request passes the limits and rules of the site's own frontend, but cannot pass its handshake.
         if (site != sites.ToHttps || loop.Frontends.FindOpen(SiteSettings.TlsFrontend) is not { Http.Sites: { } secureSites } secure
+            || request.Frontend.IsRetired || secure.IsRetired
             || secure.Settings is not { ConnectionRules: [], Tls: { ClientCaFile: null, ClientAuthByName: [] } })
         {
             return site;

@@ -54,9 +54,6 @@ internal sealed class TcpSession : Session, IExchangeOwner
     private Phase _phase;
     private ReadAheadBuffer _readAhead;
 
-    // The rules that admitted the client, if some of them are deferred. A reload during the handshake does not replace them.
-    private ConnectionRules? _deferredRules;
-
     // The client authentication policy for the server name that selected the backend. It differs from the policy of the TLS handshake if
     // the ClientHello arrived too late or was too large to be inspected.
     private ClientAuthPolicy? _routedPolicy;
@@ -89,6 +86,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
         _ => SessionWait.Head,
     };
 
+    private ConnectionRules? DeferredRules => Frontend.Rules is { HasDeferredRules: true } rules ? rules : null;
+
     public override void Start(LoopFrontend frontend, int client, in SocketName source)
     {
         Begin(frontend, client, source);
@@ -112,6 +111,12 @@ internal sealed class TcpSession : Session, IExchangeOwner
     {
         if (_phase != Phase.Free)
             End(outcome);
+    }
+
+    public override void FollowReload(HashSet<LoopFrontend> needed)
+    {
+        if (_phase != Phase.Relaying)
+            needed.Add(Frontend);
     }
 
     public override void OnEvent(EpollEvents events)
@@ -243,7 +248,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
             return;
         }
 
-        if (!isLate && !isFinal && _deferredRules!.Inspector!.NeedsMore(_readAhead.Content))
+        if (!isLate && !isFinal && DeferredRules!.Inspector!.NeedsMore(_readAhead.Content))
             return;
         var protocol = Client.NegotiatedProtocol;
         Span<byte> protocols = stackalloc byte[1 + protocol.Length];
@@ -256,7 +261,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
             Content = _readAhead.Content,
         };
         IRuleBackend? backend = _exchange.Backend;
-        if (!_deferredRules!.TryAdmitDecrypted(this, preface, ref backend))
+        if (!DeferredRules!.TryAdmitDecrypted(this, preface, ref backend))
         {
             Frontend.Counters.Add(FrontendCounter.Denied, 1);
             End(SessionOutcome.BadRequest);
@@ -276,8 +281,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
             return;
         }
 
-        _deferredRules = Frontend.Rules is { HasDeferredRules: true } rules ? rules : null;
-        if (_deferredRules is null)
+        if (DeferredRules is null)
             _exchange.Backend ??= Frontend.ServerNames?.Find(preface.ServerName);
         _routedPolicy = Frontend.NeedsServerName ? Frontend.Tls?.PolicyFor(preface.ServerName) : null;
         if (Frontend.GreetingDelay == 0)
@@ -348,7 +352,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
             case TlsResult.Done when _routedPolicy?.IsSatisfiedBy(Client.ClientAuth) == false:
                 End(SessionOutcome.HandshakeFailed);
                 break;
-            case TlsResult.Done when _deferredRules is not null:
+            case TlsResult.Done when DeferredRules is not null:
                 _phase = Phase.Decrypting;
                 SetTimer(Frontend.InspectTimeout);
                 InspectDecryptedData();
@@ -411,7 +415,6 @@ internal sealed class TcpSession : Session, IExchangeOwner
         _exchange.Disconnect(abort);
         _tunnel.Release();
         _readAhead.Release();
-        _deferredRules = null;
         Loop.Wheel.Cancel(this);
         if (_phase == Phase.Relaying)
         {

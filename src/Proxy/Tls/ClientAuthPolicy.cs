@@ -51,6 +51,17 @@ internal sealed class ClientAuthPolicy
     /// </summary>
     public bool IsSatisfiedBy(ClientAuthPolicy? established) => _trust == 0 || Settings == established?.Settings;
 
+    /// <summary>True if a connection that was authenticated before a reload would pass a handshake under this policy.</summary>
+    public bool Admits(nint connection, ClientAuthPolicy established)
+    {
+        if (_trust == 0 || _scope.AsSpan().SequenceEqual(established._scope))
+            return true;
+        // A client that was never asked may have a certificate to present.
+        return PeerCertificate.Exists(connection)
+            ? PeerCertificate.IsTrustedBy(connection, _trust)
+            : !Settings.IsRequired && established._trust != 0;
+    }
+
     /// <summary>
     /// Applies the policy to a handshake. The resulting TLS session can be resumed only with the same server name (RFC 6066 section 3).
     /// </summary>

@@ -122,6 +122,16 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
     public ClientAuthPolicy? PolicyOf(nint connection) =>
         OpenSsl.GetConnectionData(connection) is > 0 and var number ? _policies[number - 1] : null;
 
+    /// <summary>True if a connection that another instance has accepted is known to pass a handshake with this one too.</summary>
+    /// <param name="established">The policy that the connection has last passed.</param>
+    public bool Admits(Connection client, ClientAuthPolicy established) =>
+        client.TlsContext is TlsTerminator { _settings: var former }
+        && (_settings.Minimum <= former.Minimum || client.TlsProtocol.SequenceEqual("TLSv1.3"u8))
+        && _settings.Algorithms == former.Algorithms
+        && former.Protocols.All(_settings.Protocols.Contains)
+        && (!_settings.StrictSni || _contextByName.TryFind(client.TlsServerName, out _))
+        && PolicyFor(client.TlsServerName).Admits(client.Tls, established);
+
     // Static, so that a context that is passed on does not keep this object alive.
     private static Lazy<CertificateContext> Load(
         string frontend, ImmutableArray<TlsCertificate> certificates, TlsBindSettings settings, TicketKeyRing keys, LiveCertificates live)

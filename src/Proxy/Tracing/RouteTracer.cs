@@ -70,7 +70,7 @@ internal sealed class RouteTracer(EventLoop loop, LoopFrontend frontend, RouteQu
             if (error != HeadError.None)
                 return $"The proxy responds with status {error.ToStatusCode()}, because the request is invalid.";
             _client.Visitor = Visitor.Read(frontend.Limits.Guard, _client.Source, _client.IsTls, request.Head, _bytes);
-            request.Begin(_client, frontend, http, _bytes);
+            request.Begin(_client, frontend, _bytes);
             request.EscapeTarget();
             return loop.Pipeline.Run(request) switch
             {

@@ -5,6 +5,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Traffic;
 using HaActors.Proxy.Broker;
+using HaActors.Proxy.Listening;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Protocol;
 using HaActors.Proxy.Supervision;
@@ -26,7 +27,6 @@ internal sealed class RequestHandler : IDisposable
 
     private readonly MemoryLimit _memory = MemoryLimit.Read();
     private readonly SessionLog _log = new(sink: null);
-    private readonly Dictionary<string, HttpPoolSettings> _http = [];
     private readonly CountCursors _cursors = new();
     private readonly BrokerClient _broker;
     private readonly DataPlane _plane;
@@ -99,11 +99,11 @@ internal sealed class RequestHandler : IDisposable
     {
         switch (command)
         {
-            case OpenFrontend open:
-                Open(open, descriptors);
+            case Apply apply:
+                apply.Files.Replay(() => _plane.Apply(apply.Configuration, open => TakeBinds(apply.Endpoints, open, descriptors)));
                 break;
-            case CloseFrontend close:
-                _plane.CloseFrontend(close.Frontend);
+            case Listen listen:
+                _plane.Listen(open => TakeBinds(listen.Endpoints, open, descriptors));
                 break;
             case OpenQuicSockets open:
                 Open(open, descriptors);
@@ -114,16 +114,8 @@ internal sealed class RequestHandler : IDisposable
             case CloseQuicConnections close:
                 _plane.ChangeQuic(quic => quic.CloseConnections(close.Local));
                 break;
-            case BeginRevision:
-                _plane.BeginRevision();
-                break;
-            case CommitRevision:
-                _plane.CommitRevision();
-                break;
             case ReplacePool replace:
-                var pool = replace.KeepsHttp ? replace.Pool with { Http = _http[replace.Pool.Name] } : replace.Pool;
-                replace.Files.Replay(() => _plane.ReplacePool(pool));
-                _http[pool.Name] = pool.Http;
+                _plane.SetServers(replace.Pool);
                 break;
             case WatchServers watch:
                 _plane.WatchUnresponsiveServers(watch.Change);
@@ -133,9 +125,6 @@ internal sealed class RequestHandler : IDisposable
                 break;
             case SetStopping stopping:
                 _plane.SetStopping(stopping.IsStopping);
-                break;
-            case SetClientLists clients:
-                _plane.SetClientLists(clients.Lists);
                 break;
             case SetBans bans:
                 foreach (var ban in bans.Bans)
@@ -154,9 +143,6 @@ internal sealed class RequestHandler : IDisposable
             case ConfigureLog log:
                 _log.Configure(CreateSink(log, descriptors), log.Sample);
                 break;
-            case RetainLimits retain:
-                _plane.Limits.RetainFrontends(retain.Frontends);
-                break;
             case ResetPeaks:
                 _plane.ResetPeaks();
                 break;
@@ -170,7 +156,7 @@ internal sealed class RequestHandler : IDisposable
             case Ping:
                 break;
             case Retire:
-                _plane.CloseFrontends();
+                _plane.Listen(_ => []);
                 _plane.CloseCaches();
                 _collect = new Timer(_ => ReturnMemory(), null, CollectAfter, Timeout.InfiniteTimeSpan);
                 break;
@@ -196,16 +182,16 @@ internal sealed class RequestHandler : IDisposable
         _plane.SetOldLoad(frontends.ToDictionary(), servers, load.Memory);
     }
 
-    private void Open(OpenFrontend open, List<int> descriptors)
+    // A worker that resumes after a failed upgrade gets sockets that it has already.
+    private List<Bind> TakeBinds(ImmutableArray<FrontendEndpoint> endpoints, BindTable open, List<int> descriptors)
     {
         if (descriptors.Contains(-1))
-            throw new ListenException($"ha.frontends.{open.Frontend.Name}.bind: the worker is out of descriptors", Errno.TooManyFiles);
-        var sockets = open.Opened.Zip(descriptors.Chunk(_plane.Loops.Length)).ToDictionary();
-        open.Files.Replay(() => _plane.OpenFrontend(open.Frontend, (_, endpoint, _) =>
-        {
-            descriptors.RemoveAll(sockets[endpoint].Contains);
-            return [.. sockets[endpoint]];
-        }));
+            throw new ListenException("the worker has no descriptors left for the listeners", Errno.TooManyFiles);
+        var sent = endpoints.Where(each => each.IsNew).Zip(descriptors.Chunk(_plane.Loops.Length)).ToDictionary();
+        List<Bind> binds =
+            [.. endpoints.Select(each => new Bind(each.Frontend, each.Endpoint, open.Find(each.Endpoint)?.Sockets ?? [.. sent[each]]))];
+        descriptors.RemoveAll(binds.SelectMany(bind => bind.Sockets).ToHashSet().Contains);
+        return binds;
     }
 
     private void Open(OpenQuicSockets open, List<int> descriptors)

@@ -85,7 +85,7 @@ public sealed class StartupSampleProbeTests : ActorTest
     [Fact]
     public void Unprobed_servers_stay_in_the_pool_while_only_the_sample_server_has_been_probed()
     {
-        var actor = Start(BackendActor.Props(BackendOf(30), Settings.Node, Services.Traffic, isNew: true));
+        var actor = Start(BackendActor.Props(BackendOf(30), Settings.Node, Services.Traffic));
 
         actor.Tell(Passed("s0") with { IsSample = true });
         Expect<HealthMessages.BackendChanged>(changed => changed.Servers[0].State == HealthState.Up);
@@ -105,7 +105,7 @@ public sealed class StartupSampleProbeTests : ActorTest
         Start(BackendActor.Props(Settings.Backends[0], Settings.Node, Services.Traffic));
 
         Assert.Equal(HealthState.Up, Expect<HealthMessages.BackendChanged>().Servers[0].State);
-        Assert.Empty(DataPlane.AllPools);
+        Assert.Equal(Settings.Backends[0].Servers.Length, Assert.Single(DataPlane.AllPools).Servers.Length);
     }
 
     private static BackendSettings BackendOf(int servers) => Samples.Backend with

@@ -70,8 +70,7 @@ public sealed class InitStateTests : ActorTest
     private IActorRef StartBackend(Func<ServerSettings, ServerSettings> change) => Start(BackendActor.Props(
         Samples.Backend with { Servers = [.. Samples.Backend.Servers.Select(change)] },
         Samples.Settings("h1", []).Node,
-        Services.Traffic,
-        isNew: true));
+        Services.Traffic));
 
     private string NextPool()
     {

@@ -59,13 +59,14 @@ public sealed class NamedServerTests : VirtualTimeTest
     [Fact]
     public void Previous_pool_stays_active_until_the_server_name_has_been_looked_up()
     {
-        DataPlane.Pools["app"] = Former;
+        var former = Former with { Revision = 1, Members = [Web] };
+        DataPlane.Apply(new([], [KeyValuePair.Create("app", former)], ClientLists.None));
         Services.HealthStates.Set(Web, CheckResult(HealthState.Up));
         Start(Backend(Samples.Check));
 
         var first = Expect<HealthMessages.BackendChanged>();
         Assert.Equal((false, HealthState.Starting), (first.Failed, first.Servers[0].State));
-        Assert.Same(Former, DataPlane.Pools["app"]);
+        Assert.Equal(former, DataPlane.Pools["app"]);
 
         Names.Set("web.example", null, "web.example does not resolve: no such name");
         var last = Expect<HealthMessages.BackendChanged>();

@@ -5,7 +5,6 @@ using HaActors.Actors.Replication;
 using HaActors.Actors.Traffic;
 using HaActors.Actors.Traffic.Cache;
 using HaActors.Net.Health;
-using HaActors.Net.Model;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Traffic;
@@ -38,21 +37,6 @@ public sealed class StoppedWorkerTests : VirtualTimeTest
 
         Assert.DoesNotContain(Received<HealthMessages.BackendChanged>(), changed => changed.Failed);
         ResumeAndExpect(message => message is HealthMessages.BackendChanged { Failed: true });
-    }
-
-    [Fact]
-    public void Rejected_pool_is_a_problem_until_a_retry_succeeds()
-    {
-        var traffic = StartTraffic();
-        DataPlane.Resumed = Task.FromException(new ListenException("the disk does not respond", 22));
-        FailServers(traffic);
-        DataPlane.Resumed = Task.CompletedTask;
-        DataPlane.AllPools.Clear();
-        Assert.Equal("backend-outdated", Assert.Single(Services.Problems.Current).Kind);
-
-        Until(() => !DataPlane.AllPools.IsEmpty);
-
-        Assert.Empty(Services.Problems.Current);
     }
 
     [Fact]

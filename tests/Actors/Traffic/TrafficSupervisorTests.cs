@@ -7,6 +7,7 @@ using HaActors.Actors.Traffic;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
+using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Fakes;
 
@@ -82,12 +83,12 @@ public sealed class TrafficSupervisorTests : VirtualTimeTest
     {
         var former =
             new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", new IPEndPoint(IPAddress.Loopback, 80), 100)]);
-        DataPlane.Pools["app"] = former;
+        DataPlane.Apply(ProxyConfiguration.Empty with { Frontends = [Samples.Frontend], Pools = [KeyValuePair.Create("app", former)] });
         var traffic = Start(Traffic());
 
         traffic.Tell(Checked("s2", HealthState.Down));
         Assert.False(Expect<HealthMessages.BackendChanged>(changed => changed.Servers[1].State == HealthState.Down).Failed);
-        Assert.Same(former, DataPlane.Pools["app"]);
+        Assert.Equal(former, DataPlane.Pools["app"]);
 
         traffic.Tell(Checked("s1", HealthState.Down));
         Expect<HealthMessages.BackendChanged>(changed => changed.Failed);

@@ -30,7 +30,7 @@ public sealed class BackendReloadTests
         await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(
             before with { Revision = 3, Backends = [Samples.Backend, moved] }));
 
-        Assert.Equal("o2", Assert.Single(node.DataPlane.CommittedPools[Other.Name].Members).Name);
+        Assert.Equal("o2", Assert.Single(node.DataPlane.Applied.Last().Pools[Other.Name].Members).Name);
     }
 
     [Fact]

@@ -110,11 +110,10 @@ public sealed class ReloadTests
 
         Assert.Equal(["other"], node.DataPlane.Frontends.Keys);
         Assert.False(node.DataPlane.HasClosedLastFrontend);
-        Assert.False(node.DataPlane.IsRevisionOpen);
     }
 
     [Fact]
-    public async Task Reload_empties_only_the_cache_of_a_removed_backend()
+    public async Task Reload_takes_a_removed_backend_out_of_the_data_plane()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(1);
@@ -126,7 +125,7 @@ public sealed class ReloadTests
 
         await ReloadAsync(node, settings with { Revision = 3, Backends = [kept] });
 
-        Assert.Equal([new CachePurge { Backend = "removed" }], node.DataPlane.Purges.Where(purge => purge.Backend.Length > 0));
+        Assert.Equal([kept.Name], node.DataPlane.Pools.Keys);
     }
 
     [Fact]

@@ -47,6 +47,5 @@ public sealed class SitePoolTests
         }));
 
         Assert.NotNull(node.DataPlane.Pools["app"].Http.Route);
-        Assert.False(node.DataPlane.IsRevisionOpen);
     }
 }

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Proxy.Backends;
+using HaActors.Proxy.Cache;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;
@@ -45,25 +47,9 @@ public sealed class RevisionTests : SiteProxyTest
         Assert.Contains(seen, each => each.First != each.Last);
         Assert.All(seen, each => Assert.Contains(each.Response, expected[each.First..(each.Last + 1)].Select(all => all[each.Probe])));
 
-        // Like the actors, this applies backends and frontends one by one, in any order. Clients get a turn after each.
         async Task ReloadAsync()
         {
-            var services = Read("", RandomSites.Create(random, expected.Count));
-            Action[] steps =
-            [
-                .. services.Backends.Select(backend => (Action)(() => Plane.ReplacePool(PoolOf(backend)))),
-                .. services.Frontends.Select(frontend => (Action)(() => Plane.OpenFrontend(frontend))),
-            ];
-            random.Shuffle(steps);
-            Plane.BeginRevision();
-            foreach (var step in steps)
-            {
-                step();
-                if (expected.Count > 0)
-                    Assert.Equal(expected[^1], await ProbeAllAsync());
-            }
-
-            Plane.CommitRevision();
+            Configure("", RandomSites.Create(random, expected.Count));
             expected.Add(await ProbeAllAsync());
         }
     }
@@ -94,40 +80,10 @@ public sealed class RevisionTests : SiteProxyTest
         Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Frontends[0].Sessions == 1, Timeout));
         var next = Read("\"a.test\" { to = @A, paths.\"/admin\".password-file = \"@USERS\" }");
 
-        Plane.BeginRevision();
-        foreach (var backend in next.Backends)
-            Plane.ReplacePool(PoolOf(backend));
-        Plane.CloseFrontend(SiteSettings.PlainFrontend);
-        Plane.CommitRevision();
+        Plane.Apply(new([], next.Backends.ToImmutableDictionary(backend => backend.Name, PoolOf), next.Clients));
         await client.GetStream().WriteAsync("\r\n"u8.ToArray());
 
         Assert.StartsWith("HTTP/1.1 401", await new StreamReader(client.GetStream()).ReadToEndAsync().WaitAsync(Timeout));
-    }
-
-    [Fact]
-    public async Task Server_that_fails_while_a_revision_is_open_leaves_the_active_pool()
-    {
-        Configure("\"a.test\".to = [@A, @B]");
-        var next = PoolOf(Read("\"a.test\" { to = [@A, @B], password-file = \"@USERS\" }").Backends[0]);
-
-        Plane.BeginRevision();
-        Plane.ReplacePool(next with { Servers = next.Servers.RemoveAt(0) });
-
-        for (var i = 0; i < 8; i++)
-            Assert.Equal("B /", (await GetAsync("a.test/")).Summary);
-    }
-
-    [Fact]
-    public void Pool_that_waits_for_its_revision_does_not_begin_an_outage()
-    {
-        Configure("\"a.test\".to = @A");
-        var next = PoolOf(Read("\"a.test\".redirect = \"https://c.test\"").Backends[0]);
-        var outage = Plane.Loops[0].Backends.Get(next.Name).FailoverPolicy!.Outage;
-
-        Plane.BeginRevision();
-        Plane.ReplacePool(next);
-
-        Assert.False(outage.IsOngoing);
     }
 
     [Theory]
@@ -135,47 +91,46 @@ public sealed class RevisionTests : SiteProxyTest
     [InlineData("", "disabled = on", "disabled = on", "")]
     [InlineData("", "weight = 0", "weight = 0", "")]
     [InlineData("", "backup = on", "disabled = on", "backup = on")]
-    public async Task Server_that_a_revision_puts_into_service_waits_for_its_rules(string a, string b, string nextA, string nextB)
+    [InlineData("backup = on", "disabled = on", "backup = on", "")]
+    public void Server_that_a_reload_puts_into_service_does_not_join_the_previous_pool(string a, string b, string nextA, string nextB)
     {
-        Configure("\"b.test\".to = @A", BackendWith(a, b));
+        Assert.Equal("a", Assert.Single(PoolWith(a, b).WithHealthOf(PoolWith(nextA, nextB)).Servers).Name);
 
-        Prepare("\"b.test\".to = @A", $"{BackendWith(nextA, nextB)}\nha.backends.app.rules = [\"deny 410\"]");
-        Plane.RunOnEveryLoop((_, _) => { });
-
-        for (var i = 0; i < 4; i++)
-            Assert.Equal("A /", (await GetAsync("a.test/")).Summary);
-
-        static string BackendWith(string first, string second) => "ha.frontends.sites-http.backend = app\n"
-            + $"ha.backends.app.servers {{ a {{ address = @A\n{first} }}, b {{ address = @B\n{second} }} }}";
+        ServerPool PoolWith(string first, string second) => PoolOf(Read("\"b.test\".to = @A", $$"""
+            ha.frontends.sites-http.backend = app
+            ha.backends.app.servers { a { address = @A, {{first}} }, b { address = @B, {{second}} } }
+            """).Backends.Single(backend => backend.Name == "app"));
     }
 
     [Fact]
-    public async Task Client_lists_change_together_with_the_rules()
+    public async Task Changed_client_lists_reach_a_frontend_that_has_not_changed()
     {
-        const string forwarded = "X-Forwarded-For: 192.0.2.1";
-        Configure("\"a.test\" { to = @A, allow = \"127.0.0.1\" }");
+        const string site = "\"a.test\" { to = @A, allow = \"192.0.2.1\" }", forwarded = "X-Forwarded-For: 192.0.2.1";
+        Configure(site);
+        Assert.Equal(403, await StatusAsync("a.test/", forwarded));
 
-        Prepare("\"a.test\" { to = @B, allow = \"192.0.2.1\" }", "ha.clients.trusted-proxies = [\"127.0.0.1\"]");
-        Assert.Equal("A /", (await GetAsync("a.test/", forwarded)).Summary);
+        Configure(site, "ha.clients.trusted-proxies = [\"127.0.0.1\"]");
 
-        Plane.CommitRevision();
-        Assert.Equal("B /", (await GetAsync("a.test/", forwarded)).Summary);
+        Assert.Equal(200, await StatusAsync("a.test/", forwarded));
     }
 
     [Fact]
-    public async Task Frontend_that_a_revision_could_not_replace_gets_its_client_lists()
+    public async Task Reload_compiles_only_the_changed_site_and_frees_the_removed_one()
     {
-        Configure("\"a.test\" { to = @A, allow = \"192.0.2.1\" }");
+        const string kept = "\"a.test\" { to = @A, password-file = \"@USERS\" }\n";
+        Configure(kept + "\"b.test\".to = @A\n\"c.test\" { to = @A, cache { } }");
+        await GetAsync("c.test/");
+        var before = new[] { "site-a_test", "site-b_test", "site-c_test" }.Select(Plane.Loops[0].Backends.Get).ToList();
 
-        Plane.BeginRevision();
-        Plane.SetClientLists(ClientLists.None with { TrustedProxies = [new(Endpoint.Address, 32)] });
-        Plane.CommitRevision();
+        Configure(kept + "\"b.test\".to = @B");
 
-        Assert.Equal(200, await StatusAsync("a.test/", "X-Forwarded-For: 192.0.2.1"));
+        Assert.Equal([false, true, true], before.Select(backend => backend.IsRetired));
+        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Backends.All(each => each.Backend != "site-c_test"), Timeout));
+        Assert.Null(Plane.Loops[0].Layers.Get<CacheRegistry>().Find("site-c_test"));
     }
 
     [Fact]
-    public async Task Request_that_waits_for_a_login_is_routed_again_if_no_backend_keeps_its_name()
+    public async Task Request_that_waits_for_a_login_keeps_its_removed_backend()
     {
         var reloaded = new TaskCompletionSource();
         await using var login = new TestServer(_ => reloaded.Task);
@@ -192,7 +147,8 @@ public sealed class RevisionTests : SiteProxyTest
             """);
         reloaded.SetResult();
 
-        Assert.Equal(410, await status);
+        Assert.Equal(200, await status);
+        Assert.Single(A.Requests);
     }
 
     private async Task<string> ProbeAsync(int probe)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -60,20 +61,8 @@ public abstract class SiteProxyTest : IAsyncLifetime
     /// <summary>Starts the proxy, or reloads it.</summary>
     private protected void Configure(string sites, string more = "")
     {
-        Prepare(sites, more);
-        Plane.CommitRevision();
-    }
-
-    /// <summary>Does everything that precedes the commit of a revision.</summary>
-    private protected void Prepare(string sites, string more = "")
-    {
         var services = Read(sites, more);
-        Plane.BeginRevision();
-        Plane.SetClientLists(services.Clients);
-        foreach (var backend in services.Backends)
-            Plane.ReplacePool(PoolOf(backend));
-        foreach (var frontend in services.Frontends)
-            Plane.OpenFrontend(frontend);
+        Plane.Apply(new(services.Frontends, services.Backends.ToImmutableDictionary(backend => backend.Name, PoolOf), services.Clients));
     }
 
     /// <param name="url">The host and the target, which is sent exactly as it is.</param>

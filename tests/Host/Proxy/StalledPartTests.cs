@@ -51,7 +51,7 @@ public sealed class StalledPartTests : WorkerTest
         Assert.Equal("page", await GetAsync());
         await UntilAsync(() => Proxy.StandbyId is { } id && id != first);
         var second = Proxy.StandbyId;
-        Configure("ha.backends.site.rules = [\"deny\"]");
+        Configure();
         await UntilAsync(() => !Directory.Exists($"/proc/{second}"));
     }
 
@@ -82,7 +82,6 @@ public sealed class StalledPartTests : WorkerTest
 
         await StopAsync(worker);
         Proxy.SetStopping(true);
-        Proxy.Guard.ApplyLists(Proxy.Guard.Lists);
         Task[] requests = [Proxy.KillSessionsAsync(new SessionFilter()), Proxy.CloseFrontendAsync("www")];
         Assert.DoesNotContain(requests, request => request.IsCompleted);
         Assert.Equal(1, Proxy.Counters.Frontends.Single().Total);
@@ -147,7 +146,8 @@ public sealed class StalledPartTests : WorkerTest
             """).Services.Backends.Single();
         using var mount = new HungMount(Path.GetDirectoryName(map)!);
 
-        var error = await Assert.ThrowsAsync<ListenException>(() => Proxy.ReplacePoolAsync(new(backend, [])).WaitAsync(Patience));
+        var applying = Proxy.ApplyAsync(new([], [KeyValuePair.Create("app", new ServerPool(backend, []))], ClientLists.None));
+        var error = await Assert.ThrowsAsync<ListenException>(() => applying.WaitAsync(Patience));
 
         Assert.Contains("the disk does not respond", error.Message);
         Configure();

@@ -1,159 +1,105 @@
+using System.Collections.Immutable;
 using System.Net.Sockets;
-using System.Text;
 using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Tests.Proxy;
 
-/// <summary>A request that waits for a server during a reload never reaches the new servers with the old rules.</summary>
+/// <summary>A request that waits for a server during a reload keeps the rules and the servers that it began with.</summary>
 public sealed class WaitingRequestTests : SiteProxyTest
 {
     private readonly TaskCompletionSource _reloaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public static TheoryData<string, string> Reloads => new()
-    {
-        { "to = @B", "B /" },
-        { "to = @B, password-file = \"@USERS\"", "401" },
-        { "redirect = \"https://c.test\"", "308 https://c.test/" },
-    };
+    public static TheoryData<string> Reloads => ["to = @B", "to = @B, password-file = \"@USERS\"", "redirect = \"https://c.test\""];
 
     [Theory]
     [MemberData(nameof(Reloads))]
-    public async Task Held_request_is_routed_again(string next, string expected)
+    public async Task Held_request_reaches_its_own_server_when_that_returns(string next)
     {
-        ConfigureSite($"to = \"{TestPorts.NextEndpoint()}\"");
+        using var restarting = new TcpListener(TestPorts.NextEndpoint());
+        ConfigureSite($"to = \"{restarting.LocalEndpoint}\", cache {{ }}");
+        var reloaded = Read($"\"a.test\" {{ {next} }}");
         var reply = GetAsync("a.test/");
         AwaitRefusal();
 
-        ConfigureSite(next);
+        Plane.Apply(new(reloaded.Frontends, reloaded.Backends.ToImmutableDictionary(backend => backend.Name, PoolOf), reloaded.Clients));
+        restarting.Start();
 
-        Assert.Equal(expected, (await reply).Summary);
+        using var server = await restarting.AcceptSocketAsync().WaitAsync(Timeout);
+        await server.ReceiveAsync(new byte[4096]);
+        server.Send("HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nown"u8);
+        Assert.Equal("own", (await reply).Summary);
     }
 
     [Theory]
     [MemberData(nameof(Reloads))]
-    public async Task Request_that_is_held_for_the_cache_is_routed_again(string next, string expected)
-    {
-        ConfigureSite($"to = \"{TestPorts.NextEndpoint()}\", cache {{ }}");
-        var replies = Task.WhenAll(GetAsync("a.test/"), GetAsync("a.test/"));
-        AwaitRefusal();
-
-        ConfigureSite(next.StartsWith("to", StringComparison.Ordinal) ? $"{next}, cache {{ }}" : next);
-
-        Assert.All(await replies, reply => Assert.Equal(expected, reply.Summary));
-    }
-
-    [Theory]
-    [MemberData(nameof(Reloads))]
-    public async Task Queued_request_is_routed_again(string next, string expected)
+    public async Task Queued_request_keeps_its_server(string next)
     {
         await using var busy = CreateBusyServer();
         var (first, queued) = FillQueue(busy);
 
         ConfigureSite(next);
-
-        Assert.Equal(expected, (await queued).Summary);
-        _reloaded.SetResult();
-        Assert.Equal("busy", (await first).Summary);
-    }
-
-    [Fact]
-    public async Task Queued_request_is_routed_again_if_a_backup_takes_over()
-    {
-        await using var busy = CreateBusyServer();
-        const string frontend = "ha.frontends.sites-http.backend = app";
-        var app = $"{frontend}\nha.backends.app {{ timeout-queue = 5m, servers.a {{ address = \"{busy.Endpoint}\", maxconn = 1 }}\n"
-            + "servers.b { address = @B, backup = on }";
-        Configure("\"b.test\".to = @A", $"{app} }}");
-        var (first, queued) = SendTwoRequests(busy);
-
-        Configure("\"b.test\".to = @A", $"{app}, servers.a.disabled = on, rules = [\"deny 410\"] }}");
-
-        Assert.Equal("410", (await queued).Summary);
-        _reloaded.SetResult();
-        await first;
-    }
-
-    [Fact]
-    public async Task Request_that_is_routed_again_gets_the_new_error_page()
-    {
-        await using var busy = CreateBusyServer();
-        var (first, queued) = FillQueue(busy);
-        var page = Files.Write("403.html", "<html>closed</html>");
-
-        Configure("\"a.test\" { to = @B, allow = \"192.0.2.1\" }", $"ha.frontends.sites-http.error-files.403 = \"{page}\"");
-
-        Assert.Equal("<html>closed</html>", (await queued).Body);
-        _reloaded.SetResult();
-        await first;
-    }
-
-    [Fact]
-    public async Task Queued_request_keeps_its_place_and_its_rules_if_the_servers_stay()
-    {
-        await using var busy = CreateBusyServer();
-        var (first, queued) = FillQueue(busy);
-
-        ConfigureSite($"{WithOneSlot(busy)}, password-file = \"@USERS\"");
         _reloaded.SetResult();
 
         Assert.All(await Task.WhenAll(first, queued), reply => Assert.Equal("busy", reply.Summary));
     }
 
-    [Theory]
-    [MemberData(nameof(Reloads))]
-    public async Task Second_attempt_is_routed_again(string next, string expected)
+    [Fact]
+    public async Task Queued_request_does_not_block_the_queue_for_servers_that_it_may_not_use()
     {
-        await using var crashing = new TestServer(async context =>
-        {
-            await _reloaded.Task.WaitAsync(Timeout);
-            context.Abort();
-        });
-        ConfigureSite($"to = \"{crashing.Endpoint}\"");
-        var reply = GetAsync("a.test/");
-        Assert.True(SpinWait.SpinUntil(() => !crashing.Requests.IsEmpty, Timeout));
+        await using var busy = CreateBusyServer();
+        var (first, queued) = FillQueue(busy);
 
-        ConfigureSite(next);
+        ConfigureSite(WithOneSlot(B));
+
+        var later = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => GetAsync("a.test/")));
+        Assert.All(later, reply => Assert.Equal("B /", reply.Summary));
         _reloaded.SetResult();
-
-        Assert.Equal(expected, (await reply).Summary);
+        Assert.All(await Task.WhenAll(first, queued), reply => Assert.Equal("busy", reply.Summary));
     }
 
     [Fact]
-    public async Task Request_that_is_held_for_a_login_service_is_routed_again()
+    public async Task Requests_of_both_configurations_share_the_slots_and_the_queue()
     {
-        const string rule = "ha.frontends.sites-http.rules = [\"forward-auth login /\"]";
-        Configure("\"a.test\".to = @A", $"ha.backends.login {{ servers = [\"{TestPorts.NextEndpoint()}\"], retries = 50 }}\n{rule}");
-        var reply = GetAsync("a.test/");
-        AwaitRefusal();
+        await using var busy = CreateBusyServer();
+        var (first, queued) = FillQueue(busy);
 
-        Configure("\"a.test\".to = @A", $"ha.backends.login.servers = [@B]\n{rule}");
+        ConfigureSite($"{WithOneSlot(busy)}, password-file = \"@USERS\", headers.X-New = yes");
+        var later = GetAsync("a.test/later", Alice);
+        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Backends.Any(backend => backend.Waiting == 2), Timeout));
+        _reloaded.SetResult();
 
-        Assert.Equal("A /", (await reply).Summary);
-        Assert.Single(B.Requests);
+        Assert.Equal(["busy", "busy", "busyyes"], (await Task.WhenAll(first, queued, later)).Select(reply => reply.Body + reply["X-New"]));
     }
 
-    [Theory]
-    [InlineData("", "")]
-    [InlineData("backend.max-body-size = 1k", "backend.max-body-size = 1k")]
-    [InlineData("buffer-requests = on", "")]
-    [InlineData("", "buffer-requests = on")]
-    public async Task Upload_that_is_routed_again_arrives_whole_and_is_counted_once(string before, string after)
+    [Fact]
+    public async Task Queued_request_follows_the_health_of_its_servers()
     {
-        const string request = "POST / HTTP/1.1\r\nHost: a.test\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n";
-        var body = new string('x', 900);
-        var bytes = Encoding.ASCII.GetBytes($"{request}{body.Length:x}\r\n{body}\r\n0\r\n\r\n");
-        ConfigureSite($"to = \"{TestPorts.NextEndpoint()}\"\n{before}");
-        using var client = new TcpClient();
-        await client.ConnectAsync(Endpoint);
-        await client.GetStream().WriteAsync(bytes);
-        AwaitRefusal();
+        await using var busy = CreateBusyServer();
+        var site = $"\"a.test\" {{ to = [\"{busy.Endpoint}\", @B], backend {{ server-defaults.maxconn = 1, timeout-queue = 5m }}";
+        var before = PoolOf(Read($"{site} }}").Backends[0]);
+        Configure($"{site} }}");
+        Plane.SetServers(before with { Servers = before.Servers.RemoveAll(server => server.Port == B.Endpoint.Port) });
+        Plane.RunOnEveryLoop((_, _) => { });
+        var (first, queued) = SendTwoRequests(busy);
 
-        ConfigureSite($"to = @B\n{after}");
+        Configure($"{site}, password-file = \"@USERS\" }}");
 
-        Assert.StartsWith("HTTP/1.1 200", await new StreamReader(client.GetStream()).ReadToEndAsync().WaitAsync(Timeout));
-        Assert.Equal(body, Assert.Single(B.Requests).Body);
-        Assert.Equal(bytes.Length, Plane.ReadCounters().Frontends[0].BytesIn);
+        Assert.Equal("B /", (await queued).Summary);
+        _reloaded.SetResult();
+        await first;
+    }
+
+    [Fact]
+    public async Task Queued_request_keeps_its_timeout()
+    {
+        await using var busy = new TestServer(context => context.Request.Path == "/" ? Task.Delay(300) : _reloaded.Task);
+        var (first, queued) = FillQueue(busy);
+
+        ConfigureSite($"{WithOneSlot(busy)}, backend.timeout-server = 10ms");
+        _reloaded.SetResult();
+
+        Assert.All(await Task.WhenAll(first, queued), reply => Assert.Equal(200, reply.Status));
     }
 
     private static string WithOneSlot(TestServer server) =>

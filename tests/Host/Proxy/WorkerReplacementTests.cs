@@ -50,45 +50,31 @@ public sealed class WorkerReplacementTests : WorkerTest
     }
 
     [Fact]
-    public async Task New_worker_serves_an_endpoint_that_a_reload_holds_until_it_is_released()
+    public async Task Removed_frontends_and_backends_leave_the_counters_of_ended_workers_and_the_grants()
     {
-        var moved = TestPorts.NextEndpoint();
-        Configure();
-        Proxy.BeginRevision();
-        Configure(endpoint: moved);
-
+        var other = TestPorts.NextEndpoint();
+        Configure($$"""
+            ha.backends.site.root = "{{Path.GetDirectoryName(Files.Write("site/index.html", "page"))}}"
+            ha.frontends.other { bind = "{{other}}", mode = http, backend = site }
+            """);
+        Assert.Equal("page", await GetAsync(endpoint: other));
+        Assert.Equal(2, Proxy.ReadCounters().Backends.Length);
         await KillWorkerAsync();
         await RestartWorkerAsync();
 
-        Assert.Equal("app", await GetAsync());
-        await Proxy.CommitRevisionAsync();
-        await AssertClosedAsync(Endpoint);
-        Assert.Equal("app", await GetAsync(endpoint: moved));
-    }
-
-    [Fact]
-    public async Task New_worker_serves_the_previous_revision_until_the_open_one_is_committed()
-    {
         Configure();
-        Proxy.BeginRevision();
-        Configure("""ha.backends.app.rules = ["set-header X-Note 2"]""");
 
-        await KillWorkerAsync();
-        await RestartWorkerAsync();
-
-        Assert.Equal("app", await GetAsync());
-        await Proxy.CommitRevisionAsync();
-        Assert.Equal("app2", await GetAsync());
+        Assert.True(Proxy.ReadCounters() is { Frontends: [{ Frontend: "www" }], Backends: [{ Backend: "app" }] });
+        await AssertClosedAsync(other);
+        Assert.Empty(Proxy.Detach().Grants.Folders);
     }
 
     [Fact]
     public async Task Frontend_that_cannot_open_a_new_endpoint_gets_its_new_rules_on_the_old_one()
     {
         Configure();
-        Proxy.BeginRevision();
 
         Assert.Throws<ListenException>(() => Configure("""ha.frontends.www.rules = ["set-header X-Note 2"]""", endpoint: App.Endpoint));
-        await Proxy.CommitRevisionAsync();
 
         Assert.Equal("app2", await GetAsync());
     }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
@@ -78,10 +79,9 @@ public abstract class WorkerTest : IAsyncLifetime
             ha.frontends.www { bind = "{{endpoint ?? Endpoint}}", mode = http, backend = {{backend}}, timeout-http-request = 5m }
             {{more}}
             """).Services;
-        foreach (var each in services.Backends)
-            Proxy.ReplacePool(new ServerPool(each, [.. each.Servers.Select(server => new PoolServer(server, IPAddress.Loopback))]));
-        foreach (var frontend in services.Frontends)
-            Proxy.OpenFrontend(frontend);
+        var pools = services.Backends.Select(
+            each => new ServerPool(each, [.. each.Servers.Select(server => new PoolServer(server, IPAddress.Loopback))]));
+        Proxy.Apply(new(services.Frontends, pools.ToImmutableDictionary(pool => pool.Name), services.Clients));
     }
 
     /// <summary>Sends a request without the empty line that ends it.</summary>

@@ -73,9 +73,9 @@ public sealed class WorkerJsonTests
         var tls = new TlsBindSettings([new("", "", acme.Names, "") { Acme = acme }], [], TlsVersion.Tls12, null, false);
         var frontend = new FrontendSettings("www", [], "app", 1, new(default, default, default)) { Tls = tls };
 
-        var received = Send(new WorkerRequest.OpenFrontend(frontend, FileSnapshot.Empty, []), out var json);
+        var received = Send(new WorkerRequest.Apply(new([frontend], [], ClientLists.None), FileSnapshot.Empty, []), out var json);
 
-        Assert.Equal(acme.Id, received.Frontend.Tls!.Acme.Single().Id);
+        Assert.Equal(acme.Id, received.Configuration.Frontends[0].Tls!.Acme.Single().Id);
         Assert.DoesNotContain("secret", json);
     }
 
@@ -87,7 +87,7 @@ public sealed class WorkerJsonTests
         var server = new PoolServer(settings, IPAddress.Parse("fe80::1%2")) { Overflow = true };
         var pool = new ServerPool("db", BalanceAlgorithm.First, [server]) { Members = [settings] };
 
-        var received = Send(new WorkerRequest.ReplacePool(pool, KeepsHttp: false, FileSnapshot.Empty), out var json);
+        var received = Send(new WorkerRequest.ReplacePool(pool), out var json);
 
         Assert.Equal(server with { Health = ServerHealthSettings.None }, Assert.Single(received.Pool.Servers));
         Assert.DoesNotContain("secret", json);

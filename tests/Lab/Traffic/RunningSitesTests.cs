@@ -11,18 +11,22 @@ namespace HaActors.Lab.Tests.Traffic;
 public sealed partial class RunningSitesTests
 {
     private const string Host = "a", Address = "10.77.0.11";
-    private const int Revisions = 12;
+
+    // Every guard follows every other one, and itself.
+    private static readonly Guard[] Guards = [.. "0011220210".Select(digit => (Guard)(digit - '0'))];
 
     private static string AccessLog => Path.Combine(LabNetwork.StateFolder, "access.log");
 
     [SkippableFact]
     public void Every_response_during_random_reloads_is_that_of_the_old_or_the_new_configuration()
     {
+        Skip.IfNot(File.Exists("/usr/bin/gtlsclient"), "needs gtlsclient: Debian package ngtcp2-client");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
+        using var guarded = new GuardedFrontends(Host, Address);
         var random = new Random(4);
-        using var node = Start(RandomSites.Create(random, 0));
+        using var node = Start(RandomSites.Create(random, 0) + guarded.Configure(Guards[0], 0));
         var before = ProbeAll();
-        for (var revision = 1; revision <= Revisions; revision++)
+        for (var revision = 1; revision < Guards.Length; revision++)
         {
             using var reloaded = new ManualResetEventSlim();
             var seen = new List<string[]>();
@@ -31,9 +35,14 @@ public sealed partial class RunningSitesTests
                 while (seen.Count < 1000 && !reloaded.Wait(1))
                     seen.Add(ProbeAll());
             });
-            Reload(node, RandomSites.Create(random, revision));
-            reloaded.Set();
+            var next = RandomSites.Create(random, revision) + guarded.Configure(Guards[revision], revision);
+            guarded.KeepClients(Guards[revision - 1], Guards[revision], () =>
+            {
+                Reload(node, next);
+                reloaded.Set();
+            });
             client.Join();
+            guarded.AssertHttp3(Guards[revision]);
 
             var after = ProbeAll();
             Assert.NotEqual(before, after);
@@ -42,6 +51,15 @@ public sealed partial class RunningSitesTests
                 Assert.Contains(response, new[] { before[probe], after[probe] });
             before = after;
         }
+
+        var servers = ListServers(node);
+        node.Stop();
+        File.Delete(node.Log);
+        node.Start();
+        AwaitStart(node);
+        Assert.Equal(before, ProbeAll());
+        Assert.Equal(servers, ListServers(node));
+        guarded.AssertHttp3(Guards[^1]);
     }
 
     [SkippableFact]
@@ -72,11 +90,17 @@ public sealed partial class RunningSitesTests
         Await("the servers listen", () => Listens(8081) && Listens(8082));
         var node = new LabNode(Host, Address, Programs.Folder);
         Programs.Start(Complete(sites), node);
-        Await("the node serves", () => File.Exists(node.Log) && File.ReadAllText(node.Log).Contains($"node {Host} serves"));
+        AwaitStart(node);
         return node;
 
         static bool Listens(int port) => Programs.RunIn(Host, "ss", "-Hltn").Output.Contains($":{port} ");
     }
+
+    private static void AwaitStart(LabNode node) =>
+        Await("the node serves", () => File.Exists(node.Log) && File.ReadAllText(node.Log).Contains($"node {Host} serves"));
+
+    private static string[] ListServers(LabNode node) =>
+        [.. node.ShowTable("lb").Select(row => $"{row["backend"]} {row["server"]} {row["address"]} {row["admin"]} {row["weight"]}")];
 
     private static void Reload(LabNode node, string sites)
     {

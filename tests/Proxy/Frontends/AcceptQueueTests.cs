@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Native.Network;
 using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Listening;
 
 namespace HaActors.Proxy.Tests.Frontends;
 
@@ -14,7 +15,7 @@ public sealed class AcceptQueueTests
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen(1);
         var endpoint = (IPEndPoint)listener.LocalEndPoint!;
-        var frontend = new SharedFrontend("www", 1, new SessionLimit());
+        var frontend = new SharedFrontend(1, new SessionLimit());
         Bind[] binds = [new("www", endpoint, [(int)listener.Handle])];
         using var first = Connect(endpoint, listener, 1);
         frontend.SampleRates(binds);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using HaActors.Net.Traffic;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.ProxyFixture;
 
@@ -28,7 +29,7 @@ public sealed class BindTransferTests
     }
 
     [Fact]
-    public void Port_held_during_a_reload_stays_open_until_it_is_reassigned_or_released()
+    public void Reload_moves_one_port_to_another_frontend_and_closes_the_other()
     {
         using var plane = new ProxyFixture();
         using var listener = plane.Listen();
@@ -36,11 +37,11 @@ public sealed class BindTransferTests
         var (taken, dropped) = (plane.Frontend.Binds[0], FreePort());
         plane.Plane.OpenFrontend(plane.Frontend with { Binds = [taken, dropped] });
 
-        plane.Plane.BeginRevision();
-        plane.Plane.OpenFrontend(plane.Frontend with { Binds = [FreePort()] });
-        Assert.True(Accepts(taken) && Accepts(dropped));
-        plane.Plane.OpenFrontend(plane.Frontend with { Name = "other", Binds = [taken] });
-        plane.Plane.CommitRevision();
+        plane.Plane.Apply(ProxyConfiguration.Empty with
+        {
+            Frontends = [plane.Frontend with { Binds = [FreePort()] }, plane.Frontend with { Name = "other", Binds = [taken] }],
+            Pools = [KeyValuePair.Create("app", Pool(0, listener))],
+        });
 
         Assert.True(Accepts(taken));
         Assert.False(Accepts(dropped));

@@ -5,6 +5,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Traffic;
 using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Listening;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Frontends;

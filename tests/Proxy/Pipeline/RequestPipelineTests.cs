@@ -53,7 +53,7 @@ public sealed class RequestPipelineTests
         proxy.StartRequest(Post);
 
         server.SendText(Granted);
-        server.Expect("GET /new HTTP/1.1\r\nHost: a\r\nX: /new\r\n\r\n");
+        proxy.Accept().Expect("GET /new HTTP/1.1\r\nHost: a\r\nX: /new\r\n\r\n");
     }
 
     [Fact]

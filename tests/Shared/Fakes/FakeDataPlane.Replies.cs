@@ -18,10 +18,6 @@ public sealed partial class FakeDataPlane : IDataPlane, ILimitRegistry
 
     public DataPlaneCounters Counters => ReadCounters();
 
-    public IEnumerable<string> KnownFrontends => Frontends.Keys;
-
-    public IEnumerable<string> KnownBackends => Pools.Keys.Union(Servers.Select(server => server.Backend));
-
     public bool HasLimits => Limits.HasLimits;
 
     ILimitRegistry IDataPlane.Limits => this;
@@ -32,11 +28,12 @@ public sealed partial class FakeDataPlane : IDataPlane, ILimitRegistry
 
     public Task PingAsync() => Resumed;
 
-    public Task OpenFrontendAsync(FrontendSettings frontend) => ApplyAsync(() => OpenFrontend(frontend));
+    public Task OpenFrontendAsync(string frontend) => ApplyAsync(() => OpenFrontend(frontend));
 
     public Task CloseFrontendAsync(string frontend) => ApplyAsync(() => CloseFrontend(frontend));
 
-    public Task CommitRevisionAsync() => ApplyAsync(CommitRevision);
+    public async Task<ImmutableDictionary<string, string>> ApplyAsync(ProxyConfiguration configuration) =>
+        await ReplyAsync(Apply(configuration)).ConfigureAwait(false);
 
     public Task ReplacePoolAsync(ServerPool pool) => ApplyAsync(() => ReplacePool(pool));
 
@@ -75,8 +72,6 @@ public sealed partial class FakeDataPlane : IDataPlane, ILimitRegistry
     public Task<List<(string Frontend, LimitSettings Limit)>> SweepCountsAsync() => ReplyAsync(Limits.SweepCounts());
 
     public Task<ImmutableArray<LimitInfo>> ReadLimitsAsync() => Task.FromResult(Limits.ReadLimits());
-
-    public void RetainFrontends(IEnumerable<string> frontends) => Limits.RetainFrontends(frontends);
 
     private async Task ApplyAsync(Action change)
     {

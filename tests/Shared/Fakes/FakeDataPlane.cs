@@ -36,6 +36,42 @@ public sealed partial class FakeDataPlane
     /// <summary>True if a frontend was opened before its default backend had a pool.</summary>
     public bool HasOpenedWithoutPool { get; private set; }
 
+    /// <summary>If set, every configuration is rejected with this exception.</summary>
+    public ListenException? Rejection { get; set; }
+
+    /// <summary>Until the first, every pool is taken as it is, for tests of a single backend.</summary>
+    public ProxyConfiguration? Configuration { get; private set; }
+
+    /// <summary>Every configuration that was applied, in order.</summary>
+    public ConcurrentQueue<ProxyConfiguration> Applied { get; } = new();
+
+    public ImmutableDictionary<string, string> Apply(ProxyConfiguration configuration)
+    {
+        if (Rejection is not null)
+            throw Rejection;
+
+        Applied.Enqueue(Configuration = configuration);
+        Guard.ApplyLists(configuration.Clients);
+        foreach (var pool in configuration.Pools.Values.Where(pool => !ReferenceEquals(pool, Pools.GetValueOrDefault(pool.Name))))
+            ReplacePool(pool);
+        foreach (var removed in Pools.Keys.Except(configuration.Pools.Keys))
+            Pools.TryRemove(removed, out _);
+        var listening = configuration.Listening().Select(frontend => frontend.Name).ToList();
+        if (ListenError is { } error)
+            return listening.ToImmutableDictionary(name => name, _ => error.Message);
+
+        listening.ForEach(OpenFrontend);
+        foreach (var closed in Frontends.Keys.Except(listening))
+            CloseFrontend(closed);
+        return [];
+    }
+
+    public void OpenFrontend(string name)
+    {
+        if (Configuration?.Frontends.FirstOrDefault(each => each.Name == name) is { } frontend)
+            OpenFrontend(frontend);
+    }
+
     public void OpenFrontend(FrontendSettings frontend)
     {
         if (ListenError is not null)
@@ -53,19 +89,6 @@ public sealed partial class FakeDataPlane
 
     /// <summary>True if there was a moment without any listener.</summary>
     public bool HasClosedLastFrontend { get; private set; }
-
-    public bool IsRevisionOpen { get; private set; }
-
-    public void BeginRevision() => IsRevisionOpen = true;
-
-    /// <summary>The <see cref="Pools"/> at the last commit.</summary>
-    public ImmutableDictionary<string, ServerPool> CommittedPools { get; private set; } = [];
-
-    public void CommitRevision()
-    {
-        CommittedPools = Pools.ToImmutableDictionary();
-        IsRevisionOpen = false;
-    }
 
     public ClientGuard Guard { get; } = new();
 
@@ -88,8 +111,11 @@ public sealed partial class FakeDataPlane
 
     public void ReplacePool(ServerPool pool)
     {
-        AllPools.Enqueue(pool);
-        Pools[pool.Name] = pool;
+        Configuration = Configuration?.WithServers(pool);
+        if ((Configuration is null ? pool : Configuration.Pools.GetValueOrDefault(pool.Name)) is not { } active)
+            return;
+        AllPools.Enqueue(active);
+        Pools[pool.Name] = active;
     }
 
     /// <summary>The last value passed to <see cref="SetStopping"/>; null if it was never called.</summary>

@@ -44,7 +44,6 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     private readonly Dictionary<string, HealthMessages.ServerChecked> _checks = [];
     private BackendSettings _backend;
     private ServerAdminStates _admin;
-    private bool _isNew;
     private IDisposable? _names;
     private ServerPool? _pool;
     private ServerPool? _optimisticPool;
@@ -55,14 +54,14 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     /// Holds the current backend settings. After a restart the actor reads them from here, because its constructor arguments would be
     /// outdated.
     /// </param>
-    public BackendActor(StrongBox<BackendSettings> latest, NodeSettings node, TrafficServices services, bool isNew)
+    public BackendActor(StrongBox<BackendSettings> latest, NodeSettings node, TrafficServices services, Func<ServerPool, Task> sendPool)
     {
         var backend = latest.Value!;
-        (_backend, _node, _services, _isNew) = (backend, node, services, isNew);
+        (_backend, _node, _services) = (backend, node, services);
         (_changes, _admin) =
             (new ServerTransitionTracker(backend, services.HealthStates, services.Time), new ServerAdminStates(backend, services));
         _times = new ServerStateTimes(backend, services.HealthStates, services.Time);
-        _pools = new PoolSender(services.DataPlane, services.Problems, Self, _log);
+        _pools = new PoolSender(services.DataPlane, sendPool, Self, _log);
         _roles = new BackendRoles(backend.Name, services, _log);
 
         Receive<ClusterSnapshot>(OnSnapshot);
@@ -74,7 +73,6 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         Receive<ReplyQueue.Arrived>(_ => _pools.OnReply());
         Receive<UpdateNow>(_ => Update());
         Receive<PeerWaitEnded>(_ => OnPeerWaitEnded());
-        Receive<SetPoolNow>(_ => OnSetPoolNow());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -82,10 +80,12 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     private bool HasOnlySample => _checks.Count == 1 && _checks.Values.Single().IsSample;
 
     /// <param name="node">This node, for <see cref="BackendSettings.PreferLocal"/>.</param>
-    /// <param name="isNew">True if the data plane has no pool for the backend from an earlier actor system.</param>
-    public static Props Props(BackendSettings backend, NodeSettings node, TrafficServices services, bool isNew = false) =>
+    /// <param name="sendPool">Null to send the pools directly to the data plane.</param>
+    public static Props Props(
+        BackendSettings backend, NodeSettings node, TrafficServices services, Func<ServerPool, Task>? sendPool = null) =>
         // Avoid the lambda overload of Props.Create: Akka would compile its arguments for each of possibly thousands of backends.
-        Akka.Actor.Props.Create<BackendActor>(new StrongBox<BackendSettings>(backend), node, services, isNew);
+        Akka.Actor.Props.Create<BackendActor>(
+            new StrongBox<BackendSettings>(backend), node, services, sendPool ?? services.DataPlane.ReplacePoolAsync);
 
     protected override void PreStart()
     {
@@ -123,13 +123,6 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         ScheduleUpdate();
     }
 
-    private void OnSetPoolNow()
-    {
-        _isNew = true;
-        Update();
-        _pools.WhenApplied(() => Context.Parent.Tell(new PoolSet(_backend.Name)));
-    }
-
     private void WatchDnsNames()
     {
         var self = Self;
@@ -155,7 +148,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
 
         // If all servers in use are replaced at once, the new ones serve before their first check, as at startup.
         if (_pool is not null && added.Count > 0 && _pool.Servers.All(server => !_checks.ContainsKey(server.Name)))
-            (_pool, _optimisticPool, _isNew) = (null, null, true);
+            _pool = _optimisticPool = null;
         ScheduleUpdate();
 
         static List<ServerSettings> Except(BackendSettings first, BackendSettings second) =>
@@ -247,16 +240,11 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             eligible = ReserveServers.AdmitSlowServers(_backend, eligible);
         var pool = ReserveServers.AddTo(PoolBuilder.Build(_backend, eligible, _node.Address), _backend, eligible);
         var starting = _backend.IsDiscoveryPending || candidates.Exists(server => server.State == HealthState.Starting);
-        // Until the first check result, the data plane keeps its existing pool, which outlives the actor system. The existing pool is also
-        // kept while startup has checked only one sample server, because that server would otherwise get all the clients.
-        var undecided = _pool is null && starting && (pool.Servers.IsEmpty || HasOnlySample);
-        if (undecided && _isNew)
+        // While startup has checked only one sample server, that server must not get all the clients.
+        if (_pool is null && starting && (pool.Servers.IsEmpty || HasOnlySample))
             UseOptimisticPool(eligible);
-        if (!undecided && (pool != _pool || _pools.IsRejected))
-        {
-            _pool = pool;
-            _pools.Send(_backend, pool, onRejected: () => Timers.StartSingleTimer(_pools, UpdateNow.Instance, PoolSender.RetryDelay));
-        }
+        else if (pool != _pool)
+            _pools.Send(_backend, _pool = pool);
 
         // A backend that is configured without servers responds through its rules, so it does not count as failed.
         var failed = pool.Servers.IsEmpty && !starting && _backend.NeedsServers;
@@ -383,15 +371,6 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             FailedChecks = check?.Failed ?? 0,
         };
     }
-
-    /// <summary>Replaces the pool of the previous revision even if no server has been checked yet.</summary>
-    internal sealed class SetPoolNow : INodeMessage
-    {
-        public static readonly SetPoolNow Instance = new();
-    }
-
-    /// <summary>The reply to <see cref="SetPoolNow"/>.</summary>
-    internal sealed record PoolSet(string Backend) : INodeMessage;
 
     private sealed class UpdateNow : INodeMessage
     {

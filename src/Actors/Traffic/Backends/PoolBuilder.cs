@@ -36,6 +36,7 @@ public static class PoolBuilder
             Members = backend.Servers,
             SelectsByRole = backend.Servers.Any(server => backend.CheckOf(server)?.Probe.Role is not null),
             Unresponsive = [.. all.Where(IsUnresponsive).Select(server => server.Settings.Name)],
+            Undecided = [.. all.Where(IsUndecided).Select(server => server.Settings.Name)],
             BoundOnly =
             [
                 .. usable.Except<ServerCandidate>(chosen, ReferenceEqualityComparer.Instance)
@@ -47,6 +48,9 @@ public static class PoolBuilder
     private static bool IsUnresponsive(ServerCandidate server) =>
         server is { State: HealthState.Down, IsSlow: false, IsOwnLinkDown: false }
         && server.CheckCode is not (null or ProbeCode.L7STS or ProbeCode.L7RSP);
+
+    private static bool IsUndecided(ServerCandidate server) =>
+        server.Admin == AdminState.Ready && server is { State: HealthState.Starting } or { State: HealthState.Up, Address: null };
 
     /// <summary>The backups with the best SRV priority (RFC 2782), or else the first one.</summary>
     private static List<ServerCandidate> SelectBackups(List<ServerCandidate> backups) =>

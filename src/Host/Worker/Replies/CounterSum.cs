@@ -24,6 +24,20 @@ internal static class CounterSum
     /// <param name="ended">A result of <see cref="End"/>.</param>
     public static DataPlaneCounters ResetPeaks(DataPlaneCounters ended) => ClearEnded(ended, kind => kind == CounterKind.Peak);
 
+    /// <summary>Leaves out the frontends and backends that are neither configured nor in use.</summary>
+    public static DataPlaneCounters WithoutRemoved(DataPlaneCounters counters, ProxyConfiguration? active)
+    {
+        if (active is null)
+            return counters;
+        var frontends = active.Frontends.Select(frontend => frontend.Name).ToHashSet();
+        return counters with
+        {
+            Frontends = counters.Frontends.RemoveAll(each => each.Sessions == 0 && !frontends.Contains(each.Frontend)),
+            Backends = counters.Backends.RemoveAll(
+                each => !active.Pools.ContainsKey(each.Backend) && each.Servers.All(server => server.Sessions == 0)),
+        };
+    }
+
     private static DataPlaneCounters ClearEnded(DataPlaneCounters counters, Predicate<CounterKind> selects)
     {
         return Clear(counters with

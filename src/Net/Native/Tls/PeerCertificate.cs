@@ -29,6 +29,21 @@ internal static unsafe partial class PeerCertificate
         return certificate != 0;
     }
 
+    /// <summary>Verifies the client's certificate again, with the CAs and revocation lists of a context.</summary>
+    public static bool IsTrustedBy(nint connection, nint trust)
+    {
+        var certificate = SSL_get1_peer_certificate(connection);
+        var check = X509_STORE_CTX_new();
+        var isTrusted = certificate != 0 && check != 0
+            && X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(trust), certificate, SSL_get_peer_cert_chain(connection)) == 1
+            && X509_STORE_CTX_set_default(check, "ssl_client") == 1
+            && X509_verify_cert(check) == 1;
+        X509_STORE_CTX_free(check);
+        X509_free(certificate);
+        ERR_clear_error();
+        return isTrusted;
+    }
+
     /// <summary>The result of certificate verification; 0 means success.</summary>
     public static int GetVerifyResult(nint connection) => (int)SSL_get_verify_result(connection);
 
@@ -74,4 +89,28 @@ internal static unsafe partial class PeerCertificate
 
     [LibraryImport(Crypto)]
     private static partial void X509_free(nint certificate);
+
+    [LibraryImport(Library)]
+    private static partial nint SSL_get_peer_cert_chain(nint connection);
+
+    [LibraryImport(Library)]
+    private static partial nint SSL_CTX_get_cert_store(nint context);
+
+    [LibraryImport(Crypto)]
+    private static partial nint X509_STORE_CTX_new();
+
+    [LibraryImport(Crypto)]
+    private static partial int X509_STORE_CTX_init(nint check, nint store, nint certificate, nint chain);
+
+    [LibraryImport(Crypto, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int X509_STORE_CTX_set_default(nint check, string purpose);
+
+    [LibraryImport(Crypto)]
+    private static partial int X509_verify_cert(nint check);
+
+    [LibraryImport(Crypto)]
+    private static partial void X509_STORE_CTX_free(nint check);
+
+    [LibraryImport(Crypto)]
+    private static partial void ERR_clear_error();
 }

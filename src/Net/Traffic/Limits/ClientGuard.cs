@@ -8,9 +8,6 @@ public sealed class ClientGuard
 {
     private volatile AddressLists _lists = new(ClientLists.None);
 
-    /// <summary>Raised on the caller's thread after <see cref="Lists"/> was replaced.</summary>
-    public event Action? ListsChanged;
-
     public ClientLists Lists => _lists.Source;
 
     /// <summary>The temporary bans.</summary>
@@ -29,7 +26,6 @@ public sealed class ClientGuard
     public void ApplyLists(ClientLists lists)
     {
         _lists = new AddressLists(lists);
-        ListsChanged?.Invoke();
         // Send all bans to the kernel again, because the allow list may have changed.
         Bans.RepublishAll();
     }

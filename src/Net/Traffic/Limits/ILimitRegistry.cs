@@ -35,9 +35,6 @@ public interface ILimitRegistry
 
     /// <summary>All limits by frontend, with the number of connections and requests that each has refused.</summary>
     Task<ImmutableArray<LimitInfo>> ReadLimitsAsync();
-
-    /// <summary>Removes the limits of frontends that are no longer configured.</summary>
-    void RetainFrontends(IEnumerable<string> frontends);
 }
 
 /// <summary>A client (source) that exceeded a limit.</summary>

@@ -22,7 +22,7 @@ public sealed class ReservePoolTests : ActorTest
             Check = Samples.Check with { Probe = new TcpProbeSettings() },
             Balancing = new BalanceSettings { Failover = new(RetriesConnections: true, RepeatsRequests: true), FailOpen = true },
         };
-        var backend = Start(BackendActor.Props(settings, Samples.Settings("h1", []).Node, Services.Traffic, isNew: true));
+        var backend = Start(BackendActor.Props(settings, Samples.Settings("h1", []).Node, Services.Traffic));
         Expect<HealthMessages.BackendChanged>();
 
         var result = new ProbeResult(code, "", TimeSpan.Zero);

@@ -5,7 +5,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 
-namespace HaActors.Proxy.Frontends;
+namespace HaActors.Proxy.Listening;
 
 /// <summary>Opens the listening sockets of a bind. Runs on the caller's thread, so that a failure reaches the caller.</summary>
 internal static class ListenSockets

@@ -6,7 +6,7 @@ using HaActors.Net.Native.Network;
 using static HaActors.Net.Common.QuicConnectionId;
 using static HaActors.Net.Native.Network.SocketFilter;
 
-namespace HaActors.Proxy.Frontends;
+namespace HaActors.Proxy.Listening;
 
 /// <summary>
 /// The UDP sockets of one endpoint. Each worker gets a row of them, one for each loop, and the kernel selects a socket by the connection

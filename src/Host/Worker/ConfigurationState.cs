@@ -1,0 +1,101 @@
+using System.Collections.Immutable;
+using HaActors.Net.Files;
+using HaActors.Net.Model;
+using HaActors.Net.Traffic;
+using HaActors.Proxy.Listening;
+using HaActors.Proxy.Protocol;
+
+namespace HaActors.Host.Worker;
+
+/// <summary>
+/// The active configuration of the proxy, with its files as they were when it was applied. A method applies its change to the given worker
+/// too, unless that is null or has ended. Changed by the control thread.
+/// </summary>
+internal sealed class ConfigurationState(ListenerState listeners, GrantTable grants)
+{
+    private const string GrantOwner = "configuration";
+
+    private static readonly HttpPoolSettings NoHttp = new();
+
+    private volatile ProxyConfiguration _active = ProxyConfiguration.Empty;
+    private FileSnapshot? _files;
+
+    public ProxyConfiguration Active => _active;
+
+    /// <summary>False until the first configuration has been applied.</summary>
+    public bool Exists => _files is not null;
+
+    public bool HasStickTables { get; private set; }
+
+    public bool NeedsTransparentSockets => Active.Pools.Values.Any(pool => pool.Balancing.SourceClient);
+
+    /// <summary>The binds whose frontends have HTTP/3.</summary>
+    public IEnumerable<Bind> QuicBinds =>
+        from bind in listeners.Binds.All
+        join frontend in Active.Frontends.Where(each => each.Http3) on bind.Frontend equals frontend.Name
+        select bind;
+
+    /// <summary>The files that pools load again when their client certificate is renewed.</summary>
+    public FileSnapshot RenewalFiles => new((_files?.Contents ?? [])
+        .IntersectBy(Active.Pools.Values.Where(pool => pool.Tls?.Certificate is not null).SelectMany(TrustFilesOf), file => file.Key)
+        .ToDictionary());
+
+    /// <inheritdoc cref="IDataPlane.ApplyAsync"/>
+    public ImmutableDictionary<string, string> Apply(ProxyConfiguration next, WorkerProcess? worker)
+    {
+        var files = SettingsFiles.Read(next);
+        var plan = listeners.Plan(next);
+        Grant(next);
+        try
+        {
+            listeners.Assign(plan, worker, endpoints => new WorkerRequest.Apply(next, files, endpoints));
+        }
+        catch (ListenException)
+        {
+            Grant(Active);
+            throw;
+        }
+
+        _active = next;
+        _files = files;
+        HasStickTables = next.Pools.Values.Any(pool => pool.Balancing.Stick is not null);
+        listeners.Retain(plan.Binds, worker);
+        return plan.Failures.ToImmutableDictionary(failure => failure.Key, failure => failure.Value.Message);
+    }
+
+    /// <inheritdoc cref="IDataPlane.OpenFrontendAsync"/>
+    public void Open(string frontend, WorkerProcess? worker)
+    {
+        _active = Active.WithOpen(frontend);
+        var plan = listeners.Plan(Active);
+        listeners.Assign(plan, worker, endpoints => new WorkerRequest.Listen(endpoints));
+        listeners.Retain(plan.Binds, worker: null);
+        if (plan.Failures.TryGetValue(frontend, out var failure))
+            throw failure;
+    }
+
+    public void Close(string frontend, WorkerProcess? worker)
+    {
+        _active = Active.WithClosed(frontend);
+        listeners.Retain([.. listeners.Binds.All.Where(bind => bind.Frontend != frontend)], worker);
+    }
+
+    /// <inheritdoc cref="IDataPlane.ReplacePoolAsync"/>
+    public void SetServers(ServerPool pool, WorkerProcess? worker)
+    {
+        if (!Active.Pools.TryGetValue(pool.Name, out var previous))
+            return;
+        _active = Active.WithServers(pool);
+        var next = Active.Pools[pool.Name];
+        if (!BrokerGrants.Of([previous]).Items.SequenceEqual(BrokerGrants.Of([next]).Items))
+            Grant(Active);
+        worker?.Send(new WorkerRequest.ReplacePool(next with { Http = NoHttp, Tls = null }));
+    }
+
+    /// <summary>Gives a new worker the configuration. It accepts no client before <see cref="ListenerState.Replay"/>.</summary>
+    public void Replay(WorkerProcess worker) => worker.Apply(new WorkerRequest.Apply(Active, _files ?? FileSnapshot.Empty, []));
+
+    private static string?[] TrustFilesOf(ServerPool pool) => [pool.Tls?.CaFile, pool.Tls?.CrlFile];
+
+    private void Grant(ProxyConfiguration configuration) => grants.Set(GrantOwner, BrokerGrants.Of(configuration.Pools.Values));
+}

@@ -1,0 +1,26 @@
+using System.Collections.Immutable;
+using HaActors.Net.Model;
+
+namespace HaActors.Net.Traffic;
+
+/// <summary>Everything that the proxy serves. A request or TCP session uses one configuration from its start to its end.</summary>
+/// <param name="Pools">By backend.</param>
+public sealed record ProxyConfiguration(
+    ImmutableArray<FrontendSettings> Frontends, ImmutableDictionary<string, ServerPool> Pools, ClientLists Clients)
+{
+    public static readonly ProxyConfiguration Empty = new([], [], ClientLists.None);
+
+    /// <summary>The frontends that do not listen, because they are drained or the node is stopping.</summary>
+    public ImmutableHashSet<string> Closed { get; init; } = [];
+
+    public IEnumerable<FrontendSettings> Listening() => Frontends.Where(frontend => !Closed.Contains(frontend.Name));
+
+    public ProxyConfiguration WithOpen(string frontend) => this with { Closed = Closed.Remove(frontend) };
+
+    public ProxyConfiguration WithClosed(string frontend) => this with { Closed = Closed.Add(frontend) };
+
+    /// <summary>Takes the servers of a pool. A pool of another revision only supplies the health of the common servers.</summary>
+    public ProxyConfiguration WithServers(ServerPool pool) => Pools.TryGetValue(pool.Name, out var own)
+        ? this with { Pools = Pools.SetItem(pool.Name, own.Revision == pool.Revision ? pool : own.WithHealthOf(pool)) }
+        : this;
+}
