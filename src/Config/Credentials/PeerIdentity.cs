@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using HaActors.Net.Common;
 
 namespace HaActors.Config.Credentials;
 
@@ -40,6 +41,7 @@ internal sealed class PeerIdentity(X509Certificate2 certificate, Func<X509Certif
                 TargetHost = $"{address}",
                 ClientCertificateContext = _certificateContext,
                 RemoteCertificateValidationCallback = accepts,
+                CertificateChainPolicy = ChainPolicy.Create(roots: []),
                 AllowTlsResume = false,
             },
             cancellation));
@@ -72,6 +74,7 @@ internal sealed class PeerIdentity(X509Certificate2 certificate, Func<X509Certif
                 ServerCertificateContext = _certificateContext,
                 ClientCertificateRequired = !isJoining,
                 RemoteCertificateValidationCallback = isJoining ? null : accepts,
+                CertificateChainPolicy = ChainPolicy.Create(roots: []),
                 AllowTlsResume = false,
             };
         }

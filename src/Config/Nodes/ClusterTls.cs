@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using HaActors.Config.Credentials;
+using HaActors.Net.Common;
 using HaActors.Net.Files;
 using HaActors.Net.Model.Tls;
 
@@ -46,11 +47,7 @@ public sealed record ClusterTls(string Certificate, string Key, string Authoriti
             return $"must be valid: it expired on {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} UTC";
         if (now < certificate.NotBefore.ToUniversalTime())
             return $"must be valid: it is not valid before {certificate.NotBefore.ToUniversalTime():yyyy-MM-dd HH:mm} UTC";
-        using var chain = new X509Chain();
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.AddRange(caCertificates);
+        using var chain = new X509Chain { ChainPolicy = ChainPolicy.Create(caCertificates) };
         // Build the chain without the intermediate certificates from the certificate file. Those are not sent to peers, so peers cannot use
         // them either.
         if (!chain.Build(certificate))

@@ -30,17 +30,15 @@ internal sealed class AcmeClient(AcmeSettings settings, HttpMessageHandler handl
 
     public static HttpMessageHandler CreateHandler(AcmeSettings settings)
     {
-        var handler =
-            new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, ConnectCallback = Connector.ConnectHttpAsync };
-        if (settings.TrustedRoots.Length > 0)
+        var roots = new X509Certificate2Collection();
+        roots.ImportFromPem(settings.TrustedRoots);
+        return new SocketsHttpHandler
         {
-            var policy =
-                new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-            policy.CustomTrustStore.ImportFromPem(settings.TrustedRoots);
-            handler.SslOptions.CertificateChainPolicy = policy;
-        }
-
-        return handler;
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            ConnectCallback = Connector.ConnectHttpAsync,
+            SslOptions = { CertificateChainPolicy = ChainPolicy.Create(settings.TrustedRoots.Length > 0 ? roots : null) },
+        };
     }
 
     /// <summary>Returns the account's URL. Registering a key again returns its existing account.</summary>

@@ -2,9 +2,9 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Security.Cryptography.X509Certificates;
 using HaActors.Config.Credentials;
 using HaActors.Host.Revisions;
+using HaActors.Net.Common;
 
 namespace HaActors.Host.Joining;
 
@@ -27,7 +27,7 @@ internal sealed class JoinClient(Socket socket) : IDisposable
         {
             TargetHost = PeerIdentity.JoinServerName,
             RemoteCertificateValidationCallback = (_, presented, _, _) => token.Pins(presented),
-            CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
+            CertificateChainPolicy = ChainPolicy.Create(roots: []),
             AllowTlsResume = false,
         };
         try

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using HaActors.Net.Common;
 using HaActors.Net.Files;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Model.Tls;
@@ -43,7 +44,7 @@ internal sealed class TlsClient
                 ApplicationProtocols = _protocols,
                 ClientCertificateContext = _ownCertificate.Value,
                 CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-                CertificateChainPolicy = CreateChainPolicy(),
+                CertificateChainPolicy = ChainPolicy.Create(_tls.Verify ? _caCertificates.Value : null),
                 RemoteCertificateValidationCallback = (_, _, chain, errors) =>
                 {
                     if (_tls.Verify)
@@ -73,19 +74,6 @@ internal sealed class TlsClient
         var chain = new X509Certificate2Collection();
         chain.ImportFromPem(pem.Chain);
         return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(pem.Chain, pem.Key), chain, offline: true);
-    }
-
-    private X509ChainPolicy CreateChainPolicy()
-    {
-        // Revocation is not checked, so that validating the certificate needs no network access during a probe.
-        var policy = new X509ChainPolicy { RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
-        if (_tls.Verify && _caCertificates.Value is { } caCertificates)
-        {
-            policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            policy.CustomTrustStore.AddRange(caCertificates);
-        }
-
-        return policy;
     }
 
     private string DescribeCertificateError(X509Chain? chain, SslPolicyErrors errors)

@@ -28,6 +28,7 @@ internal sealed class HetznerApi(ProviderSettings settings, CallBudget budget, T
         ConnectCallback = Connector.ConnectHttpAsync,
         ConnectTimeout = TimeSpan.FromSeconds(5),
         PooledConnectionLifetime = TimeSpan.Zero,
+        SslOptions = { CertificateChainPolicy = ChainPolicy.Create() },
     })
     {
         Timeout = Timeout.InfiniteTimeSpan,

@@ -87,7 +87,12 @@ internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, T
     private static async Task RequestAsync(Uri url, JsonObject? body, CancellationToken cancel)
     {
         // A redirect would turn the POST into a GET, and lose the message.
-        using var client = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false });
+        using var client = new HttpClient(new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseProxy = false,
+            SslOptions = { CertificateChainPolicy = ChainPolicy.Create() },
+        });
         using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, url);
         request.Headers.UserAgent.ParseAdd("haactors");
         if (body is not null)

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using HaActors.Net.Common;
 using HaActors.Net.Files;
 using HaActors.Net.Model.Tls;
 
@@ -47,6 +48,7 @@ internal sealed class PageCertificate(TlsCertificate files)
         {
             ServerCertificateContext = SslStreamCertificateContext.Create(
                 X509Certificate2.CreateFromPem(PemText.Read(files.ChainFile), PemText.Read(files.KeyFile)), chain, offline: true),
+            CertificateChainPolicy = ChainPolicy.Create(),
         };
     }
 }
