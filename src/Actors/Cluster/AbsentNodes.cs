@@ -7,7 +7,7 @@ namespace HaActors.Actors.Cluster;
 internal static class AbsentNodes
 {
     /// <summary>
-    /// Returns failed members and configured seeds that were never seen. Such seeds are named by their address and have no timestamp.
+    /// Returns failed members, and the expected nodes that no running member has seen. The latter have no timestamp.
     /// Returns nothing if this node is outside the cluster, because it then cannot know which nodes are missing.
     /// </summary>
     public static IEnumerable<Absence> Find(ServiceSettings settings, ClusterSnapshot snapshot)
@@ -17,7 +17,9 @@ internal static class AbsentNodes
 
         var known = snapshot.View.Nodes.Values.Select(node => $"{node.Address.Host}:{node.Address.Port}")
             .Concat(snapshot.Absent.Entries.Values.Select(entry => entry.Address)).ToHashSet();
-        return snapshot.Absent.Lost.Where(lost => !snapshot.View.Nodes.ContainsKey(lost.Node))
-            .Concat(settings.Seeds.Where(seed => !known.Contains(seed)).Select(seed => new Absence(seed, seed, 0, false)));
+        var expected = snapshot.Roster.IsEmpty ? settings.Seeds.Select(seed => new KnownMember(seed, seed)) : snapshot.Roster;
+        var unseen = expected.Where(node => !known.Contains(node.Endpoint) && !snapshot.Absent.Entries.ContainsKey(node.Name))
+            .Select(node => new Absence(node.Name, node.Endpoint, 0, false));
+        return snapshot.Absent.Lost.Concat(unseen).Where(absent => !snapshot.View.Nodes.ContainsKey(absent.Node));
     }
 }

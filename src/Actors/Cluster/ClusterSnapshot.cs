@@ -45,6 +45,12 @@ public sealed record ClusterSnapshot(
     /// </summary>
     public ImmutableSortedDictionary<string, string> Pins => Plan.Epoch > 0 ? Plan.Pins : Intent.Pins;
 
+    /// <summary>
+    /// The nodes in the host's record of the members, running or not. Unlike the seeds, it follows a node to a new address. Empty until the
+    /// host has supplied it.
+    /// </summary>
+    public ImmutableArray<KnownMember> Roster { get; init; } = [];
+
     /// <summary>The former members.</summary>
     public AbsenceTable Absent { get; init; } = AbsenceTable.Empty;
 

@@ -45,6 +45,8 @@ internal static class Quorum
     /// </summary>
     public static ReachableShare GetReachableShare(ClusterSnapshot snapshot, ImmutableArray<string> seeds)
     {
+        if (!snapshot.Roster.IsEmpty)
+            seeds = [.. snapshot.Roster.Select(member => member.Endpoint)];
         var members = snapshot.View.Nodes.Values;
         var site = seeds.Except(snapshot.Absent.Entries.Values.Where(absent => absent.IsExpected).Select(absent => absent.Address))
             .Concat(snapshot.Absent.Lost.Where(lost => !snapshot.View.Nodes.ContainsKey(lost.Node)).Select(lost => lost.Address))

@@ -35,6 +35,9 @@ public sealed class RetainedClusterState
         set => _evidence = value;
     }
 
+    /// <inheritdoc cref="ClusterSnapshot.Roster"/>
+    public ImmutableArray<KnownMember> Roster { get; set; } = [];
+
     /// <summary>The former members.</summary>
     public AbsenceTable Absent
     {

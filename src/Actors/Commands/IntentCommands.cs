@@ -82,11 +82,11 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
         // A node that was stopped cleanly is not listed as down, but counts toward the majority of config apply.
         var former = AbsentNodes.Find(settings, snapshot)
             .Concat(snapshot.Absent.With(snapshot.Intent.Forgotten).Entries.Values.Except(snapshot.Intent.Forgotten));
-        if (former.FirstOrDefault(each => each.Node == node) is not { } absence)
+        if (former.FirstOrDefault(each => each.Node == node || (each.UnixMs == 0 && each.Address == node)) is not { } absence)
             return IntentCommand.Refused($"there is no node {node} that is down");
 
         return new IntentCommand(
-            [new IntentValue(new IntentKey(IntentKey.Forgotten, node), absence.Address, MinStamp: absence.UnixMs + 1)],
+            [new IntentValue(new IntentKey(IntentKey.Forgotten, absence.Node), absence.Address, MinStamp: absence.UnixMs + 1)],
             _ => $"{node} is forgotten");
     }
 

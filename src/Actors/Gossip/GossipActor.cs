@@ -48,6 +48,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers, IWithUnboundedSta
             Plan = services.Memory.Incarnation == _incarnation ? services.Memory.Last : Plan.None,
             Absent = (services.Memory.Absent with { Seeds = settings.Seeds }).With(services.Intent.Current.Forgotten),
             Intent = services.Intent.Current,
+            Roster = services.Memory.Roster,
         };
 
         var actor = Self;
@@ -343,6 +344,8 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers, IWithUnboundedSta
 
     private void OnTick()
     {
+        if (!_services.Memory.Roster.SequenceEqual(_snapshot.Roster))
+            Merge(_snapshot with { Roster = _services.Memory.Roster });
         var stale = _snapshot.ReceivedAt
             .Where(heard => _services.Time.GetElapsedTime(heard.Value) > _timings.ReportTimeout)
             .Select(heard => heard.Key)

@@ -1,4 +1,5 @@
 using HaActors.Actors;
+using HaActors.Actors.Model;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 
@@ -26,6 +27,7 @@ internal static class MemberMonitor
                     forgotten.Select(mark => mark.Address));
             }
 
+            services.Memory.Roster = roster.Named;
             await Task.Delay(Interval);
         }
     }

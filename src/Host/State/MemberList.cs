@@ -1,12 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using HaActors.Actors.Model;
 using HaActors.Config.Values;
 
 namespace HaActors.Host.State;
-
-/// <param name="Endpoint">"ADDRESS:PORT" of the node's cluster port.</param>
-internal sealed record KnownMember(string Name, string Endpoint);
 
 /// <summary>The nodes of a cluster, running or not, as one node knows them. Property names are JSON keys on disk.</summary>
 /// <param name="Seeds">The value of <c>ha.cluster.seeds</c>.</param>

@@ -44,6 +44,10 @@ internal sealed class MemberRoster
         }
     }
 
+    /// <summary><see cref="Nodes"/> with their names. Also lists a node that is alone.</summary>
+    public ImmutableArray<KnownMember> Named =>
+        [.. _list.Members.UnionBy(Nodes.Select(node => new KnownMember($"{node}", $"{node}")), member => member.Endpoint)];
+
     /// <summary>The addresses at which this node looks for its cluster.</summary>
     public ImmutableArray<HostPort> Contacts => [.. Nodes.Union(_list.Seeds.Select(HostPort.Parse))];
 

@@ -1,3 +1,4 @@
+using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.State;
 using HaActors.Net.Status;
