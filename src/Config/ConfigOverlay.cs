@@ -1,3 +1,4 @@
+using HaActors.Config.Nodes;
 using HaActors.Config.Syntax;
 
 namespace HaActors.Config;
@@ -8,6 +9,12 @@ internal sealed record ConfigDocument(ConfigObject Root, string Folder)
 {
     /// <summary>The full paths of the file and its includes.</summary>
     public IReadOnlyList<string> Files { get; init; } = [];
+
+    /// <summary>The record whose values were added to <see cref="Root"/>, or null.</summary>
+    public Enrollment? Enrollment { get; init; }
+
+    /// <summary>False for a file that has only local keys, such as the one that <c>haactors join</c> writes.</summary>
+    public bool HasSharedKeys => !WrittenValue.FromTree(Root).Select(value => value.Path).All(LocalKeys.Of(Root).ForPathsIn(Root));
 
     /// <summary>Reads the file again. It may have been edited since. Null if the document is not from a regular file.</summary>
     public ConfigText? LoadText() => Files is [var main, ..] && new FileInfo(main) is { Exists: true, Length: > 0 }

@@ -66,6 +66,16 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
     /// <inheritdoc cref="ConfigReadContext.IsOffline"/>
     internal bool IsOffline { get; init; }
 
+    private Func<ConfigDocument, Enrollment?>? FindEnrollment { get; set; }
+
+    /// <summary>Returns a reader that completes a node's file from the record of its membership.</summary>
+    internal HaConfigReader WithEnrollment(Func<ConfigDocument, Enrollment?>? find)
+    {
+        var copy = (HaConfigReader)MemberwiseClone();
+        copy.FindEnrollment = find;
+        return copy;
+    }
+
     /// <summary>Reads a file with everything that it includes.</summary>
     /// <param name="revision">The sequence number of this configuration since the process started. The first is 1.</param>
     public ConfigResult ReadFile(string file, int revision) => Read(ConfigLoader.Load(file, _draft), revision, file);
@@ -107,8 +117,10 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         {
             Files = [.. text.Paths.Where(path => path.Length > 0)],
         };
+        if (file.Length > 0 && FindEnrollment?.Invoke(own) is { } enrollment)
+            own = enrollment.ApplyTo(own, hostName);
         string? failure = null;
-        var overlay = ApplyReader.FindCluster(root) is { } cluster ? _findOverlay?.Invoke(cluster, out failure) : null;
+        var overlay = ApplyReader.FindCluster(own.Root) is { } cluster ? _findOverlay?.Invoke(cluster, out failure) : null;
         if (failure is not null)
             return ConfigResult.WithoutRevision(own, failure);
 
@@ -136,7 +148,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
-        root = DefaultInterface.Add(root, interfaces, RunningNode, IsOffline);
+        root = DefaultInterface.Add(root, interfaces, RunningNode, IsOffline, own.Enrollment);
         var withSites = root;
         root = SiteEntries.Add(root, reading, out var sites);
         var top = new Section(reading, root, ReferenceConf.Tree);

@@ -37,6 +37,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         Receive<AdminMessages.ReleaseVip>(release => ExecuteInCluster(Commands.Unpin(release.Vip)));
         Receive<AdminMessages.DrainNode>(drain => ExecuteInCluster(Commands.Drain(drain.Node, drain.Drain)));
         Receive<AdminMessages.ForgetNode>(forget => Execute(Commands.ForgetNode(forget.Node)));
+        Receive<AdminMessages.ForgetSelf>(_ => Execute(Commands.ForgetSelf()));
         Receive<AdminMessages.SetServer>(set => Execute(Commands.SetServer(set)));
         Receive<ServerMessages.DrainAddress>(drain => Execute(Commands.DrainAddress(drain)));
         Receive<ServerMessages.AddServer>(add => Execute(Commands.EnforceEntryLimit(Servers.Add(add))));
@@ -143,6 +144,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         if (hasNewPeer || hasJoined)
             Prune();
         ExpireDrillPins();
+        CleanUp(Commands.ReleaseRetiredNodes());
         ReplyToCompleted();
     }
 

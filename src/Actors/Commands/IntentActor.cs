@@ -130,9 +130,11 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         if (snapshot.Reports.Values.Any(report => report.IntentDigest is { } digest && digest != Intent.Digest))
             _replicator.Tell(FlushChanges.Instance);
 
-        // If an operator ran "node forget" for this node, clear that mark, so that the node is reported as down again if it fails.
+        // A node that was admitted after "node forget" clears the mark, so that it is reported as down again if it fails.
         var self = $"{_view.Self.Host}:{_view.Self.Port}";
-        if (_view.SelfIsUp && Intent.Forgotten.FirstOrDefault(absence => absence.Node == _node || absence.Node == self) is { } forgotten)
+        var forgotten =
+            Intent.Forgotten.FirstOrDefault(mark => mark.Node == self || (mark.Node == _node && _memory.MayReturn(mark.UnixMs)));
+        if (_view.SelfIsUp && forgotten is not null)
             WriteUnconfirmed([EntryFor(new IntentValue(new IntentKey(IntentKey.Forgotten, forgotten.Node), ""), _time.GetUtcNow())]);
     }
 

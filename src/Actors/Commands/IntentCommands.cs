@@ -90,6 +90,29 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
             _ => $"{node} is forgotten");
     }
 
+    public IntentCommand ForgetSelf()
+    {
+        if (!snapshot.View.ReachablePeers.Any() || !snapshot.View.Nodes.TryGetValue(settings.Node.Name, out var self))
+            return IntentCommand.Refused("no other node is reachable");
+        return new([new IntentValue(new IntentKey(IntentKey.Forgotten, self.Name), self.Endpoint)], _ => $"{self.Name} is forgotten");
+    }
+
+    /// <summary>Ends the drain and pins of each node that has forgotten itself and stopped, so that no successor inherits them.</summary>
+    public ImmutableArray<IntentEntry> ReleaseRetiredNodes()
+    {
+        var intent = snapshot.Intent;
+        return
+        [
+            .. from mark in intent.Forgotten
+               where snapshot.View.SelfIsUp && !snapshot.View.Nodes.ContainsKey(mark.Node)
+               where intent.Entries[new IntentKey(IntentKey.Forgotten, mark.Node)].Node == mark.Node
+               from key in intent.Pins.Where(pin => pin.Value == mark.Node).Select(pin => new IntentKey(IntentKey.Pin, pin.Key))
+                   .Append(new IntentKey(IntentKey.Drain, mark.Node))
+               where intent.ValueOf(key).Length > 0
+               select IntentEntry.CreateNext(intent.Entries[key], key, "", nowUnixMs: 0, mark.Node),
+        ];
+    }
+
     public IntentCommand SetServer(AdminMessages.SetServer command)
     {
         if (TrafficCommandValidator.Validate(settings, command) is { } refusal)

@@ -19,6 +19,9 @@ public sealed class IntentHolder
     /// <summary>The server and frontend overrides, which the guardian derives and the traffic actors read.</summary>
     public OverrideHolder Overrides { get; } = new();
 
+    /// <summary>Whether this node may undo the <c>node forget</c> of its name that has the given stamp.</summary>
+    public Func<long, bool> MayReturn { get; set; } = _ => true;
+
     /// <summary>Null if the node has no state folder.</summary>
     public IStateStore<OperatorIntent>? Store { get; init; }
 }

@@ -64,6 +64,9 @@ public static partial class AdminMessages
     /// <summary>Removes a down node from the tables on all nodes. The reply is <see cref="ChangeResult"/>.</summary>
     public sealed record ForgetNode(string Node) : IIntentQuery;
 
+    /// <summary>Marks this node as forgotten while it still is a member, just before it stops for good.</summary>
+    public sealed record ForgetSelf : IIntentQuery;
+
     /// <summary>Requests an explanation of a VIP's placement. The reply is <see cref="ExplainTable"/>.</summary>
     public sealed record ExplainVip(string Vip) : IPlannerQuery;
 

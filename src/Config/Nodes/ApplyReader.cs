@@ -26,10 +26,11 @@ internal static class ApplyReader
     /// <summary>
     /// The name of the cluster whose revisions the file follows. Null if <c>config apply</c> is off or the name is invalid.
     /// </summary>
-    public static string? FindCluster(ConfigObject root) =>
-        IsEnabledIn(root) && HaOf(root).GetSection("cluster").GetScalar("name") is { } name && Names.IsClusterName(name.Text)
-            ? name.Text
-            : null;
+    public static string? FindCluster(ConfigObject root) => IsEnabledIn(root) ? ReadClusterName(root) : null;
+
+    /// <summary>Null if the name is invalid.</summary>
+    public static string? ReadClusterName(ConfigObject root) =>
+        HaOf(root).GetSection("cluster").GetScalar("name") is { } name && Names.IsClusterName(name.Text) ? name.Text : null;
 
     /// <summary>Creates an error at the key that turns <c>config apply</c> on.</summary>
     public static ConfigError CreateError(ConfigObject root, string rule) =>

@@ -8,7 +8,8 @@ namespace HaActors.Config.Nodes;
 /// </summary>
 internal static class ClusterKeyReader
 {
-    private const string DefaultFileName = "cluster.key";
+    public const string DefaultFileName = "cluster.key";
+
     private const int MaxFileSize = 4096;
 
     /// <param name="hasTls">

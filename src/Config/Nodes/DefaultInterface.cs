@@ -15,17 +15,27 @@ internal static class DefaultInterface
 
     /// <summary>Returns the configuration unchanged if it names the interface, or if several interfaces are possible.</summary>
     /// <param name="running">The node that reloads, or null. It keeps its interface and address when the seeds or VIPs change.</param>
-    public static ConfigObject Add(ConfigObject root, Interfaces interfaces, NodeSettings? running, bool isOffline)
+    /// <param name="enrollment">Selects the address if the file has neither an address nor seeds.</param>
+    public static ConfigObject Add(ConfigObject root, Interfaces interfaces, NodeSettings? running, bool isOffline, Enrollment? enrollment)
     {
-        if (root.Find("ha") is not ConfigObject ha || ha.Find(["node", "interface"]) is not null)
+        if (root.Find("ha") is not ConfigObject ha)
             return root;
 
         var entries = (ha.Find("vips") as ConfigObject)?.Fields ?? [];
         var vips = entries.SelectMany(vip => AddressesIn((vip.Value as ConfigObject)?.Find("addresses"))).ToList();
         List<IPAddress> nodes = [.. AddressesIn(ha.Find(["node", "address"])), .. AddressesIn(ha.Find(["cluster", "seeds"]))];
         var node = new BlockBuilder(ha with { Path = "ha.node" });
+        var written = (ha.Find(["node", "interface"]) as ConfigScalar)?.Text;
+        var remembered = nodes.Count == 0 ? enrollment : null;
+        if (written is not null && (remembered is null || written != (running?.Interface ?? written)))
+            return root;
+
         if (running is not null && (running.Interface != Loopback || vips.Count == 0))
             Select(running.Interface, running.Address);
+        else if (remembered?.FindAddress(interfaces, written, vips) is { } last)
+            Select(last.Interface, last.Prefix.Address);
+        else if (remembered is not null)
+            node.Set("interface", remembered.Interface);
         else if (nodes.Count + vips.Count == 0 && ha.Find("sites") is null)
             return root;
         else if (nodes.Count + vips.Count == 0)

@@ -116,6 +116,10 @@ internal sealed class BackupCollector(string stateFolder, Action<string> note)
         var programs = ConfiguredProgram.FindAll(settings.Services).Select(each => each.Program).Except(_files.Keys);
         if (string.Join(", ", programs) is { Length: > 0 } list)
             note($"these programs are not in the backup: {list}");
+        var folders = settings.Services.Backends.Select(backend => backend.Http.Folder?.Root).OfType<string>().Distinct()
+            .Where(root => !_files.Keys.Any(file => Path.GetFullPath(file, stateFolder).StartsWith($"{root}/", StringComparison.Ordinal)));
+        if (string.Join(", ", folders) is { Length: > 0 } roots)
+            note($"these static folders are not in the backup: {roots}");
         if (AcmeSettings.ListAll(settings.Services).Any() && !_files.ContainsKey(AcmeStore.Name) && !_files.Keys.Any(IsAcmeRecord))
             note($"{stateFolder} has no {AcmeStore.Name}, so a restored node orders its certificates again");
     }

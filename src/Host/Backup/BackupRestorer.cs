@@ -1,6 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using HaActors.Config.Nodes;
 using HaActors.Config.Syntax;
+using HaActors.Host.State;
 using HaActors.Net.Files;
 using HaActors.Net.Native;
 
@@ -43,7 +45,7 @@ internal sealed partial class BackupRestorer(BackupArchive archive, string state
     /// <summary>The existing files that differ from those in the backup, and the state and includes that it does not have.</summary>
     public IReadOnlyList<string> FindConflicts() =>
     [
-        .. archive.Files.Where(file => File.Exists(TargetOf(file)) && !IsPresent(file)).Select(TargetOf),
+        .. archive.Files.Where(file => File.Exists(TargetOf(file)) && !IsPresent(file) && !WasReadmitted(file)).Select(TargetOf),
         .. BackupCollector.ListState(stateFolder).Except(archive.Files.Select(file => file.Path)).Select(InStateFolder)
             .Union(FindNewIncludes()),
     ];
@@ -66,7 +68,16 @@ internal sealed partial class BackupRestorer(BackupArchive archive, string state
             Directory.CreateDirectory(Wildcards.FolderOf(pattern));
         // The node's file comes last, so that a service that keeps retrying cannot start from half of the backup.
         Write(archive.Files.Where(file => !IsPresent(file)).OrderBy(file => file.Path == archive.Origin.Config), stateFolder);
+
+        // A restore is a request to run this node, even if the cluster has removed its name since.
+        if (StoredState.ReadMembers(stateFolder) is { } members && Readmit(members) is var readmitted && !readmitted.IsSameAs(members))
+            StoredState.WriteMembers(stateFolder, readmitted);
     }
+
+    private static MemberList Readmit(MemberList members) => members with { AdmittedAfter = null, IsRetired = false };
+
+    private bool WasReadmitted(BackupFile file) => file.Path == Enrollment.FileName && MemberFormat.TryDecode(file.Content) is { } saved
+        && StoredState.ReadMembers(stateFolder)?.IsSameAs(Readmit(saved)) == true;
 
     private IEnumerable<string> FindNewIncludes() => archive.Origin.IncludePatterns
         .Where(pattern => Directory.Exists(Wildcards.FolderOf(pattern)))

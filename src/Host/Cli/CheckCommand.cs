@@ -4,6 +4,7 @@ using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
+using HaActors.Host.State;
 using HaActors.Net.Model;
 using HaActors.Proxy.Tls;
 
@@ -31,8 +32,9 @@ internal static class CheckCommand
         Func<ServiceSettings, KernelCheck>? checkKernel = null, string? since = null)
     {
         using var loader = NodeLoader.CreateReadOnly(file, stateFolder);
+        loader.AcceptsOtherFile = true;
         var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
-        if (result.Own is { } own && ApplyReader.FindCluster(own.Root) is { } cluster && loader.StoreOf(cluster)?.IsPermitted() == false)
+        if (result.Own is { } own && ApplyReader.ReadClusterName(own.Root) is { } name && loader.StoreOf(name)?.IsPermitted() == false)
         {
             errors.WriteLine($"note: this account may not read the revisions in {stateFolder}, so only {file} was checked; run it as root");
             return Run(file, interfaces, output, errors, since: since);
@@ -55,6 +57,13 @@ internal static class CheckCommand
 
         if (loader.FindIgnoredEdits(result).Message is { } ignored)
             errors.WriteLine($"note: {ignored}");
+        var members = StoredState.ReadMembers(stateFolder);
+        if (members is { IsRetired: true })
+            errors.WriteLine($"note: {MemberList.RetirementNotice}");
+        if (members?.Self is { } self && result.Own is { Enrollment: null } && result.Overlay is null)
+            errors.WriteLine($"note: checked without the cluster's revision, because this node's file is {self.File}");
+        else if (loader.FindUnusedRevision(result) is { } unused)
+            errors.WriteLine($"note: the node {unused}");
         if (settings.AllowsUnauthenticatedPeers)
             errors.WriteLine($"note: {ConfigWarnings.FormatNoAuthWarning(settings)}");
         // Without the node's interface, the file is meant for another machine.

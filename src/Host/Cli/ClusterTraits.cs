@@ -15,7 +15,8 @@ internal static class ClusterTraits
     {
         var vips = settings.Services.Vips.SelectMany(vip => vip.Addresses).Select(prefix => prefix.Address)
             .Where(address => !address.IsIPv6LinkLocal).Select(address => $"{address}").Order(StringComparer.Ordinal).ToList();
-        var seeds = settings.Cluster.Seeds.Select(seed => seed.Host).Order(StringComparer.Ordinal).Take(MaxSeeds);
+        var nodes = settings.Cluster.Seeds.IsEmpty ? settings.Services.Seeds.Select(HostPort.Parse) : settings.Cluster.Seeds;
+        var seeds = nodes.Select(seed => seed.Host).Order(StringComparer.Ordinal).Take(MaxSeeds);
         return [.. vips.Take(1).Concat(vips.TakeLast(1)).Concat(seeds).Append($"{settings.Services.Node.Address}").Distinct()];
     }
 }

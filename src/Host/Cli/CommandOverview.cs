@@ -15,7 +15,7 @@ internal static class CommandOverview
         ("Change the configuration", "edit check reload config explain expand"),
         ("Monitor", "status alerts top site health traffic events counters metrics track discovery report"),
         ("Manage servers and clients", "server lb cache certificate limit ban"),
-        ("Manage nodes and VIPs", "node vip cluster"),
+        ("Manage nodes and VIPs", "node vip cluster leave"),
         ("Maintain", "upgrade backup restore hand-over version"),
     ];
 

@@ -9,6 +9,7 @@ using HaActors.Host.Common;
 using HaActors.Host.Lifecycle;
 using HaActors.Host.Logging;
 using HaActors.Host.Revisions;
+using HaActors.Host.State;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Steering;
 using Microsoft.Extensions.Logging;
@@ -88,8 +89,8 @@ internal static class HandOverCommand
     private static async Task<ImmutableArray<string>> QueryMembersAsync(HostSettings settings, ClusterQueryClient client)
     {
         var own = new HostPort(settings.Services.Node.Address.ToString(), settings.Cluster.Port);
-        var found = await Task.WhenAll(
-            settings.Cluster.Seeds.Where(seed => seed != own).Select(seed => client.QueryMembersAsync(seed, ReplyTimeout)));
+        var contacts = new MemberRoster(settings, StoredState.ReadMembers(CommonOptions.State)).Contacts;
+        var found = await Task.WhenAll(contacts.Where(seed => seed != own).Select(seed => client.QueryMembersAsync(seed, ReplyTimeout)));
         return [.. found.SelectMany(members => members ?? []).Distinct()];
     }
 

@@ -17,8 +17,8 @@ internal static class HostCommands
 {
     private const string ExitStatusHelp =
         "Exit status: 0 success, 1 invalid configuration (one error per line on stderr), 2 usage error, 3 start failed (port in use, "
-            + "interface or privilege missing), 4 internal error, 5 output could not be written. A command for the running node exits "
-            + "with 1 if it fails, and with 3 if no node is reachable.";
+            + "interface or privilege missing), 4 internal error, 5 output could not be written, 6 removed from the cluster. "
+            + "A command for the running node exits with 1 if it fails, and with 3 if no node is reachable.";
 
     public static int Run(string[] args, TextWriter output, TextWriter errors)
     {
@@ -97,6 +97,7 @@ internal static class HostCommands
         var cluster = new ClusterCommands(output, errors);
         root.Add(cluster.CreateInvite());
         root.Add(cluster.CreateJoin());
+        root.Add(cluster.CreateLeave());
         root.Add(cluster.CreateEdit());
         root.Add(CreateImportCommand(output, errors));
         var backups = new BackupCommands(Interfaces.ReadLocal, output, errors);

@@ -66,16 +66,21 @@ internal static partial class NodeCommand
     {
         var interfaces = Interfaces.ReadLocal();
         var reader = new HaConfigReader(interfaces, Environment.MachineName);
-        using var loader =
-            new NodeLoader(source, cluster => StateFolder.PathOf("") is { } state ? RevisionStore.Open(state, cluster) : null);
+        var state = StateFolder.PathOf("");
+        using var loader = new NodeLoader(source, cluster => state is null ? null : RevisionStore.Open(state, cluster))
+        {
+            MemberFolder = state,
+        };
         var result = loader.Load(reader);
         if ((result.Settings ?? reader.ReadMachine(result.Own)) is not { } machine)
             return RejectConfiguration(result, errors);
 
         using var logs = ProcessLog.CreateForConsole(machine.LogLevel, machine.LogFormat);
-        var members = new MemberRoster(machine, StoredState.ReadMembers(StateFolder.PathOf("")));
+        var members = new MemberRoster(machine, StoredState.ReadMembers(state));
         machine = machine with { Cluster = machine.Cluster with { Seeds = members.Contacts } };
-        result = members.ApplyTo(StartupCatchUp.RunAsync(loader, reader, result, machine, logs).GetAwaiter().GetResult());
+        result = members.ApplyTo(StartupCatchUp.RunAsync(loader, reader, result, machine, members, logs).GetAwaiter().GetResult());
+        if (members.Current.IsRetired)
+            return RefuseRetiredNode(members, state, logs, errors);
         if (result.Settings is not { } settings)
         {
             StartupCatchUp.ReportFailureAsync(result, machine, $"{result.Errors[0]}", logs).GetAwaiter().GetResult();
@@ -95,9 +100,19 @@ internal static partial class NodeCommand
 
         foreach (var restriction in Preflight.Privileges.OfThisProcess().FindRestrictions(settings))
             LogConfigWarning(logs.CreateLogger("host"), restriction);
+        members.Enroll(result);
         var reloader = new Reloader(loader, result, Interfaces.ReadLocal, logs.CreateLogger("reload")) { Members = members };
         reloader.Reloaded += next => (logs.Level, logs.Format) = (next.LogLevel, next.LogFormat);
         return RunNode(reloader, logs, takeover, errors);
+    }
+
+    private static int RefuseRetiredNode(MemberRoster members, string? folder, ILoggerFactory logs, TextWriter errors)
+    {
+        // Stores the retirement, because the next start may find no other node.
+        using var state = new StoredState(folder, new NodeProblems(TimeProvider.System), logs.CreateLogger("state"));
+        state.Attach(members);
+        errors.WriteLine($"haactors: {MemberList.RetirementNotice}");
+        return ExitStatus.Retired;
     }
 
     private static int RejectConfiguration(ConfigResult result, TextWriter errors)

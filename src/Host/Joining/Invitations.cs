@@ -9,6 +9,8 @@ internal sealed class Invitations(TimeProvider time)
 {
     public const int MaxOpen = 64;
 
+    public const string All = "all";
+
     private readonly Lock _lock = new();
     private readonly List<Invitation> _open = [];
 
@@ -19,7 +21,7 @@ internal sealed class Invitations(TimeProvider time)
             RemoveExpired();
             if (_open.Count >= MaxOpen)
                 throw new RevisionException($"{MaxOpen} tokens are unused; use one, or wait until one has expired");
-            _open.Add(new Invitation(token.Secret, time.GetTimestamp(), lifetime));
+            _open.Add(new Invitation(token, time.GetTimestamp(), lifetime));
         }
     }
 
@@ -37,15 +39,38 @@ internal sealed class Invitations(TimeProvider time)
             return Find(secret) is { } invitation && _open.Remove(invitation);
     }
 
+    /// <summary>Also stops a join that has presented the token but has not used it up. Returns the number of revoked tokens.</summary>
+    /// <param name="id">A <see cref="JoinToken.Id"/>, or <see cref="All"/>.</param>
+    public int Revoke(string id)
+    {
+        lock (_lock)
+        {
+            RemoveExpired();
+            return _open.RemoveAll(each => id == All || each.Token.Id == id);
+        }
+    }
+
+    /// <summary>Returns a line for each token.</summary>
+    public List<string> Describe()
+    {
+        lock (_lock)
+        {
+            RemoveExpired();
+            return _open.ConvertAll(each =>
+                $"{each.Token.Id} expires in {Math.Ceiling((each.Lifetime - time.GetElapsedTime(each.IssuedAt)).TotalMinutes)} min"
+                + (each.Client is null ? "" : $", presented by {each.Client}"));
+        }
+    }
+
     private Invitation? Find(byte[] secret)
     {
         RemoveExpired();
-        return _open.Find(each => CryptographicOperations.FixedTimeEquals(each.Secret, secret));
+        return _open.Find(each => CryptographicOperations.FixedTimeEquals(each.Token.Secret, secret));
     }
 
     private void RemoveExpired() => _open.RemoveAll(each => time.GetElapsedTime(each.IssuedAt) >= each.Lifetime);
 
-    private sealed record Invitation(byte[] Secret, long IssuedAt, TimeSpan Lifetime)
+    private sealed record Invitation(JoinToken Token, long IssuedAt, TimeSpan Lifetime)
     {
         public IPAddress? Client { get; set; }
     }

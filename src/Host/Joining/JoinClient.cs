@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using HaActors.Actors.Model;
 using HaActors.Config.Credentials;
+using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Net.Common;
 
@@ -14,13 +16,16 @@ internal sealed class JoinClient(Socket socket) : IDisposable
     private readonly SslStream _stream = new(new NetworkStream(socket, ownsSocket: true));
     private readonly CancellationTokenSource _timeout = new(JoinProtocol.Timeout);
 
+    // Set if the inviting node runs release 0.4.
+    private JoinOffer? _earlyOffer;
+
     /// <summary>The address from which this machine reaches the cluster.</summary>
     public IPAddress OwnAddress => ((IPEndPoint)socket.LocalEndPoint!).Address;
 
     public static async Task<JoinClient> ConnectAsync(IPEndPoint inviter) => new(await JoinProtocol.ConnectAsync(inviter, "this machine"));
 
     /// <summary>Sends the secret only to the node that the token pins.</summary>
-    public async Task<JoinOffer> FetchOfferAsync(JoinToken token)
+    public async Task<JoinRequirements> FetchRequirementsAsync(JoinToken token)
     {
         var inviter = socket.RemoteEndPoint;
         var options = new SslClientAuthenticationOptions
@@ -42,17 +47,32 @@ internal sealed class JoinClient(Socket socket) : IDisposable
 
         await _stream.WriteAsync(token.Secret, _timeout.Token);
         var reply = await ReadAsync();
-        return reply.Offer ?? throw new RevisionException($"{reply.Error}");
+        _earlyOffer = reply.Offer;
+        if (_earlyOffer is not null)
+            return new JoinRequirements([.. _earlyOffer.Members.Select(member => new KnownMember(member.Name, member.Endpoint))]);
+        return reply.Requirements ?? throw new RevisionException($"{reply.Error}");
     }
 
     /// <summary>Uses up the token. Listens on the cluster port meanwhile, so that the inviting node can test it.</summary>
-    public async Task<string> FetchKeyAsync(string name, int port)
+    public async Task<(JoinOffer Offer, string Key)> RedeemAsync(string name, int port)
     {
         using var listener = new TcpListener(OwnAddress, port);
         listener.Start();
         await JoinProtocol.WriteAsync(_stream, new JoinRequest(name, ((IPEndPoint)listener.LocalEndpoint).Port), _timeout.Token);
         var reply = await ReadAsync();
-        return reply.Key ?? throw new RevisionException($"{reply.Error}");
+        return (reply.Offer ?? _earlyOffer, reply.Key) is ({ } offer, { } key)
+            ? (offer, key)
+            : throw new RevisionException($"{reply.Error}");
+    }
+
+    /// <summary>Returns the offer with the committed history.</summary>
+    public async Task<JoinOffer> ConfirmAsync()
+    {
+        if (_earlyOffer is not null)
+            return _earlyOffer;
+        await JoinProtocol.WriteAsync(_stream, new JoinConfirmation(), _timeout.Token);
+        var reply = await ReadAsync();
+        return reply.Offer ?? throw new RevisionException($"{reply.Error}");
     }
 
     public void Dispose()

@@ -2,26 +2,40 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
+using HaActors.Actors.Model;
+using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 
 namespace HaActors.Host.Joining;
 
 /// <summary>Everything that a new node needs, except the cluster key.</summary>
-/// <param name="NodeFile">The inviting node's own file, without the keys that identify its machine.</param>
+/// <param name="NodeFile">The inviting node's local keys, without those that identify its machine.</param>
 /// <param name="Bundle">The bundle of the history's head.</param>
 /// <param name="Members">The running nodes.</param>
-internal sealed record JoinOffer(string Cluster, string NodeFile, RevisionHistory History, byte[] Bundle, ImmutableArray<SiteNode> Members);
+internal sealed record JoinOffer(string Cluster, string NodeFile, RevisionHistory History, byte[] Bundle, ImmutableArray<SiteNode> Members)
+{
+    /// <summary>All nodes, including those that are not running.</summary>
+    public ImmutableArray<KnownMember> Roster { get; init; } = [];
+}
 
-/// <summary>The new machine has checked the offer, and listens on its cluster port.</summary>
+/// <summary>The new machine meets the requirements, and listens on its cluster port.</summary>
 internal sealed record JoinRequest(string Name, int Port);
 
-/// <summary>A message of the inviting node. One property is set.</summary>
-internal sealed record JoinReply(string? Error = null, JoinOffer? Offer = null, string? Key = null);
+/// <summary>The new machine has checked the offer and stored it.</summary>
+internal sealed record JoinConfirmation;
+
+/// <summary>A message of the inviting node.</summary>
+internal sealed record JoinReply(string? Error = null, JoinOffer? Offer = null, string? Key = null, JoinRequirements? Requirements = null);
 
 /// <summary>
-/// The exchange inside the TLS connection: the token's secret, a <see cref="JoinOffer"/>, a <see cref="JoinRequest"/>, and the key. The
-/// secret is sent as it is, so nothing is parsed before it is verified. The others are JSON after a 4-byte big-endian length, and their
-/// property names are part of the format, whose version is in the token's prefix.
+/// The exchange inside the TLS connection has three rounds:
+/// <list type="number">
+/// <item>The token's secret yields the <see cref="JoinRequirements"/>, which hold no secrets.</item>
+/// <item>A <see cref="JoinRequest"/> uses up the token, and yields the key and a <see cref="JoinOffer"/>.</item>
+/// <item>A <see cref="JoinConfirmation"/> makes the inviting node commit a first revision if needed, and yields the final offer.</item>
+/// </list>
+/// The secret is sent as it is, so nothing is parsed before it is verified. The others are JSON after a 4-byte big-endian length, and their
+/// property names are part of the format. A node of release 0.4 sends the final offer in the first round, and has no third.
 /// </summary>
 internal static class JoinProtocol
 {

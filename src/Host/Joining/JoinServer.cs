@@ -1,5 +1,6 @@
 using System.Net;
 using HaActors.Config.Credentials;
+using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Net.Common;
 
@@ -11,7 +12,13 @@ internal interface IInvitingNode
     /// <exception cref="RevisionException">The node cannot invite others.</exception>
     ClusterKey Key { get; }
 
-    Task<JoinOffer> CreateOfferAsync(IPAddress newcomer);
+    JoinRequirements ListRequirements();
+
+    /// <summary>Changes nothing on this node.</summary>
+    JoinOffer CreateOffer(IPAddress newcomer);
+
+    /// <summary>Makes the first revision, unless there is one. Until then, the node's own file stays in effect.</summary>
+    Task PublishAsync();
 
     void RecordEvent(string text);
 }
@@ -19,16 +26,19 @@ internal interface IInvitingNode
 /// <summary>The inviting node's side of <see cref="JoinProtocol"/>. One per process. Thread-safe.</summary>
 internal sealed class JoinServer(IInvitingNode node, TimeProvider time)
 {
-    private const string InvalidToken = "the token is wrong, used or expired";
+    private const string InvalidToken = "the token is wrong, used or expired, or was revoked";
+
+    // A client of release 0.4 shows this, because it does not know the requirements.
+    private const string ClientTooOld = "the cluster runs a later release; install it on this machine first";
 
     private static readonly JoinReply Refusal = new($"{InvalidToken}; run haactors invite again");
 
-    private readonly Invitations _invitations = new(time);
+    public Invitations Invitations { get; } = new(time);
 
     public JoinToken Invite(TimeSpan lifetime)
     {
         var token = JoinToken.Create(node.Key.CreateIdentity().Certificate);
-        _invitations.Add(token, lifetime);
+        Invitations.Add(token, lifetime);
         return token;
     }
 
@@ -38,7 +48,7 @@ internal sealed class JoinServer(IInvitingNode node, TimeProvider time)
     {
         var secret = new byte[JoinToken.SecretBytes];
         await stream.ReadExactlyAsync(secret, handshake);
-        if (!_invitations.TryClaim(secret, client))
+        if (!Invitations.TryClaim(secret, client))
         {
             await JoinProtocol.WriteAsync(stream, Refusal, handshake);
             throw new PeerRejectedException(InvalidToken);
@@ -60,13 +70,17 @@ internal sealed class JoinServer(IInvitingNode node, TimeProvider time)
 
     private async Task<JoinReply> AdmitAsync(Stream stream, IPAddress client, byte[] secret, CancellationToken timeout)
     {
-        await JoinProtocol.WriteAsync(stream, new JoinReply(Offer: await node.CreateOfferAsync(client)), timeout);
-        node.RecordEvent($"sent the configuration to {client}, which has a valid token");
+        await JoinProtocol.WriteAsync(stream, new JoinReply(ClientTooOld, Requirements: node.ListRequirements()), timeout);
         var request = await JoinProtocol.ReadAsync<JoinRequest>(stream, JoinProtocol.MaxRequestBytes, timeout);
         using var probe = await JoinProtocol.ConnectAsync(new IPEndPoint(client, request.Port), "the inviting node");
-        if (!_invitations.TryRedeem(secret))
+        var offer = node.CreateOffer(client);
+        if (!Invitations.TryRedeem(secret))
             return Refusal;
-        node.RecordEvent($"sent the cluster key to {PrintableText.From(request.Name)} at {client}");
-        return new JoinReply(Key: node.Key.ToFileText());
+        node.RecordEvent($"sent the configuration and the cluster key to {PrintableText.From(request.Name)} at {client}");
+        await JoinProtocol.WriteAsync(stream, new JoinReply(Offer: offer, Key: node.Key.ToFileText()), timeout);
+
+        await JoinProtocol.ReadAsync<JoinConfirmation>(stream, JoinProtocol.MaxRequestBytes, timeout);
+        await node.PublishAsync();
+        return new JoinReply(Offer: node.CreateOffer(client));
     }
 }

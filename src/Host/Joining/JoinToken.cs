@@ -14,6 +14,9 @@ internal sealed record JoinToken(byte[] Secret, byte[] Pin)
 
     public string Text => Prefix + Base64Url.EncodeToString([.. Secret, .. Pin]);
 
+    /// <summary>Names the token in lists without revealing it.</summary>
+    public string Id => Convert.ToHexStringLower(SHA256.HashData(Secret), 0, 4);
+
     public static JoinToken Create(X509Certificate2 inviter) => new(RandomNumberGenerator.GetBytes(SecretBytes), PinOf(inviter));
 
     /// <summary>Returns null if the text is not a token.</summary>

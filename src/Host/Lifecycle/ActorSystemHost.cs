@@ -156,10 +156,11 @@ internal sealed class ActorSystemHost
 
     /// <summary>Like <see cref="QueryMembersAsync"/>, but uses a temporary actor system for this one query.</summary>
     public async Task<ImmutableArray<string>?> QueryMembersWithTemporarySystemAsync(
-        HostSettings settings, HostPort node, CancellationToken cancellation)
+        HostSettings settings, HostPort node, MemberContacts contacts, CancellationToken cancellation)
     {
         await using var client = new ClusterQueryClient(settings, LoggingSetup.GetLoggerFactory(_system));
-        return await AskMembersAsync(client.System, node, JoinPolicy.ReplyTimeout, cancellation);
+        var members = await AskMembersAsync(client.System, node, JoinPolicy.ReplyTimeout, cancellation);
+        return members is not null && await contacts.MayJoinAsync(node, new AkkaRolloutNetwork(() => client.System)) ? members : null;
     }
 
     /// <param name="overrides">HOCON that overrides all other settings.</param>

@@ -28,13 +28,15 @@ internal sealed partial class ClusterDiscovery(
 
     private SeedQueries Queries => field ??= new(
         incarnation.QueryMembersAsync,
-        (seed, cancellation) => incarnation.QueryMembersWithTemporarySystemAsync(settings, seed, cancellation),
+        (seed, cancellation) => incarnation.QueryMembersWithTemporarySystemAsync(settings, seed, Contacts, cancellation),
         TimeProvider.System,
         logger);
 
     public required MemberRoster Roster { private get; init; }
 
-    private bool IsStopped => stop.IsCompleted || incarnation.IsTerminating;
+    public required MemberContacts Contacts { private get; init; }
+
+    private bool IsStopped => stop.IsCompleted || Roster.Retired.IsCompleted || incarnation.IsTerminating;
 
     /// <summary>Runs until the incarnation terminates.</summary>
     /// <returns>Whether this node has left its cluster for another one.</returns>
@@ -123,12 +125,15 @@ internal sealed partial class ClusterDiscovery(
     /// <param name="members">Known members, which are skipped.</param>
     private async Task<SeedProbeResult[]> ProbeAsync(ImmutableArray<string> members)
     {
-        var probes =
-            await Task.WhenAll(Roster.Contacts.Where(seed => seed != _own && !members.Contains(seed.ToString())).Select(ProbeAsync));
+        var known = Roster.Contacts;
+        var contacts = known.Union(Contacts.Guess(members.Length)).Where(seed => seed != _own && !members.Contains(seed.ToString()));
+        var probes = await Task.WhenAll(contacts.Select(ProbeAsync));
+        Queries.Retain(probes.Where(probe => probe.Listens).Select(probe => probe.Seed));
+        // A guessed address counts only once a node has replied from it.
+        probes = Array.FindAll(probes, probe => known.Contains(probe.Seed) || probe.Members is not null);
         outside.VacantSeeds = [.. probes.Where(probe => probe.Refuses).Select(probe => probe.Seed.Host)];
         outside.AreJoining = probes.Any(probe => probe.Members is { IsEmpty: true });
         outside.ArePresent = probes.Any(probe => probe.Listens && probe.Members is null);
-        Queries.Retain(probes.Where(probe => probe.Listens).Select(probe => probe.Seed));
         return probes;
     }
 
@@ -136,7 +141,12 @@ internal sealed partial class ClusterDiscovery(
     {
         // Probe with plain TCP first: after failing to reach a node, Akka does not retry for a while.
         var (listens, refuses) = await ProbePortAsync(seed);
-        return new SeedProbeResult(seed, listens, listens ? await Queries.QueryAsync(seed) : null) { Refuses = refuses };
+        if (!listens)
+            Contacts.OnUnreachable(seed);
+        var members = listens ? await Queries.QueryAsync(seed) : null;
+        return members is null || await Contacts.MayJoinAsync(seed)
+            ? new SeedProbeResult(seed, listens, members) { Refuses = refuses }
+            : new SeedProbeResult(seed, Listens: false, Members: null);
     }
 
     public static async Task<(bool Listens, bool Refuses)> ProbePortAsync(HostPort seed)

@@ -1,34 +1,80 @@
 using HaActors.Actors;
 using HaActors.Actors.Model;
-using HaActors.Host.Revisions;
+using HaActors.Config;
+using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Rollout;
 using HaActors.Host.State;
 
 namespace HaActors.Host.Lifecycle;
 
-/// <summary>Passes the cluster's members, failed nodes and forgotten nodes to the <see cref="MemberRoster"/>.</summary>
-internal static class MemberMonitor
+/// <summary>Keeps the <see cref="MemberRoster"/> in step with the cluster and configuration, and gives its nodes to the actors.</summary>
+internal sealed class MemberMonitor
 {
+    private const string UnusedProblem = "revision-ignored";
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    public static async Task RunAsync(MemberRoster roster, Func<IReadOnlyList<SiteNode>> readMembers, NodeServices services, Task stop)
+    private readonly Reloader _reloader;
+    private readonly IRolloutNetwork _network;
+    private readonly NodeServices _services;
+    private ConfigResult? _examined;
+
+    /// <summary>Create it before the actors.</summary>
+    public MemberMonitor(Reloader reloader, IRolloutNetwork network, NodeServices services)
+    {
+        _reloader = reloader;
+        _network = network;
+        _services = services;
+        services.Memory.Roster = Roster.Named;
+        services.Intent.MayReturn = Roster.MayReturn;
+        Roster.ListRemovals = () => Removal.List(services.Intent.Current, ListRunning());
+    }
+
+    private MemberRoster Roster => _reloader.Members;
+
+    public async Task RunAsync(Task stop)
     {
         while (!stop.IsCompleted)
         {
-            if (readMembers() is { Count: > 0 } members)
-            {
-                var marks = services.Intent.Current.Forgotten;
-                var former = services.Memory.Absent.With(marks);
-                // Another machine may have taken the address of a forgotten node.
-                var forgotten = marks.Where(mark => roster.NameOf(mark.Address) is not { } name || name == mark.Node
-                    || mark.Node == mark.Address);
-                roster.Observe(
-                    [.. members.Select(member => new KnownMember(member.Name, member.Endpoint))],
-                    former.Lost.Select(lost => new KnownMember(lost.Node, lost.Address)),
-                    forgotten.Select(mark => mark.Address));
-            }
-
-            services.Memory.Roster = roster.Named;
+            await ObserveConfigurationAsync();
+            ObserveCluster();
             await Task.Delay(Interval);
         }
     }
+
+    private KnownMember[] ListRunning() => [.. _network.Members.Select(member => new KnownMember(member.Name, member.Endpoint))];
+
+    private void ObserveCluster()
+    {
+        var intent = _services.Intent.Current;
+        var marks = intent.Forgotten;
+        // A mark without a name is that of a seed. Another machine may have taken the address of a forgotten node.
+        var forgotten = marks.Where(mark => mark.Node == mark.Address || Roster.NameOf(mark.Address) is null).Select(mark => mark.Address)
+            .Concat(Roster.Current.Members.IntersectBy(marks.Select(mark => mark.Node), each => each.Name).Select(each => each.Endpoint));
+        var failed = _services.Memory.Absent.With(marks).Lost.Select(lost => new KnownMember(lost.Node, lost.Address));
+        Roster.Observe(ListRunning(), failed, forgotten);
+        Roster.Observe(intent);
+        _services.Memory.Roster = Roster.Named;
+    }
+
+    private async Task ObserveConfigurationAsync()
+    {
+        var loaded = _reloader.Loaded;
+        if (ReferenceEquals(loaded, _examined) || !IsCommitted(loaded))
+            return;
+
+        // A node that turns config apply on while it runs was never introduced to its peers.
+        var needsIntroduction = _examined is { Settings.Admin.Apply: null } && loaded.Settings?.Admin.Apply is not null;
+        _examined = loaded;
+        Roster.Enroll(loaded);
+        if (_reloader.Loader.FindUnusedRevision(loaded) is { } text)
+            _services.Problems.Raise(UnusedProblem, "", text);
+        else
+            _services.Problems.Clear(UnusedProblem, "");
+        if (needsIntroduction)
+            await Task.WhenAll(_network.Members.Select(member => _network.IntroduceAsync(Roster, member)));
+    }
+
+    private bool IsCommitted(ConfigResult loaded) =>
+        loaded.Overlay is not { } overlay || overlay.Id == _reloader.Loader.StoreOf(_reloader.Current.Cluster.Name)?.History.Head.Bundle;
 }

@@ -8,6 +8,7 @@ using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Common;
 using HaActors.Host.Peers;
 using HaActors.Host.Preflight;
+using HaActors.Host.State;
 using HaActors.Host.Upgrade;
 using HaActors.Net.Common;
 using Microsoft.Extensions.Logging;
@@ -77,6 +78,8 @@ internal sealed partial class NodeRunner(
         _port.OpenForPeersOn(services.Wire);
         if (takeover?.Handoff.Pause is { } paused)
             Pause.Inherit(paused);
+        var members = new MemberMonitor(reloader, Rollouts.Network, services);
+        _ = StopWhenRetiredAsync();
         ActorSystemHost incarnation;
         try
         {
@@ -114,7 +117,7 @@ internal sealed partial class NodeRunner(
         _systemd.NotifyReady();
         _ = new AlertService(() => _incarnation!.Managed.Console, services).RunAsync(signals.StopRequested);
         _ = Rollouts.RunAsync(signals.StopRequested);
-        _ = MemberMonitor.RunAsync(reloader.Members, () => Rollouts.Network.Members, services, signals.StopRequested);
+        _ = members.RunAsync(signals.StopRequested);
         _ = new NodeAddressMonitor(Settings.Services, Interfaces.ReadLocal, OnAddressLost, _logger).RunAsync(signals.StopRequested);
         while (await Task.WhenAny(signals.StopRequested, incarnation.Terminated) != signals.StopRequested)
         {
@@ -190,6 +193,13 @@ internal sealed partial class NodeRunner(
         _ = incarnation.Terminated.ContinueWith(_ => reloader.ClearApplyCallback(apply), TaskScheduler.Default);
     }
 
+    private async Task StopWhenRetiredAsync()
+    {
+        await reloader.Members.Retired;
+        LogConfigWarning(_logger, MemberList.RetirementNotice);
+        signals.RequestStop();
+    }
+
     private void OnAddressLost(string text) => _incarnation?.Warn(Settings.Services.Node.Name, text);
 
     private void Reload() => _ = ReloadAsync();
@@ -241,6 +251,7 @@ internal sealed partial class NodeRunner(
         var discovery = new ClusterDiscovery(Settings, incarnation, services.Outside, wasRemoved, signals.StopRequested, _logger)
         {
             Roster = reloader.Members,
+            Contacts = new MemberContacts(reloader, Rollouts.Network, services.Wire, _port),
         };
         if (await discovery.RunAsync())
             _isSwitchingCluster = true;

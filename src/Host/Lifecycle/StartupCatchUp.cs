@@ -16,15 +16,23 @@ internal static partial class StartupCatchUp
     /// <param name="stored">The loader's result. It may have errors that a newer revision corrects.</param>
     /// <param name="machine">Settings that are sufficient to contact the seeds.</param>
     public static async Task<ConfigResult> RunAsync(
-        NodeLoader loader, HaConfigReader reader, ConfigResult stored, HostSettings machine, ILoggerFactory logs)
+        NodeLoader loader, HaConfigReader reader, ConfigResult stored, HostSettings machine, MemberRoster members, ILoggerFactory logs)
     {
-        if (machine.Admin.Apply is null)
+        if (members.Current.IsRetired || machine.Admin.Apply is null)
             return stored;
         if (loader.StoreOf(machine.Cluster.Name) is not { } store)
             return ConfigResult.WithoutRevision(stored.Own!, $"needs a state folder; set {StateFolder.Variable}, as systemd does");
         try
         {
-            await ContactSeedsAsync(machine, logs, (network, seeds) => StartupRevision.CatchUpAsync(machine, store, network, seeds));
+            await ContactSeedsAsync(machine, logs, async (network, seeds) =>
+            {
+                var introduced = Task.WhenAll(seeds.Select(seed => network.IntroduceAsync(members, seed)));
+                await Task.WhenAny(introduced, Task.Delay(Introductions.Wait));
+                // A removed node must not fetch the private keys that have replaced its own.
+                if (!members.Current.IsRetired)
+                    await StartupRevision.CatchUpAsync(machine, store, network, seeds);
+                await introduced;
+            });
         }
         catch (Exception e) when (RevisionException.IsExpected(e))
         {

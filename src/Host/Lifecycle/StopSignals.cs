@@ -45,6 +45,9 @@ internal sealed partial class StopSignals : IDisposable
     /// <summary>Completes on the second stop signal.</summary>
     public Task ForceStopRequested => _forceStop.Task;
 
+    /// <summary>Begins a graceful stop without a signal.</summary>
+    public void RequestStop() => _stop.TrySetResult();
+
     public void Dispose()
     {
         foreach (var registration in _registrations)

@@ -12,11 +12,14 @@ namespace HaActors.Host.Peers;
 /// </summary>
 internal sealed partial class ClusterPort : AkkaSetup
 {
+    private const int MaxRecentPeers = 8;
+
     private readonly TaskCompletionSource _needed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IPEndPoint _endpoint;
     private readonly bool _isExposedIfOpen;
     private readonly ILogger _logger;
     private volatile bool _isOpen;
+    private volatile IPAddress[] _recentPeers = [];
 
     public ClusterPort(HostSettings settings, ILogger logger)
     {
@@ -29,6 +32,9 @@ internal sealed partial class ClusterPort : AkkaSetup
 
     /// <summary>Completes when the port must be opened.</summary>
     public Task Needed => _needed.Task;
+
+    /// <summary>The addresses from which the latest peers have connected.</summary>
+    public IEnumerable<IPAddress> RecentPeers => _recentPeers;
 
     /// <summary>The notice for the status if other hosts can join without authentication; otherwise null.</summary>
     public string? Notice => _isOpen && _isExposedIfOpen
@@ -56,6 +62,18 @@ internal sealed partial class ClusterPort : AkkaSetup
     }
 
     public void OnOpened() => _isOpen = true;
+
+    public void OnPeerConnected(IPAddress address)
+    {
+        lock (_needed)
+            _recentPeers = [.. _recentPeers.Prepend(address).Distinct().Take(MaxRecentPeers)];
+    }
+
+    public void ForgetPeer(IPAddress address)
+    {
+        lock (_needed)
+            _recentPeers = [.. _recentPeers.Except([address])];
+    }
 
     public void OnOpenFailed(string reason) => LogOpenFailed(_logger, _endpoint, reason);
 

@@ -59,7 +59,7 @@ internal sealed partial class NodeAddressMonitor(
             .ToList();
         var text = $"{own}, the address of this node, is gone from {link}, which has "
             + $"{(others.Count == 0 ? "no other address" : string.Join(" ", others))}: no other node can reach this one. Restore the "
-            + "address, or restart the node with a new one and update ha.cluster.seeds on all nodes";
+            + "address, or restart the node with a new one and update ha.cluster.seeds on all nodes that have it";
         LogLost(logger, text);
         onLost(text);
     }

@@ -198,6 +198,7 @@ public sealed class PeerTransport : Transport
                 : await _identity.AuthenticateAsServerAsync(socket, address, _join?.Serve, timeout.Token);
             if (stream is not null)
             {
+                _port?.OnPeerConnected(address);
                 akka.Notify(new InboundAssociation(Open(socket, stream, AddressOf(endpoint), isOutbound: false)));
                 return;
             }

@@ -1,6 +1,5 @@
 using HaActors.Config;
 using HaActors.Config.Values;
-using HaActors.Net.Folders;
 using HaActors.Net.Model;
 using HaActors.Proxy.Tls;
 
@@ -9,26 +8,14 @@ namespace HaActors.Host.Preflight;
 /// <summary>Finds what a machine lacks to serve a cluster's configuration. Stricter than a start, because it may soon own a VIP.</summary>
 internal static class JoinCheck
 {
-    /// <param name="members">The names of the running nodes.</param>
-    public static IEnumerable<string> FindErrors(HostSettings settings, IEnumerable<string> members, Interfaces interfaces) =>
+    public static IEnumerable<string> FindErrors(HostSettings settings, Interfaces interfaces) =>
     [
-        .. members.Where(name => name == settings.Services.Node.Name)
-            .Select(name => $"the cluster has a running node named {name}; change the host name, or add --name"),
-        .. StartCheck.FindErrors(settings, interfaces, Privileges.OfThisProcess()),
-        .. FindOccupiedPorts(settings.Services).OfType<string>(),
-        .. MissingPrograms.FindWarnings(settings.Services),
-        .. settings.Services.Backends.Select(backend => backend.Http.Folder).OfType<StaticFolder>().Distinct()
-            .Select(FolderProbe.FindFaultInTime).OfType<string>(),
+        .. StartCheck.FindErrors(settings, interfaces, Privileges.OfThisProcess())
+            .Union(JoinRequirements.Of(settings, members: []).FindErrors(settings.Services.Node.Name)),
         .. FindUnusableVips(settings.Services, interfaces),
         .. TlsValidation.BuildContexts(settings.Services),
         .. KernelCheck.Run(settings.Services).Errors,
     ];
-
-    private static IEnumerable<string?> FindOccupiedPorts(ServiceSettings settings) =>
-        from frontend in settings.Frontends
-        where frontend.Kernel is null
-        from bind in frontend.Binds.Except(frontend.OptionalBinds)
-        select StartCheck.FindBindError(bind, $"frontend {frontend.Name}", ignoreNonLocal: true);
 
     private static IEnumerable<string> FindUnusableVips(ServiceSettings settings, Interfaces interfaces)
     {

@@ -11,8 +11,10 @@ internal static class MissingPrograms
     private const UnixFileMode Execute = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>Returns one message per program, with the first key that refers to it.</summary>
-    public static IEnumerable<string> FindWarnings(ServiceSettings settings) =>
-        from named in ConfiguredProgram.FindAll(settings).DistinctBy(named => named.Program)
+    public static IEnumerable<string> FindWarnings(ServiceSettings settings) => FindWarnings(ConfiguredProgram.FindAll(settings));
+
+    public static IEnumerable<string> FindWarnings(IEnumerable<ConfiguredProgram> programs) =>
+        from named in programs.DistinctBy(named => named.Program)
         let fault = FindProblem(named.Program)
         where fault is not null
         select $"{named.Key} = {named.Program}: {fault}";

@@ -17,7 +17,7 @@ internal static class ReloadCheck
     public static IEnumerable<string> FindErrors(
         HostSettings before, HostSettings after, ConfigChanges changes, Interfaces interfaces, Privileges privileges)
     {
-        foreach (var path in changes.NeedRestart)
+        foreach (var path in changes.NeedRestart.Where(path => !KeepsValue(path, before, after)))
             yield return $"{path}: changing it {NeedsRestart}";
 
         // The redundancy engine listens only on the interfaces that had VIPs when the node started.
@@ -76,4 +76,13 @@ internal static class ReloadCheck
             }
         }
     }
+
+    // A member's file may gain or lose a line that only repeats what the node remembers.
+    private static bool KeepsValue(string path, HostSettings before, HostSettings after) => after.Admin.Apply is not null && path switch
+    {
+        "ha.node.name" => before.Services.Node.Name == after.Services.Node.Name,
+        "ha.node.interface" => before.Services.Node.Interface == after.Services.Node.Interface,
+        "ha.node.address" => before.Services.Node.Address.Equals(after.Services.Node.Address),
+        _ => false,
+    };
 }

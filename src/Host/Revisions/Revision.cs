@@ -11,6 +11,9 @@ namespace HaActors.Host.Revisions;
 /// <param name="Bundle">The id of its <see cref="ConfigBundle"/>. Empty if every node uses its own file.</param>
 internal sealed record Revision(int Number, long Stamp, string Bundle, string Node, string Issuer, string Comment)
 {
+    /// <summary>The issuer of the revision with which the first join shares the inviting node's file.</summary>
+    public const string JoinIssuer = "haactors join";
+
     /// <summary>The state before the first <c>config apply</c>. Its id is empty.</summary>
     public static readonly Revision OwnFiles = new(0, 0, "", "", "", "");
 

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using HaActors.Actors.Model;
+using HaActors.Config.Nodes;
 using HaActors.Config.Values;
 
 namespace HaActors.Host.State;
@@ -13,10 +15,29 @@ namespace HaActors.Host.State;
 internal sealed record MemberList(
     int Version, string Cluster, ImmutableArray<string> Seeds, ImmutableArray<KnownMember> Members, ImmutableArray<string> Removed)
 {
+    /// <summary>Release 0.4 reads the same format, and drops the properties that it does not know.</summary>
     public const int CurrentVersion = 1;
+
+    public const string RetirementNotice = "this node was removed from its cluster by haactors leave or node forget, and serves nothing. "
+        + $"To add it again, use haactors invite and join; in a cluster of copied files, delete {Enrollment.FileName} in the state folder.";
 
     // Bounds the list in a cluster whose machines get a new name and address at each start.
     public const int MaxMembers = 64;
+
+    /// <summary>Null unless this node has invited, joined or run a revision.</summary>
+    public Enrollment? Self { get; init; }
+
+    /// <summary>
+    /// The stamp of the last <see cref="Removal"/> of this node's name that preceded its admission, or 0. Null from a join or restore until
+    /// the first contact with another node.
+    /// </summary>
+    public long? AdmittedAfter { get; init; }
+
+    /// <summary>True if this node has left for good, or has learned that it was forgotten.</summary>
+    public bool IsRetired { get; init; }
+
+    [JsonIgnore]
+    public bool NeedsFile => DiffersFromSeeds || Self is not null || IsRetired;
 
     /// <summary>The endpoints of the members. Empty for a node that has no seeds and is alone.</summary>
     [JsonIgnore]
@@ -25,8 +46,12 @@ internal sealed record MemberList(
     [JsonIgnore]
     public bool DiffersFromSeeds => !Removed.IsEmpty || Endpoints.Except(Seeds).Any();
 
-    /// <summary>A node that is deleted from the seeds is no longer expected, unless it is seen again.</summary>
-    public MemberList WithSeeds(ImmutableArray<string> seeds) => this with
+    public static MemberList Create(string cluster) => new(CurrentVersion, cluster, [], [], []);
+
+    /// <summary>
+    /// A node that is deleted from the seeds is no longer expected, unless it is seen again. A member's file without seeds deletes none.
+    /// </summary>
+    public MemberList WithSeeds(ImmutableArray<string> seeds) => Self is not null && seeds.IsEmpty ? this : this with
     {
         Seeds = seeds,
         Members = Members.RemoveAll(member => Seeds.Contains(member.Endpoint) && !seeds.Contains(member.Endpoint)),
@@ -49,15 +74,29 @@ internal sealed record MemberList(
     }
 
     public bool IsSameAs(MemberList other) =>
-        Seeds.SequenceEqual(other.Seeds) && Members.SequenceEqual(other.Members) && Removed.SequenceEqual(other.Removed);
+        Seeds.SequenceEqual(other.Seeds) && Members.SequenceEqual(other.Members) && Removed.SequenceEqual(other.Removed)
+        && this == other with { Seeds = Seeds, Members = Members, Removed = Removed };
 }
 
-/// <summary>Stores the members. There is no file while the seeds list exactly those nodes.</summary>
+/// <summary>Stores the members. There is no file while the node's own file says the same.</summary>
 internal sealed class MemberFormat : StateFormat<MemberList>
 {
     public override string Content => "members";
 
-    public override bool NeedsFile(MemberList value) => value.DiffersFromSeeds;
+    /// <summary>Returns null for damaged content.</summary>
+    public static MemberList? TryDecode(byte[] bytes)
+    {
+        try
+        {
+            return new MemberFormat().Decode(bytes);
+        }
+        catch (Exception e) when (e is JsonException or InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    public override bool NeedsFile(MemberList value) => value.NeedsFile;
 
     public override byte[] Encode(MemberList value) => JsonSerializer.SerializeToUtf8Bytes(value, MemberJson.Default.MemberList);
 
@@ -65,7 +104,9 @@ internal sealed class MemberFormat : StateFormat<MemberList>
     {
         var stored = JsonSerializer.Deserialize(bytes, MemberJson.Default.MemberList);
         RequireVersion(stored?.Version, MemberList.CurrentVersion);
-        return stored!.Members.All(member => member is not null && Endpoints.TryParseAddressPort(member.Endpoint, out _))
+        var endpoints = stored!.Members.Select(member => member?.Endpoint).Concat(stored.Seeds);
+        return endpoints.All(endpoint => endpoint is not null && Endpoints.TryParseAddressPort(endpoint, out _))
+            && (stored.Self is null || IPAddress.TryParse(stored.Self.Address, out _))
             ? stored
             : throw new InvalidDataException("the address of a member is invalid");
     }

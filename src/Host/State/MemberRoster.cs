@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
+using System.Net;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
 using HaActors.Config;
+using HaActors.Config.Nodes;
 
 namespace HaActors.Host.State;
 
@@ -13,21 +16,41 @@ internal sealed class MemberRoster
     private readonly Lock _lock = new();
     private readonly ImmutableArray<string> _seedsAtStart;
     private readonly bool _isStandalone;
-    private readonly string _own;
+    private readonly KnownMember _own;
+    private readonly TaskCompletionSource _retired = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MemberList _list;
+    private volatile bool _isLeaving;
+    private IStateStore<MemberList>? _store;
 
-    /// <param name="stored">Ignored if it comes from another cluster, or from a backup of machines with other addresses.</param>
+    /// <param name="stored">In a cluster of copied files, it is ignored if it comes from another cluster or from other addresses.</param>
     public MemberRoster(HostSettings start, MemberList? stored = null)
     {
-        _seedsAtStart = SeedsOf(start);
+        var cluster = start.Cluster.Name;
         _isStandalone = start.Cluster.IsStandalone;
-        _own = $"{new HostPort($"{start.Services.Node.Address}", start.Cluster.Port)}";
-        _list = !_isStandalone && stored?.Cluster == start.Cluster.Name && stored.Endpoints.Contains(_own)
-            ? stored.WithSeeds(_seedsAtStart)
-            : new MemberList(MemberList.CurrentVersion, start.Cluster.Name, _seedsAtStart, [], []);
+        _own = new KnownMember(start.Services.Node.Name, $"{new HostPort($"{start.Services.Node.Address}", start.Cluster.Port)}");
+        if (stored is not null && start.Admin.Apply is not null && (stored.Cluster == cluster || start.Cluster.Seeds.IsEmpty))
+            _list = stored.WithSeeds(SeedsOf(start)).Observe([_own], [], []) with { Cluster = cluster };
+        else if (!_isStandalone && stored?.Cluster == cluster && stored.Endpoints.Contains(_own.Endpoint))
+            _list = stored.WithSeeds(SeedsOf(start));
+        else
+            _list = MemberList.Create(cluster).WithSeeds(SeedsOf(start));
+
+        // The removals of another name have other stamps.
+        if (_list.Self is { } previous && previous.Node != _own.Name)
+            _list = _list with { AdmittedAfter = null };
+        _list = _list with { IsRetired = stored is { IsRetired: true } };
+        _seedsAtStart = _list.Seeds;
     }
 
-    public IStateStore<MemberList>? Store { private get; set; }
+    public MemberList Current => _list;
+
+    /// <summary>Completes when the running node has to stop for good.</summary>
+    public Task Retired => _retired.Task;
+
+    public Func<ImmutableArray<Removal>> ListRemovals { private get; set; } = () => [];
+
+    /// <summary>True while <c>haactors leave</c> reports the removal to the other nodes.</summary>
+    public bool IsLeaving { set => _isLeaving = value; }
 
     /// <summary>
     /// The nodes that count toward a majority, in the order in which they may form a cluster. A seed that a reload has added counts only
@@ -63,7 +86,82 @@ internal sealed class MemberRoster
     /// <inheritdoc cref="MemberList.Observe"/>
     public void Observe(IReadOnlyList<KnownMember> running, IEnumerable<KnownMember> failed, IEnumerable<string> forgotten) =>
         // A node that is not among the members, for example because its name is taken, could otherwise strike itself from the list.
-        Update(list => running.Any(member => member.Endpoint == _own) ? list.Observe(running, failed, forgotten) : list);
+        Update(list => running.Any(member => member.Endpoint == _own.Endpoint) ? list.Observe(running, failed, forgotten) : list);
+
+    /// <param name="stored">What the store holds now.</param>
+    public void Attach(IStateStore<MemberList>? store, MemberList? stored)
+    {
+        _store = store;
+        if ((_list.Self ?? stored?.Self) is not null && stored?.IsSameAs(_list) != true)
+            _ = SaveAsync();
+    }
+
+    /// <summary>Returns the failure, or null.</summary>
+    public Task<string?> SaveAsync()
+    {
+        lock (_lock)
+            return _store?.SaveAsync(_list) ?? Task.FromResult<string?>($"the node has no state folder; set {StateFolder.Variable}");
+    }
+
+    /// <summary>Records whether the cluster holds this node's configuration. Call it for each configuration that is committed.</summary>
+    public void Enroll(ConfigResult read)
+    {
+        if (read.Settings is not { Admin.Apply: not null } settings)
+        {
+            Update(list => list with { Self = null, AdmittedAfter = null });
+        }
+        else if (read.Own is { Files: [var file, ..] } own && (read.Overlay is not null || own.Enrollment is not null)
+            && !IPAddress.IsLoopback(settings.Services.Node.Address))
+        {
+            Update(list => list with { Self = Enrollment.Of(settings, file) });
+        }
+    }
+
+    public Introduction Introduce() => new(_own.Name, ListRemovals(), _list.IsRetired);
+
+    /// <summary>Retires this node if the other one knows of its removal. Returns whether the two may form a cluster.</summary>
+    public bool Meet(Introduction other)
+    {
+        if (other.IsRetired)
+            return false;
+
+        var known = ListRemovals();
+        var stamp = other.Removals.Concat(known).Where(removal => removal.Node == _own.Name && removal.Successor != _own.Endpoint)
+            .Select(removal => removal.Stamp).DefaultIfEmpty().Max();
+        // If the sides of a partition have forgotten each other, obeying both would leave no node.
+        var isMutual = known.Any(removal => removal.Node == other.Node && removal.Successor is null);
+        if (IsRemovedBy(stamp) && !isMutual)
+            Retire();
+        else
+            Admit(stamp);
+        return !_list.IsRetired;
+    }
+
+    /// <summary>Whether this node may undo a removal of its name, because it was admitted later.</summary>
+    public bool MayReturn(long stamp) => !_isLeaving && !_list.IsRetired && !IsRemovedBy(stamp);
+
+    /// <summary>Follows the removals of this node's name, which can also arrive through a member that did not know of them.</summary>
+    public void Observe(OperatorIntent intent)
+    {
+        if (_isLeaving || !intent.Entries.TryGetValue(new IntentKey(IntentKey.Forgotten, _own.Name), out var entry))
+            return;
+        if (entry.Value.Length > 0 && IsRemovedBy(entry.Stamp))
+            Retire();
+        else if (_list.AdmittedAfter is not null)
+            Admit(entry.Stamp);
+    }
+
+    public void Retire()
+    {
+        lock (_lock)
+            _list = _list with { IsRetired = true };
+        _ = SaveAsync();
+        _retired.TrySetResult();
+    }
+
+    private bool IsRemovedBy(long stamp) => _list is { Self: not null, AdmittedAfter: { } admitted } && stamp > admitted;
+
+    private void Admit(long stamp) => Update(list => list with { AdmittedAfter = Math.Max(list.AdmittedAfter ?? 0, stamp) });
 
     private static ImmutableArray<string> SeedsOf(HostSettings settings) => [.. settings.Cluster.Seeds.Select(seed => $"{seed}")];
 
@@ -75,8 +173,8 @@ internal sealed class MemberRoster
         {
             var before = _list;
             _list = change(before);
-            if (!_list.IsSameAs(before) && (_list.DiffersFromSeeds || before.DiffersFromSeeds))
-                _ = Store?.SaveAsync(_list);
+            if (!_list.IsSameAs(before) && (_list.NeedsFile || before.NeedsFile))
+                _ = SaveAsync();
         }
     }
 }

@@ -3,6 +3,7 @@ using HaActors.Actors.Alerts;
 using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
+using HaActors.Config.Nodes;
 using HaActors.Net.Discovery;
 using HaActors.Net.Names;
 using HaActors.Net.Native;
@@ -16,7 +17,7 @@ namespace HaActors.Host.State;
 internal sealed partial class StoredState(string? folder, NodeProblems problems, ILogger logger) : IDisposable
 {
     private const string IntentFile = "intent.json", BanFile = "bans", DiscoveryFile = "discovery.json", TemplateFile = "templates";
-    private const string MemberFile = "members.json", PrimaryFile = "primaries.json", AlertFile = "alerts.json";
+    private const string MemberFile = Enrollment.FileName, PrimaryFile = "primaries.json", AlertFile = "alerts.json";
 
     public static readonly string[] FileNames = [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile];
 
@@ -49,11 +50,20 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
             : null;
     }
 
+    /// <summary>Replaces the record from outside the running node. Null deletes it.</summary>
+    public static void WriteMembers(string folder, MemberList? members)
+    {
+        var path = Path.Combine(folder, MemberFile);
+        if (members is null)
+            File.Delete(path);
+        else
+            AtomicFile.WritePrivate(path, new MemberFormat().Encode(members));
+    }
+
     public void Attach(MemberRoster members)
     {
         var file = Open(MemberFile, new MemberFormat());
-        file?.Load();
-        members.Store = file;
+        members.Attach(file, file?.Load());
     }
 
     public IntentHolder OpenIntent(string cluster)

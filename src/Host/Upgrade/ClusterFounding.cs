@@ -21,8 +21,9 @@ internal sealed record ClusterFounding(string Previous, bool HadKey)
             return null;
 
         var gainsKey = current.Cluster.IsUnauthenticated && next.Settings.Cluster.Key is not null;
+        var leavesLoopback = current.Services.Node.Interface == "lo" && next.Own?.Enrollment is not null;
         var changes = ConfigChanges.Between(reloader.Loaded.Written, next.Written).Paths;
-        return (errors.Count > 0 || gainsKey) && !changes.IsEmpty && changes.All(IsAllowed)
+        return (errors.Count > 0 || gainsKey || leavesLoopback) && !changes.IsEmpty && changes.All(IsAllowed)
             ? new ClusterFounding(SourceText.Write(reloader.Loaded.Own!.Root, source: null, _ => false), current.Cluster.Key is not null)
             : null;
 
@@ -39,7 +40,7 @@ internal sealed record ClusterFounding(string Previous, bool HadKey)
     public ConfigSource Undo(ConfigSource file) => file with
     {
         Read = (reader, revision) => revision == 1
-            ? reader.ReadText(ConfigLoader.FromText(file.Name, Previous), revision, HadKey ? file.Name : "")
+            ? reader.WithEnrollment(null).ReadText(ConfigLoader.FromText(file.Name, Previous), revision, HadKey ? file.Name : "")
             : file.Read(reader, revision),
     };
 }

@@ -22,7 +22,9 @@ internal sealed partial class Takeover
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan CheckPollInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(2);
+
+    // Includes the first use of the serializer, which takes seconds on an overloaded machine.
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _completed = new(TaskCreationOptions.RunContinuationsAsynchronously);

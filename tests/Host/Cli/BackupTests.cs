@@ -62,6 +62,16 @@ public sealed class BackupTests : CommandTest
     }
 
     [Fact]
+    public void Backup_names_the_static_folders_that_it_lacks()
+    {
+        File.AppendAllText(_config, "ha.sites.\"*\" { https = off, root = /srv/docs }");
+
+        Backup(_archive);
+
+        Assert.Contains("these static folders are not in the backup: /srv/docs", Errors.ToString());
+    }
+
+    [Fact]
     public void Backup_replaces_only_a_backup_and_never_contains_one()
     {
         Files.Write("haactors/site.conf", "ha { }");

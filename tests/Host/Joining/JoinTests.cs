@@ -1,9 +1,12 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using HaActors.Config.Credentials;
 using HaActors.Host.Cli.Joining;
 using HaActors.Host.Joining;
+using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.Tests.Admin.Rollout;
 using HaActors.Tests.Shared;
@@ -21,7 +24,9 @@ public sealed class JoinTests : IInvitingNode, IDisposable
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly JoinServer _server;
     private readonly JoinToken _token;
-    private int _offers;
+    private int _presentations;
+    private int _publications;
+    private Task _served = Task.CompletedTask;
 
     public JoinTests()
     {
@@ -39,42 +44,100 @@ public sealed class JoinTests : IInvitingNode, IDisposable
     [Fact]
     public async Task Token_yields_the_key_once()
     {
-        using var first = await FetchOfferAsync(_token);
-        using var concurrent = await FetchOfferAsync(_token);
+        using var first = await PresentAsync(_token);
+        using var concurrent = await PresentAsync(_token);
 
-        Assert.Equal(Key.ToFileText(), await first.FetchKeyAsync("lb2", 0));
+        Assert.Equal(Key.ToFileText(), (await first.RedeemAsync("lb2", 0)).Key);
 
-        await AssertRefusedAsync(concurrent.FetchKeyAsync("lb3", 0));
-        await AssertRefusedAsync(FetchOfferAsync(_token));
-        Assert.Equal(2, _offers);
+        await AssertRefusedAsync(concurrent.RedeemAsync("lb3", 0));
+        await AssertRefusedAsync(PresentAsync(_token));
+        Assert.Equal(2, _presentations);
+    }
+
+    [Fact]
+    public async Task Token_that_is_only_presented_yields_neither_configuration_nor_key()
+    {
+        _ = Record.ExceptionAsync(() => AcceptAsync(IPAddress.Loopback));
+        await using var stream = await HandshakeAsync(PeerIdentity.JoinServerName, certificate: null);
+        await stream.WriteAsync(_token.Secret);
+
+        Assert.True(await JoinProtocol.ReadAsync<JoinReply>(stream, 4096, default) is { Requirements: not null, Offer: null, Key: null });
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public async Task Inviting_node_changes_only_when_the_join_is_confirmed(bool confirms, int publications)
+    {
+        using (var client = await PresentAsync(_token))
+        {
+            await client.RedeemAsync("lb2", 0);
+            if (confirms)
+                await client.ConfirmAsync();
+        }
+
+        await _served;
+        Assert.Equal(publications, _publications);
+    }
+
+    [Fact]
+    public async Task Revoked_token_gets_nothing_even_in_an_open_exchange()
+    {
+        var other = _server.Invite(Hour);
+        using var open = await PresentAsync(_token);
+
+        Assert.Equal(1, _server.Invitations.Revoke(_token.Id));
+
+        await AssertRefusedAsync(open.RedeemAsync("lb2", 0));
+        Assert.Equal([$"{other.Id} expires in 60 min"], _server.Invitations.Describe());
+        Assert.Equal(1, _server.Invitations.Revoke(Invitations.All));
+        await AssertRefusedAsync(PresentAsync(other));
+    }
+
+    [Fact]
+    public async Task Issuer_that_a_client_certificate_names_is_not_downloaded()
+    {
+        using var issuer = new TcpListener(IPAddress.Loopback, 0);
+        issuer.Start();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=client", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(null, [$"http://{issuer.LocalEndpoint}/ca"]));
+        var now = DateTimeOffset.UtcNow;
+        using var issued = request.Create(new("CN=unknown"), X509SignatureGenerator.CreateForECDsa(key), now - Hour, now + Hour, [1]);
+        var accepted = AcceptAsync(IPAddress.Loopback);
+
+        await using var stream = await HandshakeAsync("node", issued.CopyWithPrivateKey(key));
+
+        Assert.Contains("does not match", (await Assert.ThrowsAsync<PeerRejectedException>(() => accepted)).Message);
+        Assert.False(issuer.Pending());
     }
 
     [Fact]
     public async Task Wrong_token_gets_nothing_and_does_not_spoil_the_right_one()
     {
-        await AssertRefusedAsync(FetchOfferAsync(_token with { Secret = [.. _token.Secret[..^1], (byte)~_token.Secret[^1]] }));
-        Assert.Equal(0, _offers);
+        await AssertRefusedAsync(PresentAsync(_token with { Secret = [.. _token.Secret[..^1], (byte)~_token.Secret[^1]] }));
+        Assert.Equal(0, _presentations);
 
-        (await FetchOfferAsync(_token)).Dispose();
+        (await PresentAsync(_token)).Dispose();
     }
 
     [Fact]
     public async Task Expired_token_gets_nothing_even_in_an_open_exchange()
     {
-        using var open = await FetchOfferAsync(_token);
+        using var open = await PresentAsync(_token);
         _clock.Advance(Hour);
 
-        await AssertRefusedAsync(open.FetchKeyAsync("lb2", 0));
-        await AssertRefusedAsync(FetchOfferAsync(_token));
+        await AssertRefusedAsync(open.RedeemAsync("lb2", 0));
+        await AssertRefusedAsync(PresentAsync(_token));
     }
 
     [Fact]
     public async Task Token_that_one_machine_has_presented_is_useless_to_another()
     {
-        (await FetchOfferAsync(_token)).Dispose();
+        (await PresentAsync(_token)).Dispose();
 
-        await AssertRefusedAsync(FetchOfferAsync(_token, from: IPAddress.Parse("127.0.0.2")));
-        Assert.Equal(1, _offers);
+        await AssertRefusedAsync(PresentAsync(_token, from: IPAddress.Parse("127.0.0.2")));
+        Assert.Equal(1, _presentations);
     }
 
     [Fact]
@@ -86,7 +149,7 @@ public sealed class JoinTests : IInvitingNode, IDisposable
         var impostor = CreateKey().CreateIdentity()
             .AuthenticateAsServerAsync(socket, IPAddress.Loopback, (stream, _, cancel) => stream.CopyToAsync(received, cancel), default);
 
-        var refusal = await Assert.ThrowsAsync<RevisionException>(() => client.FetchOfferAsync(_token));
+        var refusal = await Assert.ThrowsAsync<RevisionException>(() => client.FetchRequirementsAsync(_token));
 
         Assert.Contains("the token was not sent", refusal.Message);
         client.Dispose();
@@ -115,7 +178,7 @@ public sealed class JoinTests : IInvitingNode, IDisposable
         });
 
         await Assert.ThrowsAsync<PeerRejectedException>(() => accepted);
-        Assert.Equal(0, _offers);
+        Assert.Equal(0, _presentations);
     }
 
     [Fact]
@@ -141,25 +204,15 @@ public sealed class JoinTests : IInvitingNode, IDisposable
         Assert.Throws<RevisionException>(() => JoinCommand.ReadToken(text[..^1], "", TextReader.Null));
     }
 
-    [Fact]
-    public void State_of_an_earlier_node_is_set_aside_and_other_files_stay()
+    JoinRequirements IInvitingNode.ListRequirements()
     {
-        using var files = new TempFiles();
-        string[] earlier = ["node.conf", "cluster.key", "intent.json", "config-ha/history.json"];
-        var paths = earlier.Select(name => files.Write(name, name)).ToList();
-        var other = files.Write("index.html", "index.html");
-
-        new NodeFiles(paths[0], files.Folder).SetAside(_clock.Now);
-
-        Assert.Equal([other], paths.Append(other).Where(File.Exists));
-        Assert.Empty(earlier.Except(Directory.GetFiles(files.Folder, "*", SearchOption.AllDirectories).Select(File.ReadAllText)));
+        Interlocked.Increment(ref _presentations);
+        return new JoinRequirements([]);
     }
 
-    Task<JoinOffer> IInvitingNode.CreateOfferAsync(IPAddress newcomer)
-    {
-        Interlocked.Increment(ref _offers);
-        return Task.FromResult(new JoinOffer("ha", "", RevisionHistory.Empty, [], []));
-    }
+    JoinOffer IInvitingNode.CreateOffer(IPAddress newcomer) => new("ha", "", RevisionHistory.Empty, [], []);
+
+    Task IInvitingNode.PublishAsync() => Task.FromResult(Interlocked.Increment(ref _publications));
 
     void IInvitingNode.RecordEvent(string text) => Assert.DoesNotContain(_token.Text, text);
 
@@ -168,17 +221,29 @@ public sealed class JoinTests : IInvitingNode, IDisposable
     private static async Task AssertRefusedAsync(Task step) =>
         Assert.Contains(Refusal, (await Assert.ThrowsAsync<RevisionException>(() => step)).Message);
 
+    private async Task<SslStream> HandshakeAsync(string serverName, X509Certificate2? certificate)
+    {
+        var stream = new SslStream(new NetworkStream(await JoinProtocol.ConnectAsync(Endpoint, "test"), ownsSocket: true));
+        await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+        {
+            TargetHost = serverName,
+            ClientCertificateContext = certificate is null ? null : SslStreamCertificateContext.Create(certificate, null, offline: true),
+            RemoteCertificateValidationCallback = (_, presented, _, _) => _token.Pins(presented),
+        });
+        return stream;
+    }
+
     private async Task AcceptAsync(IPAddress from)
     {
         using var socket = await _listener.AcceptSocketAsync();
         Assert.Null(await Key.CreateIdentity().AuthenticateAsServerAsync(socket, from, _server.ServeAsync, default));
     }
 
-    private async Task<JoinClient> FetchOfferAsync(JoinToken token, IPAddress? from = null)
+    private async Task<JoinClient> PresentAsync(JoinToken token, IPAddress? from = null)
     {
-        _ = Record.ExceptionAsync(() => AcceptAsync(from ?? IPAddress.Loopback));
+        _served = Record.ExceptionAsync(() => AcceptAsync(from ?? IPAddress.Loopback));
         var client = await JoinClient.ConnectAsync(Endpoint);
-        await client.FetchOfferAsync(token);
+        await client.FetchRequirementsAsync(token);
         return client;
     }
 }

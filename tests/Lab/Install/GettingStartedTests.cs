@@ -63,7 +63,7 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         Assert.Equal(shop.FetchSerialNumber(Vip), shop.FetchSerialNumber("10.0.0.14"));
         Assert.Equal(orders, ca.Orders);
 
-        // The seeds of lb2 are lb1 and itself, so it finds the others only among its stored members.
+        // The file of lb2 has no seeds, so it finds the others among its stored members.
         lb2.Crash();
         Run(lb2, "systemctl enable --now haactors");
         lb2.WaitFor("pbm node show -o json | grep -o '\"status\":\"[a-z]*' | cut -c11- | paste -s | sed 's/.*/<&>/'", "<up\tup\tup>");
@@ -99,6 +99,14 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         AddSecondNode(lb1, lb2);
         Edit(lb2, "two");
         Assert.Matches("(?s)# alone.*# two", Run(lb1, "pbm config export"));
+        Assert.Contains("has only local keys", Fail(lb1, "pbm config rollback -to 0"));
+
+        Assert.Contains("lb1 has left the cluster", Run(lb1, Step("Retire a machine")));
+        Assert.Contains("was removed from its cluster", Fail(lb1, "STATE_DIRECTORY=/var/lib/haactors timeout 60 haactors node"));
+        lb2.WaitFor("pbm status --check", "OK: ");
+        Edit(lb2, "last");
+        Assert.Contains("not currently a cluster member", Fail(lb2, "pbm node undrain lb1"));
+        Assert.Contains("No other node is up", Fail(lb2, Step("Retire a machine")));
     }
 
     private static string[] Blocks(string text, string language) =>
@@ -120,6 +128,7 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         lb2.Run("nft 'add table ip f; add chain ip f in { type filter hook input priority 0; }; add rule ip f in tcp dport 4053 reject'");
         Assert.Contains("cannot reach TCP port 4053 of 10.0.0.12", Fail(lb2, join));
         lb2.Run("nft delete table ip f");
+        Assert.Contains("revision 0.", Run(lb1, "pbm config export"));
 
         Assert.Contains("lb2 has joined", Run(lb2, join));
         Assert.Equal("# earlier\n", lb2.Run($"cat {Config}.before-join-*"));

@@ -273,7 +273,11 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     public Task<CommandResult> UndrainAsync(string node) => ApplyChangeAsync(node, new AdminMessages.DrainNode(node, false));
 
-    public Task<CommandResult> ForgetNodeAsync(string node) => ApplyChangeAsync(node, new AdminMessages.ForgetNode(node));
+    public Task<CommandResult> ForgetNodeAsync(string node) => new NodeRemoval(this, reloader).ForgetAsync(node);
+
+    /// <inheritdoc cref="NodeRemoval.RetireAsync"/>
+    public Task<CommandResult> RetireAsync(string timeout, string force, Action<string> progress, CancellationToken stop) =>
+        ExecuteAsync(() => new NodeRemoval(this, reloader).RetireAsync(timeout, force, progress, stop));
 
     /// <summary>Drains a node and optionally waits until it has no VIPs or connections.</summary>
     /// <param name="wait">yes or no.</param>

@@ -3,6 +3,7 @@ using Akka.Cluster;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Joining;
 using HaActors.Host.Peers;
 using HaActors.Host.Revisions;
 
@@ -21,7 +22,7 @@ internal static class ClusterPalette
         new("cluster", "join", PbmLevel.Admin, "Makes this node join the cluster of another node.",
             [Member with { IsRequired = true }],
             run => WithAddress((cluster, address) => Join(cluster, address, run.Console.ClusterPort))(run)),
-        new("cluster", "leave", PbmLevel.Admin, "Makes a member leave gracefully; this node when no address is given.",
+        new("cluster", "leave", PbmLevel.Admin, "Makes a member leave and rejoin; this node by default. See also haactors leave.",
             [Member],
             WithAddress((cluster, address) => Remove(cluster, address, "leave", cluster.Leave))),
         new("cluster", "down", PbmLevel.Admin, "Removes a member that is unreachable and will not return.",
@@ -33,6 +34,27 @@ internal static class ClusterPalette
         {
             NeedsAuthentication = true,
         },
+        new("cluster", "tokens", PbmLevel.Admin, "Lists the unused tokens that this node has issued.",
+            [],
+            run => Task.FromResult(ListTokens(run)))
+        {
+            NeedsAuthentication = true,
+        },
+        new("cluster", "revoke", PbmLevel.Admin, "Revokes an unused token that this node has issued.",
+            [Argument.Required("token", "The token, its id from cluster tokens, or all.")],
+            run => Task.FromResult(Revoke(run)))
+        {
+            NeedsAuthentication = true,
+        },
+        new("cluster", "retire", PbmLevel.Admin, "Drains this node, removes it from the cluster and stops it. haactors leave runs this.",
+            [
+                Argument.Optional("timeout", "Maximum time for the drain.", "5m"),
+                Argument.Optional("force", "yes: leave even if the drain does not finish.", "no", "yes"),
+            ],
+            run => run.Console.RetireAsync(run["timeout"], run["force"], run.Progress, run.Disconnected))
+        {
+            NeedsAuthentication = true,
+        },
     ];
 
     public static TimeSpan ParseLifetime(string text) =>
@@ -40,10 +62,28 @@ internal static class ClusterPalette
             ? lifetime
             : throw new RevisionException($"--expires {text}: must be a duration from 1s to 24h");
 
+    private static JoinServer JoinsOf(Invocation run) => run.Node.Joins ?? throw new RevisionException("this node is not in service yet");
+
+    private static CommandResult ListTokens(Invocation run) =>
+        new(true, string.Join('\n', JoinsOf(run).Invitations.Describe().DefaultIfEmpty("This node has no unused tokens.")))
+        {
+            Changed = false,
+        };
+
+    private static CommandResult Revoke(Invocation run)
+    {
+        var id = JoinToken.Parse(run["token"])?.Id ?? run["token"];
+        var count = JoinsOf(run).Invitations.Revoke(id);
+        if (count == 0 && id != Invitations.All)
+            return new CommandResult(false, "this node has no such token: it is used or expired, or another node has issued it");
+        var text = count == 1 ? "revoked 1 token" : $"revoked {count} tokens";
+        run.Console.RecordEvent("cluster", text);
+        return new CommandResult(true, text) { Changed = count > 0 };
+    }
+
     private static CommandResult CreateToken(Invocation run)
     {
-        var joins = run.Node.Joins ?? throw new RevisionException("this node is not in service yet");
-        var token = joins.Invite(ParseLifetime(run["expires"]));
+        var token = JoinsOf(run).Invite(ParseLifetime(run["expires"]));
         run.Console.RecordEvent("cluster", $"created a token that admits one machine within {run["expires"]}");
         return new CommandResult(true, token.Text);
     }

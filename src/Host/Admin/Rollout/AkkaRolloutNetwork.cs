@@ -40,7 +40,7 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
     public async Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request)
     {
         var isQuery = request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.GetChunk or RolloutRequest.Renew
-            or RolloutRequest.StartFailed or UpgradeRequest;
+            or RolloutRequest.StartFailed or RolloutRequest.Introduce or UpgradeRequest;
         var timeout = isQuery ? QueryTimeout : WorkTimeout;
         try
         {
@@ -53,8 +53,11 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
             while (await Task.WhenAny(reply, Task.Delay(RetryInterval)) != reply)
             {
                 // A request to or from a starting node may be lost, so repeat those that are idempotent.
-                if (request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.End or RolloutRequest.StartFailed)
+                if (request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.End or RolloutRequest.StartFailed
+                    or RolloutRequest.Introduce)
+                {
                     agent.Tell(message, replyTo);
+                }
 
                 // No response can reach an actor system that this node has replaced to rejoin its cluster.
                 if (system.WhenTerminated.IsCompleted || (!isQuery && !Members.Contains(peer)))

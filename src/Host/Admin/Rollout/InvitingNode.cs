@@ -1,10 +1,12 @@
 using System.Net;
 using System.Text;
+using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Config.Credentials;
 using HaActors.Config.Syntax;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Joining;
+using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 
 namespace HaActors.Host.Admin.Rollout;
@@ -27,28 +29,42 @@ internal sealed class InvitingNode(
         }
     }
 
-    public async Task<JoinOffer> CreateOfferAsync(IPAddress newcomer)
+    public JoinRequirements ListRequirements() =>
+        JoinRequirements.Of(reloader.Current, [.. network.Members.Select(member => new KnownMember(member.Name, member.Endpoint))]);
+
+    public JoinOffer CreateOffer(IPAddress newcomer)
     {
-        await PublishOwnFileAsync();
         var history = follower.Store.History;
-        using var stored = follower.Store.OpenBundle(history.Head.Bundle);
-        var bundle = new byte[stored.Length];
-        await stored.ReadExactlyAsync(bundle);
-        return new JoinOffer(reloader.Current.Cluster.Name, WriteNodeFile(newcomer), history, bundle, [.. network.Members]);
+        byte[] bundle;
+        if (history.Head.Bundle.Length > 0)
+        {
+            using var stored = follower.Store.OpenBundle(history.Head.Bundle);
+            bundle = new byte[stored.Length];
+            stored.ReadExactly(bundle);
+        }
+        else
+        {
+            bundle = RevisionJson.Encode(BundleBuilder.Build(Export(), reloader.Loaded.Own!, reloader.CreateReader(), KeptFiles.None));
+            history = history with { Revisions = [Revision.OwnFiles with { Number = 1, Bundle = ConfigBundle.IdOf(bundle) }] };
+        }
+
+        return new JoinOffer(reloader.Current.Cluster.Name, WriteNodeFile(newcomer), history, bundle, [.. network.Members])
+        {
+            Roster = reloader.Members.Current.Members,
+        };
     }
 
     public void RecordEvent(string text) => node.RecordEvent(text);
 
-    /// <summary>Makes the first revision. Until a machine joins, the node's own file stays in effect and can be reloaded.</summary>
-    private async Task PublishOwnFileAsync()
+    public async Task PublishAsync()
     {
         await _publishing.WaitAsync();
         try
         {
             if (follower.Store.History.Head.Bundle.Length > 0)
                 return;
-            var options = new RolloutOptions("haactors join", _ => { }) { Watches = network.Members.Count > 1 };
-            var result = await coordinator.ApplyAsync(() => ConfigLoader.FromText("node.conf", coordinator.Export()), options);
+            var options = new RolloutOptions(Revision.JoinIssuer, _ => { }) { Watches = network.Members.Count > 1 };
+            var result = await coordinator.ApplyAsync(Export, options);
             if (!result.Ok)
                 throw new RevisionException($"the inviting node cannot share its configuration: {result.Text}");
         }
@@ -57,6 +73,8 @@ internal sealed class InvitingNode(
             _publishing.Release();
         }
     }
+
+    private ConfigText Export() => ConfigLoader.FromText("node.conf", coordinator.Export());
 
     private string WriteNodeFile(IPAddress newcomer)
     {
@@ -70,12 +88,18 @@ internal sealed class InvitingNode(
 
         // The other machine lacks this node's environment variables, so a text that may use them is replaced by its values.
         var source = own.LoadText() is { } loaded && !loaded.Files.Any(file => Substitutions.FindPaths(file.Text).Any()) ? loaded : null;
-        var text = new StringBuilder(SourceText.Write(own.Root, source, IsOfThisMachine));
+        var local = LocalKeys.Of(own.Root);
+        var text = new StringBuilder(SourceText.Write(own.Root, source, path => !IsCopied(path)));
         foreach (var (key, value) in listeners)
             text.Append(key).Append(" = ").AppendLine(HoconText.Quote(value));
         return text.ToString();
 
+        bool IsCopied(string[] path) => own.Root.Find(path) is ConfigObject { Fields.IsEmpty: false } block
+            ? block.Fields.Any(field => IsCopied([.. path, field.Key]))
+            : local.Contains(path) && !IsOfThisMachine(path);
+
         bool IsOfThisMachine(string[] path) => listeners.ContainsKey(string.Join('.', path))
-            || path is ["ha", "node", "name" or "interface" or "address"] or ["ha", "cluster", "seeds" or "key"];
+            || path is ["ha", "node", "name" or "interface" or "address"] or ["ha", "cluster", "seeds" or "key"]
+                or ["ha", "admin", "apply", "enabled"];
     }
 }

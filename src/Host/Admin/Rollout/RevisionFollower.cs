@@ -39,6 +39,9 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
     /// </summary>
     public ConfigSource SourceOf(string bundle)
     {
+        if (bundle.Length == 0 && reloader.Loaded is { Overlay: not null, Own: { Enrollment: not null, HasSharedKeys: false } })
+            throw new RevisionException("this node's own file has only local keys, so it would serve nothing; choose a later revision");
+
         var overlay = Store.Unpack(bundle);
         return new ConfigSource(
             "the cluster's configuration", (reader, number) => reader.ReadDocument(reloader.Loaded.Own!, overlay, number));

@@ -162,6 +162,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         End end => await RunExclusiveAsync(() => EndAsync(end)),
         UpgradeRequest.Try when _trial is { } trial => new() { Error = $"a rollout from {trial.Coordinator.Name} is in progress" },
         UpgradeRequest step when Upgrades is { } upgrades => new() { Upgrade = await upgrades.HandleAsync(step) },
+        Introduce introduce => Introductions.Respond(reloader.Members, introduce),
         StartFailed failed => ReportFailedStart(failed),
         _ => RolloutResponse.Done,
     };

@@ -315,7 +315,9 @@ internal sealed class RolloutCoordinator(
         var roster = await node.GetRosterAsync(reloader.Current.Services);
         // The history remembers stopped nodes across a restart of all nodes. The override drops those that nothing else knows of, which
         // node forget cannot name.
-        var remembered = change.Options.AllowsMinority ? [] : change.Base.Nodes.ExceptBy(roster.Forgotten, each => each.Endpoint);
+        var remembered = change.Options.AllowsMinority
+            ? []
+            : change.Base.Nodes.ExceptBy(roster.Forgotten, each => each.Endpoint).ExceptBy(roster.Forgotten, each => each.Name);
         var quorum = new SiteQuorum([.. present, .. roster.Expected, .. roster.Stopped, .. remembered]);
         var missing = quorum.Nodes.Except(present).ToList();
         if (change.Options is { AllowsMinority: false, IsDryRun: false } && !quorum.IsReachedBy(present.Select(member => member.Name)))

@@ -1,7 +1,6 @@
 using HaActors.Actors;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
-using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Revisions;
 using HaActors.Net.Model;
@@ -17,16 +16,14 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
     {
         List<SiteNode> expected = [.. (await GetNodesAsync()).Rows.Select(row => new SiteNode(row.Name, row.Address))];
         var marks = services.Intent.Current.Forgotten;
-        var former = services.Memory.Absent.With(marks).Entries.Values.ToList();
-        // A node that has returned and stopped again has a later entry, and counts again.
-        List<string> forgotten = [.. former.Intersect(marks).Select(AddressOf).Except(former.Except(marks).Select(AddressOf))];
-        var stopped = former.Select(absence => new SiteNode(absence.Node, absence.Address))
-            .Concat(settings.Seeds.Select(seed => new SiteNode(seed, seed)))
-            .ExceptBy(expected.Select(node => node.Endpoint).Concat(forgotten), node => node.Endpoint)
-            .ExceptBy(expected.Select(node => node.Name), node => node.Name);
-        return new SiteRoster(expected, [.. stopped], forgotten);
-
-        static string AddressOf(Absence absence) => absence.Address;
+        var known = services.Memory.Roster.Select(member => new SiteNode(member.Name, member.Endpoint))
+            .Concat(services.Memory.Absent.Entries.Values.Select(absence => new SiteNode(absence.Node, absence.Address)));
+        var roster = new SiteRoster(expected, [], [.. marks.SelectMany(mark => new[] { mark.Node, mark.Address })]);
+        // Another machine may have taken the address of a forgotten node, so only names are compared.
+        var stopped = known.OrderBy(node => node.Name == node.Endpoint)
+            .ExceptBy(expected.Select(node => node.Name).Concat(roster.Forgotten), node => node.Name)
+            .ExceptBy(expected.Select(node => node.Endpoint), node => node.Endpoint);
+        return roster with { Stopped = [.. stopped] };
     }
 
     public async Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings) =>

@@ -1,11 +1,13 @@
 using System.Text.Json.Serialization;
 using HaActors.Host.Revisions;
+using HaActors.Host.State;
 
 namespace HaActors.Host.Admin.Rollout;
 
 /// <summary>A request to the <see cref="RolloutAgent"/> of a node. The type and property names are part of the JSON wire format.</summary>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "type")]
 [JsonDerivedType(typeof(Ping), "ping")]
+[JsonDerivedType(typeof(Introduce), "introduce")]
 [JsonDerivedType(typeof(UpgradeRequest.Inspect), "upgrade-inspect")]
 [JsonDerivedType(typeof(UpgradeRequest.Try), "upgrade-try")]
 [JsonDerivedType(typeof(UpgradeRequest.Run), "upgrade-run")]
@@ -27,6 +29,9 @@ internal abstract record RolloutRequest
     /// requests would need.
     /// </summary>
     public sealed record Ping : RolloutRequest;
+
+    /// <inheritdoc cref="Introductions"/>
+    public sealed record Introduce(Introduction Sender) : RolloutRequest;
 
     /// <summary>Reloads the node's own file, or only validates it.</summary>
     public sealed record Reload(bool IsDryRun) : RolloutRequest;
@@ -97,6 +102,9 @@ internal sealed record RolloutResponse
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public UpgradeState? Upgrade { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Introduction? Introduction { get; init; }
 
     public byte[] Chunk { get; init; } = [];
 

@@ -5,5 +5,5 @@ namespace HaActors.Host.Admin.Rollout;
 /// <summary>The nodes that this node's actors know of.</summary>
 /// <param name="Expected">The members, and the nodes that are listed as down.</param>
 /// <param name="Stopped">The nodes and seeds that were stopped cleanly, and have therefore left the cluster.</param>
-/// <param name="Forgotten">The endpoints that <c>node forget</c> has removed.</param>
+/// <param name="Forgotten">The names and endpoints that <c>node forget</c> has removed.</param>
 internal sealed record SiteRoster(IReadOnlyList<SiteNode> Expected, IReadOnlyList<SiteNode> Stopped, IReadOnlyList<string> Forgotten);

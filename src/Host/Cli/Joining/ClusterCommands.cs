@@ -8,7 +8,7 @@ using HaActors.Host.Revisions;
 
 namespace HaActors.Host.Cli.Joining;
 
-/// <summary>The command lines of <c>haactors invite</c>, <c>join</c> and <c>edit</c>.</summary>
+/// <summary>The command lines of <c>haactors invite</c>, <c>join</c>, <c>leave</c> and <c>edit</c>.</summary>
 internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
 {
     private readonly Option<string> _config = CommonOptions.CreateConfig();
@@ -25,6 +25,18 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
         };
         return WithAction(command, parsed => new InviteCommand(ConfigOf(parsed), parsed.GetValue(_state)!, output, errors)
             .RunAsync(parsed.GetValue(vips) ?? [], parsed.GetValue(name)!, parsed.GetValue(expires)!));
+    }
+
+    public Command CreateLeave()
+    {
+        var timeout = ServiceSwitches.CreateOption("--timeout", "DURATION", "How long to wait for the node's connections.", "5m");
+        var force = new Option<bool>("--force") { Description = "Leaves even if VIPs or connections remain after the timeout." };
+        var command = new Command("leave", "Drains this node, takes it out of its cluster for good, and disables its service.")
+        {
+            timeout, force, _config, _state,
+        };
+        return WithAction(command, parsed => new LeaveCommand(ConfigOf(parsed), parsed.GetRequiredValue(_state), output)
+            .RunAsync(parsed.GetRequiredValue(timeout), parsed.GetValue(force)));
     }
 
     public Command CreateJoin()

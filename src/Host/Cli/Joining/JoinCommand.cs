@@ -1,21 +1,21 @@
 using System.Diagnostics;
 using System.Net;
+using HaActors.Actors.Model;
 using HaActors.Config;
-using HaActors.Config.Credentials;
 using HaActors.Config.Nodes;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
-using HaActors.Host.Cli.Setup;
 using HaActors.Host.Common;
 using HaActors.Host.Joining;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
+using HaActors.Host.State;
 using HaActors.Net.Files;
 using HaActors.Net.Native;
 
 namespace HaActors.Host.Cli.Joining;
 
-/// <summary><c>haactors join</c>: fetches the configuration, checks it on this machine, and only then uses up the token.</summary>
+/// <summary><c>haactors join</c>: checks this machine, fetches the configuration, and changes both sides only if it is usable.</summary>
 internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter errors)
 {
     public const int DefaultPort = 4053;
@@ -31,6 +31,8 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
     public string Name { get; init; } = "";
 
     public bool StartsService { get; init; }
+
+    private string NodeName => Name.Length > 0 ? Name : Environment.MachineName;
 
     /// <summary>A file or the input may also hold the whole line that <c>invite</c> has printed.</summary>
     public static JoinToken ReadToken(string? argument, string file, TextReader input)
@@ -50,31 +52,34 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
     {
         if (!Endpoints.TryParseNode(address, DefaultPort, out var inviter))
             throw new RevisionException($"{address}: must be the IP address that haactors invite has printed");
-        files.Prepare();
+        if (Name.Length > 0 && !Names.IsNodeName(Name))
+            throw new RevisionException($"--name {Name}: {Names.NodeRule}");
+        using var staged = new StagedFiles(files);
         if (FolderLock.IsHeld(files.StateFolder))
             throw new RevisionException("a node is running here, and would lose its configuration. Stop it first: systemctl stop haactors");
 
         using var client = await JoinClient.ConnectAsync(IPEndPoint.Parse($"{inviter}"));
-        var offer = await client.FetchOfferAsync(token);
-        var nodeFile = WriteNodeFile(offer, new IPEndPoint(client.OwnAddress, inviter.Port));
+        var requirements = await client.FetchRequirementsAsync(token);
+        var own = new IPEndPoint(client.OwnAddress, inviter.Port);
+        var advice = "Correct this, and run the same command again.";
         HostSettings settings;
-        string key;
+        JoinOffer offer;
         try
         {
-            settings = Check(offer, nodeFile);
-            foreach (var member in offer.Members)
-                (await JoinProtocol.ConnectAsync(IPEndPoint.Parse(member.Endpoint), "this machine")).Dispose();
-            key = await client.FetchKeyAsync(settings.Services.Node.Name, settings.Cluster.Port);
+            await CheckAsync(requirements, own);
+            (offer, var key) = await client.RedeemAsync(NodeName, own.Port);
+            advice = "The token is used up. Correct this, and run haactors invite again.";
+            settings = Stage(staged, offer, key, own);
+            offer = await client.ConfirmAsync();
         }
-        catch (RevisionException e)
+        catch (Exception e) when (RevisionException.IsExpected(e))
         {
-            errors.WriteLine($"{e.Message}\nhaactors: nothing was changed. Correct this, and run the same command again.");
+            errors.WriteLine($"{e.Message}\nhaactors: nothing was changed. {advice}");
             return ExitStatus.BadConfiguration;
         }
 
-        foreach (var copy in files.SetAside(DateTimeOffset.UtcNow))
+        foreach (var copy in staged.Commit(offer, DateTimeOffset.UtcNow))
             output.WriteLine($"Kept a copy: {copy}");
-        files.Write(offer, nodeFile, key);
         output.WriteLine($"Wrote {files.Config}, the cluster key and cluster revision {offer.History.Head.Number}.");
         if (StartsService && await TryStartServiceAsync())
             await WaitUntilServingAsync(settings, offer.Members.Length + 1);
@@ -83,38 +88,41 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
         return ExitStatus.Success;
     }
 
-    private string WriteNodeFile(JoinOffer offer, IPEndPoint own)
+    private async Task CheckAsync(JoinRequirements requirements, IPEndPoint own)
     {
-        var seeds = offer.Members.Select(member => member.Endpoint).Union([$"{own}"]).Order(StringComparer.Ordinal);
-        var name = Name.Length > 0 ? $"ha.node.name = {HoconText.Quote(Name)}\n" : "";
-        return $"""
-            {offer.NodeFile}
-            # Written by haactors join for this machine.
-            {name}ha.node.interface = {HoconText.Quote(DefaultInterface.Find(_interfaces, [own.Address], vips: [])?.Interface ?? "")}
-            ha.node.address = "{own.Address}"
-            ha.cluster.seeds = [{ServiceBlocks.FormatList(seeds)}]
-
-            """;
+        var portError = StartCheck.FindBindError(own, "ha.cluster.port");
+        RevisionException.ThrowIfAny(requirements.FindErrors(NodeName).Append(portError).OfType<string>());
+        foreach (var member in requirements.Members)
+            (await JoinProtocol.ConnectAsync(IPEndPoint.Parse(member.Endpoint), "this machine")).Dispose();
     }
 
-    /// <summary>Loads the files from a temporary folder, exactly as the node will load them.</summary>
-    private HostSettings Check(JoinOffer offer, string nodeFile)
+    private HostSettings Stage(StagedFiles staged, JoinOffer offer, string key, IPEndPoint own)
     {
-        var folder = Directory.CreateTempSubdirectory("haactors-join-");
-        try
+        var link = DefaultInterface.Find(_interfaces, [own.Address], vips: [])?.Interface ?? "";
+        var host = Environment.MachineName;
+        var others = offer.Members.Select(member => new KnownMember(member.Name, member.Endpoint)).Concat(offer.Roster);
+        var members = MemberList.Create(offer.Cluster).Observe([new KnownMember(NodeName, $"{own}")], others, forgotten: []) with
         {
-            var trial = new NodeFiles(Path.Combine(folder.FullName, "node.conf"), folder.FullName);
-            trial.Write(offer, nodeFile, ClusterKey.GenerateFileText());
-            using var loader = NodeLoader.CreateReadOnly(trial.Config, trial.StateFolder);
-            var read = loader.Load(new HaConfigReader(_interfaces, Environment.MachineName));
-            RevisionException.ThrowIfAny(read.Errors.Select(error => error with { Source = "the cluster's configuration" }));
-            RevisionException.ThrowIfAny(JoinCheck.FindErrors(read.Settings!, offer.Members.Select(member => member.Name), _interfaces));
-            return read.Settings!;
-        }
-        finally
-        {
-            folder.Delete(recursive: true);
-        }
+            Self = new Enrollment(offer.Cluster, own.Port, NodeName, host, link, $"{own.Address}", files.Config, files.Key),
+        };
+        var read = staged.Write(offer, WriteNodeFile(offer, link), key, members, new HaConfigReader(_interfaces, host));
+        RevisionException.ThrowIfAny(read.Errors.Select(error => error with { Source = "the cluster's configuration" }));
+        var settings = read.Settings!;
+        RevisionException.ThrowIfAny(JoinCheck.FindErrors(settings, _interfaces));
+        return settings;
+    }
+
+    // With the last line, the node follows its cluster again even after it has lost its state folder.
+    private string WriteNodeFile(JoinOffer offer, string link)
+    {
+        var name = Name.Length > 0 ? $"ha.node.name = {HoconText.Quote(Name)}\n" : "";
+        return $"""
+            # The settings of this machine. The cluster holds the sites and VIPs; change them with `haactors edit`.
+            {offer.NodeFile}
+            {name}ha.node.interface = {HoconText.Quote(link)}
+            ha.admin.apply.enabled = on
+
+            """;
     }
 
     /// <summary>Returns false on a machine without systemd.</summary>

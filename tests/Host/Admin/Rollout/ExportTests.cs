@@ -138,8 +138,8 @@ public sealed class ExportTests : IDisposable
         node.WriteOwnFile("ha.admin.http.bind = \"10.77.0.11:8404\"\nha.log.level = debug");
         await node.RestartAsync();
 
-        var offer = await new InvitingNode(node.Reloader, node.Coordinator, node.Agent.Follower, node, node)
-            .CreateOfferAsync(IPAddress.Parse("10.77.0.14"));
+        var offer = new InvitingNode(node.Reloader, node.Coordinator, node.Agent.Follower, node, node)
+            .CreateOffer(IPAddress.Parse("10.77.0.14"));
 
         Assert.Equal(offer.History.Head.Bundle, ConfigBundle.IdOf(offer.Bundle));
         Assert.Matches("(?s)debug.*10.77.0.14:8404", offer.NodeFile);

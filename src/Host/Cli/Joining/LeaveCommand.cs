@@ -1,0 +1,47 @@
+using System.Diagnostics;
+using HaActors.Config;
+using HaActors.Config.Values;
+using HaActors.Host.Common;
+using HaActors.Host.Revisions;
+using HaActors.Host.State;
+using HaActors.Net.Native;
+using HaActors.PbmProtocol;
+
+namespace HaActors.Host.Cli.Joining;
+
+/// <summary><c>haactors leave</c>: retires the running node, waits until it has stopped, and disables its service.</summary>
+internal sealed class LeaveCommand(string file, string stateFolder, TextWriter output)
+{
+    private static readonly TimeSpan StopReserve = TimeSpan.FromMinutes(1);
+
+    public async Task<int> RunAsync(string timeout, bool isForced)
+    {
+        using var loader = NodeLoader.CreateReadOnly(file, stateFolder);
+        var reader = new HaConfigReader(Interfaces.ReadLocal(), Environment.MachineName);
+        var read = loader.Load(reader);
+        var settings = read.Settings ?? reader.ReadMachine(read.Own) ?? throw new RevisionException(string.Join('\n', read.Errors));
+        if (StoredState.ReadMembers(stateFolder) is not { IsRetired: true })
+        {
+            var result = await new LocalNode(settings.Admin.Pbm.Socket)
+                .RunAsync(output, "cluster", "retire", "-timeout", timeout, "-force", isForced ? "yes" : "no");
+            output.WriteLine(result.Kind == AnswerKind.Output ? result.Text : throw new RevisionException(result.Text));
+        }
+
+        // A signal from systemd would cut the graceful stop short.
+        if (!await LocalNode.WaitAsync(() => Task.FromResult(!FolderLock.IsHeld(stateFolder)), settings.ShutdownTimeout + StopReserve))
+            throw new RevisionException("the node has left the cluster, but has not stopped; run systemctl disable --now haactors");
+        if (file == CommonOptions.DefaultConfig && Directory.Exists("/run/systemd/system"))
+            await DisableServiceAsync();
+        output.WriteLine($"{settings.Services.Node.Name} has left the cluster.");
+        return ExitStatus.Success;
+    }
+
+    // A failure does no harm, because the node refuses to start.
+    private static async Task DisableServiceAsync()
+    {
+        if (PbmShortcut.FindProgram("systemctl") is not { } systemctl)
+            return;
+        using var process = Process.Start(systemctl, ["disable", "--now", "haactors"]);
+        await process.WaitForExitAsync();
+    }
+}

@@ -1,0 +1,45 @@
+using System.Net;
+using HaActors.Config;
+using HaActors.Config.Values;
+using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Peers;
+using HaActors.Host.Revisions;
+using HaActors.Net.Status;
+
+namespace HaActors.Host.Lifecycle;
+
+/// <summary>The part of discovery that only a node with <c>config apply</c> has: it finds moved members, and avoids removed ones.</summary>
+internal sealed class MemberContacts(Reloader reloader, IRolloutNetwork network, SegmentMonitor wire, ClusterPort port)
+{
+    private const int MaxGuesses = 16;
+
+    private bool IsEnabled => reloader.Current is { Admin.Apply: not null, Cluster.IsUnauthenticated: false };
+
+    /// <summary>
+    /// The addresses at which a missing member may be now: those that have connected with the cluster's key, or send its heartbeats.
+    /// </summary>
+    /// <param name="present">The size of this node's current cluster.</param>
+    public IEnumerable<HostPort> Guess(int present)
+    {
+        if (!IsEnabled || (present > 1 && present >= reloader.Members.Nodes.Length))
+            return [];
+
+        var settings = reloader.Current;
+        var heard = wire.Current.Peers.Where(peer => !peer.IsSilent).SelectMany(peer => peer.Addresses).Select(IPAddress.Parse);
+        return port.RecentPeers.Union(heard)
+            .Where(address => address.AddressFamily == settings.Services.Node.Address.AddressFamily && Subnets.IsNodeAddress(address))
+            .Select(address => new HostPort($"{address}", settings.Cluster.Port)).Except(reloader.Members.Contacts).Take(MaxGuesses);
+    }
+
+    public void OnUnreachable(HostPort contact) => port.ForgetPeer(IPAddress.Parse(contact.Host));
+
+    /// <param name="separate">The connection to use if the peer ignores this node's own actor system.</param>
+    public async Task<bool> MayJoinAsync(HostPort peer, IRolloutNetwork? separate = null)
+    {
+        if (!IsEnabled)
+            return true;
+        var introduction = (separate ?? network).IntroduceAsync(reloader.Members, new SiteNode($"{peer}", $"{peer}"));
+        return await Task.WhenAny(introduction, Task.Delay(Introductions.Wait)) != introduction || await introduction;
+    }
+}
