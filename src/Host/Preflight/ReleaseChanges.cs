@@ -67,6 +67,10 @@ internal sealed class ReleaseChanges(ConfigResult read)
     private Change[] ListOtherChanges() =>
     [
         new(
+            Backends(backend => backend is { Servers.Length: > 1, Balancing.Failover.RepeatsRequests: true }),
+            "a request is no longer repeated after silence or status 500, and sticky clients stay on a silent server; see retry-on"),
+        new(Frontends(frontend => frontend.Http3), "idle HTTP/3 connections stay open for minutes, so drains and stops may take longer"),
+        new(
             read.Overlay?.Files.Select(file => file.Original) ?? [],
             "a reload sends a changed file to all nodes, and a renewed certificate needs no command or deploy hook"),
         new(Vips(vip => vip.Requires.IsEmpty && _services.Sites.Length > 1), "it moves for its sites only if it loses none"),

@@ -16,6 +16,7 @@ public sealed class ReleaseChangesTests
     private const string Vip = "ha.vips.web.addresses = [\"10.9.0.100/24\"]\n";
 
     [Theory]
+    [InlineData("ha.backends.db { server-failover = on, servers.s2.address = \"10.9.0.7:80\" }", "backend db: a request is no longer")]
     [InlineData(Site + "forward-auth = \"http://sso.test/\"", "shop: the login service gets")]
     public void Change_is_named_with_what_it_affects(string setting, string message)
     {
