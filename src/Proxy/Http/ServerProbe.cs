@@ -42,12 +42,15 @@ internal sealed class ServerProbe : WheelTimer, IFaultScope
 
     private EventLoop Loop => _server.Backend.Loop;
 
+    // A reload may have given the server another address.
+    private LoopServer Latest => _server.Load.Locals[Loop.Index] ?? _server;
+
     public void Start()
     {
         _deadline = Loop.Now + ServerSilence.ProbeIntervalMilliseconds;
         Loop.Wheel.Set(this, _deadline);
         _request?.End();
-        _request = new ProbeRequest(this, _server);
+        _request = new ProbeRequest(this, Latest);
         if (!_request.IsWaiting)
             End();
     }
@@ -92,8 +95,5 @@ internal sealed class ServerProbe : WheelTimer, IFaultScope
         return "localhost"u8;
     }
 
-    private bool IsStillNeeded() =>
-        _server is { InPool: true, Record.Silence.IsSilent: true }
-        && _server.Backend.FailoverPolicy == _policy
-        && _policy.IsInUse(Loop.Now);
+    private bool IsStillNeeded() => _server.Record is { IsActive: true, Silence.IsSilent: true } && _policy.IsInUse(Loop.Now);
 }

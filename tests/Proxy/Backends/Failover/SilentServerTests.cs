@@ -98,6 +98,29 @@ public sealed class SilentServerTests
         Assert.InRange(site.Servers[0].Probes, 1, 12);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Probes_leave_an_address_that_a_reload_has_removed(bool keepsName)
+    {
+        using var site = new FailoverSite();
+        using var replacement = new ScriptedServer(keepsName ? "s1" : "s3");
+        var clock = new LoopClock(site.Proxy);
+        site.S1.Script = _ => site.S1.Hang();
+        site.Send("GET /report");
+        clock.Advance(1000);
+        site.S1.Await("HEAD /");
+        site.Use(site.Pool with
+        {
+            Servers = [new PoolServer(replacement.Name, replacement.Endpoint, 100), site.Pool.Servers[1]],
+            Balance = BalanceAlgorithm.RoundRobin,
+        });
+        clock.Advance(6000);
+
+        ProxyFixture.WaitUntil(() => site.Fetch("GET /") == $"200 {replacement.Name}", "a request at the new address");
+        Assert.Equal(2, site.S1.Connections);
+    }
+
     [Fact]
     public void Sticky_clients_in_the_queue_of_a_frozen_server_take_its_slot_in_turn()
     {
