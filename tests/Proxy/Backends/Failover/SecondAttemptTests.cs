@@ -77,6 +77,8 @@ public sealed class SecondAttemptTests
     {
         using var site = new FailoverSite(servers, pool => usesFailover ? pool : pool with { Balancing = new() });
         site.WarmUp();
+        // Leaves an idle connection. The warm-up ends with a reload, which closes its own.
+        site.Fetch("GET /");
         foreach (var server in site.Servers)
         {
             server.Script = _ =>
