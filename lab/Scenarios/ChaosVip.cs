@@ -6,16 +6,15 @@ namespace HaActors.Lab.Scenarios;
 /// <param name="Interval">The advert interval.</param>
 public sealed record ChaosVip(string Description, string Settings, TimeSpan Interval)
 {
-    private static readonly TimeSpan DefaultInterval = TimeSpan.FromMilliseconds(50);     // the default advert interval for VRRP version 3
+    private static readonly TimeSpan DefaultInterval = TimeSpan.FromSeconds(1);     // the default advert interval for VRRP version 3
 
     /// <summary>
-    /// The VIPs, in the same order as the lab's addresses. The first two use the lab's default settings, and keepalived also runs for the
-    /// first.
+    /// The VIPs, in the same order as the lab's addresses. keepalived also runs for the first.
     /// </summary>
     public static IReadOnlyList<ChaosVip> All { get; } =
     [
-        new("adverts every 50 ms", "", DefaultInterval),
-        new("adverts every 50 ms", "", DefaultInterval),
+        new("adverts every 50 ms", "advert-interval = 50ms", TimeSpan.FromMilliseconds(50)),
+        new("default timers", "", DefaultInterval),
         new("adverts every 10 ms", "advert-interval = 10ms", TimeSpan.FromMilliseconds(10)),
         new("CARP", "protocol = carp, password = lab", TimeSpan.FromSeconds(1)),
         new("virtual MAC", "virtual-mac = on", DefaultInterval),

@@ -60,6 +60,7 @@ internal static class ThreeNodes
     {
         var others = site.Nodes.Where(node => node != lost).ToList();
         reporter.Step($"The cable of {lost.Name} is cut");
+        AwaitFastTakeover(reporter, site, lost);
         CheckFailover(reporter, site, others, lost, () => LabNetwork.SetCable(lost.Name, plugged: false));
         // The other nodes send requests to the disconnected node's web servers until the health checks fail. Wait until those servers are
         // down, so that the failed requests are not blamed on the node's return.
@@ -75,6 +76,16 @@ internal static class ThreeNodes
         CheckRejoin(reporter, site, () => LabNetwork.SetCable(lost.Name, plugged: true));
         reporter.Check(!File.ReadAllText(lost.Log).Contains("cannot search for other clusters", StringComparison.Ordinal),
             $"{lost.Name} did not try to form a cluster while its actors were stopping");
+    }
+
+    /// <summary>Just after a start, the backups have not tested the relay yet.</summary>
+    private static void AwaitFastTakeover(ScenarioReporter reporter, LabSite site, LabNode owner)
+    {
+        var vip = $"v{site.Addresses.ToList().FindIndex(site.VipsOn(owner).Contains) + 1}";
+        reporter.Await(
+            StartTimeout,
+            $"the backups have tested the relay to {owner.Name}",
+            () => !owner.Pbm("vip", "explain", "-vip", vip).Output.Contains("not returned a relayed segment", StringComparison.Ordinal));
     }
 
     private static bool PlanExcludesNode(LabNode node, LabNode lost) =>
@@ -107,6 +118,7 @@ internal static class ThreeNodes
         const int connections = 20;
         reporter.Step($"The machine of {paused.Name} pauses for half a second");
         AwaitServers(reporter, site);
+        AwaitFastTakeover(reporter, site, paused);
         List<string> addresses = [.. site.VipsOn(paused)];
         var before = LabSite.StartLoad(addresses, connections, lifetime: null);
         reporter.Await(StartTimeout, $"{connections} connections are open", () => before.Opened >= connections);

@@ -21,6 +21,7 @@ internal sealed class FastFailover : Invariant
     {
         Restart => 0,
         Kill or Pause or Partition or PulledCable or OneWayPartition { Dropped: Direction.Outbound } => 60,
+        Freeze => 3_300,        // Master_Down_Interval of the first backup
         _ => 500,
     });
 

@@ -16,8 +16,17 @@ internal sealed class Lan(Site site)
     // One entry per ordered pair of ports. Faults may overlap, so each entry counts them.
     private readonly Path[,] _paths = new Path[Ports, Ports];
 
+    /// <summary>A machine has sent a frame, whether or not it arrives.</summary>
+    public event Action<Machine?, byte[]>? Sent;
+
     /// <summary>False makes the gateway behave like a client on the segment, which learns only from ARP and cannot be probed.</summary>
     public bool RoutesProbes { get; set; } = true;
+
+    /// <summary>True if the gateway replaces the source of packets to a VIP with its own address (hairpin NAT).</summary>
+    public bool Masquerades { get; set; }
+
+    /// <summary>True if the ports drop relayed segments.</summary>
+    public bool FiltersSources { get; set; }
 
     /// <summary>True unless all frames in this direction are dropped.</summary>
     public bool IsOpen(Machine? from, Machine? to) =>
@@ -45,6 +54,7 @@ internal sealed class Lan(Site site)
     public void Send(Machine? from, ReadOnlySpan<byte> bytes)
     {
         var frame = bytes.ToArray();
+        Sent?.Invoke(from, frame);
         site.Simulation.After(Latency, () => Forward(from, frame));
     }
 
@@ -107,6 +117,8 @@ internal sealed class Lan(Site site)
         if (next is null || !RoutesProbes)
             return;
 
+        if (Masquerades && probe.Destination == probe.Vip)
+            probe = probe with { Source = Gateway.Address };
         Span<byte> frame = stackalloc byte[GatewayProbe.MaxFrameSize];
         Send(null, frame[..probe.Write(frame, Gateway.Mac, next.Mac)]);
     }

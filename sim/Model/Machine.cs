@@ -3,7 +3,6 @@ using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
 using HaActors.Lab.Explore;
 using HaActors.Net.Link;
-using HaActors.Net.Link.Netlink;
 using HaActors.Net.Wire;
 
 namespace HaActors.Sim.Model;
@@ -15,7 +14,7 @@ internal sealed class Machine : IAddressTable, IStateStore<OperatorIntent>
     public const int InterfaceIndex = 2;
 
     // The kernel removes expired addresses in a periodic pass.
-    private static readonly TimeSpan AddressLifetime = TimeSpan.FromSeconds(NetlinkAddressTable.LifetimeSeconds + 0.1);
+    private static readonly TimeSpan ExpiryDelay = TimeSpan.FromSeconds(0.1);
 
     private readonly TimeSpan[] _addressExpiry;
 
@@ -96,9 +95,9 @@ internal sealed class Machine : IAddressTable, IStateStore<OperatorIntent>
         return saved.Task;
     }
 
-    int IAddressTable.Add(ReadOnlySpan<InterfaceAddress> addresses) => SetExpiry(addresses, Site.Now + AddressLifetime);
+    int IAddressTable.Add(ReadOnlySpan<InterfaceAddress> addresses) => SetExpiry(addresses, Site.Now + ExpiryDelay);
 
-    int IAddressTable.Renew(ReadOnlySpan<InterfaceAddress> addresses) => SetExpiry(addresses, Site.Now + AddressLifetime);
+    int IAddressTable.Renew(ReadOnlySpan<InterfaceAddress> addresses) => SetExpiry(addresses, Site.Now + ExpiryDelay);
 
     int IAddressTable.Remove(ReadOnlySpan<InterfaceAddress> addresses) => SetExpiry(addresses, TimeSpan.Zero);
 
@@ -106,10 +105,10 @@ internal sealed class Machine : IAddressTable, IStateStore<OperatorIntent>
 
     int IAddressTable.SetLinkUp(int interfaceIndex) => 0;
 
-    private int SetExpiry(ReadOnlySpan<InterfaceAddress> addresses, TimeSpan expiry)
+    private int SetExpiry(ReadOnlySpan<InterfaceAddress> addresses, TimeSpan start)
     {
         foreach (var address in addresses)
-            _addressExpiry[Site.FindVip(address.Address.V4)!.Index] = expiry;
+            _addressExpiry[Site.FindVip(address.Address.V4)!.Index] = start + TimeSpan.FromSeconds(address.Lifetime);
         return 0;
     }
 }

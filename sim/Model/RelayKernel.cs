@@ -67,7 +67,7 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
         foreach (var listed in _peers.Where(peer => peer.State != RelayPeerState.Left))
         {
             var peer = MachineOf(listed);
-            var kernel = peer is not null && Site.Lan.Delivers(machine, peer) ? peer.Process?.Kernel : null;
+            var kernel = peer is not null && !Site.Lan.FiltersSources && Site.Lan.Delivers(machine, peer) ? peer.Process?.Kernel : null;
             var isAsked = listed.IsAbsent || !isSole;
             var isPassedOn = asksThirdNodes && !listed.IsAbsent && kernel?.Reaches(connection) == true;
             if (isPassedOn || (isAsked && kernel == connection.Process.Kernel))
@@ -135,7 +135,8 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
     private IEnumerable<Machine> PeersIn(RelayPeerState state) =>
         _peers.Where(peer => peer.State == state).Select(MachineOf).OfType<Machine>();
 
-    private bool ReturnsTo(Machine sender) => _peers.Any(peer => peer.Mac == sender.Mac) && Site.Lan.Delivers(machine, sender);
+    private bool ReturnsTo(Machine sender) =>
+        !Site.Lan.FiltersSources && _peers.Any(peer => peer.Mac == sender.Mac) && Site.Lan.Delivers(machine, sender);
 
     private bool Reaches(OpenConnection connection) =>
         PeersIn(RelayPeerState.Present).Any(peer => peer.Process == connection.Process && Site.Lan.Delivers(machine, peer));

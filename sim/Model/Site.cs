@@ -14,15 +14,18 @@ namespace HaActors.Sim.Model;
 internal sealed class Site
 {
     // Parsing a configuration takes longer than a whole schedule.
-    private static readonly ConcurrentDictionary<(int Nodes, string Node, int Revision, bool Spread), HostSettings> Parsed = new();
+    private static readonly ConcurrentDictionary<(int Nodes, string Node, int Revision, string Extra), HostSettings> Parsed = new();
 
+    private readonly string _extra;
     private int _lastId;
 
-    public Site(Simulation simulation, int nodes, bool hasSpread)
+    /// <param name="settings">Further lines of the configuration.</param>
+    public Site(Simulation simulation, int nodes, bool hasSpread, string settings = "", int maxVips = int.MaxValue)
     {
+        _extra = $"ha.vips.v1.spread = {(hasSpread ? "clients" : "none")}\n{settings}";
         Simulation = simulation;
         Lan = new Lan(this);
-        Vips = [.. SiteLayout.VipAddresses(nodes).Select((address, index) => new SiteVip(index, IPAddress.Parse(address)))];
+        Vips = [.. SiteLayout.VipAddresses(nodes).Take(maxVips).Select((address, index) => new SiteVip(index, IPAddress.Parse(address)))];
         Vips[0].IsSpread = hasSpread;
         Machines = [.. SiteLayout.NodeNames(nodes).Select((name, index) => new Machine(this, name, index))];
         Clients = new Clients(this);
@@ -55,15 +58,18 @@ internal sealed class Site
 
     public SiteVip? FindVip(uint address) => address - Vips[0].Wire is var index && index < Vips.Length ? Vips[index] : null;
 
-    public HostSettings ReadConfiguration(Machine machine) =>
-        Parsed.GetOrAdd((Machines.Length, machine.Name, Revision, Vips[0].IsSpread), _ => Parse(machine));
+    public HostSettings ReadConfiguration(Machine machine)
+    {
+        var parsed = Parsed.GetOrAdd((Machines.Length, machine.Name, Revision, _extra), _ => Parse(machine));
+        return parsed with { Services = parsed.Services with { Vips = parsed.Services.Vips[..Vips.Length] } };
+    }
 
     private HostSettings Parse(Machine machine)
     {
         var addresses = ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty.Add(Machine.Interface, [new(machine.Address, 24)]);
         var result = new HaConfigReader(new Interfaces(addresses), machine.Name).ReadText($$"""
             {{SiteLayout.BuildConfig(SiteLayout.NodeNames(Machines.Length), Revision)}}
-            ha.vips.v1.spread = {{(Vips[0].IsSpread ? "clients" : "none")}}
+            {{_extra}}
             ha.node { name = {{machine.Name}}, interface = {{Machine.Interface}}, address = {{machine.Address}} }
             """);
         return result.Settings ?? throw new InvalidOperationException(string.Join('\n', result.Errors));

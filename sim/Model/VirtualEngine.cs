@@ -72,10 +72,11 @@ internal sealed class VirtualEngine : IRedundancyEngine, IBackgroundWork
 
     public void SuspectNode(IPAddress address) => _loop.Post(() => _loop.SuspectNode(WireAddress.From(address)));
 
-    public void ExpectNodes(int others) => _loop.Post(() => _loop.Throttle.ExpectedPeers = others);
+    public void ExpectNodes(int others) => _loop.Post(() => _loop.ExpectNodes(others));
 
-    public void SetPauseTolerance(string interfaceName, TimeSpan tolerance) =>
-        _loop.Post(() => _loop.SetPauseTolerance(interfaceName, tolerance));
+    public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) => _loop.Post(() => _loop.SetRelayProofs(proofs));
+
+    public void Announce(string vip) => _loop.Post(() => _loop.Vips.Announce(vip));
 
     public void SetTrack(string track, TrackEffect effect, string detail) => _loop.Post(() => _loop.Vips.SetTrack(track, effect, detail));
 

@@ -102,7 +102,7 @@ internal static class NodeActors
             .Receives<VipMessages.ReleaseVips>()
             .Receives<ServerMessages.ServersReplaced>()
             .Receives<HandoverMessages.DrainKeptConnections>()
-            .ReplacedByReload();
+            .Receives<SettingsChanged>();
 
         yield return new ChildSpec("gossip", settings => GossipActor.Props(settings, services.Gossip, timings))
             .AsCritical()

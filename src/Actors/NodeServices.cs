@@ -60,13 +60,14 @@ public sealed record NodeServices(
     public HealthServices Health => new(Probes, Checks, HealthStates, Time);
 
     /// <summary>The subset of these services that the VIP actors use.</summary>
-    public VipServices Vips => new(Redundancy, Memory, Outside, VipPrograms, Notify, Time, Moving, Spreading);
+    public VipServices Vips =>
+        new(new(Redundancy, Relay, Outside, Problems, Time), Memory, Outside, VipPrograms, Notify, Time, Moving, Spreading);
 
     /// <summary>The subset of these services that planned moves use.</summary>
     public HandoverServices Moving => new(Moves, DataPlane, Time);
 
     /// <summary>The subset of these services that spread VIPs use.</summary>
-    public SpreadServices Spreading => new(Spread, Redundancy, Handover, Time);
+    public SpreadServices Spreading => new(Spread, Handover, Time);
 
     /// <summary>The subset of these services that frontends and backends use.</summary>
     public TrafficServices Traffic => new(DataPlane, Names, HealthStates, Overrides, Notify, Problems, Time) { IsUpgraded = IsUpgraded };

@@ -66,6 +66,11 @@ public sealed partial class ArchitectureTests
     public void Nothing_uses_the_internals_of_Akka() => AssertNone(Files(""), """\bAkka(\.\w+)*\.Internal\b|\bActorSystemImpl\b""");
 
     [Fact]
+    public void Only_the_network_actor_holds_the_redundancy_engine() => AssertNone(
+        Files("Actors").Where(file => !file.Contains("/Vip/Network/") && !file.EndsWith("/NodeServices.cs")),
+        """\bIRedundancyEngine\b|ervices\.Redundancy\.|\.Network\.Engine\b""");
+
+    [Fact]
     public void Host_project_does_not_make_vip_placement_decisions() =>
         AssertNone(Files("Host"), """\bPlacementPlanner\b|\bIRedundancyEngine\s*\.\s*(Open|SetPriority)\b""");
 

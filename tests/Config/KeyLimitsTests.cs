@@ -37,6 +37,7 @@ public sealed class KeyLimitsTests
         { "ha.log.format", "text|json", "xml|Json" },
         { "ha.vip-defaults.protocol", "vrrp3|vrrp2|carp", "hsrp|Carp|vrrp" },
         { "ha.vip-defaults.advert-interval", "10ms|40950ms|1s|auto", "9ms|41s|15ms|50|automatic" },
+        { "ha.vip-defaults.fast-takeover", "auto|on|off|true|false", "fast|50ms" },
         { "ha.vip-defaults.password", "\"\"|x|\"nineteen characters\"", "\"twenty characters ...\"|\"pässword\"|\"a\\tb\"" },
         { "ha.vip-defaults.preempt", "true|no|on", "1|maybe|[true]" },
         { "ha.vip-defaults.preempt-delay", "0s|1000s", "1001s" },

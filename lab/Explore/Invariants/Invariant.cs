@@ -5,7 +5,7 @@ namespace HaActors.Lab.Explore.Invariants;
 /// </summary>
 internal abstract class Invariant(string name)
 {
-    /// <summary>Three advert intervals. A node that stalls for this long is expected to lose its addresses.</summary>
+    /// <summary>A machine that stalls for this long may lose its addresses.</summary>
     protected static readonly TimeSpan TakeoverTime = TimeSpan.FromMilliseconds(150);
 
     public static IReadOnlyList<Invariant> All { get; } =

@@ -29,10 +29,10 @@ public sealed class CountersActor : ReceiveActor
     private static readonly TimeSpan RefreshTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly EventTally _tally;
-    private readonly IRedundancyEngine _redundancy;
+    private readonly IRedundancyCounters _redundancy;
     private readonly IDataPlane _dataPlane;
 
-    public CountersActor(EventTally tally, IRedundancyEngine redundancy, IDataPlane dataPlane)
+    public CountersActor(EventTally tally, IRedundancyCounters redundancy, IDataPlane dataPlane)
     {
         (_tally, _redundancy, _dataPlane) = (tally, redundancy, dataPlane);
         Receive<AssociationErrorEvent>(failed =>
@@ -46,7 +46,7 @@ public sealed class CountersActor : ReceiveActor
         Receive<AdminMessages.GetCounters>(_ => ReadTableAsync().PipeTo(Sender, Self));
     }
 
-    public static Props Props(EventTally tally, IRedundancyEngine redundancy, IDataPlane dataPlane) =>
+    public static Props Props(EventTally tally, IRedundancyCounters redundancy, IDataPlane dataPlane) =>
         Akka.Actor.Props.Create(() => new CountersActor(tally, redundancy, dataPlane));
 
     protected override void PreStart()

@@ -11,7 +11,7 @@ namespace HaActors.Actors.Gossip;
 
 /// <summary>Read-only access to the state of other components that goes into this node's report.</summary>
 public sealed class ReportSources(
-    IRedundancyEngine engine, LocalStatus status, OutsideNodes outside, SpreadState spread, PlannedMoves moves)
+    IRedundancyCounters engine, LocalStatus status, OutsideNodes outside, SpreadState spread, PlannedMoves moves)
 {
     private static readonly string? Release =
         typeof(ReportSources).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion;

@@ -22,10 +22,7 @@ internal sealed class RevisionSwitch(NodeServices services, ActiveSettings setti
         var previous = settings.Current;
         (settings.Current, settings.Pending) = (next, null);
         foreach (var vip in previous.Vips.ExceptBy(next.Vips.Select(vip => vip.Name), vip => vip.Name))
-        {
-            services.Redundancy.Close(vip.Name, Cause);
             services.VipPrograms.NotifyStopped(services.Notify, previous.Node.Name, vip, Cause);
-        }
 
         services.Tracks.Reconfigure(next.Tracks);
         services.HealthStates.Prune(settings.Effective, changed: null);

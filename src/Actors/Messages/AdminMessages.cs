@@ -78,6 +78,7 @@ public static partial class AdminMessages
     /// <param name="Kind">
     /// The type of the line. "rule": the deciding reason. "node": a candidate, and why it does or does not own the VIP. "slots": a node
     /// that may serve a spread VIP. "provider": the hosting provider's route. "event": an event of the VIP.
+    /// "takeover": how soon a backup replaces the owner.
     /// </param>
     /// <param name="Time">The time of an event; otherwise empty.</param>
     /// <param name="Rank">The zero-based rank in the plan, or null.</param>

@@ -29,13 +29,21 @@ public static class StatusMessages
         ImmutableArray<string> Lossy,
         ImmutableArray<ConflictingHost> Rivals)
     {
+        /// <summary>The VIPs that it would not take early from a silent host. Null from release 0.4.</summary>
+        public ImmutableArray<SlowTakeover>? SlowTakeovers { get; init; }
+
         /// <summary>Compares the contents of the lists.</summary>
         public bool Equals(WireReport? other) =>
             other is not null && Addresses.SequenceEqual(other.Addresses) && Silent.SequenceEqual(other.Silent)
-                && Lossy.SequenceEqual(other.Lossy) && Rivals.SequenceEqual(other.Rivals);
+                && Lossy.SequenceEqual(other.Lossy) && Rivals.SequenceEqual(other.Rivals)
+                && (SlowTakeovers ?? []).SequenceEqual(other.SlowTakeovers ?? []);
 
         public override int GetHashCode() => (Addresses.Length, Silent.Length, Lossy.Length, Rivals.Length).GetHashCode();
     }
+
+    /// <param name="Reason">The name of a <see cref="Net.Model.Vips.TakeoverReason"/>.</param>
+    /// <param name="Vips">Separated by spaces.</param>
+    public sealed record SlowTakeover(string Reason, string Vips);
 
     /// <summary>A host that claims a VIP of the reporting node.</summary>
     /// <param name="Address">IP or MAC address.</param>

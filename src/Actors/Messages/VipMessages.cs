@@ -1,4 +1,5 @@
 using HaActors.Actors.Model;
+using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Messages;
@@ -8,6 +9,9 @@ public static class VipMessages
 {
     /// <summary>A VIP actor has started, or restarted after a failure, and has no state.</summary>
     public sealed record VipActorStarted(string Vip) : INodeMessage;
+
+    /// <summary>Gives a VIP actor its current settings, and makes it repeat its request to the network actor.</summary>
+    public sealed record ConfigureVip(VipSettings Vip) : INodeMessage;
 
     /// <summary>
     /// Signals that the VIP supervisor has sent its parent the state of every VIP that was already running when the supervisor started.

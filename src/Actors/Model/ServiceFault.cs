@@ -47,9 +47,6 @@ public enum FaultKind
     /// <summary>The folder of a backend cannot be read.</summary>
     Folder,
 
-    /// <summary>The gateway sends the VIP to no owner.</summary>
-    Misdirected,
-
     /// <summary>The login service of a site or path has no usable server.</summary>
     Login,
 }

@@ -5,6 +5,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Serving;
 using HaActors.Net.Model;
 using HaActors.Net.Providers;
+using HaActors.Net.Redundancy;
 using HaActors.Net.Status;
 
 namespace HaActors.Actors.Monitoring;
@@ -64,7 +65,15 @@ public sealed record LocalStatus(
                 [
                     .. wire.Rivals.OrderBy(pair => pair.Key, StringComparer.Ordinal)
                         .Select(pair => new StatusMessages.ConflictingHost(pair.Key, pair.Value)),
-                ]),
+                ])
+            {
+                SlowTakeovers =
+                [
+                    .. wire.Takeovers.Where(pair => !pair.Value.IsEarly()).OrderBy(pair => pair.Key, StringComparer.Ordinal)
+                        .GroupBy(pair => pair.Value, pair => pair.Key)
+                        .Select(vips => new StatusMessages.SlowTakeover($"{vips.Key}", string.Join(' ', vips))),
+                ],
+            },
             Routes = Routes.Current is { IsEmpty: false } routes ? routes : null,
             ConfigHash = settings.Fingerprint?.Hash,
             CatalogHash = catalog?.Hash,

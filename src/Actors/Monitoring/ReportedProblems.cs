@@ -29,7 +29,7 @@ internal static class ReportedProblems
 
         IEnumerable<string> ListSubjects(Problem[] omitted) => omitted[0].Kind switch
         {
-            ServiceProblems.Listen or ServiceProblems.Forwarding or ServiceProblems.FailedRequests or GatewayProblems.Kind =>
+            ServiceProblems.Listen or ServiceProblems.Forwarding or ServiceProblems.FailedRequests =>
                 omitted.Select(each => each.Subject),
             ServiceProblems.Certificate or ServiceProblems.Acme =>
                 from frontend in frontends

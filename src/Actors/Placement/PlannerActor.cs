@@ -220,13 +220,19 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         };
     }
 
-    private AdminMessages.ExplainTable Explain(string vip) => _snapshot is { } snapshot
-        ? PlacementExplanation.Build(
+    private AdminMessages.ExplainTable Explain(string vip)
+    {
+        if (_snapshot is not { } snapshot)
+            return new AdminMessages.ExplainTable([], NoSnapshotError);
+
+        var table = PlacementExplanation.Build(
             vip,
             InputFrom(snapshot),
             SpreadMembers.WithConnectionCounts(vip, snapshot, _slots.GetValueOrDefault(vip, [])),
-            snapshot.RouteOf(vip, snapshot.Owners().GetValueOrDefault(vip)))
-        : new AdminMessages.ExplainTable([], NoSnapshotError);
+            snapshot.RouteOf(vip, snapshot.Owners().GetValueOrDefault(vip)));
+        var takeovers = _settings.Vips.Where(each => each.Name == vip).SelectMany(each => TakeoverExplanation.BuildRows(each, snapshot));
+        return table with { Rows = table.Rows.AddRange(takeovers) };
+    }
 
     private AdminMessages.WhatIfTable Simulate(AdminMessages.WhatIf query) => _snapshot is { } snapshot
         ? WhatIfSimulator.Simulate(query.Change, query.Node, WhatIfSimulator.WithSettings(InputFrom(snapshot), query.Settings))

@@ -2,7 +2,6 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
-using HaActors.Net.Status;
 
 namespace HaActors.Actors.Serving;
 
@@ -107,7 +106,6 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
                 ForFrontends(Fault(FaultKind.Certificate, "has an expired certificate"), each => certificates.Affects(problem, each)),
             ServiceProblems.Acme when problem.IsBad =>
                 ForFrontends(Fault(FaultKind.Certificate, "has no certificate yet"), each => certificates.Affects(problem, each)),
-            GatewayProblems.Kind => new(FaultKind.Misdirected, node, "does not get its packets from the gateway", [subject]),
             ServiceProblems.OutdatedRevision =>
                 new(FaultKind.Revision, node, "does not run the cluster's revision", [.. settings.Vips.Select(vip => vip.Name)]),
             ServiceProblems.FailedRequests when subject.Split(' ') is ["backend", var backend] =>

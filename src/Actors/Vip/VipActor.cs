@@ -4,6 +4,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Logging;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Vip.Network;
 using HaActors.Actors.Vip.Ownership;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
@@ -13,9 +14,8 @@ using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 namespace HaActors.Actors.Vip;
 
 /// <summary>
-/// Applies the <see cref="OwnershipState"/> of one VIP to the redundancy engine. Created by the VIP supervisor, one per VIP. The supervisor
-/// forwards each transition of the VIP's state machine, and the current state after a restart. Stopping the actor leaves the state machine
-/// running.
+/// Sends the priority of one VIP's <see cref="OwnershipState"/> to the network actor. Created by the VIP supervisor, one per VIP. The
+/// supervisor forwards each transition of the VIP's state machine, and the current state after a restart.
 /// </summary>
 internal sealed partial class VipActor : ReceiveActor, IWithTimers
 {
@@ -32,20 +32,21 @@ internal sealed partial class VipActor : ReceiveActor, IWithTimers
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ILogger _debug = LoggingSetup.GetLoggerFactory(Context.System).CreateLogger("ha/vips");
-    private readonly VipSettings _vip;
-    private readonly IRedundancyEngine _engine;
+    private readonly IActorRef _network;
     private readonly IActorRef _handover;
     private readonly TimeProvider _time;
     private readonly TimeSpan _handoverTimeout;
+    private VipSettings _vip;
     private OwnershipState _ownership = OwnershipState.Initial;
     private TimeSpan _preemptDelayLeft;
     private VipState? _state;
     private int _retries;
 
-    public VipActor(VipSettings vip, IRedundancyEngine engine, IActorRef handover, TimeProvider time, TimeSpan handoverTimeout)
+    public VipActor(VipSettings vip, IActorRef network, IActorRef handover, TimeProvider time, TimeSpan handoverTimeout)
     {
-        (_vip, _engine, _handover, _time, _handoverTimeout) = (vip, engine, handover, time, handoverTimeout);
+        (_vip, _network, _handover, _time, _handoverTimeout) = (vip, network, handover, time, handoverTimeout);
 
+        Receive<VipMessages.ConfigureVip>(configure => Configure(configure.Vip));
         Receive<Assignment>(OnAssignment);
         Receive<VipMessages.VipTransitioned>(stepped => OnTransition(stepped.Transition));
         Receive<VipMessages.ReleaseVips>(release => Release(release.Cause));
@@ -55,25 +56,25 @@ internal sealed partial class VipActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <param name="handover">The handover actor.</param>
+    /// <param name="handover">Prepares planned moves.</param>
     /// <param name="handoverTimeout">See <see cref="NodeTimings.HandoverTimeout"/>.</param>
-    public static Props Props(VipSettings vip, IRedundancyEngine engine, IActorRef handover, TimeProvider time, TimeSpan handoverTimeout) =>
-        Akka.Actor.Props.Create(() => new VipActor(vip, engine, handover, time, handoverTimeout));
+    public static Props Props(VipSettings vip, IActorRef network, IActorRef handover, TimeProvider time, TimeSpan handoverTimeout) =>
+        Akka.Actor.Props.Create(() => new VipActor(vip, network, handover, time, handoverTimeout));
 
     protected override void PreStart() => Context.Parent.Tell(new VipMessages.VipActorStarted(_vip.Name));
-
-    // An agreement expires with this actor. Its priority would otherwise preempt the owner at any later time, without a prepared move.
-    protected override void PostStop()
-    {
-        if (_ownership is { Phase: OwnershipPhase.Agreed, Assignment: { } assignment })
-            _engine.SetPriority(_vip.Name, OwnerPriority.Claiming, assignment.Cause);
-    }
 
     // The log names the priority of the rank. The priorities of the other phases appear at the debug level.
     private static string DescribeRank(Assignment assignment)
     {
         var phase = assignment.Role is VipRole.First or VipRole.Waiting ? OwnershipPhase.Agreed : OwnershipPhase.Standby;
         return PriorityTable.Find(assignment, phase)?.ToString() ?? "none";
+    }
+
+    private void Configure(VipSettings vip)
+    {
+        _vip = vip;
+        if (_ownership.Assignment is { } assignment)
+            SendPriority(assignment.Cause);
     }
 
     private void OnAssignment(Assignment assignment)
@@ -93,7 +94,7 @@ internal sealed partial class VipActor : ReceiveActor, IWithTimers
         if (_state == step.To)
             return;
 
-        // The first transition after a reload only reports the current state, so it is not a failover.
+        // The first transition after a restart only reports the current state, so it is not a failover.
         var isFailover = _state == VipState.Backup && step.Trigger != TransitionCause.Preempted;
         _state = step.To;
 
@@ -110,7 +111,7 @@ internal sealed partial class VipActor : ReceiveActor, IWithTimers
     private void Release(string cause)
     {
         _ownership = _ownership.OnReleased();
-        _engine.Close(_vip.Name, cause);
+        _network.Tell(new NetworkMessages.Withdraw(_vip.Name, cause));
     }
 
     private void Apply(OwnershipState next)
@@ -124,7 +125,7 @@ internal sealed partial class VipActor : ReceiveActor, IWithTimers
         if (next.Assignment is { } assignment
             && (before.Assignment is null || next.Priority != before.Priority || next.ForcesPreemption != before.ForcesPreemption))
         {
-            SendToEngine(assignment.Cause);
+            SendPriority(assignment.Cause);
         }
     }
 
@@ -146,18 +147,20 @@ internal sealed partial class VipActor : ReceiveActor, IWithTimers
         _ => _handoverTimeout,
     };
 
-    private void SendToEngine(string cause)
+    private void SendPriority(string cause)
     {
         LogRequest(_debug, _vip.Name, _ownership.Priority?.ToString() ?? "none", _ownership.Phase, cause);
         if (_ownership.Priority is not { } priority)
         {
-            _engine.Close(_vip.Name, cause);
+            _network.Tell(new NetworkMessages.Withdraw(_vip.Name, cause));
             return;
         }
 
-        // Open applies the settings and starts the state machine if needed. SetPriority then records the reason for the priority.
-        _engine.Open(_vip with { Preempt = _vip.Preempt || _ownership.ForcesPreemption }, priority);
-        _engine.SetPriority(_vip.Name, priority, cause);
+        _network.Tell(new NetworkMessages.Advertise(_vip.Name, priority, cause)
+        {
+            ForcesPreemption = _ownership.ForcesPreemption,
+            IsAgreed = _ownership.Phase == OwnershipPhase.Agreed,
+        });
     }
 
     private sealed class PhaseTimedOut : INodeMessage

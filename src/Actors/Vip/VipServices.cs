@@ -1,14 +1,14 @@
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Vip.Handover;
+using HaActors.Actors.Vip.Network;
 using HaActors.Actors.Vip.Spread;
 using HaActors.Net.Health.Programs;
-using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Vip;
 
-/// <summary>The dependencies of the VIP supervisor, including those of its handover and spread actors.</summary>
+/// <summary>The dependencies of the VIP supervisor, including those of its network, handover and spread actors.</summary>
 public sealed record VipServices(
-    IRedundancyEngine Redundancy,
+    NetworkServices Network,
     RetainedClusterState Memory,
     OutsideNodes Outside,
     VipNotifier VipPrograms,

@@ -7,7 +7,6 @@ namespace HaActors.Actors.Vip;
 /// <summary>The states of this node's VIP state machines, derived from their transitions. Owned by one actor.</summary>
 internal sealed class VipStates(TimeProvider time)
 {
-    private readonly Dictionary<string, VipMessages.VipTransitioned> _transitions = [];
     private readonly Dictionary<string, VipMessages.VipStateChanged> _states = [];
 
     /// <summary>The VIPs that this node owns.</summary>
@@ -19,8 +18,7 @@ internal sealed class VipStates(TimeProvider time)
     /// <summary>Returns the VIP's state, or null if its state machine has not reported.</summary>
     public VipState? GetState(string vip) => _states.GetValueOrDefault(vip)?.State;
 
-    /// <summary>Returns the VIP's last transition, for an actor that missed it. Null if there was none.</summary>
-    public VipMessages.VipTransitioned? LastTransitionOf(string vip) => _transitions.GetValueOrDefault(vip);
+    public void Remove(string vip) => _states.Remove(vip);
 
     /// <summary>Records a transition.</summary>
     /// <returns>The new state, or null if the transition only repeats the current one.</returns>
@@ -28,7 +26,6 @@ internal sealed class VipStates(TimeProvider time)
     {
         var step = stepped.Transition;
         var before = _states.GetValueOrDefault(step.Vip);
-        _transitions[step.Vip] = stepped;
         if (before?.State == step.To && before.Priority == step.Priority && before.Foreign == step.Foreign)
             return null;
 

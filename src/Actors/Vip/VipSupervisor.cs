@@ -1,59 +1,53 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
-using HaActors.Actors.Logging;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Placement;
 using HaActors.Actors.Vip.Handover;
+using HaActors.Actors.Vip.Network;
 using HaActors.Actors.Vip.Ownership;
 using HaActors.Actors.Vip.Spread;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
-using HaActors.Net.Peers;
 using HaActors.Net.Redundancy;
-using HaActors.Net.Wire;
-using Microsoft.Extensions.Logging;
-using LogLevel = Microsoft.Extensions.Logging.LogLevel;
+using HaActors.Net.Tracking;
 
 namespace HaActors.Actors.Vip;
 
 /// <summary>
 /// Reports each transition of the redundancy engine's state machines as one log line and one event. Owns a VIP actor per VIP and selects
 /// where their priorities come from. The cluster's plan is used once this node has joined and has the members' reports; a fallback ranking
-/// is used if joining takes too long. Until one of the two is selected, the engine is left unchanged. The state machines survive a reload,
-/// so this node may own VIPs before this actor learns of them. One per node, created by the guardian.
+/// is used if joining takes too long. Until one of the two is selected, the engine is left unchanged. The state machines outlive the
+/// actors, so this node may own VIPs before this actor learns of them. One per node, created by the guardian.
 /// </summary>
-public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
+public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
 {
-    // Dropped frames are logged at most this often, because their sender may never stop.
-    private static readonly TimeSpan DropReportInterval = TimeSpan.FromMinutes(1);
-
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly ILogger _debug = LoggingSetup.GetLoggerFactory(Context.System).CreateLogger("ha/vips");
     private readonly VipServices _services;
     private readonly NodeTimings _timings;
-    private readonly ImmutableDictionary<string, ImmutableArray<string>> _configuredRankings;
-    private readonly Dictionary<string, VipSettings> _vipSettings;
+    private readonly Dictionary<string, VipSettings> _vipSettings = [];
+    private readonly Dictionary<string, TrackState> _tracks = [];
+    private readonly StrongBox<ServiceSettings> _latest;        // for children that restart
     private readonly Dictionary<string, IActorRef> _vips = [];
     private readonly Dictionary<string, Assignment> _assignments = [];      // the last one sent to each VIP actor
-    private readonly SuccessorSelector _succession = new();
     private readonly VipStates _states;
     private ServiceSettings _settings;
-    private ImmutableSortedDictionary<string, long> _dropped;
+    private ImmutableDictionary<string, ImmutableArray<string>> _configuredRankings;
+    private IActorRef _network = ActorRefs.Nobody;
     private IActorRef _handover = ActorRefs.Nobody;
     private IActorRef _spread = ActorRefs.Nobody;       // Nobody if there are no spread VIPs
     private ClusterSnapshot? _snapshot;
-    private HeardPeers _peers = HeardPeers.None;
+    private NetworkView _view = NetworkView.Empty;
+    private long? _deafSince;       // since when this node has received nothing
+    private int _startedVips;
     private Assigner? _assigner;
     private bool _isIsolated;      // as last published
     private bool _awaitsListeners;
     private RankingSource _source = RankingSource.None;
-    private int _expectedPeers = -1;
-    private IDisposable? _subscription;
-    private IDisposable? _peerWatch;
     private bool _hasInitialStates;      // the VIP states from before this actor started have arrived
     private IActorRef? _releaseRequester;
     private string _releaseCause = "";
@@ -63,34 +57,36 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     public VipSupervisor(ServiceSettings settings, VipServices services, NodeTimings timings)
     {
         (_settings, _services, _timings) = (settings, services, timings);
-        _vipSettings = settings.Vips.ToDictionary(vip => vip.Name);
+        _latest = new StrongBox<ServiceSettings>(settings);
         _configuredRankings = FallbackRanking.Compute(settings);
         _states = new VipStates(services.Time);
-        _dropped = services.Redundancy.Counters.DroppedByReason;
 
         Receive<VipMessages.VipTransitioned>(OnTransition);
-        Receive<InitialStatesReceived>(_ => OnInitialStatesReceived());
+        Receive<VipMessages.VipStatesReported>(_ => OnInitialStatesReceived());
         Receive<VipMessages.VipActorStarted>(OnVipActorStarted);
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<VipMessages.NodeDisconnected>(OnDisconnected);
-        Receive<GossipMessages.ConnectionLost>(OnConnectionLost);
-        Receive<PeerChanged>(changed => OnPeerChanged(changed.Life));
+        Receive<NetworkView>(OnNetworkChanged);
+        Receive<NetworkMessages.SuspectNode>(suspect => _network.Tell(suspect));
+        Receive<HealthMessages.NetworkRestored>(Context.Parent.Tell);
+        Receive<SpreadActor.Started>(_ => Sender.Tell(_view));
         Receive<TrafficMessages.NodeTraffic>(OnTrafficRead);
         Receive<TrafficMessages.ListenersPending>(_ => SetAwaitsListeners(true));
         Receive<TrafficMessages.ListenersReady>(_ => SetAwaitsListeners(false));
-        Receive<TrackMessages.TrackChanged>(changed => _services.VipPrograms.OnTrackChanged(_services.Notify, _settings, changed.State));
+        Receive<TrackMessages.TrackChanged>(changed => OnTrackChanged(changed.State));
         Receive<CutOffConfirmed>(_ => SetCutOff(true));
         Receive<CutOffEnded>(_ => SetCutOff(false));
         Receive<PlanTimedOut>(_ => OnPlanTimeout());
-        Receive<HandoverMessages.TakeoverPrepared>(may => _vips[may.Vip].Tell(may));
+        Receive<HandoverMessages.PrepareTakeover>(PrepareTakeover);
+        Receive<HandoverMessages.TakeoverPrepared>(may => _vips.GetValueOrDefault(may.Vip)?.Tell(may));
         Receive<VipMessages.ReleaseVips>(Release);
         Receive<HandoverMessages.DrainKeptConnections>(end => _handover.Tell(end));
         Receive<HandoverMessages.KeptConnectionsDrained>(ended => Context.Parent.Tell(ended));
         Receive<SpreadMessages.SpreadMembersChanged>(Context.Parent.Tell);
         Receive<SpreadMessages.SlotsAssigned>(Context.Parent.Tell);
         Receive<ServerMessages.ServersReplaced>(replaced => _settings = replaced.Next);
-        Receive<ReloadMessages.BackendsReplaced>(replaced => _settings = replaced.Next);
-        Receive<ReportDrops>(_ => LogDrops());
+        Receive<SettingsChanged>(OnSettingsChanged);
+        Receive<DeafnessConfirmed>(_ => AssignAll());
         Receive<Terminated>(ChildSupervision.Escalate);
     }
 
@@ -118,32 +114,67 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
     protected override void PreStart()
     {
-        _handover = Context.Watch(Context.ActorOf(HandoverActor.Props(_settings, _services.Moving), "handover"));
-        if (_settings.Vips.Any(IsSpread) || _services.Spreading.Book.Vips.Count > 0)
-            _spread = Context.Watch(Context.ActorOf(SpreadActor.Props(_settings, _services.Spreading, _timings), "spread"));
-        foreach (var vip in _settings.Vips)
-        {
-            _vips[vip.Name] = Context.Watch(Context.ActorOf(
-                VipActor.Props(vip, _services.Redundancy, IsSpread(vip) ? _spread : _handover, _services.Time, _timings.HandoverTimeout),
-                $"vip-{ChildSupervision.EscapeActorName(vip.Name)}"));
-        }
-
-        // Subscribe to the event stream directly instead of through the guardian. Each actor hop costs milliseconds when the processors are
-        // busy, as they are when the clients of a failed node reconnect.
-        Context.System.EventStream.Subscribe(Self, typeof(GossipMessages.ConnectionLost));
-        var self = Self;
-        _subscription = _services.Redundancy.Subscribe(
-            step => self.Tell(new VipMessages.VipTransitioned(step)), () => self.Tell(InitialStatesReceived.Instance));
-        _peerWatch = _services.Redundancy.WatchNodes(life => self.Tell(new PeerChanged(life)));
+        _handover = Context.Watch(Context.ActorOf(HandoverActor.Props(_latest, _services.Moving), "handover"));
+        _network = Context.Watch(Context.ActorOf(NetworkActor.Props(_latest, _services.Network), "network"));
+        StartVips(_settings.Vips);
         Timers.StartSingleTimer(nameof(PlanTimedOut), PlanTimedOut.Instance, _timings.FallbackAfter);
-        Timers.StartPeriodicTimer(nameof(ReportDrops), ReportDrops.Instance, DropReportInterval);
     }
 
-    protected override void PostStop()
+    private void StartVips(ImmutableArray<VipSettings> vips)
     {
-        Context.System.EventStream.Unsubscribe(Self);
-        _subscription?.Dispose();
-        _peerWatch?.Dispose();
+        if (_spread.IsNobody() && (_settings.Vips.Any(IsSpread) || _services.Spreading.Book.Vips.Count > 0))
+        {
+            _spread = Context.Watch(Context.ActorOf(SpreadActor.Props(_latest, _services.Spreading, _timings), "spread"));
+            if (_source != RankingSource.None)
+                _spread.Tell(new SpreadMessages.ElectionsJoined());
+        }
+
+        foreach (var vip in vips)
+        {
+            _vipSettings[vip.Name] = vip;
+            _vips[vip.Name] = Context.Watch(Context.ActorOf(
+                VipActor.Props(vip, _network, Self, _services.Time, _timings.HandoverTimeout),
+                $"vip-{ChildSupervision.EscapeActorName(vip.Name)}-{++_startedVips}"));
+        }
+    }
+
+    private void OnSettingsChanged(SettingsChanged changed)
+    {
+        _latest.Value = _settings = changed.Next;
+        _configuredRankings = FallbackRanking.Compute(_settings);
+        _handover.Tell(changed);
+        _network.Tell(changed);
+        _spread.Tell(changed);
+        foreach (var name in changed.Vips.Removed.Select(vip => vip.Name))
+        {
+            if (_vips.Remove(name, out var actor))
+                Context.Stop(Context.Unwatch(actor));
+            _vipSettings.Remove(name);
+            _assignments.Remove(name);
+            _states.Remove(name);
+        }
+
+        StartVips(_settings.Vips.RemoveAll(vip => _vips.ContainsKey(vip.Name)));
+        foreach (var vip in changed.Vips.Changed)
+            _vips[vip.Name].Tell(new VipMessages.ConfigureVip(_vipSettings[vip.Name] = vip));
+
+        // A track that has already failed keeps a new VIP from starting.
+        _tracks.Retain(changed.NextTracks);
+        _tracks.Values.ToList().ForEach(OnTrackChanged);
+        AssignAll();
+        ReplyIfReleased();
+    }
+
+    private void OnTrackChanged(TrackState track)
+    {
+        _tracks[track.Name] = track;
+        _services.VipPrograms.OnTrackChanged(_services.Notify, _settings, track);
+    }
+
+    private void PrepareTakeover(HandoverMessages.PrepareTakeover prepare)
+    {
+        if (_vipSettings.TryGetValue(prepare.Vip, out var vip))
+            (IsSpread(vip) ? _spread : _handover).Tell(prepare);
     }
 
     private void OnTransition(VipMessages.VipTransitioned stepped)
@@ -184,8 +215,12 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
     private void OnVipActorStarted(VipMessages.VipActorStarted started)
     {
-        if (_states.LastTransitionOf(started.Vip) is { } present)
-            Sender.Tell(present);
+        if (!Sender.Equals(_vips.GetValueOrDefault(started.Vip)))
+            return;
+
+        Sender.Tell(new VipMessages.ConfigureVip(_vipSettings[started.Vip]));
+        if (_view.Vips.TryGetValue(started.Vip, out var present))
+            Sender.Tell(new VipMessages.VipTransitioned(present));
 
         _assignments.Remove(started.Vip);
         Assign(started.Vip);
@@ -193,6 +228,14 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
     private void OnInitialStatesReceived()
     {
+        // The network actor may have restarted and lost the requests.
+        foreach (var (name, actor) in _vips)
+            actor.Tell(new VipMessages.ConfigureVip(_vipSettings[name]));
+        if (_snapshot is not null)
+            _network.Tell(_snapshot);
+        if (_hasInitialStates)
+            return;
+
         _hasInitialStates = true;
         Context.Parent.Tell(VipMessages.VipStatesReported.Instance);
         Stash.UnstashAll();
@@ -200,18 +243,11 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // Nodes of an earlier release that run outside the cluster send no heartbeats, so the number of peers to expect is unknown.
-        var others = _services.Outside.ArePresent
-            ? int.MaxValue
-            : snapshot.View.Nodes.Values.Count(node => !node.Address.Equals(snapshot.View.Self));
-        if (snapshot.View.SelfIsUp && others != _expectedPeers)
-            _services.Redundancy.ExpectNodes(_expectedPeers = others);
-
         _snapshot = snapshot;
         Evidence = Evidence.With(Quorum.GetReachableShare(snapshot, _settings.Seeds));
         Evidence = Evidence with { PeakMembers = Math.Max(Evidence.PeakMembers, snapshot.View.Nodes.Count) };
         WatchForCutOff();
-        _succession.Update(snapshot);
+        _network.Tell(snapshot);
         _handover.Tell(snapshot);
         _spread.Tell(snapshot);
         // If other nodes are about to join, the node that has formed the cluster waits for a plan. Otherwise it would take all VIPs and
@@ -223,11 +259,14 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
             AssignAll();
     }
 
-    private void OnPeerChanged(NodeLiveness life)
+    private void OnNetworkChanged(NetworkView view)
     {
-        if (_peers.IsReconnectedBy(life))
-            Context.Parent.Tell(HealthMessages.NetworkRestored.Instance);
-        _peers = _peers.With(life, _services.Time.GetElapsedTime(0));
+        var isSameEvidence = view.Peers == _view.Peers && view.Relay == _view.Relay;
+        _view = view;
+        if (isSameEvidence)
+            return;
+
+        _spread.Tell(view);
         WatchForCutOff();
         AssignAll();
     }
@@ -235,8 +274,8 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     private void OnTrafficRead(TrafficMessages.NodeTraffic traffic)
     {
         var hadClients = Evidence.HasClients;
-        Evidence = Evidence.WithReading(traffic.BytesIn, _peers);
-        if (Evidence.HasClients != hadClients || Evidence.Evaluate(_peers, _settings.Seeds.Length) != _assigner?.Connectivity)
+        Evidence = Evidence.WithReading(traffic.BytesIn, _view.Peers);
+        if (Evidence.HasClients != hadClients || Evidence.Evaluate(_view.Peers, _settings.Seeds.Length) != _assigner?.Connectivity)
             AssignAll();
     }
 
@@ -250,7 +289,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
     private void WatchForCutOff()
     {
-        if (_snapshot is null || !ConnectivityEvidence.IsMajoritySilent(_peers, _snapshot.View))
+        if (_snapshot is null || !ConnectivityEvidence.IsMajoritySilent(_view.Peers, _snapshot.View))
         {
             // Clear the cut-off state only after a delay, so that this node first learns which nodes took over its VIPs and does not
             // preempt them.
@@ -272,31 +311,10 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
         AssignAll();
     }
 
-    /// <summary>
-    /// Identifies the node by its host, because the source port of an inbound connection is not the node's cluster port. The event is
-    /// ignored if the host runs several nodes.
-    /// </summary>
-    private void OnConnectionLost(GossipMessages.ConnectionLost lost)
-    {
-        if (_snapshot?.View.SingleNodeAt(lost.Host) is { } node)
-            OnDisconnected(new VipMessages.NodeDisconnected(node.Name, IsSudden: true));
-    }
-
-    // Calls the engine directly, because milliseconds matter. This is safe because the engine's only reaction is to probe whether the
-    // Master is alive.
     private void OnDisconnected(VipMessages.NodeDisconnected gone)
     {
         _spread.Tell(gone);
         _handover.Tell(gone);
-        if (_snapshot is not { } snapshot || _releaseRequester is not null)
-            return;
-
-        var orphans = _succession.OnDisconnected(gone.Node, snapshot, _settings.Node.Name);
-        foreach (var vip in orphans)
-            _services.Redundancy.SuspectOwner(vip);
-
-        if (!orphans.IsEmpty)
-            LogProbing(_debug, gone.Node, string.Join(", ", orphans));
     }
 
     private void OnPlanTimeout()
@@ -326,10 +344,11 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     {
         var snapshot = _snapshot ?? ClusterSnapshot.Empty(Self.Path.Address);
         var lastPlan = snapshot.Plan.Epoch > 0 ? snapshot.Plan : _services.Memory.Last;
-        _assigner = new Assigner(_settings, snapshot, lastPlan, Evidence, _peers, _services.Outside.ArePresent)
+        _assigner = new Assigner(_settings, snapshot, lastPlan, Evidence, _view.Peers, _services.Outside.ArePresent)
         {
             AwaitsListeners = _awaitsListeners,
         };
+        _deafSince = _assigner.Connectivity >= Connectivity.Unconfirmed ? _deafSince ?? _services.Time.GetTimestamp() : null;
         foreach (var vip in _vips.Keys)
             Assign(vip);
         PublishIsolation();
@@ -342,11 +361,30 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
         var isMaster = _states.GetState(vip) == VipState.Master;
         var assignment = _assigner!.Assign(_vipSettings[vip], _configuredRankings[vip], isMaster, _source == RankingSource.Plan);
+        if (isMaster && MustOutlastDeafness(_vipSettings[vip]))
+            assignment = assignment with { Connectivity = Connectivity.IdleMinority };
         if (assignment.IsEquivalentTo(_assignments.GetValueOrDefault(vip)))
             return;
 
         _assignments[vip] = assignment;
         _vips[vip].Tell(assignment);
+    }
+
+    /// <summary>
+    /// An owner that receives nothing offers its VIP to the backups. Where a needless move does harm, it first waits as long as they would.
+    /// </summary>
+    private bool MustOutlastDeafness(VipSettings vip)
+    {
+        if (_deafSince is not { } since || _view.Vips.GetValueOrDefault(vip.Name)?.Timestamp > since)
+            return false;
+
+        var left = TakeoverPolicy.MinTimeout(vip) - _services.Time.GetElapsedTime(since);
+        var reason = TakeoverPolicy.Decide(vip, _settings.Vips, each => new(_view.RelayOf(each.Name).EvidenceFor(owner: default)));
+        if (left <= TimeSpan.Zero || !reason.IsHarmful())
+            return false;
+
+        Timers.StartSingleTimer(vip.AdvertInterval, new DeafnessConfirmed(), left);
+        return true;
     }
 
     private void PublishIsolation()
@@ -362,7 +400,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     {
         (_releaseRequester, _releaseCause, _isReleased) = (Sender, release.Cause, false);
 
-        // Just after a reload, this node's VIPs and their successors may not be known yet.
+        // Just after a restart, this node's VIPs and their successors may not be known yet.
         if (!_hasInitialStates || (_source == RankingSource.None && _states.Masters.Any()))
         {
             Stash.Stash();
@@ -391,20 +429,7 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
 
     private static bool IsSpread(VipSettings vip) => vip.Spread != VipSpread.None;
 
-    private void LogDrops()
-    {
-        var dropped = _services.Redundancy.Counters.DroppedByReason;
-        foreach (var (reason, count) in dropped)
-        {
-            // Adverts for VIPs that this node does not run, or from unrelated VRRP routers, are not a fault.
-            if (count > _dropped.GetValueOrDefault(reason) && reason != nameof(DropReason.UnknownVrid))
-                _log.Warning("{0} frames dropped: {1}", count - _dropped.GetValueOrDefault(reason), reason);
-        }
-
-        _dropped = dropped;
-    }
-
-    private sealed record PeerChanged(NodeLiveness Life) : INodeMessage;
+    private sealed record DeafnessConfirmed : INodeMessage;
 
     private sealed class CutOffConfirmed : INodeMessage
     {
@@ -420,17 +445,4 @@ public sealed partial class VipSupervisor : ReceiveActor, IWithTimers, IWithStas
     {
         public static readonly PlanTimedOut Instance = new();
     }
-
-    private sealed class InitialStatesReceived : INodeMessage
-    {
-        public static readonly InitialStatesReceived Instance = new();
-    }
-
-    private sealed class ReportDrops : INodeMessage
-    {
-        public static readonly ReportDrops Instance = new();
-    }
-
-    [LoggerMessage(LogLevel.Debug, "{Node} closed its cluster connection; probing whether it still holds {Vips}")]
-    private static partial void LogProbing(ILogger logger, string node, string vips);
 }

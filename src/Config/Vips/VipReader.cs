@@ -26,6 +26,15 @@ internal static class VipReader
         ["connections"] = VipSpread.Connections,
     };
 
+    private static readonly Dictionary<string, FastTakeover> FastTakeovers = new()
+    {
+        ["auto"] = FastTakeover.Auto,
+        ["on"] = FastTakeover.On,
+        ["off"] = FastTakeover.Off,
+        ["true"] = FastTakeover.On,
+        ["false"] = FastTakeover.Off,
+    };
+
     private static readonly Dictionary<string, VrrpChecksum> Checksums = new()
     {
         ["pseudo-header"] = VrrpChecksum.PseudoHeader,
@@ -91,7 +100,8 @@ internal static class VipReader
         {
             Protocol = protocol,
             AdvertInterval = AdvertIntervals.Read(section, protocol),
-            ThrottledInterval = AdvertIntervals.ReadThrottled(section, protocol),
+            ElectionInterval = AdvertIntervals.ReadElectionInterval(section, protocol),
+            FastTakeover = section.GetChoice("fast-takeover", FastTakeovers),
             Password = ReadPassword(section),
             AdvertisedAddresses = section.GetInt("advertised-addresses", 1, VipSettings.MaxAddresses),
             UnicastPeers = ReadPeers(section),

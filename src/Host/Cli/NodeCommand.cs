@@ -1,3 +1,4 @@
+using System.Net;
 using HaActors.Actors;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Cluster;
@@ -15,6 +16,7 @@ using HaActors.Host.State;
 using HaActors.Host.Upgrade;
 using HaActors.Host.Worker;
 using HaActors.Net.Connections;
+using HaActors.Net.Deferred;
 using HaActors.Net.Folders;
 using HaActors.Net.Forwarding;
 using HaActors.Net.Health.Factory;
@@ -166,7 +168,7 @@ internal static partial class NodeCommand
             bans = new KernelBans(dataPlane.Guard, driftEvents, logs.CreateLogger("bans"), inherited?.BanTable ?? -1);
             handover = StartHandover(reloader.Current, arp, driftEvents, proxy.Quic, inherited, logs.CreateLogger("handover"));
             var engine = redundancy = StartRedundancy(
-                reloader.Current, arp, driftEvents, forwarding.Descriptor, handover, wire, inherited, logs.CreateLogger("redundancy"));
+                reloader, arp, driftEvents, forwarding.Descriptor, handover, wire, inherited, logs.CreateLogger("redundancy"));
             takeover?.Engine = engine as RedundancyEngine;
             tracks = TrackMonitor.Start(
                 reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail),
@@ -282,39 +284,47 @@ internal static partial class NodeCommand
 
     private static IHandoverNetwork StartHandover(
         HostSettings settings, ArpSettings arp, KernelDriftEvents driftEvents, IQuicConnections quic, NodeHandoff? inherited,
-        ILogger logger) =>
-        settings.Services.Vips.IsEmpty
-            ? new NullHandoverNetwork()
-            : new HandoverNetwork(
-                settings.Services.Node.Interface, settings.Services.Node.Address, logger, arp, driftEvents,
-                inherited: inherited?.HandoverTables ?? -1, adoptsRelay: inherited?.Pause is not null)
-            {
-                Quic = quic,
-            };
+        ILogger logger)
+    {
+        return settings.Services.Vips.IsEmpty ? new DeferredHandoverNetwork(Start) : Start();
+
+        HandoverNetwork Start() => new(
+            settings.Services.Node.Interface, settings.Services.Node.Address, logger, arp, driftEvents,
+            inherited: inherited?.HandoverTables ?? -1, adoptsRelay: inherited?.Pause is not null)
+        {
+            Quic = quic,
+        };
+    }
 
     private static IRedundancyEngine StartRedundancy(
-        HostSettings settings, ArpSettings arp, KernelDriftEvents driftEvents, int keptOpen, IHandoverNetwork handover, SegmentMonitor wire,
+        Reloader reloader, ArpSettings arp, KernelDriftEvents driftEvents, int keptOpen, IHandoverNetwork handover, SegmentMonitor wire,
         NodeHandoff? inherited, ILogger logger)
     {
-        var node = settings.Services.Node;
-        var sourceV4 = Subnets.IsV6(node.Address) ? null : node.Address;
-        var links = settings.Services.Vips.GroupBy(v => v.Interface)
-            .Select(g => new RedundancyLink(g.Key, g.Key == node.Interface ? sourceV4 : null, NeedsV4: g.Any(v => !v.IsV6)))
+        var node = reloader.Current.Services.Node;
+        var links = reloader.Current.Services.Vips.GroupBy(v => v.Interface)
+            .Select(g => new RedundancyLink(g.Key, SourceOn(g.Key), NeedsV4: g.Any(v => !v.IsV6)))
             .ToArray();
-        return links.Length == 0
-            ? new NullRedundancyEngine()
-            : RedundancyEngine.Start(links, new RedundancyOptions
+        return links.Length == 0 ? new DeferredRedundancyEngine(Start) : Start();
+
+        IPAddress? SourceOn(string name) => name == node.Interface && !Subnets.IsV6(node.Address) ? node.Address : null;
+
+        RedundancyEngine Start()
+        {
+            (handover as DeferredHandoverNetwork)?.Start();
+            return RedundancyEngine.Start(links, new RedundancyOptions
             {
                 Arp = arp,
                 DriftEvents = driftEvents,
                 Wire = wire,
                 KeptOpen = keptOpen,
                 Inherited = inherited?.Redundancy,
-                Cluster = settings.Cluster.Name,
-                Traits = ClusterTraits.Of(settings),
+                Cluster = reloader.Current.Cluster.Name,
+                Traits = ClusterTraits.Of(reloader.Current),
+                SourceOn = SourceOn,
                 NodeEnded = handover.FailOverSlots,
                 Logger = logger,
             });
+        }
     }
 
     [LoggerMessage(LogLevel.Information, "HaActors {Version}, commit {Commit}")]

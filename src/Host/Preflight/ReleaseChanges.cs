@@ -2,6 +2,7 @@ using HaActors.Config;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Model.Vips;
+using HaActors.Net.Redundancy;
 
 namespace HaActors.Host.Preflight;
 
@@ -47,6 +48,12 @@ internal sealed class ReleaseChanges(ConfigResult read)
     private Change[] ListDisruptiveChanges() =>
     [
         new(
+            EachVip(vip => !TakeoverPolicy.Decide(vip, _services.Vips, _ => new(RelayEvidence.Proven)).IsEarly()),
+            "failover is slower: a lost host is replaced after 3 to 4 advert intervals; fast-takeover = on restores about 50 ms"),
+        new(
+            EachVip(vip => vip.ElectionInterval > TimeSpan.Zero),
+            "failover from a stalled process, or where heartbeats do not pass, takes 3 to 4 s; advert-interval = 50ms restores 0.2 s"),
+        new(
             Vips(vip => !vip.Requires.IsEmpty),
             "a failed backend in requires no longer resets connections; on-marked-down = shutdown-sessions closes them"),
         new(
@@ -81,6 +88,10 @@ internal sealed class ReleaseChanges(ConfigResult read)
 
     private IEnumerable<string> Vips(Func<VipSettings, bool> isAffected) =>
         _services.Vips.Where(isAffected).Select(vip => $"VIP {vip.Name}");
+
+    /// <summary>Joins the VIPs into one subject, so that none is left out.</summary>
+    private IEnumerable<string> EachVip(Func<VipSettings, bool> isAffected) =>
+        Vips(isAffected).Any() ? [string.Join(", ", Vips(isAffected))] : [];
 
     private IEnumerable<string> Frontends(Func<FrontendSettings, bool> isAffected) =>
         _services.Frontends.Where(isAffected).Select(frontend => $"frontend {frontend.Name}");

@@ -6,7 +6,8 @@ namespace HaActors.Host.Upgrade;
 
 /// <summary>
 /// Lets an upgrade make the changes that turn a single machine into the first node of a cluster: an interface, a key and the first VIP. A
-/// reload cannot make them, and the kernel holds no state that depends on them. Property names are part of the handoff's format.
+/// reload cannot make all of them, and the kernel holds no state that depends on them.
+/// Property names are part of the handoff's format.
 /// </summary>
 /// <param name="Previous">The configuration that the previous program needs again if the new one cannot start.</param>
 /// <param name="HadKey">If false, the previous program must ignore the new key file.</param>
@@ -23,7 +24,8 @@ internal sealed record ClusterFounding(string Previous, bool HadKey)
         var gainsKey = current.Cluster.IsUnauthenticated && next.Settings.Cluster.Key is not null;
         var leavesLoopback = current.Services.Node.Interface == "lo" && next.Own?.Enrollment is not null;
         var changes = ConfigChanges.Between(reloader.Loaded.Written, next.Written).Paths;
-        return (errors.Count > 0 || gainsKey || leavesLoopback) && !changes.IsEmpty && changes.All(IsAllowed)
+        var gainsVip = current.Services.Vips.IsEmpty && !next.Settings.Services.Vips.IsEmpty;
+        return (errors.Count > 0 || gainsKey || gainsVip || leavesLoopback) && !changes.IsEmpty && changes.All(IsAllowed)
             ? new ClusterFounding(SourceText.Write(reloader.Loaded.Own!.Root, source: null, _ => false), current.Cluster.Key is not null)
             : null;
 

@@ -2,10 +2,10 @@ using HaActors.Actors;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.State;
 using HaActors.Host.Worker;
+using HaActors.Net.Deferred;
 using HaActors.Net.Forwarding;
 using HaActors.Net.Names;
 using HaActors.Net.Redundancy.Runtime;
-using HaActors.Net.Steering;
 using HaActors.Net.Tracking;
 using HaActors.Net.Traffic.Limits;
 
@@ -26,7 +26,8 @@ internal sealed record NodeParts(
     public IEnumerable<string> ServedBackends => Reloader.Current.Services.Frontends.SelectMany(frontend => frontend.ServedBackends())
         .Distinct().Where(((CompositeDataPlane)Services.DataPlane).HasServers);
 
-    private RedundancyEngine? Engine => Services.Redundancy as RedundancyEngine;
+    private RedundancyEngine? Engine =>
+        ((Services.Redundancy as DeferredRedundancyEngine)?.Started ?? Services.Redundancy) as RedundancyEngine;
 
     /// <summary>Prepares the parts to do without this program. <see cref="Reattach"/> reverts that, also after an exception.</summary>
     public NodeHandoff Detach(int client, PauseHandoff? pause)
@@ -45,7 +46,7 @@ internal sealed record NodeParts(
             ServedBackends = [.. ServedBackends],
             Redundancy = redundancy,
             Forwarding = forwarding,
-            HandoverTables = (Services.Handover as HandoverNetwork)?.Descriptor ?? -1,
+            HandoverTables = DeferredHandoverNetwork.Unwrap(Services.Handover)?.Descriptor ?? -1,
             BanTable = Bans.Descriptor,
             Tracks = Tracks.Effects,
             Notified = new(Services.VipPrograms.LastNotified),

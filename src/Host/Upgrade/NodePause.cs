@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using HaActors.Actors;
 using HaActors.Host.Admin.Commands;
-using HaActors.Net.Steering;
+using HaActors.Net.Deferred;
 using static HaActors.Actors.Messages.GuardianMessages;
 
 namespace HaActors.Host.Upgrade;
@@ -84,7 +84,8 @@ internal sealed class NodePause(NodeServices services, GuardianLink guardian, Fu
     {
         await WhenRelayAppliedAsync().WaitAsync(QueryTimeout);
         services.Relay.Suspend();
-        return new PauseHandoff(_vips, [.. services.Relay.Draining], [.. ((HandoverNetwork)services.Handover).RelayDescriptors]);
+        var descriptors = DeferredHandoverNetwork.Unwrap(services.Handover)?.RelayDescriptors ?? [];
+        return new PauseHandoff(_vips, [.. services.Relay.Draining], [.. descriptors]);
     }
 
     /// <summary>Completes when the kernel has this program's rules.</summary>

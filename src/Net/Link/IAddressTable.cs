@@ -15,6 +15,9 @@ public readonly record struct InterfaceAddress(int InterfaceIndex, WireAddress A
 
     /// <summary>The label of an IPv4 address, up to 15 ASCII characters; null for none. It is set only when the address is new.</summary>
     public string? Label { get; init; }
+
+    /// <summary>The seconds after which the kernel removes the address unless it is renewed; 0 for the minimum.</summary>
+    public uint Lifetime { get; init; }
 }
 
 /// <summary>The kernel's address table, as used by the redundancy thread. Calls never block or throw. Not thread-safe.</summary>

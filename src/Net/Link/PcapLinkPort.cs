@@ -18,9 +18,10 @@ public sealed class PcapLinkPort : ILinkPort
 
     // The socket itself ignores outgoing frames. "inbound" does not work: libpcap runs the first frame after a filter change through its
     // own interpreter, which has no direction information, and loses it (libpcap 1.10.3, pcap_setfilter_linux). Byte 40 of IPv6 is the
-    // ICMPv6 type; 136 is a neighbour advertisement (RFC 4861 section 4.4). The port is that of GatewayProbe.
+    // ICMPv6 type; 136 is a neighbour advertisement (RFC 4861 section 4.4). The port and the magic number are those of GatewayProbe,
+    // whose source port a gateway may translate.
     private const string Filter = "ip proto 112 or ip6 proto 112 or arp or (icmp6 and ip6[40] = 136) "
-        + "or (udp src port 3785 and udp dst port 3785)";
+        + "or (udp dst port 3785 and (udp src port 3785 or udp[8:4] = 0x48414750))";
 
     private readonly LibPcapLiveDevice _device;
     private readonly CloseLastOnExit _late;

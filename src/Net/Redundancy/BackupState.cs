@@ -11,7 +11,7 @@ internal static class BackupState
     {
         if (e.Priority == 0)
         {
-            effects.StartTimer(RedundancyTimer.MasterDown, p.Election.SkewTime(s.Priority, p.UnthrottledInterval(s.MasterAdverInterval)));
+            effects.StartTimer(RedundancyTimer.MasterDown, p.Election.SkewTime(s.Priority, p.Shorten(s.MasterAdverInterval)));
             return s with { FastTakeoverReason = FastTakeoverReason.Released };
         }
 
@@ -46,13 +46,13 @@ internal static class BackupState
 
     /// <summary>
     /// Shortens Master_Down_Timer when the cluster's placement plan raises this node's priority and no Master is known. With many VIPs the
-    /// advert interval, and thus the timer, is long. Waiting that long is pointless, because the ARP probe for the address got no reply and
+    /// election interval, and thus the timer, is long. Waiting that long is pointless, because the ARP probe got no reply and
     /// so there is no owner. Skew_Time is still based on the long interval, because a new plan does not reach all nodes at the same time.
     /// </summary>
     public static RedundancyState OnPromotedWithoutMaster(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {
-        if (p.CanProbeOwner && p.ThrottledInterval > 0 && p.Interval > OwnerProbeTimeout && !s.HasUnknownOwner)
-            effects.StartTimer(RedundancyTimer.MasterDown, OwnerProbeTimeout + p.Election.SkewTime(s.Priority, p.Interval));
+        if (p.TrustsSilence && p.ElectionInterval > OwnerProbeTimeout && !s.HasUnknownOwner)
+            effects.StartTimer(RedundancyTimer.MasterDown, OwnerProbeTimeout + p.Election.SkewTime(s.Priority, p.ElectionInterval));
         return s;
     }
 
@@ -89,7 +89,7 @@ internal static class BackupState
     /// </summary>
     public static RedundancyState OnMasterDownTimer(in RedundancyParameters p, in RedundancyState s, long lateness, ref EffectList effects)
     {
-        var wait = s.FastTakeoverReason == FastTakeoverReason.None ? p.UnthrottledInterval(s.MasterAdverInterval) : MasterProbeTimeout;
+        var wait = s.FastTakeoverReason == FastTakeoverReason.None ? p.Shorten(s.MasterAdverInterval) : MasterProbeTimeout;
         if (s.FastTakeoverReason is FastTakeoverReason.None or FastTakeoverReason.Suspecting or FastTakeoverReason.Succeeding
             && !s.IsTimerExtended
             && lateness > wait / 2)
@@ -119,7 +119,7 @@ internal static class BackupState
     {
         if (p.PreemptDelay == 0 || s.IsPreemptDelayOver)
         {
-            effects.StartTimer(RedundancyTimer.MasterDown, p.Election.SkewTime(s.Priority, p.UnthrottledInterval(s.MasterAdverInterval)));
+            effects.StartTimer(RedundancyTimer.MasterDown, p.Election.SkewTime(s.Priority, p.Shorten(s.MasterAdverInterval)));
             return s with { FastTakeoverReason = FastTakeoverReason.Preempting };
         }
 
@@ -149,32 +149,11 @@ internal static class BackupState
     /// <summary>
     /// The Master's heartbeats have resumed. A Backup that was about to take over probes whether the Master still has the address.
     /// </summary>
-    public static RedundancyState OnMasterAlive(in RedundancyParameters p, in RedundancyState s, ref EffectList effects) =>
+    public static RedundancyState OnMasterAlive(in RedundancyState s, ref EffectList effects) =>
         s.FastTakeoverReason == FastTakeoverReason.Succeeding
             ? ProbeMaster(
                 s with { FastTakeoverReason = FastTakeoverReason.None },
                 MasterProbeTimeout + VrrpTimers.SkewTime(s.Priority, SuccessionInterval),
                 ref effects)
-            : AdjustMasterDownTimer(p, s, 0, ref effects);
-
-    /// <summary>
-    /// Applies the normal timeout to a Master whose heartbeats have stopped, regardless of the interval that it advertised. Restores the
-    /// advertised timeout when heartbeats resume.
-    /// </summary>
-    /// <param name="silence">Time since the last heartbeat; 0 if heartbeats have resumed.</param>
-    public static RedundancyState AdjustMasterDownTimer(
-        in RedundancyParameters p, in RedundancyState s, long silence, ref EffectList effects)
-    {
-        if (s.FastTakeoverReason != FastTakeoverReason.None
-            || s.Master.IsNone
-            || p.UnthrottledInterval(s.MasterAdverInterval) == s.MasterAdverInterval)
-        {
-            return s;
-        }
-
-        effects.StartTimer(RedundancyTimer.MasterDown, silence == 0
-            ? p.MasterDownInterval(s.Priority, s.MasterAdverInterval)
-            : Math.Max(0, p.MasterDownInterval(s.Priority, p.Interval) - silence));
-        return s;
-    }
+            : s;
 }

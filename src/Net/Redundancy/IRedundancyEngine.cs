@@ -8,7 +8,7 @@ namespace HaActors.Net.Redundancy;
 /// Runs one state machine per VIP on a dedicated thread. The engine outlives the actor system, so a node that has lost its cluster still
 /// takes part in elections. All methods are thread-safe and return without waiting for the redundancy thread.
 /// </summary>
-public interface IRedundancyEngine : IDisposable
+public interface IRedundancyEngine : IRedundancyCounters, IDisposable
 {
     /// <summary>
     /// Starts a VIP's state machine in Backup, or applies changed settings to a running one. With unchanged settings only the priority is
@@ -35,16 +35,16 @@ public interface IRedundancyEngine : IDisposable
     void SuspectNode(IPAddress address);
 
     /// <summary>
-    /// Sets the number of other nodes in the cluster. Once heartbeats arrive from all of them, adverts may slow to
-    /// <see cref="VipSettings.ThrottledInterval"/>. With 0, a VIP whose weighted tracks have failed yields to any other router.
+    /// Sets the number of other nodes in the cluster. With 0, the addresses outlast any stall, and a VIP whose weighted tracks have failed
+    /// yields to any other router.
     /// </summary>
     void ExpectNodes(int others);
 
-    /// <summary>
-    /// Sets how long an owner on an interface may be silent before this node takes over. It does not apply to a VIP with a configured
-    /// VRRP version 3 interval, or to an owner that has released the VIP or whose process has ended.
-    /// </summary>
-    void SetPauseTolerance(string interfaceName, TimeSpan tolerance);
+    /// <summary>Sets the relay's evidence for the <see cref="TakeoverPolicy"/>, by VIP. The caller must not change it afterwards.</summary>
+    void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs);
+
+    /// <summary>Sends one round of gratuitous ARP or neighbour advertisements, if this node owns the VIP.</summary>
+    void Announce(string vip);
 
     /// <summary>
     /// Sets the current effect of a track on the VIPs that reference it. A fault releases those VIPs immediately (priority 0) until it
@@ -73,8 +73,12 @@ public interface IRedundancyEngine : IDisposable
     /// unsubscribe.
     /// </summary>
     IDisposable WatchNodes(Action<NodeLiveness> observer);
+}
 
-    /// <summary>An approximately consistent snapshot of the counters, for operators.</summary>
+/// <summary>Read-only access to the counters of the <see cref="IRedundancyEngine"/>. Thread-safe.</summary>
+public interface IRedundancyCounters
+{
+    /// <summary>An approximately consistent snapshot, for operators.</summary>
     RedundancyCounters Counters { get; }
 }
 

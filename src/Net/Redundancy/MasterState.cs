@@ -25,7 +25,7 @@ internal static class MasterState
         if (s.Leaving)
             return RedundancyState.Initial(s.Priority, p.Interval) with { Cause = TransitionCause.Shutdown };
         // The winner replies to that advert. If both nodes have yielded, waiting for three slow adverts would leave the VIP unowned.
-        effects.StartTimer(RedundancyTimer.MasterDown, p.MasterDownInterval(s.Priority, p.UnthrottledInterval(e.Interval)));
+        effects.StartTimer(RedundancyTimer.MasterDown, p.ReplyTimeout(s.Priority, e.Interval));
         return RedundancyState.Initial(s.Priority, e.Interval) with
         {
             State = VipState.Backup,
@@ -43,7 +43,7 @@ internal static class MasterState
         var next = SendGarpRound(p, s with { RoundsLeft = p.Garp.Repeat }, ref effects);
         if (s.FastTakeoverReason == FastTakeoverReason.Preempting)
             effects.Add(SendAdvert, s.Priority);
-        effects.StartTimer(RedundancyTimer.Advert, p.Election.AdvertInterval(s.Priority, p.Interval));
+        effects.StartTimer(RedundancyTimer.Advert, p.Election.AdvertInterval(s.Priority, p.Shorten(p.Interval)));
         if (p.Garp.Delay > 0)
             effects.StartTimer(RedundancyTimer.GarpBurst, p.Garp.Delay);
         if (p.Garp.Refresh > 0)
@@ -72,17 +72,16 @@ internal static class MasterState
     {
         effects.Add(SendAdvert, s.Priority);
         effects.StartTimer(
-            RedundancyTimer.Advert, p.Election.AdvertInterval(s.Priority, s.FastAdvertsLeft > 0 ? p.Interval : p.AdvertisedInterval));
+            RedundancyTimer.Advert, p.Election.AdvertInterval(s.Priority, s.FastAdvertsLeft > 0 ? p.Shorten(p.Interval) : p.Interval));
         return s with { FastAdvertsLeft = Math.Max(0, s.FastAdvertsLeft - 1) };
     }
 
     /// <summary>
     /// Handles a peer's request for adverts. Many peers may send one at the same time, so if fast adverts are already being sent, this only
-    /// restarts the count of remaining fast adverts. If adverts are not throttled, the request is ignored, because the next advert is due
-    /// soon anyway.
+    /// restarts the count of remaining fast adverts.
     /// </summary>
     public static RedundancyState OnAdvertRequested(in RedundancyParameters p, in RedundancyState s, ref EffectList effects) =>
-        !p.IsThrottled ? s : s.FastAdvertsLeft > 0 ? s with { FastAdvertsLeft = FastAdvertCount } : Advertise(p, s, ref effects);
+        p.ElectionInterval > 0 && s.FastAdvertsLeft > 0 ? s with { FastAdvertsLeft = FastAdvertCount } : Advertise(p, s, ref effects);
 
     /// <summary>
     /// Responds to an address conflict with an advert and gratuitous ARP; the conflict itself does not change the ranking. The advert makes

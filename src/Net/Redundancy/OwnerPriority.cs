@@ -51,7 +51,7 @@ public static class OwnerPriority
     /// <summary>Applies the conditions that the redundancy thread observes itself to the priority that the actors have requested.</summary>
     /// <param name="trackWeight">Added as in keepalived.conf(5), track_file. It never raises a backup to the priority of an owner.</param>
     /// <param name="isSoleNode">True if only routers outside the cluster can take the VIP.</param>
-    /// <param name="wasStalled">True if this node was Master during a stall so long that the address expired.</param>
+    /// <param name="wasStalled">True if this node was Master during a stall of a second or more.</param>
     public static byte Adjust(byte requested, int trackWeight, bool isSoleNode, bool wasStalled)
     {
         // Other routers usually have priorities that are more than a weight below this node's.

@@ -28,9 +28,6 @@ internal static class PeerFailureDetector
     /// <summary>Number of unanswered probes after which a host is declared dead.</summary>
     public const int MaxProbes = 3;
 
-    /// <summary>The longest silence that is tolerated from a host that is known to pause occasionally.</summary>
-    public const long MaxPause = 1_000_000;
-
     private const int MaxMissedHeartbeats = 20;
 
     // The accepted probability that packet loss alone explains the missing heartbeats and probe replies. There are many chances for such an
@@ -42,19 +39,17 @@ internal static class PeerFailureDetector
 
     private const long InitialProbeInterval = 1_000_000;
 
-    // The interval between probes of a host whose process is stalled, because the host may still die. Probing stops after a timeout, so
-    // that a node that has shut down normally is not probed forever.
-    private const long StallProbeInterval = 20_000;
+    // A host whose process is stalled may still die, so it is probed at growing intervals. Probing stops after a timeout, so that a node
+    // that has shut down normally is not probed forever.
+    private const long MaxStallProbeInterval = 2_000_000;
     private const long StallTimeout = 10_000_000;
 
     // A host that seems dead may only be cut off from this node, and announce its addresses. If its process ends before the path is
-    // repaired, no heartbeat shows the repair. These probes begin after MaxPause, so that their replies are not mistaken for a pause.
+    // repaired, no heartbeat shows the repair.
     private const long DeadProbeInterval = 500_000;
 
-    private const long PauseRetention = 24 * 3600 * 1_000_000L;
-
     /// <summary>The state after a peer's first heartbeat. The first probe is due immediately.</summary>
-    public static PeerState InitialState(long at, uint sequence) => new(PeerPhase.Unproven, at, at, sequence, 0, false, 0, 0, 0);
+    public static PeerState InitialState(long at, uint sequence) => new(PeerPhase.Unproven, at, at, sequence, 0, false, 0);
 
     /// <summary>Returns the next state and the action to perform.</summary>
     public static PeerState Step(in PeerState s, in PeerEvent e, out PeerEffect effect)
@@ -78,7 +73,7 @@ internal static class PeerFailureDetector
         var missing = 1;
         for (chance *= s.Loss; chance > MaxFalsePositiveProbability && missing < MaxMissedHeartbeats; missing++)
             chance *= s.Loss;
-        return Math.Max(s.Pause, (missing - 1) * HeartbeatInterval + MinSuspectTimeout);
+        return ((missing - 1) * HeartbeatInterval) + MinSuspectTimeout;
     }
 
     /// <summary>Shortens the timeout for the peer's next heartbeat.</summary>
@@ -99,7 +94,7 @@ internal static class PeerFailureDetector
         var lost = unchecked((int)(e.Sequence - s.Sequence)) - 1;
         if (lost < 0)
             return s;
-        var next = UpdateEstimates(s, e.At, lost) with { LastHeartbeatAt = e.At, Sequence = e.Sequence };
+        var next = s with { Loss = EstimateLoss(s.Loss, lost), LastHeartbeatAt = e.At, Sequence = e.Sequence };
         if (s.Phase == PeerPhase.Unproven)
             return next with { Due = Math.Min(s.Due, e.At + InitialProbeInterval) };
         if (s.IsStalled || s.Phase is PeerPhase.Dead or PeerPhase.Gone)
@@ -107,27 +102,16 @@ internal static class PeerFailureDetector
         return next with { Phase = PeerPhase.Alive, Due = HeartbeatDeadline(next, e.At), ProbesSent = 0, IsStalled = false };
     }
 
-    /// <summary>
-    /// Updates the pause and loss estimates. If the sequence numbers continue without a gap after a silence, the host was paused (for
-    /// example by live migration) and may pause again. If numbers are missing, heartbeats were lost: a few missing numbers indicate packet
-    /// loss, and the loss of all heartbeats in that time indicates a link outage.
-    /// </summary>
-    private static PeerState UpdateEstimates(in PeerState s, long at, int lost)
+    /// <summary>A few missing heartbeats indicate packet loss. Many indicate an outage, which leaves the estimate unchanged.</summary>
+    private static double EstimateLoss(double loss, int lost)
     {
-        var silence = at - s.LastHeartbeatAt;
-        var next = s.Pause > 0 && at - s.PausedAt > PauseRetention ? s with { Pause = 0 } : s;
-        if (s.ProbesSent > 1 && lost * HeartbeatInterval < silence / 2)
-            next = RecordPause(next, at);
         if (lost > MaxMissedHeartbeats)
-            return next;
-        var loss = next.Loss;
+            return loss;
+
         for (var i = 0; i < lost; i++)
             loss += (1 - loss) * LossWeight;
-        return next with { Loss = loss * (1 - LossWeight) };
+        return loss * (1 - LossWeight);
     }
-
-    private static PeerState RecordPause(in PeerState s, long at) =>
-        s with { Pause = Math.Max(s.Pause, Math.Min((at - s.LastHeartbeatAt) * 3 / 2, MaxPause)), PausedAt = at };
 
     private static PeerState OnProbeReply(in PeerState s, in PeerEvent e, ref PeerEffect effect)
     {
@@ -137,9 +121,8 @@ internal static class PeerFailureDetector
                 return s with { Phase = PeerPhase.Alive, Due = s.LastHeartbeatAt + SuspectTimeout(s) + s.FailoverTime };
             case PeerPhase.Probing or PeerPhase.Dead:
                 effect = s.IsStalled ? PeerEffect.None : s.HasClosed ? PeerEffect.End : PeerEffect.MarkStalled;
-                var isLateReply = s is { Phase: PeerPhase.Dead, ProbesSent: <= MaxProbes };
-                var next = isLateReply ? RecordPause(s, e.At) : s;
-                return next with { Phase = PeerPhase.Stalled, Due = e.At + StallProbeInterval, ProbesSent = 0, IsStalled = true };
+                var wait = s.HasClosed ? StallTimeout : Math.Min(2 * (e.At - s.LastHeartbeatAt), MaxStallProbeInterval);
+                return s with { Phase = PeerPhase.Stalled, Due = e.At + wait, ProbesSent = 0, IsStalled = true };
             default:
                 return s;
         }
@@ -162,10 +145,10 @@ internal static class PeerFailureDetector
                 return s with { ProbesSent = s.ProbesSent + 1, Due = now + ProbeTimeout };
             case PeerPhase.Probing:
                 effect = PeerEffect.DeclareDead;
-                return s with { Phase = PeerPhase.Dead, Due = now + MaxPause };
+                return s with { Phase = PeerPhase.Dead, Due = now + InitialProbeInterval };
             case PeerPhase.Dead:
                 effect = PeerEffect.Probe;
-                return s with { ProbesSent = MaxProbes + 1, Due = now + DeadProbeInterval };
+                return s with { Due = now + DeadProbeInterval };
             default:
                 return s with { Due = long.MaxValue };
         }

@@ -68,10 +68,8 @@ public enum PeerEffect
 /// <param name="LastHeartbeatAt">Time of the last heartbeat.</param>
 /// <param name="Due">The next timeout; <see cref="long.MaxValue"/> for none.</param>
 /// <param name="Sequence">Sequence number of the last heartbeat.</param>
-/// <param name="ProbesSent">Number of unanswered probes. All further probes of a dead host count as one.</param>
+/// <param name="ProbesSent">Number of unanswered probes until the verdict.</param>
 /// <param name="IsStalled">No heartbeat has arrived since the process was found stalled.</param>
-/// <param name="Pause">The tolerated silence, derived from the host's longest earlier pause; 0 if no pause was seen.</param>
-/// <param name="PausedAt">Time of the last pause.</param>
 /// <param name="Loss">Fraction of recent heartbeats that were lost.</param>
 /// <param name="ClosedAt">When connections to the process last closed; 0 for never.</param>
 public readonly record struct PeerState(
@@ -81,8 +79,6 @@ public readonly record struct PeerState(
     uint Sequence,
     int ProbesSent,
     bool IsStalled,
-    long Pause,
-    long PausedAt,
     double Loss,
     long ClosedAt = 0)
 {

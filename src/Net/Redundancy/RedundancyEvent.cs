@@ -44,9 +44,6 @@ public enum RedundancyEventKind
     /// <summary>Another host replied to the address probe that this node sent when it joined the election.</summary>
     AddressAnswered,
 
-    /// <summary>The Master's host is alive, but its process has stopped sending heartbeats.</summary>
-    MasterStalled,
-
     /// <summary>The Master's process has exited: its heartbeats have stopped and its connections have closed.</summary>
     MasterEnded,
 
@@ -123,7 +120,7 @@ public readonly struct RedundancyEvent
     /// <summary>AdvertReceived: the advert's source address.</summary>
     public WireAddress Source { get; private init; }
 
-    /// <summary>AdvertReceived: Max Advertise Interval. MasterStalled: how long the Master has been silent. In microseconds.</summary>
+    /// <summary>AdvertReceived: Max Advertise Interval, in microseconds.</summary>
     public long Interval { get; private init; }
 
     public static RedundancyEvent From(RedundancyEventKind kind) => new() { Kind = kind };
@@ -133,8 +130,6 @@ public readonly struct RedundancyEvent
 
     public static RedundancyEvent ForAdvert(byte priority, WireAddress source, long interval) =>
         new() { Kind = RedundancyEventKind.AdvertReceived, Priority = priority, Source = source, Interval = interval };
-
-    public static RedundancyEvent MasterStalled(long silence) => new() { Kind = RedundancyEventKind.MasterStalled, Interval = silence };
 
     public static RedundancyEvent PriorityChanged(byte priority, bool isPlanned = false) =>
         new() { Kind = RedundancyEventKind.PriorityChanged, Priority = priority, IsPlanned = isPlanned };

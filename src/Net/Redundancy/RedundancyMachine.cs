@@ -96,9 +96,7 @@ public static class RedundancyMachine
             RedundancyEventKind.MasterEnded when s.State == VipState.Backup =>
                 BackupState.ProbeMaster(s, MasterProbeTimeout + VrrpTimers.SkewTime(s.Priority, SuccessionInterval), ref effects),
             RedundancyEventKind.AddressAnswered when s.State == VipState.Backup => BackupState.OnUnknownOwner(p, s, ref effects),
-            RedundancyEventKind.MasterStalled when s.State == VipState.Backup =>
-                BackupState.AdjustMasterDownTimer(p, s, e.Interval, ref effects),
-            RedundancyEventKind.MasterResumed when s.State == VipState.Backup => BackupState.OnMasterAlive(p, s, ref effects),
+            RedundancyEventKind.MasterResumed when s.State == VipState.Backup => BackupState.OnMasterAlive(s, ref effects),
             RedundancyEventKind.AdvertRequested when s.State == VipState.Master => MasterState.OnAdvertRequested(p, s, ref effects),
             RedundancyEventKind.MacChanged when s.State == VipState.Master => MasterState.OnMacChanged(p, s, ref effects),
             RedundancyEventKind.MasterDead when s.State == VipState.Backup => BackupState.OnMasterDead(s, ref effects),
@@ -118,7 +116,7 @@ public static class RedundancyMachine
 
         effects.Add(StopTimers);
         effects.Add(RemoveAddresses);
-        effects.StartTimer(RedundancyTimer.MasterDown, p.MasterDownInterval(s.Priority, p.Interval));
+        effects.StartTimer(RedundancyTimer.MasterDown, p.ReplyTimeout(s.Priority, p.Interval));
         return RedundancyState.Initial(s.Priority, p.Interval) with { State = VipState.Backup, Failures = s.Failures, Cause = cause };
     }
 
@@ -146,7 +144,7 @@ public static class RedundancyMachine
     {
         if (s.State != VipState.Master || s.Leaving)
             return LeaveElection(s, TransitionCause.Shutdown, ref effects);
-        effects.StartTimer(RedundancyTimer.Handover, Math.Min(2 * p.Interval, MaxHandoverTime));
+        effects.StartTimer(RedundancyTimer.Handover, Math.Min(2 * p.Shorten(p.Interval), MaxHandoverTime));
         return MasterState.Advertise(p, s with { Priority = LeavingPriority, Leaving = true }, ref effects);
     }
 

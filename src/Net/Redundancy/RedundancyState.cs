@@ -17,24 +17,17 @@ public readonly record struct RedundancyParameters(
     long PreemptDelay,
     GarpTimes Garp)
 {
-    /// <summary>The advert interval while peers monitor the Master by heartbeats; 0 to always use <see cref="Interval"/>.</summary>
-    public long ThrottledInterval { get; init; }
+    /// <summary>A shorter interval for the adverts after a change, and for Skew_Time; 0 for none.</summary>
+    public long ElectionInterval { get; init; }
 
-    /// <summary>True if all nodes receive each other's heartbeats and no other router takes part.</summary>
-    public bool IsThrottled { get; init; }
+    /// <summary>True if a node that gets no reply to its probe or advert may conclude that the VIP has no owner.</summary>
+    public bool TrustsSilence { get; init; }
 
-    /// <summary>True if an ARP probe reaches the owner. With unicast peers the owner may be on another segment.</summary>
-    public bool CanProbeOwner { get; init; }
+    /// <summary>The election interval, if there is one and it is shorter than the given interval.</summary>
+    public long Shorten(long interval) => ElectionInterval > 0 ? Math.Min(ElectionInterval, interval) : interval;
 
-    /// <summary>The maximum time until the next advert, as carried in adverts. Backups base their timers on it.</summary>
-    public long AdvertisedInterval => IsThrottled ? ThrottledInterval : Interval;
-
-    /// <summary>
-    /// Returns the normal interval if the Master advertises the throttled one, and otherwise the advertised interval. The result is used to
-    /// time out a Master whose heartbeats are missing, and to order its successors.
-    /// </summary>
-    /// <param name="advertised">The interval in the Master's adverts.</param>
-    public long UnthrottledInterval(long advertised) => advertised == ThrottledInterval ? Interval : advertised;
+    /// <summary>How long a new Backup waits for the owner that it has just asked for a reply.</summary>
+    public long ReplyTimeout(byte priority, long interval) => MasterDownInterval(priority, TrustsSilence ? Shorten(interval) : interval);
 
     /// <summary>How long a Master with the given interval may be silent before a Backup with the given priority takes over.</summary>
     public long MasterDownInterval(byte priority, long masterInterval) => Election.MasterDownInterval(priority, Interval, masterInterval);

@@ -25,9 +25,6 @@ public sealed partial class ConnectionRelay(
     // An unchanged plan is applied again at this interval, because an interface may have been replaced.
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(5);
 
-    // Where a takeover resets connections, a silent owner gets about as much time as keepalived's default timers give it.
-    private static readonly TimeSpan PauseTolerance = TimeSpan.FromSeconds(2.5);
-
     private readonly Lock _gate = new();
     private readonly PeerDirectory _peers = new();
     private readonly VipDrains _drains = new(network, logger);
@@ -57,7 +54,7 @@ public sealed partial class ConnectionRelay(
     /// <summary>Raised when the rules no longer wait for a node. Handlers must not block.</summary>
     public event Action<DepartedNode>? NodeLeft;
 
-    /// <summary>Raised when <see cref="Endpoints"/> or <see cref="Draining"/> has changed. Handlers must not block.</summary>
+    /// <summary>Raised when one of the public properties has changed. Handlers must not block.</summary>
     public event Action? Changed;
 
     private enum Progress
@@ -78,6 +75,9 @@ public sealed partial class ConnectionRelay(
 
     /// <summary>The addresses of the VIPs in <see cref="Draining"/>.</summary>
     public ImmutableArray<IPAddress> DrainingAddresses { get; private set; } = [];
+
+    /// <summary>The results of the path tests, by VIP.</summary>
+    public IReadOnlyDictionary<string, RelayProof> Proofs { get; private set; } = ImmutableDictionary<string, RelayProof>.Empty;
 
     private TimeSpan Now => time.GetElapsedTime(0);
 
@@ -443,6 +443,7 @@ public sealed partial class ConnectionRelay(
             _progress = Progress.Outdated;
         AbandonLostPauses();
         ReportBlockedPaths();
+        PublishProofs();
         Publish();
         Array.ForEach(callbacks, callback => callback());
         ScheduleTimer();
@@ -473,13 +474,7 @@ public sealed partial class ConnectionRelay(
                        select (Link: link, Node: each.Name, each.IsTestable)).ToList();
         var interfaces = blocked.Select(each => each.Link.Vips[0].Interface).ToHashSet();
         foreach (var name in interfaces.Except(_blockedInterfaces))
-        {
             LogBlocked(logger, name);
-            engine.SetPauseTolerance(name, PauseTolerance);
-        }
-
-        foreach (var name in _blockedInterfaces.Except(interfaces))
-            engine.SetPauseTolerance(name, TimeSpan.Zero);
         _blockedInterfaces = interfaces;
 
         var texts = blocked.Where(each => each.IsTestable).GroupBy(each => each.Link.Interface, each => each.Node).ToDictionary(
@@ -490,6 +485,20 @@ public sealed partial class ConnectionRelay(
         problems.Clear(BlockedProblem, subject => !texts.ContainsKey(subject));
         foreach (var (subject, text) in texts)
             problems.Raise(BlockedProblem, subject, text);
+    }
+
+    private void PublishProofs()
+    {
+        var proofs = (from link in _links
+                      let proof = _result.Error is null ? _paths.Summarize(link.Interface, Observe(link)) : RelayProof.None
+                      from vip in link.Vips
+                      select KeyValuePair.Create(vip.Name, proof)).ToDictionary();
+        if (proofs.Count == Proofs.Count && proofs.All(each => each.Value == Proofs.GetValueOrDefault(each.Key)))
+            return;
+
+        Proofs = proofs;
+        engine.SetRelayProofs(proofs);
+        Changed?.Invoke();
     }
 
     private void Publish()

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Redundancy;
 using HaActors.Net.Steering;
 
 namespace HaActors.Net.Relay;
@@ -17,11 +18,27 @@ internal sealed class ReturnPaths
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(4);
 
     private readonly Dictionary<RelayPath, PathState> _paths = [];
+    private readonly HashSet<RelayPath> _proven = [];       // a proof outlasts the silence of its peer
 
     /// <summary>True while a path is neither proven nor blocked.</summary>
     public bool IsTesting => _paths.Values.Any(state => state is { Failures: > 0, IsBlocked: false });
 
     public bool IsBlocked(RelayPath path) => _paths.GetValueOrDefault(path).IsBlocked;
+
+    public RelayProof Summarize(string interfaceName, List<ObservedPeer> peers)
+    {
+        var proven = peers.FindAll(each => _proven.Contains(PathTo(each)));
+
+        // The first round has no earlier probe to evaluate.
+        var failing = peers.Except(proven).Where(each => each.Report is not null && _paths.GetValueOrDefault(PathTo(each)).Failures > 1)
+            .ToList();
+        return new RelayProof(
+            [.. proven.Select(each => each.Heard).OfType<NodeLiveness>().Select(heard => heard.Mac)],
+            [.. failing.Select(each => each.Name)],
+            failing.Exists(each => IsBlocked(PathTo(each))));
+
+        RelayPath PathTo(ObservedPeer peer) => new(interfaceName, peer.Peer.Mac);
+    }
 
     public void Forget(RelayPath path) => _paths.Remove(path);
 
@@ -56,6 +73,10 @@ internal sealed class ReturnPaths
 
             var state = before with { Failures = hasReturned ? 0 : Math.Min(before.Failures + 1, before.Limit) };
             _paths[path] = hasReturned || state.IsBlocked ? state with { NextProbe = now + Interval } : state;
+            if (hasReturned)
+                _proven.Add(path);
+            else if (state.IsBlocked)
+                _proven.Remove(path);
             hasChanged |= state.IsBlocked != before.IsBlocked;
         }
 

@@ -13,7 +13,7 @@ public static class GatewayProblems
         {
             var text = $"the gateway does not send {vip} to this node, despite announcements. Check its ARP or neighbour entry, "
                 + "and that it passes UDP port 3785 (gateway-probe).";
-            problems.Raise(Kind, vip, text, ProblemSeverity.Bad);
+            problems.Raise(Kind, vip, text);
         }
     }
 }

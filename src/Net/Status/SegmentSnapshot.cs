@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Model.Vips;
 
 namespace HaActors.Net.Status;
 
@@ -23,6 +24,9 @@ public sealed record SegmentSnapshot(
 
     /// <summary>For each VIP, a router outside the cluster that advertises other addresses with its id.</summary>
     public ImmutableDictionary<string, string> IdClashes { get; init; } = [];
+
+    /// <summary>For each VIP in <see cref="Owners"/>, how this node would react if the owner's host fell silent.</summary>
+    public ImmutableDictionary<string, TakeoverReason> Takeovers { get; init; } = [];
 
     /// <summary>The owned VIPs that the gateway sends to no owner, despite announcements.</summary>
     public ImmutableArray<string> Misdirected { get; init; } = [];

@@ -11,7 +11,7 @@ public enum GatewayProbeKind : byte
     /// <summary>Addressed to the sender of a request, by another node that owns the VIP too.</summary>
     Reply = 2,
 
-    /// <summary>Addressed to the sender itself. It shows that the gateway routes packets back to their network.</summary>
+    /// <summary>Sent from the VIP to the sender itself. It shows that the gateway routes packets back to their network.</summary>
     Echo = 3,
 }
 
@@ -30,7 +30,11 @@ public readonly record struct GatewayProbe(GatewayProbeKind Kind, WireAddress Vi
     private const int UdpHeaderSize = 8;
     private const int KindOffset = UdpHeaderSize + sizeof(uint);
     private const int VipOffset = KindOffset + 4;
-    private const int DatagramSize = VipOffset + WireAddress.V6Size;
+    private const int OriginOffset = VipOffset + WireAddress.V6Size;
+    private const int DatagramSize = OriginOffset + WireAddress.V6Size;
+
+    /// <summary>The sender's own address, which a gateway's NAT leaves unchanged. Release 0.4 sends only the source.</summary>
+    public WireAddress Origin { get; init; } = Source;
 
     /// <summary>Reads a frame; false if it is not a probe, or is a copy that a node has relayed.</summary>
     public static bool TryRead(ReadOnlySpan<byte> frame, out GatewayProbe probe)
@@ -65,6 +69,7 @@ public readonly record struct GatewayProbe(GatewayProbeKind Kind, WireAddress Vi
         BinaryPrimitives.WriteUInt32BigEndian(datagram[UdpHeaderSize..], Magic);
         datagram[KindOffset] = (byte)Kind;
         Vip.Write(datagram[VipOffset..]);
+        Origin.Write(datagram[OriginOffset..]);
         var sum = InternetChecksum.Finish(
             InternetChecksum.Add(datagram, InternetChecksum.AddPseudoHeader(Source, Destination, Udp, DatagramSize)));
         BinaryPrimitives.WriteUInt16BigEndian(datagram[6..], sum == 0 ? ushort.MaxValue : sum);
@@ -74,7 +79,7 @@ public readonly record struct GatewayProbe(GatewayProbeKind Kind, WireAddress Vi
     private static bool TryRead(ReadOnlySpan<byte> datagram, WireAddress source, WireAddress destination, out GatewayProbe probe)
     {
         probe = default;
-        if (datagram.Length < DatagramSize || BinaryPrimitives.ReadUInt16BigEndian(datagram[2..]) != Port
+        if (datagram.Length < OriginOffset || BinaryPrimitives.ReadUInt16BigEndian(datagram[2..]) != Port
             || BinaryPrimitives.ReadUInt32BigEndian(datagram[UdpHeaderSize..]) != Magic)
         {
             return false;
@@ -82,6 +87,8 @@ public readonly record struct GatewayProbe(GatewayProbeKind Kind, WireAddress Vi
 
         var vip = WireAddress.Read(datagram.Slice(VipOffset, destination.Size));
         probe = new GatewayProbe((GatewayProbeKind)datagram[KindOffset], vip, source, destination);
+        if (datagram.Length >= DatagramSize)
+            probe = probe with { Origin = WireAddress.Read(datagram.Slice(OriginOffset, destination.Size)) };
         return true;
     }
 }

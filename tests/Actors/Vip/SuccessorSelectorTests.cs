@@ -1,6 +1,6 @@
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Model;
-using HaActors.Actors.Vip;
+using HaActors.Actors.Vip.Network;
 
 namespace HaActors.Actors.Tests.Vip;
 

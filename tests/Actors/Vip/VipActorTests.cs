@@ -1,17 +1,16 @@
-using System.Net;
 using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Placement;
 using HaActors.Actors.Vip;
+using HaActors.Actors.Vip.Network;
 using HaActors.Actors.Vip.Ownership;
-using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Vip;
 
-/// <summary>The calls that a VIP actor makes to the engine and the handover actor, in order.</summary>
+/// <summary>The requests of a VIP actor to the network and handover actors, in order.</summary>
 public sealed class VipActorTests : VirtualTimeTest
 {
     private static readonly byte First = RankPriority.ForPlannedRank(0, 3);
@@ -24,7 +23,7 @@ public sealed class VipActorTests : VirtualTimeTest
     private readonly Queue<object> _calls = [];
 
     [Fact]
-    public void Redundancy_engine_is_notified_of_each_priority_change_and_of_the_vip_release()
+    public void Network_actor_is_notified_of_each_priority_change_and_of_the_vip_release()
     {
         var vip = StartVip();
 
@@ -35,7 +34,7 @@ public sealed class VipActorTests : VirtualTimeTest
         vip.Tell(new HandoverMessages.TakeoverPrepared("v1"));
         Assert.Equal(new Opened(First), Next());
         vip.Tell(new VipMessages.ReleaseVips("shutdown"));
-        Assert.Equal(new Closed("shutdown"), Next());
+        Assert.Equal(new NetworkMessages.Withdraw("v1", "shutdown"), Next());
     }
 
     [Fact]
@@ -68,7 +67,7 @@ public sealed class VipActorTests : VirtualTimeTest
         vip.Tell(FirstOfThree with { IsForcedMove = isRelief });
         vip.Tell(new HandoverMessages.TakeoverPrepared("v1"));
 
-        Assert.Equal(new Opened(First, Preempts: isRelief), Calls().Last());
+        Assert.Equal(new Opened(First, IsForced: isRelief), Calls().Last());
     }
 
     [Fact]
@@ -116,7 +115,7 @@ public sealed class VipActorTests : VirtualTimeTest
     private IActorRef StartVip(TimeSpan preemptDelay = default, bool preempt = true)
     {
         var vip = Samples.Vip("v1") with { PreemptDelay = preemptDelay, Preempt = preempt };
-        return Start(VipActor.Props(vip, new Engine(TestActor), TestActor, Clock, Timings.HandoverTimeout));
+        return Start(VipActor.Props(vip, TestActor, TestActor, Clock, Timings.HandoverTimeout));
     }
 
     private VipMessages.VipTransitioned Stepped(VipState to, bool isReturn = false, TimeSpan ago = default) =>
@@ -125,47 +124,11 @@ public sealed class VipActorTests : VirtualTimeTest
     private Queue<object> Calls()
     {
         foreach (var call in Received<object>().Where(message => message is not VipMessages.VipActorStarted))
-            _calls.Enqueue(call);
+            _calls.Enqueue(call is NetworkMessages.Advertise request ? new Opened(request.Priority, request.ForcesPreemption) : call);
         return _calls;
     }
 
     private object Next() => Calls().Dequeue();
 
-    private sealed record Opened(byte Priority, bool Preempts = true) : INodeMessage;
-
-    private sealed record Closed(string Cause) : INodeMessage;
-
-    // Uses the same mailbox as the handover requests, to preserve their order.
-    private sealed class Engine(IActorRef collector) : IRedundancyEngine
-    {
-        public RedundancyCounters Counters => throw new NotSupportedException();
-
-        public void Open(VipSettings vip, byte priority) => collector.Tell(new Opened(priority, vip.Preempt));
-
-        public void SetPriority(string vip, byte priority, string cause)
-        {
-        }
-
-        public void Close(string vip, string cause) => collector.Tell(new Closed(cause));
-
-        public void SuspectNode(IPAddress address) => throw new NotSupportedException();
-
-        public void ExpectNodes(int others) => throw new NotSupportedException();
-
-        public void SuspectOwner(string vip) => throw new NotSupportedException();
-
-        public void SetPauseTolerance(string interfaceName, TimeSpan tolerance)
-        {
-        }
-
-        public void SetTrack(string track, TrackEffect effect, string detail) => throw new NotSupportedException();
-
-        public IDisposable WatchNodes(Action<NodeLiveness> observer) => throw new NotSupportedException();
-
-        public IDisposable Subscribe(Action<VipTransition> observer, Action? present = null) => throw new NotSupportedException();
-
-        public void Dispose()
-        {
-        }
-    }
+    private sealed record Opened(byte Priority, bool IsForced = false) : INodeMessage;
 }

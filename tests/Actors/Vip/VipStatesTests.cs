@@ -30,7 +30,6 @@ public sealed class VipStatesTests
         _states.Update(Stepped(VipState.Backup, 100));
         var again = Stepped(VipState.Backup, 100);
         Assert.Null(_states.Update(again));
-        Assert.Same(again, _states.LastTransitionOf("v1"));
     }
 
     private static VipMessages.VipTransitioned Stepped(VipState to, byte priority) =>

@@ -5,6 +5,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Placement;
 using HaActors.Actors.Vip;
+using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
 using HaActors.Tests.Fakes;
 
@@ -49,7 +50,6 @@ public sealed class VipSupervisorTests : VirtualTimeTest
         Expect<VipMessages.VipStateChanged>(state => state.Priority == priority);
     }
 
-    /// <summary>If a node's heartbeats are missing, adverts are sent as often as in earlier versions.</summary>
     [Theory]
     [InlineData(false, 2)]
     [InlineData(true, int.MaxValue)]
@@ -291,7 +291,7 @@ public sealed class VipSupervisorTests : VirtualTimeTest
     }
 
     [Fact]
-    public void Failed_vip_actor_resumes_from_its_previous_state()
+    public void Failed_network_actor_resumes_from_its_previous_state()
     {
         Engine.Failures = 2;
         Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
@@ -323,6 +323,61 @@ public sealed class VipSupervisorTests : VirtualTimeTest
         await Sys.Terminate();
 
         Assert.Equal(2, Engine.Priorities.Count);
+    }
+
+    [Fact]
+    public void Reload_opens_added_vips_closes_removed_ones_and_leaves_the_others_alone()
+    {
+        var before = Samples.Settings("h1", Samples.Vips(2));
+        var supervisor = Start(VipSupervisor.Props(before, Services.Vips, Timings));
+        ExpectOwnerOf(2);
+
+        supervisor.Tell(new SettingsChanged(before, Samples.Settings("h1", Samples.Vips(3).RemoveAt(0))));
+
+        Until(() => Engine.Priorities.Keys.Order().SequenceEqual(["v2", "v3"]));
+        Assert.Equal(["v3"], Received<VipMessages.VipStateChanged>().Select(changed => changed.Vip).Distinct());
+    }
+
+    [Fact]
+    public void Vip_that_was_removed_while_the_actors_restarted_is_closed()
+    {
+        Engine.Open(Samples.Vip("old"), 254);
+
+        Start(VipSupervisor.Props(Samples.Settings("h1", []), Services.Vips, Timings));
+
+        Until(() => Engine.Priorities.Count == 0);
+    }
+
+    [Fact]
+    public void Vip_is_announced_when_a_second_owner_reports_that_it_has_given_up()
+    {
+        var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Vips, Timings));
+        var snapshot = Snapshots.Of(2, PlanFor("v1", "h1", "h2")).Owning("h1", "v1");
+        ExpectOwnerOf(1);
+
+        supervisor.Tell(snapshot.Owning("h2", "v1"));
+        Advance(Tick);
+        Assert.Empty(Engine.Announced);
+        supervisor.Tell(snapshot.Owning("h2"));
+
+        Until(() => Engine.Announced.Contains("v1"));
+    }
+
+    [Theory]
+    [InlineData(FastTakeover.On, false)]
+    [InlineData(FastTakeover.Off, true)]
+    public void Isolated_owner_outranks_the_backups_for_three_intervals_where_a_move_does_harm(FastTakeover mode, bool waits)
+    {
+        var vip = Samples.Vip("v1") with { FastTakeover = mode, AdvertInterval = TimeSpan.FromSeconds(1) };
+        Start(VipSupervisor.Props(Samples.Settings("h1", [vip]), Services.Vips, Timings)).Tell(Snapshots.Of(2, PlanFor("v1", "h1", "h2")));
+        Expect<VipMessages.VipStateChanged>(state => state is { State: VipState.Master, Priority: > OwnerPriority.Claiming });
+
+        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("127.77.0.12")], PeerPhase.Dead) { IsLinkIsolated = true });
+
+        Advance(TimeSpan.FromSeconds(2.9));
+        Assert.Equal(waits, Engine.Priorities["v1"] > OwnerPriority.Claiming);
+        Advance(TimeSpan.FromSeconds(0.2));
+        Assert.Equal(RankPriority.DeafOwner, Engine.Priorities["v1"]);
     }
 
     /// <summary>Each VIP reports this priority once, as the last step of a takeover without a cluster.</summary>

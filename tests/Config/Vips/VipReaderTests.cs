@@ -126,7 +126,7 @@ public sealed class VipReaderTests
             }
             """).Services.Vips;
         Assert.Equal([RedundancyProtocol.Carp, RedundancyProtocol.Carp, RedundancyProtocol.Vrrp3], vips.Select(v => v.Protocol));
-        Assert.Equal([1000, 254_000, 50], vips.Select(v => v.AdvertInterval.TotalMilliseconds));
+        Assert.Equal([1000, 254_000, 1000], vips.Select(v => v.AdvertInterval.TotalMilliseconds));
         Assert.Equal(["love", "love", null], vips.Select(v => v.Password?.Text));
         Assert.DoesNotContain("love", vips[0].ToString());
     }
@@ -140,27 +140,27 @@ public sealed class VipReaderTests
     }
 
     [Theory]
-    [InlineData("vrrp3", "auto", 1000)]
+    [InlineData("vrrp3", "auto", 50)]
     [InlineData("vrrp3", "50ms", 0)]
     [InlineData("vrrp2", "auto", 0)]
-    public void Advert_throttling_is_enabled_only_for_vrrp3_with_advert_interval_auto(string protocol, string interval, int throttledMs) =>
-        Assert.Equal(throttledMs, TestConfig.ReadValid(
+    public void Election_interval_is_set_only_for_vrrp3_with_advert_interval_auto(string protocol, string interval, int milliseconds) =>
+        Assert.Equal(milliseconds, TestConfig.ReadValid(
             $"{TestConfig.Node}ha.vips.a {{ id = 1, addresses = [\"10.77.0.101/24\"], protocol = {protocol}, "
             + $"advert-interval = {interval} }}")
-            .Services.Vips.Single().ThrottledInterval.TotalMilliseconds);
+            .Services.Vips.Single().ElectionInterval.TotalMilliseconds);
 
     [Theory]
     [InlineData(32, 50)]
     [InlineData(33, 100)]
     [InlineData(250, 400)]
-    public void Auto_advert_interval_grows_with_the_number_of_vips(int count, int milliseconds)
+    public void Election_interval_grows_with_the_number_of_vips(int count, int milliseconds)
     {
         var vips = TestConfig.ReadValid(
             TestConfig.Node + """ha.vips.chosen { id = 255, addresses = ["10.77.0.254/24"], advert-interval = 20ms }""" + "\n"
                 + string.Concat(
                     Enumerable.Range(1, count)
                         .Select(i => $"ha.vips.v{i} {{ id = {i}, addresses = [\"192.0.2.{i}/32\"] }}\n"))).Services.Vips;
-        Assert.Equal([20, milliseconds], vips.Select(vip => (int)vip.AdvertInterval.TotalMilliseconds).Distinct());
+        Assert.Equal([0, milliseconds], vips.Select(vip => (int)vip.ElectionInterval.TotalMilliseconds).Distinct());
     }
 
     [Theory]

@@ -54,7 +54,11 @@ internal sealed class EngineUnderTest : IDisposable
         [],
         1,
         [],
-        new GarpSettings(garpRepeat, TimeSpan.Zero, TimeSpan.Zero));
+        new GarpSettings(garpRepeat, TimeSpan.Zero, TimeSpan.Zero))
+    {
+        // A bare engine has no relay that could prove a takeover harmless.
+        FastTakeover = FastTakeover.On,
+    };
 
     /// <summary>Returns VIP settings with an additional IPv6 address.</summary>
     public static VipSettings DualStackSettings() => Settings() with

@@ -40,7 +40,7 @@ public sealed class OnTheWireTests
                 + @"10\.77\.0\.101") > 10, text);
         Assert.Equal(Regex.Count(text, "VRRPv3"), Regex.Count(text, @"tos 0xc0, ttl 255, .*proto VRRP \(112\)"));
         Assert.Equal(3, Regex.Count(text, @"Request who-has 10\.77\.0\.101 .*tell 10\.77\.0\.101"));
-        Assert.Equal(3, Regex.Count(text, @"Reply 10\.77\.0\.101 is-at"));
+        Assert.Equal(1, Regex.Count(text, @"Reply 10\.77\.0\.101 is-at"));
     }
 
     [SkippableFact]

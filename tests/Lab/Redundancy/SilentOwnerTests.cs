@@ -6,7 +6,7 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
-/// <summary>Another machine holds the address without advertising it, like an owner whose adverts are throttled.</summary>
+/// <summary>Another machine holds the address without advertising it, like an owner with a long advert interval.</summary>
 public sealed class SilentOwnerTests
 {
     [SkippableTheory]

@@ -73,6 +73,7 @@ public sealed class PlannedMoveTests
     public void Connections_survive_a_stall_of_the_new_owner_after_a_vip_move()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);
+        site.Lab.Configure("ha.vip-defaults.advert-interval = 100ms");
         var (from, to) = site.StartAndPickPair();
         var crowd = LabSite.StartLoad([site.Lab.Addresses[0]], 12, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 12);

@@ -60,7 +60,7 @@ public sealed class UpgradeTests
         Assert.Equal(notes, File.ReadAllLines(PathOf("notes")));
         Assert.Contains("192.0.2.7", site.Node.Pbm("ban", "show").Output);
         Assert.Contains("192.0.2.7", Programs.RunIn("a", "nft", "list", "table", "inet", "haactors_bans").Output);
-        Assert.Matches("valid_lft [01]sec", Programs.RunIn("a", "ip", "address", "show", "to", Vip).Output);
+        Assert.Matches(@"valid_lft ([0-4]|86\d{3})sec", Programs.RunIn("a", "ip", "address", "show", "to", Vip).Output);
 
         var stopped = Task.Run(site.Node.Stop);
         Until(() => File.ReadAllText(site.Node.Log).Contains("Frontend streams stopped accepting"), "the node drains");

@@ -56,7 +56,7 @@ public sealed class ArpSettingsTests
     public Task Vip_follows_the_own_address_and_is_told_from_one_of_dhcp() => Run(() =>
     {
         TestNetworkNamespace.Ip("addr add 10.77.0.11/32 dev eth0 valid_lft 600 preferred_lft 600");
-        using var table = new NetlinkAddressTable { Lifetime = 600 };
+        using var table = new NetlinkAddressTable { FixedLifetime = 600 };
         var vip = WireAddress.From(IPAddress.Parse("10.77.0.101"));
 
         Assert.Equal(0, table.Add([new InterfaceAddress(InterfaceInfo.Find("eth0")!.Index, vip, 24) { Label = "eth0:0123456789" }]));

@@ -2,13 +2,13 @@ using HaActors.Net.Redundancy;
 
 namespace HaActors.Net.Tests.Redundancy;
 
-/// <summary>Tests the initial listening period at a site with so many VIPs that their adverts are sent every 400 ms.</summary>
+/// <summary>Tests the initial listening period at a site with so many VIPs that the election interval is 400 ms.</summary>
 public sealed class ListeningTests
 {
     private const long Interval = 400_000;
 
     private static readonly RedundancyParameters Many =
-        MachineDriver.Default with { Interval = Interval, ThrottledInterval = 1_000_000, CanProbeOwner = true };
+        MachineDriver.Default with { Interval = 1_000_000, ElectionInterval = Interval, TrustsSilence = true };
 
     private readonly MachineDriver _machine = new(Many, 100);
 
@@ -41,13 +41,13 @@ public sealed class ListeningTests
     /// </summary>
     [Theory]
     [InlineData(Interval, 0, true)]
-    [InlineData(MachineDriver.Interval, 1_000_000, true)]
-    [InlineData(Interval, 1_000_000, false)]
-    public void Startup_wait_for_a_master_is_not_shortened_if_adverts_are_fast_or_unthrottled_or_the_vip_cannot_be_probed(
-        long interval, long throttledInterval, bool hasSegment)
+    [InlineData(1_000_000, MachineDriver.Interval, true)]
+    [InlineData(1_000_000, Interval, false)]
+    public void Startup_wait_for_a_master_is_not_shortened_if_adverts_are_fast_or_configured_or_the_vip_cannot_be_probed(
+        long interval, long electionInterval, bool hasSegment)
     {
         var machine =
-            new MachineDriver(Many with { Interval = interval, ThrottledInterval = throttledInterval, CanProbeOwner = hasSegment }, 100);
+            new MachineDriver(Many with { Interval = interval, ElectionInterval = electionInterval, TrustsSilence = hasSegment }, 100);
         machine.Apply(RedundancyEventKind.Startup);
         Assert.Equal("", machine.Apply(RedundancyEvent.PriorityChanged(254, isPlanned: true)));
     }

@@ -110,33 +110,17 @@ public sealed class PeerFailureDetectorTests
     }
 
     [Fact]
-    public void Peer_stall_raises_the_heartbeat_timeout_to_150_percent_of_the_stall_duration_for_one_day()
-    {
-        var state = AfterSilence(In(Alive), 200_000, sequence: 2);
-        Assert.Equal(300_000, PeerFailureDetector.SuspectTimeout(state));
-        state = AfterHeartbeats(state, Now + 25 * 3600 * Second, 1);
-        Assert.Equal(36_000, PeerFailureDetector.SuspectTimeout(state));
-    }
-
-    [Fact]
     public void Link_outage_does_not_raise_the_timeout() =>
         Assert.Equal(36_000, PeerFailureDetector.SuspectTimeout(AfterSilence(In(Alive), 5 * Second, sequence: 501)));
 
     [Fact]
-    public void Late_probe_reply_from_a_host_declared_dead_raises_its_heartbeat_timeout()
-    {
-        var state = PeerFailureDetector.Step(In(Dead), new PeerEvent(ProbeReply, Now + 40_000), out _);
-        Assert.Equal(60_000 + 15_000, PeerFailureDetector.SuspectTimeout(state));
-    }
-
-    [Fact]
-    public void Dead_host_is_probed_twice_a_second_and_its_return_is_not_taken_for_a_pause()
+    public void Dead_host_is_probed_twice_a_second_until_it_returns()
     {
         var state = In(Alive);
         while (state.Phase != Dead)
             state = PeerFailureDetector.Step(state, new PeerEvent(Due, state.Due), out _);
         var firstProbeAt = state.Due;
-        Assert.InRange(firstProbeAt - state.LastHeartbeatAt, PeerFailureDetector.MaxPause, 2 * Second);
+        Assert.InRange(firstProbeAt - state.LastHeartbeatAt, Second, 2 * Second);
 
         state = PeerFailureDetector.Step(state, new PeerEvent(Due, firstProbeAt), out _);
         Assert.Equal(firstProbeAt + (Second / 2), state.Due);
@@ -178,8 +162,6 @@ public sealed class PeerFailureDetectorTests
         1,
         phase == Probing ? 1 : 0,
         phase is Stalled or Gone,
-        0,
-        0,
         0);
 
     private static PeerState AfterHeartbeats(PeerState state, long from, int count)

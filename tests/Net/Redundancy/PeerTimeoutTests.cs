@@ -40,7 +40,6 @@ public sealed class PeerTimeoutTests
     public void Stall_is_reported_once_and_ends_with_the_next_heartbeat()
     {
         var stalled = Step(Step(Alive, Due, 36_000), ProbeReply, 36_100);
-        Assert.Equal(0, stalled.Pause);
 
         stalled = PeerFailureDetector.Step(Step(stalled, Due, 56_100), new PeerEvent(ProbeReply, Start + 56_200), out var effect);
         Assert.Equal(PeerEffect.None, effect);
@@ -56,24 +55,6 @@ public sealed class PeerTimeoutTests
 
         Assert.Equal(probing.Due, Step(probing, Closed, 36_100).Due);
     }
-
-    [Theory]
-    [InlineData(2, 1, 144_000)]
-    [InlineData(2, 2, 0)]
-    [InlineData(1, 0, 0)]
-    public void Heartbeat_gap_counts_as_a_peer_stall_if_a_probe_timed_out_and_fewer_than_half_of_the_heartbeats_were_lost(
-        int probes, int lost, long pause)
-    {
-        var probing = Alive with { Phase = PeerPhase.Probing, ProbesSent = probes };
-
-        Assert.Equal(pause, Step(probing, Heartbeat, 96_000, 2 + lost).Pause);
-    }
-
-    [Theory]
-    [InlineData(Day, 200_000)]
-    [InlineData(Day + 1, 0)]
-    public void Duration_of_a_peer_stall_is_remembered_for_one_day(long age, long pause) =>
-        Assert.Equal(pause, Step(Alive with { Pause = 200_000, PausedAt = Start }, Heartbeat, age, 2).Pause);
 
     [Theory]
     [InlineData(20, true)]

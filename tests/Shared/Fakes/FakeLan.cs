@@ -147,9 +147,14 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
         return new Subscription(() => NodeChanged -= observer);
     }
 
-    public TimeSpan PauseTolerance { get; private set; }
+    public IReadOnlyDictionary<string, RelayProof> RelayProofs { get; private set; } = new Dictionary<string, RelayProof>();
 
-    public void SetPauseTolerance(string interfaceName, TimeSpan tolerance) => PauseTolerance = tolerance;
+    /// <summary>The VIPs for which an announcement was ordered.</summary>
+    public System.Collections.Concurrent.ConcurrentQueue<string> Announced { get; } = new();
+
+    public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) => RelayProofs = proofs;
+
+    public void Announce(string vip) => Announced.Enqueue(vip);
 
     public void SetTrack(string track, TrackEffect effect, string detail)
     {

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
@@ -15,7 +16,6 @@ namespace HaActors.Actors.Vip.Handover;
 /// </summary>
 internal sealed class HandoverActor : ReceiveActor, IWithTimers
 {
-    private readonly ServiceSettings _settings;
     private readonly HandoverServices _services;
     private readonly ConnectionRelay _relay;
     private readonly Action _onRelayChanged;
@@ -23,17 +23,19 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     // The VIPs that this node should take but whose current owner it does not know yet.
     private readonly SortedSet<string> _awaitingOwner = new(StringComparer.Ordinal);
 
+    private ServiceSettings _settings;
     private ClusterSnapshot? _snapshot;
     private IActorRef? _drainRequester;
 
-    public HandoverActor(ServiceSettings settings, HandoverServices services)
+    public HandoverActor(StrongBox<ServiceSettings> latest, HandoverServices services)
     {
-        _settings = settings;
+        _settings = latest.Value!;
         _services = services;
         _relay = services.Moves.Relay;
         var self = Self;
         _onRelayChanged = () => self.Tell(new RelayChanged());
 
+        Receive<SettingsChanged>(changed => Configure(changed.Next));
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
         Receive<VipMessages.NodeDisconnected>(OnDisconnected);
@@ -50,24 +52,30 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
 
     private string NodeName => _settings.Node.Name;
 
-    public static Props Props(ServiceSettings settings, HandoverServices services) =>
-        Akka.Actor.Props.Create(() => new HandoverActor(settings, services));
+    public static Props Props(StrongBox<ServiceSettings> latest, HandoverServices services) =>
+        Akka.Actor.Props.Create(() => new HandoverActor(latest, services));
 
     protected override void PreStart()
     {
         _relay.Changed += _onRelayChanged;
-        _relay.Configure(_settings.Vips, _settings.Node.SilenceGrace, expectedPeers: _settings.Seeds.Length - 1, QuicRouting.Of(_settings));
-        _services.DataPlane.SetDrainingAddresses(_relay.DrainingAddresses);
+        Configure(_settings);
     }
 
     protected override void PostStop() => _relay.Changed -= _onRelayChanged;
+
+    private void Configure(ServiceSettings settings)
+    {
+        _settings = settings;
+        _relay.Configure(_settings.Vips, _settings.Node.SilenceGrace, expectedPeers: _settings.Seeds.Length - 1, QuicRouting.Of(_settings));
+        _services.DataPlane.SetDrainingAddresses(_relay.DrainingAddresses);
+    }
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
         if (snapshot.Reports.GetValueOrDefault(NodeName)?.Load?.BytesIn > 0)
             _relay.OnClientsSeen();
 
-        // The first snapshots after a reload are empty, which does not mean that nodes were lost.
+        // A node that has not joined knows no members, which does not mean that nodes were lost.
         if (!snapshot.View.Nodes.ContainsKey(NodeName))
             return;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Event;
 using HaActors.Actors.Cluster;
@@ -7,6 +8,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Placement;
+using HaActors.Actors.Vip.Network;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Peers;
@@ -40,11 +42,50 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
     private readonly HashSet<string> _ready = [];       // VIPs whose rules are installed, or cannot be
     private readonly HashSet<string> _awaited = [];     // VIPs that this node will own once they are ready
     private readonly Dictionary<string, TimeSpan> _closedAt = [];       // when the cluster connection to a node last closed
-    private IDisposable? _watch;
+    private NetworkView _network = NetworkView.Empty;
 
-    public SpreadActor(ServiceSettings settings, SpreadServices services, NodeTimings timings)
+    public SpreadActor(StrongBox<ServiceSettings> latest, SpreadServices services, NodeTimings timings)
     {
-        (_self, _services, _timings, _state) = (settings.Node.Name, services, timings, services.Book);
+        (_self, _services, _timings, _state) = (latest.Value!.Node.Name, services, timings, services.Book);
+        Configure(latest.Value);
+
+        Receive<SettingsChanged>(OnSettingsChanged);
+        Receive<ClusterSnapshot>(OnSnapshot);
+        Receive<VipMessages.NodeDisconnected>(OnDisconnected);
+        Receive<NetworkView>(OnNetworkChanged);
+        Receive<HandoverMessages.PrepareTakeover>(prepare => PrepareTakeover(prepare.Vip));
+        Receive<SpreadMessages.ElectionsJoined>(_ => StartReceiving());
+        Receive<EnableReceive>(_ => EnableReceiveForAllVips());
+        Receive<ReceiveEnabled>(OnReceiveEnabled);
+        Receive<RulesInstalled>(OnRulesInstalled);
+        Receive<PeerWaitEnded>(_ => AssignAllSlots());
+        Receive<Count>(_ => CountConnections());
+        Receive<ConnectionsCounted>(OnCounted);
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private TimeSpan Now => _services.Time.GetElapsedTime(0);
+
+    public static Props Props(StrongBox<ServiceSettings> latest, SpreadServices services, NodeTimings timings) =>
+        Akka.Actor.Props.Create(() => new SpreadActor(latest, services, timings));
+
+    protected override void PreStart()
+    {
+        Context.Parent.Tell(new Started());
+        if (_state.IsReceiving)
+            StartReceiving();
+        Timers.StartPeriodicTimer(nameof(Count), Count.Instance, _timings.SpreadCountInterval);
+    }
+
+    /// <summary>
+    /// Whether the kernel state that was set up for one version of a VIP's settings is still valid for the other version.
+    /// </summary>
+    private static bool HasSameKernelState(VipSettings a, VipSettings b) =>
+        (a.Id, a.Interface, a.Spread, a.IsV6) == (b.Id, b.Interface, b.Spread, b.IsV6) && a.Addresses.SequenceEqual(b.Addresses);
+
+    private void Configure(ServiceSettings settings)
+    {
         var vips = settings.Vips.Where(vip => vip.Spread != VipSpread.None).ToDictionary(vip => vip.Name);
         foreach (var gone in _state.Vips.Values.Where(known =>
             !vips.TryGetValue(known.Vip.Name, out var vip) || !HasSameKernelState(vip, known.Vip))
@@ -61,46 +102,24 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
             _state.Vips[vip.Name].Vip = vip;
             _state.Vips[vip.Name].Assigned = [];
         }
-
-        Receive<ClusterSnapshot>(OnSnapshot);
-        Receive<VipMessages.NodeDisconnected>(OnDisconnected);
-        Receive<LivenessChanged>(heard => OnLivenessChanged(heard.Life));
-        Receive<HandoverMessages.PrepareTakeover>(prepare => PrepareTakeover(prepare.Vip));
-        Receive<SpreadMessages.ElectionsJoined>(_ => StartReceiving());
-        Receive<EnableReceive>(_ => EnableReceiveForAllVips());
-        Receive<ReceiveEnabled>(OnReceiveEnabled);
-        Receive<RulesInstalled>(OnRulesInstalled);
-        Receive<PeerWaitEnded>(_ => AssignAllSlots());
-        Receive<Count>(_ => CountConnections());
-        Receive<ConnectionsCounted>(OnCounted);
     }
 
-    public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => _services.Time.GetElapsedTime(0);
-
-    public static Props Props(ServiceSettings settings, SpreadServices services, NodeTimings timings) =>
-        Akka.Actor.Props.Create(() => new SpreadActor(settings, services, timings));
-
-    protected override void PreStart()
+    private void OnSettingsChanged(SettingsChanged changed)
     {
-        var self = Self;
-        _watch = _services.Redundancy.WatchNodes(life => self.Tell(new LivenessChanged(life)));
+        if (changed.Vips.Names.IsEmpty)
+            return;
+
+        Configure(changed.Next);
         if (_state.IsReceiving)
-            StartReceiving();
-        Timers.StartPeriodicTimer(nameof(Count), Count.Instance, _timings.SpreadCountInterval);
+            EnableReceiveForAllVips();
+        Context.Parent.Tell(SpreadMessages.SpreadMembersChanged.Instance);
     }
-
-    protected override void PostStop() => _watch?.Dispose();
-
-    /// <summary>
-    /// Whether the kernel state that was set up for one version of a VIP's settings is still valid for the other version.
-    /// </summary>
-    private static bool HasSameKernelState(VipSettings a, VipSettings b) =>
-        (a.Id, a.Interface, a.Spread, a.IsV6) == (b.Id, b.Interface, b.Spread, b.IsV6) && a.Addresses.SequenceEqual(b.Addresses);
 
     private void StopSpreading(VipSettings vip)
     {
+        _ready.Remove(vip.Name);
+        _awaited.Remove(vip.Name);
+        _lastReported.Remove(vip.Name);
         _state.Vips.Remove(vip.Name);
         _state.Members = [.. _state.Members.Where(member => member.Vip != vip.Name)];
         _services.Handover.StopSpreadAsync(vip);
@@ -177,8 +196,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // The first snapshots after a reload are empty, as are those after a partition has shut down this node's side. Neither means that
-        // nodes were lost.
+        // The snapshots are empty after a partition has shut down this node's side, which does not mean that nodes were lost.
         if (!snapshot.View.SelfIsUp || !snapshot.IsSettled())
             return;
         _state.Snapshot = snapshot;
@@ -192,13 +210,20 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
             .Select(at => at?.Address ?? at?.LinkLocal)
             .OfType<IPAddress>();
         foreach (var address in gone.IsSudden ? addresses.Distinct() : [])
-            _services.Redundancy.SuspectNode(address);
+            Context.Parent.Tell(new NetworkMessages.SuspectNode(address));
+        AssignAllSlots();
+    }
+
+    private void OnNetworkChanged(NetworkView network)
+    {
+        foreach (var peer in network.Peers.All.Except(_network.Peers.All))
+            OnLivenessChanged(peer.Node);
+        _network = network;
         AssignAllSlots();
     }
 
     private void OnLivenessChanged(NodeLiveness life)
     {
-        _state.Peers = _state.Peers.With(life, Now);
         var wait = life.Phase == PeerPhase.Stalled ? _timings.StallTimeout : ReturnTime;
         Timers.StartSingleTimer(life.Addresses[0], new PeerWaitEnded(), wait * 1.1);
         if (life.HasEnded)
@@ -207,8 +232,6 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
             foreach (var entry in _state.Vips.Values)
                 entry.Assigned = [];
         }
-
-        AssignAllSlots();
     }
 
     private void AssignAllSlots()
@@ -255,6 +278,8 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
         // A node without rules may not know all its peers yet, and would reset their connections.
         if (!entry.Nodes.TryGetValue(node, out var at) || SpreadMembers.ReportedMemberOf(entry.Vip.Name, snapshot, node) is { Table: 0 })
             return "is starting";
+        if (_network.RelayOf(entry.Vip.Name).Unreached.Contains(node))
+            return "does not receive forwarded packets";
 
         // Until its host replies to a probe, only a newer report shows that packets reach the peer.
         var heard = FindHeard(at);
@@ -270,20 +295,20 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
     }
 
     // A stalled peer has not added such a node to its relay, and would reset that node's connections.
-    private bool IsNodeReturning(SpreadState.Entry entry) => _state.Peers.All.Except(entry.Nodes.Values.Select(FindHeard))
+    private bool IsNodeReturning(SpreadState.Entry entry) => _network.Peers.All.Except(entry.Nodes.Values.Select(FindHeard))
         .Any(peer => peer is { Heartbeats: HeartbeatEvidence.Arriving } && peer.Node.Interface == entry.Vip.Interface);
 
     private PeerVerdict Judge(string node, Neighbour at, ClusterSnapshot snapshot)
     {
         var reportedAt = ReportedAt(node, snapshot);
         var isReachable = snapshot.HasCurrentReport(node) && reportedAt > _closedAt.GetValueOrDefault(node, TimeSpan.MinValue);
-        return _state.Peers.Judge(FindHeard(at), isReachable ? ClusterEvidence.Reachable : ClusterEvidence.Unreachable, reportedAt);
+        return _network.Peers.Judge(FindHeard(at), isReachable ? ClusterEvidence.Reachable : ClusterEvidence.Unreachable, reportedAt);
     }
 
     private TimeSpan ReportedAt(string node, ClusterSnapshot snapshot) =>
         _services.Time.GetElapsedTime(0, snapshot.ReceivedAt.GetValueOrDefault(node));
 
-    private HeardPeer? FindHeard(Neighbour at) => _state.Peers.Find(at.Address) ?? _state.Peers.Find(at.LinkLocal);
+    private HeardPeer? FindHeard(Neighbour at) => _network.Peers.Find(at.Address) ?? _network.Peers.Find(at.LinkLocal);
 
     private void ReportShares(string vip, ImmutableArray<SpreadMessages.SlotShare> shares)
     {
@@ -333,7 +358,8 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
             Context.Parent.Tell(new HandoverMessages.TakeoverPrepared(vip));
     }
 
-    private sealed record LivenessChanged(NodeLiveness Life) : INodeMessage;
+    /// <summary>Requests the current <see cref="NetworkView"/> from the parent.</summary>
+    public sealed record Started : INodeMessage;
 
     private sealed record ReceiveEnabled(string Vip, Neighbour? At) : INodeMessage;
 

@@ -1,7 +1,6 @@
-using HaActors.Net.Redundancy;
 using HaActors.Net.Steering;
 
 namespace HaActors.Actors.Vip.Spread;
 
 /// <summary>The dependencies of the spread actor.</summary>
-public sealed record SpreadServices(SpreadState Book, IRedundancyEngine Redundancy, IHandoverNetwork Handover, TimeProvider Time);
+public sealed record SpreadServices(SpreadState Book, IHandoverNetwork Handover, TimeProvider Time);

@@ -3,7 +3,6 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Placement;
 using HaActors.Net.Model.Vips;
-using HaActors.Net.Peers;
 using HaActors.Net.Steering;
 
 namespace HaActors.Actors.Vip.Spread;
@@ -25,10 +24,8 @@ public sealed class SpreadState
 
     internal Dictionary<string, Entry> Vips { get; } = [];
 
-    /// <summary>The last complete snapshot. After a reload, a failed peer delays the next one by seconds.</summary>
+    /// <summary>The last complete snapshot. After a restart of the actors, a failed peer delays the next one by seconds.</summary>
     internal ClusterSnapshot? Snapshot { get; set; }
-
-    internal HeardPeers Peers { get; set; } = HeardPeers.None;
 
     /// <summary>False until this process has had its first <see cref="SpreadMessages.ElectionsJoined"/>.</summary>
     internal bool IsReceiving { get; set; }

@@ -7,7 +7,7 @@ namespace HaActors.Net.Link.Netlink;
 
 /// <summary>
 /// Implements <see cref="IAddressTable"/> with rtnetlink, one batch per write. Addresses have a lifetime, so the kernel removes them
-/// 1.0-1.25 s after the last renewal if the process stops for any reason (measured on Linux 6.18, HZ 250; a 2 s lifetime expired after
+/// if the process stops for any reason (measured on Linux 6.18, HZ 250: a lifetime of 1 s expired after 1.0-1.25 s, and one of 2 s after
 /// 2.0-2.5 s). IPv4 addresses are added as /32 after the node's own address, so source selection and REDIRECT prefer that one
 /// (inet_select_addr in net/ipv4/devinet.c). A narrower scope than global would put them first. IPv6 addresses are never preferred, and
 /// skip duplicate address detection, which would delay them by a second or more. They add no prefix route, because when that route expired,
@@ -37,8 +37,8 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
     private readonly byte[] _in = new byte[8192];
     private int _acknowledged;      // messages of the last batch that succeeded and were acknowledged
 
-    /// <summary>The lifetime that addresses get from now on, in seconds. It is longer only while an upgrade replaces the program.</summary>
-    public uint Lifetime { get; set; } = LifetimeSeconds;
+    /// <summary>Replaces the lifetime of all addresses while an upgrade replaces the program, in seconds.</summary>
+    public uint? FixedLifetime { get; set; }
 
     /// <summary>Whether an RTM_NEWADDR body is an IPv4 address that the node can send from. Release 0.3 gave VIPs host scope.</summary>
     public static bool IsOwnV4(ReadOnlySpan<byte> body)
@@ -142,7 +142,8 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
         {
             end = NetlinkMessage.Append(message, end, NetlinkMessage.IfaAddress, address.Address);
             // struct ifa_cacheinfo: preferred, valid, created, updated.
-            ReadOnlySpan<uint> lifetime = [v6 ? 0 : Lifetime, Lifetime, 0, 0];
+            var seconds = FixedLifetime ?? Math.Max(address.Lifetime, LifetimeSeconds);
+            ReadOnlySpan<uint> lifetime = [v6 ? 0 : seconds, seconds, 0, 0];
             end = NetlinkMessage.Append(message, end, NetlinkMessage.IfaCacheInfo, MemoryMarshal.AsBytes(lifetime));
             ReadOnlySpan<uint> flags = [FlagsOf(address)];
             if (flags[0] != 0)

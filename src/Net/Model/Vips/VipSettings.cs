@@ -18,6 +18,15 @@ public enum RedundancyProtocol
     Carp,
 }
 
+/// <summary>Whether a silent host is replaced before the protocol's timeout.</summary>
+public enum FastTakeover
+{
+    /// <summary>Only where a false takeover is harmless.</summary>
+    Auto,
+    On,
+    Off,
+}
+
 /// <summary>Which nodes serve the clients of a virtual address.</summary>
 public enum VipSpread
 {
@@ -74,10 +83,12 @@ public sealed record VipSettings(
     public const int MaxAddresses = 255;
 
     /// <summary>
-    /// The longer advert interval that is used while all nodes receive each other's heartbeats, because heartbeats then detect a lost owner
-    /// sooner than adverts do. If zero, <see cref="AdvertInterval"/> is always used.
+    /// The interval at which a change is advertised, and from which the backups of a released VIP compute Skew_Time. Zero if
+    /// <see cref="AdvertInterval"/> is used for that too.
     /// </summary>
-    public TimeSpan ThrottledInterval { get; init; }
+    public TimeSpan ElectionInterval { get; init; }
+
+    public FastTakeover FastTakeover { get; init; }
 
     /// <summary>The password that authenticates adverts; null for VRRP version 3, which has no authentication.</summary>
     public Password? Password { get; init; }

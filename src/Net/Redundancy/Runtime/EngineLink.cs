@@ -146,8 +146,10 @@ internal sealed class EngineLink
     /// <summary>The minimum time until the next lookup, in ticks.</summary>
     public long GatewayLookupInterval { get; set; }
 
-    /// <summary>See <see cref="IRedundancyEngine.SetPauseTolerance"/>. In ticks.</summary>
-    public long PauseTolerance { get; set; }
+    /// <summary>Until when a false takeover on this interface counts, in ticks.</summary>
+    public long CautiousUntil { get; set; }
+
+    public ArpBudget Arp { get; } = new();
 
     /// <summary>The node's own addresses on this interface, starting with the IPv4 advert source. Some entries may be empty.</summary>
     public ReadOnlySpan<WireAddress> OwnAddresses => Volatile.Read(ref _own);
@@ -232,17 +234,17 @@ internal sealed class EngineLink
         return false;
     }
 
-    /// <summary>Whether the host with this address is alive but its process sends no heartbeats.</summary>
-    /// <param name="since">In ticks. A stall that was found earlier does not count.</param>
-    public bool IsPeerStalled(WireAddress address, long since = 0)
+    /// <summary>The index of the gateway to which a claim gives another MAC address, or -1. Also runs on the capture thread.</summary>
+    public int FindMovedGateway(in AddressClaim claim)
     {
-        foreach (var peer in Peers)
+        var gateways = Gateways;
+        for (var i = 0; i < gateways.Length; i++)
         {
-            if (peer.State.IsStalled && peer.StalledAt >= since / Ticks.PerMicrosecond && peer.HasAddress(address))
-                return true;
+            if (gateways[i].Address == claim.Address && gateways[i].Mac != claim.Mac)
+                return i;
         }
 
-        return false;
+        return -1;
     }
 
     /// <summary>Sets the callback that signals a queued frame, and the counter for dropped frames.</summary>
@@ -269,8 +271,12 @@ internal sealed class EngineLink
     /// <param name="reason"><see cref="DropReason.None"/> if the frame was not dropped.</param>
     public void Drop(DropReason reason)
     {
+        // Only UDP arrives with the wrong protocol: relayed gateway probes and other hosts' BFD packets, which are not adverts.
+        if (reason is DropReason.None or DropReason.WrongProtocol)
+            return;
+
         // An unknown VRID is counted but not logged. A VIP that is not open here, or belongs to other routers, is not a fault.
-        if (reason != DropReason.None && _drops?.RecordDrop(reason, Now) == true && reason != DropReason.UnknownVrid)
+        if (_drops?.RecordDrop(reason, Now) == true && reason != DropReason.UnknownVrid)
             _notifier!.Log(RedundancyLog.AdvertDropped, Name, reason);
     }
 
@@ -316,7 +322,8 @@ internal sealed class EngineLink
     /// </summary>
     private bool IsUnrelatedClaim(ReadOnlySpan<byte> frame) =>
         AddressClaim.IsCandidate(frame) && !(AddressClaim.TryRead(frame, out var claim)
-            && (Watched.AsSpan().Contains(claim.Address) || (!claim.ReplyTo.IsNone && Watched.AsSpan().Contains(claim.ReplyTo))));
+            && (Watched.AsSpan().Contains(claim.Address) || FindMovedGateway(claim) >= 0
+                || (!claim.ReplyTo.IsNone && Watched.AsSpan().Contains(claim.ReplyTo))));
 
     /// <summary>
     /// True if the network has returned one of our own frames, as a switch port in hairpin mode does. An advert must also have our IP

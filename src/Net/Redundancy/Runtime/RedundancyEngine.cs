@@ -116,7 +116,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
             WarmUp.LoadCarpCrypto();
         if (Volatile.Read(ref _isDisposed) != 0)
             return;
-        var link = _links.Open(new RedundancyLink(vip.Interface, null));
+        var link = _links.Open(new RedundancyLink(vip.Interface, _options.SourceOn(vip.Interface), NeedsV4: !vip.IsV6));
         _cleanup.Add(vip);
         _notifier.Post(_arpFilter.ScheduleUpdate);
         if (!CrashCleanupList.RejectsPackets(vip))
@@ -140,10 +140,11 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 
     public void SuspectNode(IPAddress address) => _loop.Post(() => _loop.SuspectNode(WireAddress.From(address)));
 
-    public void ExpectNodes(int others) => _loop.Post(() => _loop.Throttle.ExpectedPeers = others);
+    public void ExpectNodes(int others) => _loop.Post(() => _loop.ExpectNodes(others));
 
-    public void SetPauseTolerance(string interfaceName, TimeSpan tolerance) =>
-        _loop.Post(() => _loop.SetPauseTolerance(interfaceName, tolerance));
+    public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) => _loop.Post(() => _loop.SetRelayProofs(proofs));
+
+    public void Announce(string vip) => _loop.Post(() => _loop.Vips.Announce(vip));
 
     public void SetTrack(string track, TrackEffect effect, string detail) => _loop.Post(() => _loop.Vips.SetTrack(track, effect, detail));
 
@@ -185,7 +186,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     public void StopHolding()
     {
         _options.Arp.StopRestricting();
-        SetLifetime(NetlinkAddressTable.LifetimeSeconds);
+        SetLifetime(null);
     }
 
     /// <summary>
@@ -254,9 +255,9 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 
     void IBackgroundWork.SetLinkDown(VipMachine machine) => _notifier.Post(() => _virtualMacs.SetDown(machine));
 
-    private Dictionary<string, byte> SetLifetime(uint seconds) => Call(_loop.Post, () =>
+    private Dictionary<string, byte> SetLifetime(uint? seconds) => Call(_loop.Post, () =>
     {
-        _table.Lifetime = seconds;
+        _table.FixedLifetime = seconds;
         return _loop.Vips.RenewOwned();
     });
 

@@ -51,10 +51,10 @@ internal sealed class RedundancyLoop
         _observer = new SegmentObserver(_vips, notifier, environment.Wire ?? new SegmentMonitor(environment.Time));
         _conflicts = new AddressConflictDetector(_vips, _stepper, Announcer, notifier) { Claimed = _observer.ReportContest };
         _renewal = new AddressRenewal(_vips, addresses, _stepper, Stalls);
-        _lossAnnouncer = new PacketLossAnnouncer(_vips, Announcer);
         _gateways = new GatewayObserver(_vips, Announcer, background);
         _demotion = new StallDemotion(_vips, _stepper);
         _peers = new HeartbeatMonitor(_vips, _stepper, Stalls, notifier, environment) { HeartbeatsLost = _observer.ReportContest };
+        _lossAnnouncer = new PacketLossAnnouncer(_vips, Announcer, _peers);
         _isolation = new IsolationDetector(_vips, _peers.Prober, _peers.Events, background);
         _syncGroups = new SyncGroupMonitor(_vips, _stepper);
         _soleNode = new SoleNodeMonitor(_vips, _stepper);
@@ -75,8 +75,6 @@ internal sealed class RedundancyLoop
     public LinkStateHandler Links { get; }
 
     public VipLinks VipLinks { get; }
-
-    public AdvertThrottle Throttle => _peers.Throttle;
 
     public Announcer Announcer { get; }
 
@@ -108,9 +106,11 @@ internal sealed class RedundancyLoop
     /// <param name="address">One of that node's own addresses.</param>
     public void SuspectNode(WireAddress address) => _peers.OnConnectionsClosed(address);
 
-    /// <inheritdoc cref="IRedundancyEngine.SetPauseTolerance"/>
-    public void SetPauseTolerance(string interfaceName, TimeSpan tolerance) =>
-        _vips.Links.Find(link => link.Name == interfaceName)?.PauseTolerance = (long)tolerance.TotalMicroseconds * Ticks.PerMicrosecond;
+    /// <inheritdoc cref="IRedundancyEngine.ExpectNodes"/>
+    public void ExpectNodes(int others) => _vips.ExpectedPeers = others;
+
+    /// <inheritdoc cref="IRedundancyEngine.SetRelayProofs"/>
+    public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) => _vips.RelayProofs = proofs;
 
     /// <summary>Starts processing the frames of an interface.</summary>
     public void AddLink(EngineLink link)
@@ -154,7 +154,7 @@ internal sealed class RedundancyLoop
             _renewal.Renew();
         _demotion.RestoreIfDue(now);
         _peers.Poll();
-        _soleNode.Poll(isSoleMember: Throttle.ExpectedPeers == 0);
+        _soleNode.Poll(isSoleMember: _vips.ExpectedPeers == 0);
         FireTimers();
         _syncGroups.Poll();
         _conflicts.ProbeConflicts(now);
@@ -205,6 +205,8 @@ internal sealed class RedundancyLoop
 
     private void ProcessClaim(EngineLink link, in AddressClaim claim, MacAddress destination)
     {
+        if (link.FindMovedGateway(claim) is >= 0 and var moved)
+            link.Gateways[moved] = link.Gateways[moved] with { Mac = claim.Mac };
         if (!claim.ReplyTo.IsNone)
             Announcer.OnProbeReply(link, claim, destination);
         _conflicts.OnClaim(link, claim);
@@ -217,13 +219,9 @@ internal sealed class RedundancyLoop
             var machine = _vips.BySlot[slot]!;
             var now = _vips.Now;
             Stalls.RecordLateness(now - due, now);
-            if (timer == RedundancyTimer.MasterDown && BondGrace.TryDeferTakeover(machine, _vips.Timers, now))
+            if (Announcer.TryDefer(machine, timer, now))
                 continue;
             if (timer == RedundancyTimer.MasterDown && _syncGroups.TryDeferTakeover(machine, now))
-                continue;
-            if (timer == RedundancyTimer.MasterDown && LossyLinkGrace.TryDeferTakeover(machine, _vips.Timers, now))
-                continue;
-            if (timer == RedundancyTimer.MasterDown && PauseGrace.TryDeferTakeover(machine, _vips.Timers, now))
                 continue;
             _stepper.CausedAt = due;
             if (timer == RedundancyTimer.Claim)

@@ -69,6 +69,9 @@ public sealed record RedundancyOptions
     /// <summary>Called on the notifier thread. At debug level it receives each state machine decision.</summary>
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
+    /// <summary>Returns <see cref="RedundancyLink.Address"/> for an interface that is opened at its first VIP.</summary>
+    public Func<string, IPAddress?> SourceOn { get; init; } = _ => null;
+
     /// <summary>Opens the port of an interface. Tests replace it.</summary>
     public Func<InterfaceInfo, ILinkPort> OpenPort { get; init; } = info => new PcapLinkPort(info);
 

@@ -3,8 +3,8 @@ using HaActors.Net.Redundancy.Runtime.Timing;
 namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>
-/// Lowers the priority of the VIPs for which this node is Master to <see cref="OwnerPriority.Isolated"/> after a stall so long that their
-/// addresses expired. A successor that took over meanwhile has the clients by now, and must not be preempted without a handover. Runs on
+/// Lowers the priority of the VIPs for which this node is Master to <see cref="OwnerPriority.Isolated"/> after a stall of a second or
+/// more. A successor that took over meanwhile has the clients by now, and must not be preempted without a handover. Runs on
 /// the redundancy thread.
 /// </summary>
 internal sealed class StallDemotion(VipTable vips, VipStepper stepper)

@@ -67,11 +67,8 @@ internal sealed class SyncGroupMonitor(VipTable vips, VipStepper stepper)
     {
         if (machine.State is not { State: VipState.Backup, FastTakeoverReason: FastTakeoverReason.None, Master.IsNone: false } state)
             return false;
-        var interval = machine.Link.IsPeerStalled(state.Master)
-            ? machine.Parameters.UnthrottledInterval(state.MasterAdverInterval)
-            : state.MasterAdverInterval;
         return (now - machine.LastAdvertAt) / Ticks.PerMicrosecond
-            < machine.Parameters.MasterDownInterval(state.Priority, interval) * 3 / 4;
+            < machine.Parameters.MasterDownInterval(state.Priority, state.MasterAdverInterval) * 3 / 4;
     }
 
     // A new VIP gets its virtual MAC link within milliseconds. That wait must not fault the running VIPs of its group.

@@ -45,6 +45,8 @@ internal sealed class VipControl(
 
         if (!AreEqual(machine.Vip, vip))
             Reconfigure(machine, vip);
+        else
+            machine.Vip = vip;
         machine.PlannedPriority = priority;
         machine.WasStalled &= machine.State.State == VipState.Master;
         _tracks.Apply(machine, isPlanned: true);
@@ -63,6 +65,12 @@ internal sealed class VipControl(
     {
         if (vips.Find(vip) is { IsClosing: false } machine)
             stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.MasterSuspected));
+    }
+
+    public void Announce(string vip)
+    {
+        if (vips.Find(vip) is { State.State: VipState.Master, IsClosing: false } machine)
+            announcer.Announce(machine);
     }
 
     public void SetTrack(string track, TrackEffect effect, string detail) => _tracks.Set(track, effect, detail);
@@ -171,7 +179,7 @@ internal sealed class VipControl(
     /// <summary>Whether all settings that the state machine uses are equal.</summary>
     private static bool AreEqual(VipSettings a, VipSettings b) =>
         a.AdvertInterval == b.AdvertInterval
-        && a.ThrottledInterval == b.ThrottledInterval
+        && a.ElectionInterval == b.ElectionInterval
         && a.Password == b.Password
         && a.Preempt == b.Preempt
         && a.PreemptDelay == b.PreemptDelay

@@ -47,8 +47,11 @@ internal sealed class VipMachine
     /// <summary>Stopwatch time when this node last joined the election; 0 for never.</summary>
     public long JoinedAt { get; set; }
 
-    /// <summary>Until when a release that could not be sent is still needed, in ticks.</summary>
-    public long ReleaseOwedUntil { get; set; }
+    /// <summary>When this node last lost its carrier as Master, so that it could not send a release, in ticks; 0 for never.</summary>
+    public long CarrierLostAt { get; set; }
+
+    /// <summary>When the addresses were last announced, in ticks.</summary>
+    public long AnnouncedAt { get; set; }
 
     /// <summary>True if no other node can take the VIP, although a router outside the cluster may.</summary>
     public bool IsSoleNode { get; set; }
@@ -60,7 +63,7 @@ internal sealed class VipMachine
     public bool HasFailedTrack { get; set; }
 
     /// <summary>
-    /// True if this node was Master during a stall so long that the address expired. Another node may have taken over the VIP.
+    /// True if this node was Master during a stall of a second or more. Another node may have taken over the VIP.
     /// </summary>
     public bool WasStalled { get; set; }
 
@@ -71,7 +74,7 @@ internal sealed class VipMachine
     /// <summary>Index in the timer table.</summary>
     public int Slot { get; }
 
-    public VipSettings Vip { get; private set; }
+    public VipSettings Vip { get; set; }
 
     public RedundancyParameters Parameters { get; private set; }
 
@@ -142,17 +145,17 @@ internal sealed class VipMachine
 
     public bool IsDualStack { get; private set; }
 
+    /// <summary>The number of IPv4 addresses.</summary>
+    public int V4Count { get; private set; }
+
     /// <summary>The addresses as an advert carries them.</summary>
     public byte[] AddressBytes { get; private set; } = [];
 
     /// <summary>The interval carried in VRRP version 3 adverts.</summary>
-    public int IntervalCentiseconds => (int)(Parameters.AdvertisedInterval / VrrpTimers.MicrosecondsPerCentisecond);
+    public int IntervalCentiseconds => (int)(Parameters.Interval / VrrpTimers.MicrosecondsPerCentisecond);
 
     /// <summary>Source of the last valid advert from another node, regardless of its effect.</summary>
     public WireAddress LastAdvertSource { get; set; }
-
-    /// <summary>When a router outside the cluster (one that sends no heartbeats) last sent an advert, in ticks; 0 for never.</summary>
-    public long ExternalRouterSeenAt { get; set; }
 
     /// <summary>The advert of the current Master if that Master sends no heartbeats; otherwise default. Backup only.</summary>
     public ForeignAdvert ExternalMaster { get; set; }
@@ -228,6 +231,9 @@ internal sealed class VipMachine
     /// <summary>A bit mask of the probes that have no reply.</summary>
     public ulong Unanswered { get; set; }
 
+    /// <summary>A bit mask of the probes of the current round that wait for the <see cref="Timing.ArpBudget"/>.</summary>
+    public ulong Unsent { get; set; }
+
     /// <summary>True until the state machine starts, if the program before an upgrade was Master and has left the addresses.</summary>
     public bool IsInherited { get; set; }
 
@@ -248,13 +254,13 @@ internal sealed class VipMachine
             vip.PreemptDelay.Ticks / TicksPerMicrosecond,
             GarpTimes.From(vip.Garp))
         {
-            ThrottledInterval = vip.ThrottledInterval.Ticks / TicksPerMicrosecond,
-            CanProbeOwner = vip.UnicastPeers.IsEmpty,
+            ElectionInterval = vip.ElectionInterval.Ticks / TicksPerMicrosecond,
         };
         AddressBytes = [.. vip.Addresses
             .Where(prefix => prefix.Address.AddressFamily == vip.Addresses[0].Address.AddressFamily)
             .Take(Math.Min(vip.AdvertisedAddresses, vip.IsV6 ? MaxAdvertisedV6 : VipSettings.MaxAddresses))
             .SelectMany(prefix => prefix.Address.GetAddressBytes())];
+        V4Count = vip.Addresses.Count(prefix => WireAddress.From(prefix.Address).IsV4);
         IsDualStack = vip.Addresses.Any(prefix => prefix.Address.AddressFamily != vip.Addresses[0].Address.AddressFamily);
         UpdateFromInterface();
     }
@@ -275,8 +281,6 @@ internal sealed class VipMachine
 
         return false;
     }
-
-    public void SetThrottled(bool isThrottled) => Parameters = Parameters with { IsThrottled = isThrottled };
 
     /// <summary>Whether the address belongs to this VIP.</summary>
     public bool HasAddress(WireAddress address)

@@ -38,10 +38,11 @@ internal sealed class VipStepper(
         EffectList effects = default;
         var before = machine.State;
         _stepStartedAt = vips.Now;
-        machine.State = RedundancyMachine.Step(machine.Parameters, machine.State, e, ref effects);
+        var parameters = machine.Parameters with { TrustsSilence = TrustsSilence(machine) };
+        machine.State = RedundancyMachine.Step(parameters, machine.State, e, ref effects);
         if (notifier.IsTracing && machine.State.DiffersIgnoringCounters(before))
             notifier.Post(Notification.ForDecision(machine, before, e));
-        var done = ApplyEffects(machine, effects);
+        var done = ApplyEffects(machine, effects, isBurst: e.Timer == RedundancyTimer.GarpRound || machine.State.State != before.State);
         if (machine.State.State != before.State)
             PublishTransition(machine, before.State);
         else if (machine.State.Priority != before.Priority && machine.State is { State: not VipState.Initialize, Leaving: false })
@@ -53,6 +54,12 @@ internal sealed class VipStepper(
         else if (before.State == VipState.Master && machine.State.State != VipState.Master)
             DropOwnerPriority(machine);
     }
+
+    // An owner that returns from a short loss of its carrier has no successor yet, unless that one replies. Unicast peers may be on another
+    // segment, which probes do not reach.
+    private bool TrustsSilence(VipMachine machine) =>
+        (machine.CarrierLostAt > machine.LastAdvertAt && vips.Now - machine.CarrierLostAt < Ticks.From(TakeoverPolicy.MaxPause))
+        || (machine.Vip.UnicastPeers.IsEmpty && !vips.DecideTakeover(machine).IsHarmful());
 
     /// <summary>Starts an inherited VIP as Master, or removes its addresses if it cannot start.</summary>
     /// <returns>True if the event has been handled.</returns>
@@ -91,7 +98,7 @@ internal sealed class VipStepper(
         {
             machine.JoinedAt = machine.Since;
             vips.AdvertRequestId++;
-            if (machine.State.State == VipState.Backup)
+            if (machine.State.State == VipState.Backup && !vips.DecideTakeover(machine).IsHarmful())
                 adverts.SendOwedRelease(machine);
             announcer.ProbeOwner(machine);
         }
@@ -112,7 +119,7 @@ internal sealed class VipStepper(
     }
 
     /// <returns>False if an effect failed and the rest were skipped.</returns>
-    private bool ApplyEffects(VipMachine machine, in EffectList effects)
+    private bool ApplyEffects(VipMachine machine, in EffectList effects, bool isBurst)
     {
         for (var i = 0; i < effects.Count; i++)
         {
@@ -133,7 +140,7 @@ internal sealed class VipStepper(
                     addresses.Remove(machine);
                     break;
                 case RedundancyEffectKind.SendGratuitous:
-                    announcer.Announce(machine);
+                    announcer.Announce(machine, isBurst);
                     break;
                 case RedundancyEffectKind.ProbeNeighbours:
                     announcer.ProbeNeighbours(machine);

@@ -41,10 +41,34 @@ internal sealed class VipTable(TimeProvider time)
     /// <summary>Holds the addresses of all VIPs, so that renewal does not allocate.</summary>
     public InterfaceAddress[] RenewalBuffer { get; private set; } = [];
 
-    /// <summary>The shortest advert interval in ticks; <see cref="TimerTable.Never"/> if no VIP is open.</summary>
+    /// <summary>The shortest advert or election interval in ticks; <see cref="TimerTable.Never"/> if no VIP is open.</summary>
     public long MinInterval { get; private set; } = TimerTable.Never;
 
+    /// <summary>The number of other nodes in the cluster, whether or not their heartbeats arrive.</summary>
+    public int ExpectedPeers { get; set; } = int.MaxValue;
+
+    /// <summary>By the name of the VIP.</summary>
+    public IReadOnlyDictionary<string, RelayProof> RelayProofs { get; set; } = new Dictionary<string, RelayProof>();
+
     public VipMachine? Find(string name) => _byName.GetValueOrDefault(name);
+
+    /// <summary>Applies the <see cref="TakeoverPolicy"/> to a VIP and the rest of its sync group.</summary>
+    public TakeoverReason DecideTakeover(VipMachine machine)
+    {
+        var reason = TakeoverPolicy.Decide(machine.Vip, EvidenceFor(machine));
+        foreach (var group in SyncGroups)
+        {
+            if (machine.Vip.Together is null || group[0].Vip.Together != machine.Vip.Together)
+                continue;
+            foreach (var other in group)
+            {
+                if (TakeoverPolicy.Decide(other.Vip, EvidenceFor(other)) is var own && own > reason)
+                    reason = own;
+            }
+        }
+
+        return reason;
+    }
 
     public VipMachine Add(VipSettings vip, byte priority, EngineLink link)
     {
@@ -80,6 +104,8 @@ internal sealed class VipTable(TimeProvider time)
     public void Refresh()
     {
         (_addressCount, MinInterval) = (0, TimerTable.Never);
+        foreach (var link in Links)
+            link.Arp.ClearVips();
         foreach (var machine in _byName.Values)
             AddToTotals(machine);
         RebuildSyncGroups();
@@ -89,6 +115,14 @@ internal sealed class VipTable(TimeProvider time)
             link.Watched = [.. machines.SelectMany(AddressesOf)];
             link.VirtualMacs = [.. machines.Where(machine => machine.Vip.VirtualMac is not null).Select(machine => machine.Mac)];
         }
+    }
+
+    private TakeoverEvidence EvidenceFor(VipMachine machine)
+    {
+        // A VIP that this node has just taken must not hold back the rest of its group.
+        var owner = machine.Link.MacOf(machine.State.Master.IsNone ? machine.LastAdvertSource : machine.State.Master);
+        var relay = RelayProofs.GetValueOrDefault(machine.Vip.Name, RelayProof.None).EvidenceFor(owner ?? default);
+        return new TakeoverEvidence(relay, LacksHeartbeats: owner is null, HadFalseTakeover: Now < machine.Link.CautiousUntil);
     }
 
     private static IEnumerable<WireAddress> AddressesOf(VipMachine machine) => machine.Addresses.Select(address => address.Address);
@@ -109,9 +143,10 @@ internal sealed class VipTable(TimeProvider time)
     private void AddToTotals(VipMachine machine)
     {
         _addressCount += machine.Addresses.Length;
+        machine.Link.Arp.AddVip(machine.V4Count);
         if (RenewalBuffer.Length < _addressCount)
             RenewalBuffer = new InterfaceAddress[2 * _addressCount];
-        MinInterval = Math.Min(MinInterval, machine.Parameters.Interval * Ticks.PerMicrosecond);
+        MinInterval = Math.Min(MinInterval, machine.Parameters.Shorten(machine.Parameters.Interval) * Ticks.PerMicrosecond);
     }
 
     private void RebuildSyncGroups() =>

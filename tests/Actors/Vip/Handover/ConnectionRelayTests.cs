@@ -341,7 +341,7 @@ public sealed class ConnectionRelayTests : IDisposable
         _clock.Advance(2);
         Assert.Equal(RelayPeerState.Left, Peer.State);
         Assert.Contains("filters source addresses", Assert.Single(_problems.Current).Text);
-        Assert.Equal(TimeSpan.FromSeconds(2.5), _engine.PauseTolerance);
+        Assert.Equal(new RelayProof([], [Member.Name], IsBlocked: true), _engine.RelayProofs["v1"]);
         _kernel.Connections = 1;
         _engine.Open(Vip, 100);
         _engine.Close("v1", "test");
@@ -351,7 +351,7 @@ public sealed class ConnectionRelayTests : IDisposable
         _clock.Advance(10);
         Assert.Equal(RelayPeerState.Present, Peer.State);
         Assert.Empty(_problems.Current);
-        Assert.Equal(TimeSpan.Zero, _engine.PauseTolerance);
+        Assert.Equal(new RelayProof([Peer.Mac], [], IsBlocked: false), _engine.RelayProofs["v1"]);
     }
 
     public void Dispose() => _relay.Dispose();

@@ -89,5 +89,5 @@ public sealed class HandoverActorTests : VirtualTimeTest
         Assert.Null(LastResort);
     }
 
-    private IActorRef StartActor() => Start(HandoverActor.Props(Samples.Settings("h1", Samples.Vips(1)), Services.Moving));
+    private IActorRef StartActor() => Start(HandoverActor.Props(new(Samples.Settings("h1", Samples.Vips(1))), Services.Moving));
 }

@@ -3,6 +3,7 @@ using Akka.Actor;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Vip.Network;
 using HaActors.Actors.Vip.Spread;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
@@ -19,6 +20,20 @@ public sealed class SpreadActorTests : VirtualTimeTest
 
     // The snapshots' reports must lie in the past.
     public SpreadActorTests() => Clock.Advance(TimeSpan.FromHours(1));
+
+    private IActorRef _actor = ActorRefs.Nobody;
+    private NetworkView _view = NetworkView.Empty;
+
+    [Fact]
+    public void Peer_that_the_relay_cannot_reach_gets_no_slots()
+    {
+        StartActor().Tell(SnapshotWith(TableStamp));
+        Expect<SpreadMessages.SlotsAssigned>(assigned => assigned.Shares.All(share => share.Slots > 0));
+
+        _actor.Tell(_view with { Relay = new Dictionary<string, RelayProof> { [Vip.Name] = new([], ["h3"], IsBlocked: false) } });
+
+        Assert.Contains(new("h3", 0, "does not receive forwarded packets"), Expect<SpreadMessages.SlotsAssigned>().Shares);
+    }
 
     [Fact]
     public void Slots_move_to_a_peer_only_after_it_reports_that_it_has_rules()
@@ -41,10 +56,10 @@ public sealed class SpreadActorTests : VirtualTimeTest
         Until(() => Rules()?.Holders.Distinct().Count() == 3);
 
         // h2 may only be delayed.
-        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.12")], PeerPhase.Stalled));
+        Hear(new NodeLiveness([IPAddress.Parse("10.77.0.12")], PeerPhase.Stalled));
         actor.Tell(new VipMessages.NodeDisconnected("h3", IsSudden: true));
-        Until(() => Engine.Suspected.Contains("10.77.0.13"));
-        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Stalled));
+        Assert.Equal("10.77.0.13", $"{Expect<NetworkMessages.SuspectNode>().Address}");
+        Hear(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Stalled));
 
         Until(() => !Rules()!.Holders.Contains(1));
         Assert.Contains(0, Rules()!.Holders);
@@ -58,8 +73,8 @@ public sealed class SpreadActorTests : VirtualTimeTest
         Until(() => Rules()?.Holders.Distinct().Count() == 3);
 
         // Heartbeats of h2 prove nothing, so its next report decides.
-        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.12")], PeerPhase.Unproven));
-        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Stalled));
+        Hear(new NodeLiveness([IPAddress.Parse("10.77.0.12")], PeerPhase.Unproven));
+        Hear(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Stalled));
         Until(() => !Rules()!.Holders.Contains(1));
 
         var reported = SnapshotWith(TableStamp);
@@ -78,7 +93,7 @@ public sealed class SpreadActorTests : VirtualTimeTest
         var left = new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100 };
         Assert.Equal(SlotTable.Assign(left).Select(node => node == "h1" ? SlotRouting.Here : 0), Rules()!.WithoutNode(1)!.Holders);
 
-        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Gone));
+        Hear(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Gone));
 
         Until(() => !Rules()!.Holders.Contains(1));
     }
@@ -94,9 +109,8 @@ public sealed class SpreadActorTests : VirtualTimeTest
         Handover.Slots.Clear();
 
         actor = StartActor();
-        Until(() => Engine.NodeWatcher is not null);
         foreach (var phase in (PeerPhase[])[PeerPhase.Gone, PeerPhase.Alive])
-            Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], phase));
+            Hear(new NodeLiveness([IPAddress.Parse("10.77.0.13")], phase));
         actor.Tell(SnapshotWith(TableStamp));
 
         Until(() => Rules()?.Holders.Distinct().Count() == 3);
@@ -110,10 +124,10 @@ public sealed class SpreadActorTests : VirtualTimeTest
     {
         StartActor().Tell(SnapshotWith(TableStamp));
         Until(() => Rules()?.Holders.Contains(1) == true);
-        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], phase) { MissesThisNode = isDeaf });
+        Hear(new NodeLiveness([IPAddress.Parse("10.77.0.13")], phase) { MissesThisNode = isDeaf });
         Until(() => !Rules()!.Holders.Contains(1));
 
-        Engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Alive));
+        Hear(new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Alive));
 
         Until(() => Rules()!.Holders.Contains(1));
     }
@@ -153,9 +167,8 @@ public sealed class SpreadActorTests : VirtualTimeTest
         var actor = StartActor();
         actor.Tell(SnapshotWith());
         Until(() => Rules() is not null && Services.Spread.Members.Length == 1);
-        Sys.Stop(actor);
 
-        Start(SpreadActor.Props(Samples.Settings("h1", [Vip with { Spread = VipSpread.None }]), Services.Spreading, Timings));
+        actor.Tell(new SettingsChanged(Samples.Settings("h1", [Vip]), Samples.Settings("h1", [Vip with { Spread = VipSpread.None }])));
 
         Until(() => Handover.Calls.Contains("gather web"));
         Assert.Empty(Services.Spread.Members);
@@ -164,15 +177,15 @@ public sealed class SpreadActorTests : VirtualTimeTest
     private static long TableStamp =>
         SlotTable.ComputeHash(SlotTable.Assign(new Dictionary<string, int> { ["h1"] = 100, ["h2"] = 100, ["h3"] = 100 }));
 
-    private FakeRedundancyEngine Engine => (FakeRedundancyEngine)Services.Redundancy;
+    private void Hear(NodeLiveness node) => _actor.Tell(_view = _view with { Peers = _view.Peers.With(node, Clock.GetElapsedTime(0)) });
 
     private SlotRouting? Rules() => Handover.Slots.GetValueOrDefault(Vip.Name);
 
     private IActorRef StartActor(TimeSpan? stallTimeout = null)
     {
-        var actor = Start(
+        var actor = _actor = Start(
             SpreadActor.Props(
-                Samples.Settings("h1", [Vip]), Services.Spreading, Timings with { StallTimeout = stallTimeout ?? TestTimeout }));
+                new(Samples.Settings("h1", [Vip])), Services.Spreading, Timings with { StallTimeout = stallTimeout ?? TestTimeout }));
         actor.Tell(new SpreadMessages.ElectionsJoined());
         return actor;
     }

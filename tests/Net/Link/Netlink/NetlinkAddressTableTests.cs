@@ -51,7 +51,7 @@ public sealed class NetlinkAddressTableTests
         Ip("link set eth0 up");
         Ip("link set eth1 up");
         Ip("addr add 10.77.0.11/24 dev eth0");
-        using var table = new NetlinkAddressTable { Lifetime = 600 };
+        using var table = new NetlinkAddressTable { FixedLifetime = 600 };
         var index = InterfaceInfo.Find("eth0")!.Index;
         Assert.Equal(0, table.Add([
             new(index, WireAddress.From(IPAddress.Parse("10.77.0.101")), 24),

@@ -309,7 +309,7 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
     int IAddressTable.Add(ReadOnlySpan<InterfaceAddress> addresses)
     {
         if (AddressErrno == 0)
-            Held.UnionWith(addresses.ToArray());
+            Held.UnionWith(addresses.ToArray().Select(address => address with { Lifetime = 0 }));
         return AddressErrno;
     }
 

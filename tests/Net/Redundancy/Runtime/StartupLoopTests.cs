@@ -43,7 +43,7 @@ public sealed class StartupLoopTests : IDisposable
     [InlineData(600, FastTakeoverReason.Preempting)]
     public void First_plan_of_a_sole_node_skips_the_preempt_delay_only_after_it_has_elapsed(int elapsed, FastTakeoverReason expected)
     {
-        _test.Loop.Throttle.ExpectedPeers = 0;
+        _test.Loop.ExpectNodes(0);
         _test.Vips.Open(Vip() with { PreemptDelay = TimeSpan.FromSeconds(600) }, 100, _test.Link);
         _test.ReceiveAdvert(150, interval: 4000);
         var machine = _test.Link.ByVrid[51]!;

@@ -75,27 +75,24 @@ public sealed class SyncGroupLoopTests : IDisposable
         _test.RunUntil(() => States == (VipState.Master, VipState.Master));
     }
 
-    /// <summary>The owner's adverts had announced the slow interval.</summary>
-    [Fact]
-    public void Grouped_vips_fail_over_from_a_stalled_master_without_waiting_for_each_other()
+    [Theory]
+    [InlineData(FastTakeover.On, TransitionCause.MachineDied)]
+    [InlineData(FastTakeover.Off, TransitionCause.MasterNoResponse)]
+    public void Group_is_taken_early_only_if_all_its_vips_allow_it(FastTakeover second, TransitionCause cause)
     {
         _test.RepliesToProbe = _ => true;
-        foreach (var (name, id) in new[] { ("inside", (byte)51), ("outside", (byte)52) })
+        foreach (var (id, mode) in new[] { ((byte)51, FastTakeover.On), ((byte)52, second) })
         {
-            _test.Vips.Open(
-                Vip(name, id, $"10.77.0.1{id}") with
-                {
-                    Together = "gateway",
-                    AdvertInterval = TimeSpan.FromMilliseconds(50),
-                    ThrottledInterval = TimeSpan.FromSeconds(2),
-                }, 100, _test.Link);
-            _test.ReceiveAdvert(200, id, interval: 200);
+            var vip = Vip($"v{id}", id, $"10.77.0.1{id}") with { Together = "gateway", FastTakeover = mode };
+            _test.Vips.Open(vip with { AdvertInterval = TimeSpan.FromSeconds(1) }, 100, _test.Link);
+            _test.ReceiveAdvert(200, id, interval: second == FastTakeover.On ? 400 : 20);
         }
 
         ReceiveHeartbeats();
+        _test.RepliesToProbe = _ => false;
         _test.RunUntil(() => States == (VipState.Master, VipState.Master));
         _test.FlushReports();
-        Assert.InRange(_test.Transitions.Last().Detect!.Value, TimeSpan.Zero, TimeSpan.FromSeconds(4));
+        Assert.All(_test.Transitions.Where(step => step.To == VipState.Master), step => Assert.Equal(cause, step.Trigger));
     }
 
     private void ReceiveHeartbeats()

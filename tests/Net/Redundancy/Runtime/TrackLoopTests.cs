@@ -128,7 +128,7 @@ public sealed class TrackLoopTests : IDisposable
     [InlineData(int.MaxValue, -41, 59)]
     public void Weight_above_the_rank_step_gives_the_lowest_priority_only_without_other_nodes(int others, int weight, byte advertised)
     {
-        _test.Loop.Throttle.ExpectedPeers = others;
+        _test.Loop.ExpectNodes(others);
         BecomeMaster("a");
 
         _test.Vips.SetTrack("a", new(false, weight), "");
@@ -146,14 +146,14 @@ public sealed class TrackLoopTests : IDisposable
     {
         BecomeMaster("a");
         _test.Vips.SetTrack("a", new(false, -50), "");
-        _test.Loop.Throttle.ExpectedPeers = 0;
+        _test.Loop.ExpectNodes(0);
         _test.RunUntil(() => Priority() == 2);
 
         var frame = new byte[Heartbeat.MaxFrameLength];
         var length = Heartbeat.Write(frame, new MacAddress(0x0200_0000_0002), HeartbeatMonitor.HashClusterName("test"), 7, [0x0a4d000c]);
         Heartbeat.Update(frame, 1, 0, Heartbeat.Group);
         if (isMember)
-            _test.Loop.Throttle.ExpectedPeers = 1;
+            _test.Loop.ExpectNodes(1);
         else
             _test.IncomingHeartbeats.Enqueue(frame[..length]);
 

@@ -9,7 +9,7 @@ namespace HaActors.Net.Redundancy.Runtime.Addresses;
 /// </summary>
 internal sealed class AddressRenewal(VipTable vips, VipAddressManager addresses, VipStepper stepper, StallMeter stalls)
 {
-    // With this interval, addresses survive a stall of two thirds of their lifetime (NetlinkAddressTable.LifetimeSeconds).
+    // With this interval, addresses survive a stall of two thirds of the shortest lifetime (NetlinkAddressTable.LifetimeSeconds).
     private static readonly long Interval = Ticks.PerSecond / 4;
 
     // A wake-up that is later than this means that the thread was stopped or starved. The value is roughly the Master_Down_Interval for 10

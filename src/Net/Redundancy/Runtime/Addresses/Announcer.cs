@@ -1,5 +1,6 @@
 using System.Numerics;
 using HaActors.Net.Link;
+using HaActors.Net.Redundancy.Runtime.Timing;
 using HaActors.Net.Wire;
 
 namespace HaActors.Net.Redundancy.Runtime.Addresses;
@@ -7,10 +8,14 @@ namespace HaActors.Net.Redundancy.Runtime.Addresses;
 /// <summary>Announces a Master's addresses to its neighbours and verifies that they have learned them. Redundancy thread only.</summary>
 internal sealed class Announcer(VipTable vips, Notifier notifier)
 {
+    // A series of events, such as a rival's adverts, must not use up the budget in its first moments.
+    private static readonly long Spacing = Ticks.PerSecond / 4;
+
     private readonly byte[] _frame = new byte[PcapLinkPort.MaxFrameLength];
 
     /// <summary>One round of gratuitous ARP and unsolicited neighbour advertisements.</summary>
-    public void Announce(VipMachine machine)
+    /// <param name="isBurst">True for the rounds of a takeover, which have their own interval.</param>
+    public void Announce(VipMachine machine, bool isBurst = false)
     {
         if (AnnouncementDelay.AppliesTo(machine, vips.Now))
         {
@@ -21,6 +26,17 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         }
 
         var link = machine.Link;
+        var now = vips.Now;
+        var isRecent = now - machine.AnnouncedAt < Spacing;
+        if (!link.Arp.TrySpend(isRecent && !isBurst ? ArpUse.Optional : ArpUse.Urgent, machine.V4Count, now))
+        {
+            vips.Timers.Start(machine.Slot, RedundancyTimer.DelayedGarp, now + ArpBudget.RetryDelay);
+            return;
+        }
+
+        // Requests are the standard form (RFC 5227 section 3). A few devices learn only from replies, so a series begins with both.
+        var addsReply = now - machine.AnnouncedAt > Ticks.PerSecond && link.Arp.TrySpend(ArpUse.Repetition, machine.V4Count, now);
+        machine.AnnouncedAt = now;
         foreach (var address in machine.Addresses)
         {
             if (address.Address.IsV6)
@@ -30,7 +46,8 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
             }
 
             link.Port.Send(_frame.AsSpan(0, ArpFrame.WriteGratuitous(_frame, ArpFrame.Request, machine.Mac, address.Address.V4)));
-            link.Port.Send(_frame.AsSpan(0, ArpFrame.WriteGratuitous(_frame, ArpFrame.Reply, machine.Mac, address.Address.V4)));
+            if (addsReply)
+                link.Port.Send(_frame.AsSpan(0, ArpFrame.WriteGratuitous(_frame, ArpFrame.Reply, machine.Mac, address.Address.V4)));
         }
     }
 
@@ -41,6 +58,7 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
     public void ProbeOwner(VipMachine machine)
     {
         var link = machine.Link;
+        link.Arp.Spend(machine.V4Count, vips.Now);
         foreach (var (_, address, _) in machine.Addresses)
         {
             if (link.SelectSource(address.IsV6) is { IsNone: false } source)
@@ -50,6 +68,18 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
                     : ArpFrame.WriteRequest(_frame, link.Mac, source.V4, MacAddress.Broadcast, address.V4)));
             }
         }
+    }
+
+    /// <summary>Restarts a timer whose frames must wait for the <see cref="ArpBudget"/>, and returns true in that case.</summary>
+    public bool TryDefer(VipMachine machine, RedundancyTimer timer, long now)
+    {
+        if (timer == RedundancyTimer.Verify && (machine.Unsent & machine.Unanswered) != 0)
+            SendProbes(machine);
+        else if (timer != RedundancyTimer.GarpRound || machine.Link.Arp.Allows(ArpUse.Repetition, machine.V4Count, now))
+            return false;
+
+        vips.Timers.Start(machine.Slot, timer, now + ArpBudget.RetryDelay);
+        return true;
     }
 
     /// <summary>Looks up the neighbours on the first call. Later calls probe those that have not replied.</summary>
@@ -62,7 +92,8 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
             return;
         }
 
-        SendProbes(machine, isRetry: true);
+        machine.Unsent = machine.Unanswered;
+        SendProbes(machine);
     }
 
     /// <summary>Stores and sends the probes of a new Master.</summary>
@@ -72,7 +103,8 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
             return;
         machine.Probes = probes;
         machine.Unanswered = probes.Length == NeighbourProbe.MaxPerVip ? ulong.MaxValue : (1ul << probes.Length) - 1;
-        SendProbes(machine, isRetry: false);
+        machine.Unsent = machine.Unanswered;
+        SendProbes(machine);
     }
 
     /// <summary>
@@ -114,18 +146,24 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
     }
 
     /// <summary>
-    /// Sends every unanswered probe. A retry also repeats the announcement, because some hosts update their neighbour cache only from an
-    /// announcement.
+    /// Sends the probes of the current round. A retry also repeats the announcement, because some hosts update their neighbour cache only
+    /// from an announcement. A peer that has not replied is usually the lost owner, and gets no retry.
     /// </summary>
-    private void SendProbes(VipMachine machine, bool isRetry)
+    private void SendProbes(VipMachine machine)
     {
         if (AnnouncementDelay.AppliesTo(machine, vips.Now))
-            return;
+            machine.Unsent = 0;
 
         var link = machine.Link;
-        for (var left = machine.Unanswered; left != 0; left &= left - 1)
+        var isRetry = machine.State.ProbesLeft < machine.Parameters.Garp.Verify - 1;
+        for (machine.Unsent &= machine.Unanswered; machine.Unsent != 0; machine.Unsent &= machine.Unsent - 1)
         {
-            var (neighbour, address) = machine.Probes[BitOperations.TrailingZeroCount(left)];
+            var (neighbour, address) = machine.Probes[BitOperations.TrailingZeroCount(machine.Unsent)];
+            if (isRetry && !neighbour.IsGateway && link.IsPeer(neighbour.Address))
+                continue;
+            if (address.IsV4 && !link.Arp.TrySpend(neighbour.IsGateway ? ArpUse.Urgent : ArpUse.Repetition, isRetry ? 2 : 1, vips.Now))
+                return;
+
             if (isRetry)
             {
                 link.Port.Send(_frame.AsSpan(0, address.IsV6

@@ -58,16 +58,15 @@ internal sealed class GatewayObserver(VipTable vips, Announcer announcer, IBackg
                 continue;
             }
 
-            if (probe.Kind != GatewayProbeKind.Echo && !link.IsOwnAddress(probe.Source) && !IsGateway(link, probe.Source))
+            if (probe.Kind != GatewayProbeKind.Echo && !link.IsOwnAddress(probe.Origin) && !IsGateway(link, probe.Origin))
                 machine.RivalSuspectedAt = vips.Now;
 
-            // A gateway that translates the source hides who sent a request, so its echo must not count either.
-            if (probe.Kind == GatewayProbeKind.Echo && link.IsOwnAddress(probe.Source))
+            if (probe.Kind == GatewayProbeKind.Echo && link.IsOwnAddress(probe.Origin))
                 machine.Gateway.OnEcho();
-            else if (probe.Kind == GatewayProbeKind.Reply || link.IsOwnAddress(probe.Source))
-                machine.Gateway.OnAnswer(vips.Now, isRival: probe.Kind == GatewayProbeKind.Reply);
+            else if (probe.Kind == GatewayProbeKind.Reply || link.IsOwnAddress(probe.Origin))
+                machine.Gateway.OnAnswer(isRival: probe.Kind == GatewayProbeKind.Reply);
             else if (probe.Kind == GatewayProbeKind.Request && FindSource(link, probe.Vip) is { IsNone: false } source)
-                Send(link, ethernet.Source, new GatewayProbe(GatewayProbeKind.Reply, probe.Vip, source, probe.Source));
+                Send(link, ethernet.Source, new GatewayProbe(GatewayProbeKind.Reply, probe.Vip, source, probe.Origin));
         }
     }
 
@@ -128,11 +127,11 @@ internal sealed class GatewayObserver(VipTable vips, Announcer announcer, IBackg
             if (source.IsNone || FindGateway(link, vip, source) is not { IsGateway: true } gateway)
                 continue;
 
-            if (machine.Gateway.BeginRound(now))
+            if (machine.Gateway.BeginRound(now, mayHaveRival: !AreAllPeersHeard(link)))
                 announcer.Announce(machine);
             Send(link, gateway.Mac, new GatewayProbe(GatewayProbeKind.Request, vip.Address, source, vip.Address));
             if (machine.Gateway.NeedsEcho)
-                Send(link, gateway.Mac, new GatewayProbe(GatewayProbeKind.Echo, vip.Address, source, source));
+                Send(link, gateway.Mac, new GatewayProbe(GatewayProbeKind.Echo, vip.Address, vip.Address, source) { Origin = source });
             if (machine.Gateway.IsUnobserved)
                 LookUpGateways(link, now);
             return true;

@@ -8,9 +8,6 @@ internal struct GatewayPath
     /// <summary>The lost probes after which the VIP is announced.</summary>
     public const int MaxMisses = 3;
 
-    /// <summary>The interval of announcements if the gateway returns no packets at all.</summary>
-    public static readonly long RefreshInterval = 20 * Ticks.PerSecond;
-
     // After this many, announcements have not helped.
     private const int MissesUntilReported = 6;
 
@@ -21,16 +18,15 @@ internal struct GatewayPath
     private static readonly long SlowRetryInterval = Ticks.PerSecond;
 
     private long _sentAt;
-    private long _observedAt;       // the last answer, echo or refresh
     private int _rounds;        // since the last answer
     private int _misses;        // the rounds in which only the echo returned
     private bool _hasEcho;
+    private bool _isFutile;     // announcements did not help even while this node was the only owner
 
     public GatewayPath(long since)
     {
         Since = since;
         _sentAt = since;
-        _observedAt = since;
     }
 
     /// <summary>When this node became Master.</summary>
@@ -41,9 +37,6 @@ internal struct GatewayPath
 
     /// <summary>True if the gateway works, but sends the VIP to no owner despite announcements.</summary>
     public readonly bool IsMisdirected => _misses >= MissesUntilReported;
-
-    /// <summary>True if the gateway works, but the last two probes have reached no owner.</summary>
-    public readonly bool IsInDoubt => _misses > 0 && !IsMisdirected;
 
     /// <summary>True if the last probe is unanswered, so that the gateway itself must be tested.</summary>
     public readonly bool NeedsEcho => _rounds > 1;
@@ -61,7 +54,7 @@ internal struct GatewayPath
 
     /// <summary>Evaluates the last round and begins the next.</summary>
     /// <returns>True if the VIP must be announced.</returns>
-    public bool BeginRound(long now)
+    public bool BeginRound(long now, bool mayHaveRival)
     {
         var wasLost = _rounds > 0 && _hasEcho;
         _misses = wasLost ? _misses + 1 : 0;
@@ -69,18 +62,17 @@ internal struct GatewayPath
         _hasEcho = false;
         _sentAt = now;
 
-        // The first lost probe of a series had no echo beside it.
-        var mustAnnounce = _misses >= MaxMisses - 1 || (_rounds == MaxFastRounds && now - _observedAt >= RefreshInterval);
-        if (mustAnnounce)
-            _observedAt = now;
-        return mustAnnounce;
+        _isFutile |= IsMisdirected && !mayHaveRival;
+
+        // The first lost probe of a series had no echo beside it. Behind a gateway that drops the probes, two owners must not take turns.
+        return _misses >= MaxMisses - 1 && !(_isFutile && mayHaveRival);
     }
 
-    public void OnAnswer(long now, bool isRival)
+    public void OnAnswer(bool isRival)
     {
         _rounds = 0;
         _misses = 0;
-        _observedAt = now;
+        _isFutile = false;
         EndsAtRival = isRival;
     }
 

@@ -1,3 +1,4 @@
+using HaActors.Net.Redundancy.Runtime.Heartbeats;
 using HaActors.Net.Redundancy.Runtime.Timing;
 
 namespace HaActors.Net.Redundancy.Runtime.Addresses;
@@ -6,7 +7,7 @@ namespace HaActors.Net.Redundancy.Runtime.Addresses;
 /// Repeats gratuitous ARP while heartbeats are being lost, and after they were interrupted. A peer may then take an address for a moment
 /// and announce it. If its adverts are lost too, the owner never notices, and clients keep sending to that peer. Redundancy thread only.
 /// </summary>
-internal sealed class PacketLossAnnouncer(VipTable vips, Announcer announcer)
+internal sealed class PacketLossAnnouncer(VipTable vips, Announcer announcer, HeartbeatMonitor heartbeats)
 {
     private static readonly long Interval = Ticks.PerSecond / 2;
 
@@ -53,6 +54,8 @@ internal sealed class PacketLossAnnouncer(VipTable vips, Announcer announcer)
 
     private void Announce(EngineLink link)
     {
+        // On a lossy link, three adverts in a row would be lost too often at the normal interval.
+        heartbeats.RequestAdverts(link);
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
             if (vips.BySlot[slot] is { State: { State: VipState.Master, Leaving: false } } machine && machine.Link == link)

@@ -6,12 +6,15 @@ namespace HaActors.Net.Redundancy.Runtime.Addresses;
 /// <summary>Adds VIP addresses to their interfaces and removes them. Redundancy thread only.</summary>
 internal sealed class VipAddressManager(IAddressTable table, VipTable vips, IBackgroundWork background, Notifier notifier)
 {
+    // No node would take over, so an expiry could only cut the clients off from a worker that still serves.
+    private static readonly TimeSpan SoleLifetime = TimeSpan.FromDays(1);
+
     /// <returns>False if the kernel rejected the addresses. The failure has been logged.</returns>
     public bool TryAdd(VipMachine machine)
     {
         var errno = BringLinkUp(machine);
         if (errno == 0)
-            errno = machine.Vip.IsAddressOwner ? table.SkipDuplicateDetection(machine.Addresses) : table.Add(machine.Floating);
+            errno = machine.Vip.IsAddressOwner ? table.SkipDuplicateDetection(machine.Addresses) : table.Add(Stage(machine, 0));
         machine.HasAddresses |= errno == 0;
         if (errno != 0)
         {
@@ -63,11 +66,20 @@ internal sealed class VipAddressManager(IAddressTable table, VipTable vips, IBac
         {
             if (vips.BySlot[slot] is not { State.State: VipState.Master } machine)
                 continue;
-            machine.Floating.CopyTo(vips.RenewalBuffer, count);
-            count += machine.Floating.Length;
+            count += Stage(machine, count).Length;
         }
 
         return count == 0 || table.Renew(vips.RenewalBuffer.AsSpan(0, count)) == 0;
+    }
+
+    /// <summary>Copies the addresses to the buffer, with a lifetime that lasts until a backup has replaced a stalled owner.</summary>
+    private Span<InterfaceAddress> Stage(VipMachine machine, int offset)
+    {
+        var lifetime = machine.IsSoleNode ? SoleLifetime : TakeoverPolicy.MaxTimeout(machine.Vip);
+        var staged = vips.RenewalBuffer.AsSpan(offset, machine.Floating.Length);
+        for (var i = 0; i < staged.Length; i++)
+            staged[i] = machine.Floating[i] with { Lifetime = (uint)Math.Ceiling(lifetime.TotalSeconds) };
+        return staged;
     }
 
     private int BringLinkUp(VipMachine machine)

@@ -13,9 +13,6 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
 {
     private const long MicrosecondsPerSecond = 1_000_000;
 
-    // A running process sends a heartbeat within this time. If only its adverts arrive for longer, its heartbeats are being dropped.
-    private static readonly long HeartbeatWait = 2 * PeerFailureDetector.HeartbeatInterval * Ticks.PerMicrosecond;
-
     // Several advertisement intervals of a usual router.
     private static readonly long IdClashLifetime = 10 * Ticks.PerSecond;
 
@@ -178,9 +175,6 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
         (machine.LastAdvertAt, machine.LastAdvertSource) = (now, advert.Source);
         stepper.Step(machine, advert);
 
-        // This may be the last advert of a dying process. Only a heartbeat restores the long timeout of a throttled interval.
-        if (machine.State.Master == advert.Source && machine.Link.IsPeerStalled(advert.Source, since: now - HeartbeatWait))
-            stepper.Step(machine, RedundancyEvent.MasterStalled(silence: 1));
         return DropReason.None;
     }
 }

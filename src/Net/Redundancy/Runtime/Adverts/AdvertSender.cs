@@ -31,7 +31,7 @@ internal sealed class AdvertSender(Notifier notifier)
         if (!machine.Link.HasCarrier)
         {
             // Without a carrier no peer would receive the release.
-            machine.ReleaseOwedUntil = machine.Link.Now + MaxUnnoticedFlap;
+            machine.CarrierLostAt = machine.Link.Now;
             return;
         }
 
@@ -61,9 +61,8 @@ internal sealed class AdvertSender(Notifier notifier)
     /// </summary>
     public void SendOwedRelease(VipMachine machine)
     {
-        if (machine.Link.Now < machine.ReleaseOwedUntil)
+        if (machine.Link.Now - machine.CarrierLostAt < MaxUnnoticedFlap)
             Send(machine, priority: 0);
-        machine.ReleaseOwedUntil = 0;
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy.Runtime.Addresses;
 using HaActors.Net.Redundancy.Runtime.Heartbeats;
 using HaActors.Net.Redundancy.Runtime.Timing;
@@ -112,6 +113,7 @@ internal sealed class SegmentObserver
         facts.Where(fact => fact.Kind == SampleEntryKind.ConflictingHost)
             .ToImmutableDictionary(fact => fact.Vip, fact => fact.Address.IsNone ? $"{fact.Mac}" : $"{fact.Address}"))
     {
+        Takeovers = facts.Where(fact => fact.Kind == SampleEntryKind.Owner).ToImmutableDictionary(fact => fact.Vip, fact => fact.Takeover),
         IdClashes = facts.Where(fact => fact.Kind == SampleEntryKind.IdClash)
             .ToImmutableDictionary(fact => fact.Vip, fact => $"{fact.Address}"),
         RivalAdverts =
@@ -164,7 +166,7 @@ internal sealed class SegmentObserver
             if (now < machine.IdClash.Until)
                 _sample.Add(new SampleEntry(SampleEntryKind.IdClash, machine.Vip.Name, machine.IdClash.Router));
             if (machine.State.State == VipState.Backup && !machine.State.Master.IsNone)
-                _sample.Add(new SampleEntry(SampleEntryKind.Owner, machine.Vip.Name, machine.State.Master));
+                _sample.Add(new(SampleEntryKind.Owner, machine.Vip.Name, machine.State.Master, Takeover: _vips.DecideTakeover(machine)));
             else if (machine.State.State == VipState.Master)
                 SampleConflict(machine, now);
             if (machine is { State.State: VipState.Master, Vip.ProbesGateway: true, Gateway.IsMisdirected: true })
@@ -177,8 +179,6 @@ internal sealed class SegmentObserver
     // Without peers, only the gateway shows that the link works. A Backup counts too, because it may take over before the next sample.
     private static bool IsUnconfirmed(VipMachine machine)
     {
-        if (machine is { State.State: VipState.Master, Vip.ProbesGateway: true, Gateway.IsInDoubt: true })
-            return true;
         if (machine.Link.Heartbeats is null || machine.Link.Peers.Exists(static peer => peer.State.Phase != PeerPhase.Unproven))
             return false;
 
@@ -251,7 +251,8 @@ internal sealed class SegmentObserver
         WireAddress Address,
         MacAddress Mac = default,
         WireAddress[]? Addresses = null,
-        HeartbeatReception Reception = default)
+        HeartbeatReception Reception = default,
+        TakeoverReason Takeover = default)
     {
         public long At { get; init; }
 

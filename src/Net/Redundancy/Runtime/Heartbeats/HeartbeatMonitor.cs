@@ -15,10 +15,6 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     // The maximum number of peers. A higher number could only result from forged heartbeats.
     private const int MaxPeers = 128;
 
-    // At the onset of 30 % packet loss, three single probes all fail one time in eight. Sending each retry as several copies reduces that
-    // to one in 400 and adds no delay.
-    private const int CopiesPerRepeatedProbe = 4;
-
     private const uint HeartbeatsPerReview = 33;
 
     // In a pair, heartbeats are sent by unicast, except that one in this many is sent by multicast.
@@ -45,7 +41,6 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     private uint _sequence;
     private long _nextHeartbeat = TimerTable.Never;
     private long _resumedAt;        // when the last pause of this thread ended, in microseconds
-    private bool _hasPeerDied;      // since the last heartbeat
 
     /// <summary>Publishes peer liveness changes.</summary>
     public PeerEvents Events { get; } = new(notifier, environment.NodeEnded);
@@ -54,9 +49,6 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     public Action HeartbeatsLost { get; init; } = () => { };
 
     public HostProber Prober { get; } = new();
-
-    /// <summary>Controls the advert interval.</summary>
-    public AdvertThrottle Throttle { get; } = new(vips, stepper);
 
     /// <summary>When the next poll is due; <see cref="TimerTable.Never"/> if no VIP is open.</summary>
     public long Next { get; private set; } = TimerTable.Never;
@@ -127,8 +119,8 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
             }
         }
 
-        if (isHeartbeatDue)
-            Review(now);
+        if (isHeartbeatDue && _sequence % HeartbeatsPerReview == 0)
+            _externalMasters.Poll();
     }
 
     /// <summary>Handles closed connections to a node's process.</summary>
@@ -150,17 +142,6 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                 Next = Math.Min(Next, link.ReadBy);
             }
         }
-    }
-
-    /// <summary>A peer's death ends the throttle here and not at once, because the resulting adverts would delay the takeover.</summary>
-    private void Review(long now)
-    {
-        var isDue = _sequence % HeartbeatsPerReview == 0;
-        if (isDue || _hasPeerDied)
-            Throttle.Update(now);
-        if (isDue)
-            _externalMasters.Poll();
-        _hasPeerDied = false;
     }
 
     /// <returns>Null if no peer has the address.</returns>
@@ -215,7 +196,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     /// </summary>
     private MacAddress DestinationFor(EngineLink link)
     {
-        var mayUnicast = Throttle.ExpectedPeers <= 1 && _sequence % HeartbeatsPerMulticast != 0;
+        var mayUnicast = vips.ExpectedPeers <= 1 && _sequence % HeartbeatsPerMulticast != 0;
         return mayUnicast && link.Peers is [{ State.Phase: PeerPhase.Alive } only] ? only.Mac : Heartbeat.Group;
     }
 
@@ -238,6 +219,10 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
 
         while (Prober.TryReceive(link, now, out var sender))
         {
+            // After an outage, two owners must meet before either of them announces the VIP.
+            if (link.Isolation.IsSuspected || link.Isolation.UnansweredRounds > 1)
+                RequestAdverts(link);
+
             // A stopped peer may be cut off together with this node, so its kernel does not outweigh a silent gateway.
             if (link.Isolation.Neighbours is not [{ IsGateway: true } gateway, ..] || gateway.Address == sender || !link.IsPeer(sender))
                 link.Isolation.OnReply(now);
@@ -258,6 +243,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
             var hearsOthers = peer.UpdateHears(heartbeat, link.Mac);
             if (unchecked((int)(heartbeat.Sequence - peer.State.Sequence)) > 1)
                 HeartbeatsLost();
+            DetectFalseTakeover(link, peer, heartbeat, at);
             peer.CountGap(heartbeat.Sequence, at);
             Step(link, peer, new PeerEvent(PeerEventKind.Heartbeat, at, heartbeat.Sequence));
             if (missedThisNode && !peer.MissesThisNode)
@@ -267,7 +253,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
             var hasMoved = !peer.HasSameAddresses(heartbeat);
             if (hasMoved)
                 peer.UpdateAddresses(heartbeat);
-            if (peer.AdvertRequestId != heartbeat.AdvertRequestId)
+            if (peer.AdvertRequestId != heartbeat.AdvertRequestId || missedThisNode != peer.MissesThisNode)
                 RequestAdverts(link);
             peer.AdvertRequestId = heartbeat.AdvertRequestId;
             if (hasMoved)
@@ -277,6 +263,15 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
 
         if (!heartbeat.HasOnlyOtherTraits(_traits))
             AddPeer(link, new Peer(heartbeat, mac, at) { Interface = link.Name });
+    }
+
+    /// <summary>A peer that requests adverts had left the election, as after a lost link. Its VIPs then did need another owner.</summary>
+    private void DetectFalseTakeover(EngineLink link, Peer peer, in Heartbeat heartbeat, long at)
+    {
+        var isPause = at - peer.State.LastHeartbeatAt < TakeoverPolicy.MaxPause.TotalMicroseconds;
+        if (peer.HasDiedAsOwner && isPause && peer.AdvertRequestId == heartbeat.AdvertRequestId)
+            link.CautiousUntil = vips.Now + Ticks.From(TakeoverPolicy.FalseTakeoverRetention);
+        peer.HasDiedAsOwner = false;
     }
 
     private void AddPeer(EngineLink link, Peer added)
@@ -318,8 +313,11 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     {
         foreach (var peer in link.Peers)
         {
-            if (peer.Addresses[0] == sender)
-                Step(link, peer, new PeerEvent(PeerEventKind.ProbeReply, at));
+            if (peer.Addresses[0] != sender)
+                continue;
+            if (peer.State.Phase == PeerPhase.Probing)
+                peer.CountReply(at, link.Peers.Count);
+            Step(link, peer, new PeerEvent(PeerEventKind.ProbeReply, at));
         }
     }
 
@@ -329,27 +327,23 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         peer.State = PeerFailureDetector.Step(before, e, out var effect);
         switch (effect)
         {
+            case PeerEffect.Probe when !TrySpendProbe(link, peer, e.At):
+                peer.State = before with { Due = e.At + (ArpBudget.RetryDelay / Ticks.PerMicrosecond) };
+                break;
             case PeerEffect.Probe:
                 // If only one of the two nodes has IPv4, the peer stays Unproven and only missing adverts reveal its failure.
-                var isRetry = peer.State is { Phase: PeerPhase.Probing, ProbesSent: > 1 };
-                for (var copies = isRetry ? CopiesPerRepeatedProbe : 1; copies > 0; copies--)
-                    _ = Prober.TrySend(link, peer.Mac, peer.Addresses[0]);
+                _ = Prober.TrySend(link, peer.Mac, peer.Addresses[0]);
                 break;
             case PeerEffect.DeclareDead:
                 SuspectRival(link);
                 NotifyBackups(link, peer, RedundancyEvent.From(RedundancyEventKind.MasterDead));
-                _hasPeerDied = true;
-                break;
-            case PeerEffect.MarkStalled:
-                peer.StalledAt = e.At;
-                NotifyBackups(link, peer, RedundancyEvent.MasterStalled(e.At - before.LastHeartbeatAt));
                 break;
             case PeerEffect.End:
                 NotifyBackups(link, peer, RedundancyEvent.From(RedundancyEventKind.MasterEnded));
                 break;
             case PeerEffect.MarkAlive:
                 NotifyBackups(link, peer, RedundancyEvent.From(RedundancyEventKind.MasterResumed));
-                if (e.At - before.LastHeartbeatAt > AdvertRequestThreshold)
+                if (before.Phase == PeerPhase.Dead || e.At - before.LastHeartbeatAt > AdvertRequestThreshold)
                     RequestAdverts(link);
                 break;
         }
@@ -380,13 +374,20 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
         }
     }
 
-    /// <summary>A peer that seems dead may only be cut off from this node, and then takes this node's VIPs.</summary>
+    private static bool TrySpendProbe(EngineLink link, Peer peer, long at) =>
+        (peer.State.HasClosed || peer.MayBeProbed(at, link.Peers.Count))
+        && HostProber.TrySpend(link, peer.State.Phase == PeerPhase.Dead ? ArpUse.Repetition : ArpUse.PeerProbe);
+
+    /// <summary>A peer that seems dead may only be cut off from this node, and then takes this node's VIPs early.</summary>
     private void SuspectRival(EngineLink link)
     {
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
-            if (vips.BySlot[slot] is { State.State: VipState.Master } machine && machine.Link == link)
+            if (vips.BySlot[slot] is { State.State: VipState.Master } machine && machine.Link == link
+                && !vips.DecideTakeover(machine).IsHarmful())
+            {
                 machine.RivalSuspectedAt = vips.Now;
+            }
         }
     }
 
@@ -420,13 +421,17 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                 continue;
             }
 
+            peer.HasDiedAsOwner |= e.Kind == RedundancyEventKind.MasterDead;
+            if (e.Kind == RedundancyEventKind.MasterDead && !vips.DecideTakeover(machine).IsEarly())
+                continue;
+
             machine.LastAdvertAt = Math.Max(machine.LastAdvertAt, peer.State.LastHeartbeatAt * Ticks.PerMicrosecond);
             stepper.Step(machine, e);
         }
     }
 
     /// <summary>Makes the local Masters advertise ahead of schedule, because a peer needs to learn the owners.</summary>
-    private void RequestAdverts(EngineLink link)
+    public void RequestAdverts(EngineLink link)
     {
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {

@@ -16,6 +16,12 @@ internal sealed class HostProber
     private readonly byte[] _probe = new byte[NeighbourAdvert.FrameSize];
     private readonly byte[] _received = new byte[Heartbeat.MaxFrameLength];
 
+    /// <summary>Charges one probe to the link's budget. Returns false if the probe must wait.</summary>
+    public static bool TrySpend(EngineLink link, ArpUse use) =>
+        link.SelectSource(v6: false).IsNone || link.Arp.TrySpend(use, 1, link.Now);
+
+    public static bool CanProbe(EngineLink link, WireAddress target) => target.IsV6 == link.SelectSource(v6: false).IsNone;
+
     /// <returns>False if the target's address family is not the one that this node probes with.</returns>
     public bool TrySend(EngineLink link, MacAddress mac, WireAddress target)
     {

@@ -1,3 +1,4 @@
+using HaActors.Net.Link.Netlink;
 using HaActors.Net.Redundancy.Runtime.Timing;
 using HaActors.Net.Wire;
 
@@ -9,8 +10,6 @@ namespace HaActors.Net.Redundancy.Runtime.Heartbeats;
 /// </summary>
 internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEvents events, IBackgroundWork background)
 {
-    private const int MaxProbesPerRound = 8;
-
     // In microseconds. By then a takeover is complete, so the lookup of the neighbours does not delay its notifications.
     private const long MinSilence = 80_000;
 
@@ -86,6 +85,22 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
         return false;
     }
 
+    /// <summary>Returns the host that replied last. After a round without a reply, returns the next one.</summary>
+    private static NeighbourEntry? FindTarget(EngineLink link)
+    {
+        var hosts = link.Isolation.Neighbours;
+        var last = hosts.AsSpan().IndexOf(link.Isolation.Target);
+        var first = last < 0 || link.Isolation.UnansweredRounds > 0 ? last + 1 : last;
+        for (var i = 0; i < hosts.Length; i++)
+        {
+            var host = hosts[(first + i) % hosts.Length];
+            if (!Contains(link.Peers, host.Mac) && !Contains(link.FormerPeers, host.Mac) && HostProber.CanProbe(link, host.Address))
+                return host;
+        }
+
+        return null;
+    }
+
     /// <summary>Without a host to probe there is no evidence, so no round is counted.</summary>
     private void SendRound(EngineLink link, long now, bool hearsPeer)
     {
@@ -96,16 +111,17 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
             return;
         }
 
-        var (isolation, sent) = (link.Isolation, 0);
-        foreach (var neighbour in isolation.Neighbours)
-        {
-            var isPeer = Contains(link.Peers, neighbour.Mac) || Contains(link.FormerPeers, neighbour.Mac);
-            if (sent < MaxProbesPerRound && !isPeer && prober.TrySend(link, neighbour.Mac, neighbour.Address))
-                sent++;
-        }
-
-        if (sent == 0)
+        var isolation = link.Isolation;
+        if (FindTarget(link) is not { } target)
             return;
+
+        // The verdict on the earlier rounds does not wait for the budget.
+        var isSent = HostProber.TrySpend(link, isolation.IsIsolated ? ArpUse.PeerProbe : ArpUse.Urgent)
+            && prober.TrySend(link, target.Mac, target.Address);
+        if (!isSent && isolation.UnansweredRounds < LinkIsolation.RoundsUntilIsolated)
+            return;
+
+        isolation.Target = target;
 
         // The last round got no reply. The probed hosts may have left, so look for current ones.
         if (isolation.UnansweredRounds == 1)

@@ -26,6 +26,9 @@ internal sealed class LinkIsolation
     /// <summary>The hosts that this node recently communicated with, gateways first.</summary>
     public NeighbourEntry[] Neighbours { get; set; } = [];
 
+    /// <summary>The host that the last round has probed.</summary>
+    public NeighbourEntry Target { get; set; }
+
     /// <summary>True while the other hosts are being probed.</summary>
     public bool IsProbing { get; set; }
 

@@ -22,6 +22,11 @@ internal sealed class Peer
     // back.
     private const int MinOutage = 4;
 
+    // The probes of all nodes make a peer's kernel send one ARP reply in this many microseconds, after a burst of a few.
+    private const long ReplyInterval = 400_000;
+    private const int MaxReplyBurst = 3;
+
+    private long _repliesPaidAt;
     private int _gaps;
     private long _lastGapAt;
     private long _settledAt;
@@ -58,8 +63,8 @@ internal sealed class Peer
     /// <summary>The time of the first heartbeat after the last silence, in microseconds.</summary>
     public long HeardSince { get; private set; }
 
-    /// <summary>When the peer's process was last found stalled, in microseconds.</summary>
-    public long StalledAt { get; set; }
+    /// <summary>True from the verdict that the peer has died as an owner until its next heartbeat.</summary>
+    public bool HasDiedAsOwner { get; set; }
 
     /// <summary>True if the peer's last heartbeat reported that the peer no longer receives this node's heartbeats.</summary>
     public bool MissesThisNode { get; set; }
@@ -78,6 +83,14 @@ internal sealed class Peer
 
     /// <summary>Whether the peer has not been silent between two times, in microseconds.</summary>
     public bool IsHeard(long since, long now) => HeardSince <= since && !IsSilent(now);
+
+    /// <summary>Limits how often a starved peer is probed. Returns false if the probe must wait.</summary>
+    /// <param name="now">Microseconds.</param>
+    /// <param name="probers">The number of nodes that probe it.</param>
+    public bool MayBeProbed(long now, int probers) => _repliesPaidAt - now <= (MaxReplyBurst - 1) * ReplyInterval * probers;
+
+    /// <inheritdoc cref="MayBeProbed" path="/param"/>
+    public void CountReply(long now, int probers) => _repliesPaidAt = Math.Max(_repliesPaidAt, now) + (ReplyInterval * probers);
 
     public bool HasAddress(WireAddress address) => Addresses.AsSpan().Contains(address);
 

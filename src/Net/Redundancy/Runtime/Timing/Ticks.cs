@@ -8,4 +8,6 @@ internal static class Ticks
     public static readonly long PerMicrosecond = Stopwatch.Frequency / 1_000_000;
 
     public static readonly long PerSecond = Stopwatch.Frequency;
+
+    public static long From(TimeSpan duration) => (long)duration.TotalMicroseconds * PerMicrosecond;
 }

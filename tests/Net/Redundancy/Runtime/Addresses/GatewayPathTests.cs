@@ -33,13 +33,21 @@ public sealed class GatewayPathTests
     }
 
     [Fact]
-    public void Gateway_that_returns_nothing_gets_a_slow_refresh_and_is_not_reported()
+    public void Gateway_that_returns_nothing_gets_no_announcements_and_is_not_reported()
     {
-        Assert.Equal(2, Run(seconds: 55, answers: false, echoes: false).Announcements);
+        Assert.Equal(0, Run(seconds: 55, answers: false, echoes: false).Announcements);
         Assert.False(_path.IsMisdirected);
     }
 
-    private (int Probes, int Announcements) Run(double seconds, bool answers, bool echoes)
+    [Fact]
+    public void Announcements_that_never_helped_pause_while_there_may_be_a_second_owner()
+    {
+        Run(seconds: 10, answers: false, echoes: true);
+
+        Assert.Equal(0, Run(seconds: 30, answers: false, echoes: true, mayHaveRival: true).Announcements);
+    }
+
+    private (int Probes, int Announcements) Run(double seconds, bool answers, bool echoes, bool mayHaveRival = false)
     {
         var probes = 0;
         var announcements = 0;
@@ -50,11 +58,11 @@ public sealed class GatewayPathTests
                 continue;
 
             probes++;
-            announcements += _path.BeginRound(_now) ? 1 : 0;
+            announcements += _path.BeginRound(_now, mayHaveRival) ? 1 : 0;
             if (echoes && _path.NeedsEcho)
                 _path.OnEcho();
             if (answers)
-                _path.OnAnswer(_now, isRival: false);
+                _path.OnAnswer(isRival: false);
         }
 
         return (probes, announcements);

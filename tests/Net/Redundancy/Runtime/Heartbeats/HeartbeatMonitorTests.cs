@@ -18,7 +18,6 @@ public sealed class HeartbeatMonitorTests : IDisposable
     private readonly LoopUnderTest _test = new();
     private MacAddress _mac = new(0x0200_0000_0002);
     private uint _sequence;
-    private uint _sequenceStep = 1;      // between two received heartbeats
 
     public void Dispose() => _test.Dispose();
 
@@ -39,11 +38,11 @@ public sealed class HeartbeatMonitorTests : IDisposable
     }
 
     [Fact]
-    public void Backup_on_a_bond_waits_for_its_failover_beyond_both_timeouts()
+    public void Backup_on_a_bond_waits_for_its_failover()
     {
         _test.Link.FailoverTime = 900_000;
         BecomeBackup(RedundancyProtocol.Vrrp3);
-        _test.ReceiveAdvert(200, interval: 5);
+        _test.ReceiveAdvert(200, interval: 100);
         _test.RepliesToProbe = _ => false;
         var lastHeartbeat = _test.Link.Peers[0].State.LastHeartbeatAt;
 
@@ -132,7 +131,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     [Fact]
     public void Heartbeats_are_unicast_to_a_single_peer_with_occasional_multicast()
     {
-        _test.Loop.Throttle.ExpectedPeers = 1;
+        _test.Loop.ExpectNodes(1);
         BecomeBackup(RedundancyProtocol.Carp);
         _test.HeartbeatDestinations.Clear();
         ReceiveHeartbeats("test", Peer, () => _test.HeartbeatDestinations.Count >= 40);
@@ -149,7 +148,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     [Fact]
     public void Heartbeats_are_multicast_while_a_member_has_not_been_heard()
     {
-        _test.Loop.Throttle.ExpectedPeers = 2;
+        _test.Loop.ExpectNodes(2);
         BecomeBackup(RedundancyProtocol.Carp);
         _test.HeartbeatDestinations.Clear();
 
@@ -215,61 +214,6 @@ public sealed class HeartbeatMonitorTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1, false, 1, 50)]
-    [InlineData(2, false, 1, 5)]
-    [InlineData(1, true, 1, 5)]
-    [InlineData(1, false, 2, 5)]
-    public void Adverts_are_throttled_only_when_all_peers_have_reliable_heartbeats(
-        int others, bool hasExternalRouter, uint sequenceStep, int centiseconds)
-    {
-        _sequenceStep = sequenceStep;
-        BecomeMasterThatMayThrottle(others);
-        var (start, heartbeats) = (_test.HeartbeatDestinations.Count, 150);
-        ReceiveHeartbeats("test", Peer, () =>
-        {
-            if (hasExternalRouter)
-                _test.ReceiveAdvert(50, source: (WireAddress)0x0a4d0063, interval: 5);
-            return _test.HeartbeatDestinations.Count > start + heartbeats;
-        });
-        Assert.Equal(centiseconds, AdvertisedCentiseconds());
-    }
-
-    /// <summary>The peer may only be unheard. If it takes over by mistake, nothing but this node's next advert makes it yield.</summary>
-    [Fact]
-    public void Throttling_ends_one_heartbeat_after_a_peer_seems_dead_and_resumes_when_it_returns()
-    {
-        BecomeMasterThatMayThrottle(others: 1);
-        ReceiveHeartbeats("test", Peer, () => AdvertisedCentiseconds() == 50);
-
-        _test.RepliesToProbe = _ => false;
-        _test.RunUntil(() => _test.Link.Peers[0].State.Phase == PeerPhase.Dead);
-        var heartbeats = _test.HeartbeatDestinations.Count;
-        _test.RunUntil(() => _test.HeartbeatDestinations.Count > heartbeats);
-        Assert.Equal(5, AdvertisedCentiseconds());
-
-        ReceiveHeartbeats("test", Peer, () => AdvertisedCentiseconds() == 50);
-    }
-
-    [Theory]
-    [InlineData(PeerPhase.Gone, 1, 50)]
-    [InlineData(PeerPhase.Gone, 2, 5)]
-    [InlineData(PeerPhase.Dead, 1, 5)]
-    public void Silent_peer_allows_throttling_only_if_its_process_has_ended_and_left_the_cluster(
-        PeerPhase phase, int others, int centiseconds)
-    {
-        BecomeMasterThatMayThrottle(others);
-        ReceiveHeartbeats("test", Peer, () => true);
-        _mac = new MacAddress(0x0200_0000_0003);
-        ReceiveHeartbeats("test", Peer + 1, () => true);
-        _test.Link.Peers[0].State = _test.Link.Peers[0].State with { Phase = PeerPhase.Alive };
-        _test.Link.Peers[1].State = _test.Link.Peers[1].State with { Phase = phase };
-
-        _test.Loop.Throttle.Update(Stopwatch.GetTimestamp());
-
-        Assert.Equal(centiseconds, AdvertisedCentiseconds());
-    }
-
-    [Theory]
     [InlineData(Peer, false)]
     [InlineData(0x0a4d0063, true)]
     public void Master_that_sends_no_heartbeats_is_reported_as_external_to_the_cluster(uint owner, bool isForeign)
@@ -290,32 +234,11 @@ public sealed class HeartbeatMonitorTests : IDisposable
     {
         BecomeBackup(RedundancyProtocol.Vrrp3);
         var probes = 0;
-        _test.RepliesToProbe = _ => ++probes >= 9;
+        _test.RepliesToProbe = _ => ++probes >= PeerFailureDetector.MaxProbes;
 
         _test.RunUntil(() => _test.Link.Peers[0].State.Phase is PeerPhase.Stalled or PeerPhase.Dead);
 
         Assert.Equal(PeerPhase.Stalled, _test.Link.Peers[0].State.Phase);
-    }
-
-    [Theory]
-    [InlineData(3, 0, 0, true)]
-    [InlineData(0, 0, 0, false)]
-    [InlineData(3, 500, 0, false)]
-    [InlineData(3, 0, 500, false)]
-    public void Takeover_is_deferred_briefly_while_some_heartbeats_of_the_master_are_being_lost(
-        int gaps, int silentMs, int overdueMs, bool isDeferred)
-    {
-        BecomeBackup(RedundancyProtocol.Vrrp3);
-        var (machine, peer) = (_test.Link.ByVrid[51]!, _test.Link.Peers[0]);
-        var timeout = machine.Parameters.MasterDownInterval(machine.State.Priority, machine.State.MasterAdverInterval);
-        var now = machine.LastAdvertAt + ((timeout + (overdueMs * 1000)) * Ticks.PerMicrosecond);
-        peer.State = peer.State with { LastHeartbeatAt = (now / Ticks.PerMicrosecond) - (silentMs * 1000) };
-        for (var gap = 0; gap < gaps; gap++)
-            peer.CountGap(peer.State.Sequence + 2, peer.State.LastHeartbeatAt);
-        var timers = new TimerTable();
-        timers.Add(machine.Slot);
-
-        Assert.Equal((isDeferred, isDeferred), (LossyLinkGrace.TryDeferTakeover(machine, timers, now), timers.Next != TimerTable.Never));
     }
 
     [Fact]
@@ -334,7 +257,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
         var vip = protocol == RedundancyProtocol.Carp
             ? CarpVip()
             : Vip() with { Protocol = protocol, AdvertInterval = TimeSpan.FromSeconds(1) };
-        _test.Vips.Open(vip, 100, _test.Link);
+        _test.Vips.Open(vip with { FastTakeover = FastTakeover.On }, 100, _test.Link);
         if (protocol == RedundancyProtocol.Carp)
             _test.ReceiveCarpAdvert(1, 0);
         else if (protocol == RedundancyProtocol.Vrrp3)
@@ -342,23 +265,6 @@ public sealed class HeartbeatMonitorTests : IDisposable
         else
             ReceiveVrrp2Advert();
         ReceiveHeartbeats("test", Peer, () => _test.Link.Peers is [{ State.Phase: PeerPhase.Alive }]);
-    }
-
-    private void BecomeMasterThatMayThrottle(int others)
-    {
-        _test.RepliesToProbe = _ => true;
-        _test.Loop.Throttle.ExpectedPeers = others;
-        _test.Vips.Open(
-            Vip() with { AdvertInterval = TimeSpan.FromMilliseconds(50), ThrottledInterval = TimeSpan.FromMilliseconds(500) },
-            100,
-            _test.Link);
-        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
-    }
-
-    private int AdvertisedCentiseconds()
-    {
-        Assert.Equal(DropReason.None, VrrpAdvert.TryRead(_test.LastAdvert, out var advert));
-        return advert.IntervalCentiseconds;
     }
 
     private void ReceiveVrrp2Advert()
@@ -373,7 +279,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
     {
         var frame = new byte[Heartbeat.MaxFrameLength];
         var length = Heartbeat.Write(frame, _mac, HeartbeatMonitor.HashClusterName(cluster), 7, [address]);
-        Heartbeat.Update(frame, _sequence += _sequenceStep, 0, Heartbeat.Group);
+        Heartbeat.Update(frame, ++_sequence, 0, Heartbeat.Group);
         _test.IncomingHeartbeats.Enqueue(frame[..length]);
         _test.Loop.ProcessPending();
         return _test.IncomingHeartbeats.Count == 0 && condition();

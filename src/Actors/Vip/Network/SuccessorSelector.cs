@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
 
-namespace HaActors.Actors.Vip;
+namespace HaActors.Actors.Vip.Network;
 
 /// <summary>
 /// Finds the successor when a VIP's owner disconnects: the first node in the ranking that is still connected. Remembers a disconnected node
