@@ -215,6 +215,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         _tracks.Retain(changed.NextTracks);
         _traffic.Retain(changed.NextBackends);
         _slots.Retain(changed.NextSpreadVips);
+        _status.Requests.Forget(changed.Backends.Names);
     }
 
     // The gateway's next chance to learn the owner is the repeated announcement.

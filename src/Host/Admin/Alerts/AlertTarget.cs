@@ -91,6 +91,7 @@ internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, T
         {
             AllowAutoRedirect = false,
             UseProxy = false,
+            ConnectCallback = Connector.ConnectHttpAsync,
             SslOptions = { CertificateChainPolicy = ChainPolicy.Create() },
         });
         using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, url);
