@@ -3,6 +3,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Actors.Replication;
 using HaActors.Actors.Serving;
 using HaActors.Net.Redundancy;

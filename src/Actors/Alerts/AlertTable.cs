@@ -1,4 +1,4 @@
-using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 
 namespace HaActors.Actors.Alerts;
 

@@ -14,7 +14,7 @@ internal static class StoppedMembers
             yield break;
 
         var forgotten = snapshot.Intent.Forgotten.Select(absence => absence.Node);
-        foreach (var name in snapshot.Absent.Entries.Keys.Except(snapshot.View.Nodes.Keys).Except(forgotten))
+        foreach (var name in snapshot.Roster.Select(member => member.Name).Except(snapshot.View.Nodes.Keys).Except(forgotten))
         {
             if (snapshot.Absent.Entries.GetValueOrDefault(name) is not { IsExpected: true } absence)
                 continue;

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Net.Connections;
 using HaActors.Net.Discovery;
 using HaActors.Net.Names;

@@ -1,7 +1,7 @@
 using System.Net.Mail;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
-using HaActors.Net.Model;
+using HaActors.Net.Model.Alerts;
 
 namespace HaActors.Config.Nodes;
 

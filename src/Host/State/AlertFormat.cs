@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 
 namespace HaActors.Host.State;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using HaActors.Net.Model.Alerts;
 using HaActors.Net.Model.Vips;
 
 namespace HaActors.Net.Model;

@@ -10,6 +10,7 @@ public sealed class StoppedMembersTests
 {
     private static readonly ClusterSnapshot Stopped = Snapshots.Of(1) with
     {
+        Roster = [new("h2", "10.0.0.2:4053")],
         Absent = AbsenceTable.Empty.With([new("h2", "10.0.0.2:4053", 0, IsExpected: true)]),
     };
 
@@ -21,6 +22,9 @@ public sealed class StoppedMembersTests
 
     [Fact]
     public void Member_that_has_returned_is_not_listed() => Assert.Empty(Find(Stopped with { View = Snapshots.Of(2).View }, 60));
+
+    [Fact]
+    public void Node_that_has_left_for_good_is_not_listed() => Assert.Empty(Find(Stopped with { Roster = [] }, 60));
 
     private static IEnumerable<StatusMessages.ProblemRow> Find(ClusterSnapshot snapshot, int minutes)
     {

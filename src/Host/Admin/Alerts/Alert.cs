@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using HaActors.Actors.Common;
-using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Net.Common;
 
 namespace HaActors.Host.Admin.Alerts;

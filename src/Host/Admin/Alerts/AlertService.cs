@@ -1,8 +1,9 @@
 using HaActors.Actors;
 using HaActors.Actors.Messages;
-using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Host.Admin.Commands;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Alerts;
 
 namespace HaActors.Host.Admin.Alerts;
 
@@ -18,7 +19,6 @@ internal sealed class AlertService(Func<NodeConsole> getConsole, NodeServices se
     private Dictionary<string, AlertQueue> _queues = [];
     private Task _ping = Task.CompletedTask;
     private long? _pingedAt;
-    private bool _wasCutOff;
 
     /// <summary>Executes <c>alerts test</c>.</summary>
     public static async Task<CommandResult> TestAsync(ServiceSettings settings)
@@ -86,9 +86,6 @@ internal sealed class AlertService(Func<NodeConsole> getConsole, NodeServices se
     private async Task EvaluateAsync(AlertSettings settings, List<AlertTarget> targets)
     {
         var view = await ReadViewAsync(getConsole());
-        if (_wasCutOff && !view.IsCutOff)
-            _tracker.Reset();
-        _wasCutOff = view.IsCutOff;
         if (_tracker.Update(view, settings.Delay) is not { } alert)
             return;
 

@@ -6,7 +6,7 @@ using System.Text.Json.Nodes;
 using HaActors.Config;
 using HaActors.Net.Common;
 using HaActors.Net.Health.Programs;
-using HaActors.Net.Model;
+using HaActors.Net.Model.Alerts;
 
 namespace HaActors.Host.Admin.Alerts;
 

@@ -1,5 +1,5 @@
 using HaActors.Actors.Alerts;
-using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 
 namespace HaActors.Host.Admin.Alerts;
 
@@ -15,12 +15,15 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     private const int MaxOpen = AlertTable.MaxEntries / 2;
     private const int MaxPerMessage = MaxOpen / 2;
 
+    private static readonly TimeSpan RejoinTime = TimeSpan.FromMinutes(2);
+
     private readonly long _started = time.GetTimestamp();
     private readonly Dictionary<string, CauseHistory> _histories = [];
     private Dictionary<string, AlertEntry> _entries = [];
     private TimeSpan _now;
     private TimeSpan _delay;
     private TimeSpan _stagger;
+    private TimeSpan? _lastCutOff;
 
     private IEnumerable<AlertEntry> Open => _entries.Values.Where(entry => entry.State == AlertState.Open);
 
@@ -28,6 +31,12 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     public Alert? Update(AlertView view, TimeSpan delay)
     {
         _now = time.GetElapsedTime(_started);
+        if (IsRejoining(view))
+        {
+            Reset();
+            return null;
+        }
+
         _delay = delay;
         _stagger = Math.Clamp(view.Senders.IndexOf(node), 0, 5) * delay / 5;
         _entries = table.Read();
@@ -45,6 +54,17 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         Sites = failover.Sites.Split(' ', StringSplitOptions.RemoveEmptyEntries),
         Timing = failover.Count >= CauseHistory.FlappingCount ? CauseTiming.Slow : CauseTiming.Normal,
     };
+
+    // A node whose network has just returned still takes the others for dead.
+    private bool IsRejoining(AlertView view)
+    {
+        var isRejoining = !view.IsCutOff && _now - _lastCutOff < RejoinTime;
+        if (view.IsCutOff)
+            _lastCutOff = _now;
+        else if (view.Senders.Count > 1)
+            _lastCutOff = null;
+        return isRejoining;
+    }
 
     private void UpdateHistories(Dictionary<string, AlertCause> causes)
     {
@@ -65,8 +85,11 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         if (!unsent.Exists(IsDue) || Open.Count() >= MaxOpen)
             return null;
 
-        // Causes that began at about the same time are one incident.
-        var together = unsent.Where(cause => IsDue(cause) || IsFailover(cause) || AgeOf(cause) >= _delay / 3).Take(MaxPerMessage).ToList();
+        // Causes that began at about the same time are one incident. After a failover, even a slow one is no planned work.
+        var hasFailover = unsent.Exists(IsFailover);
+        var minAge = (AlertCause cause) => (hasFailover ? _delay : CauseHistory.WaitOf(cause, _delay)) / 3;
+        var together = unsent.Where(cause => IsDue(cause) || IsFailover(cause) || AgeOf(cause) >= minAge(cause))
+            .Take(MaxPerMessage).ToList();
         foreach (var failover in together.Where(IsFailover))
             _histories.Remove(failover.Key);
         return CreateMessage(AlertEvent.Alert, together.ConvertAll(ToEntry), together[0].Command);

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Config;
 using HaActors.Host.Admin.Alerts;
 using HaActors.Host.Tests.Proxy;

@@ -48,6 +48,18 @@ public sealed class IncidentTrackerTests
     }
 
     [Fact]
+    public void Node_whose_network_returns_has_time_to_rejoin()
+    {
+        _nodes.Remove("h2");
+        _nodes["h1"].Tracker.Update(new([Node], ["h1"]) { IsCutOff = true }, TimeSpan.FromSeconds(30));
+
+        Run(120, Node);
+        Assert.Empty(Sent);
+        Run(60, Node);
+        Assert.Single(Sent);
+    }
+
+    [Fact]
     public void Restart_repeats_nothing()
     {
         Run(60, Server);

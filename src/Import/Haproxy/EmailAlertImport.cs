@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Import.Haproxy.Syntax;
 
-namespace HaActors.Import.Haproxy.Sections;
+namespace HaActors.Import.Haproxy;
 
 /// <summary>Imports <c>email-alert</c> and its <c>mailers</c> as <c>ha.alerts</c>.</summary>
 internal static class EmailAlertImport

@@ -1,4 +1,4 @@
-namespace HaActors.Actors.Model;
+namespace HaActors.Actors.Model.Alerts;
 
 /// <summary>The values are part of the wire format and of the state file.</summary>
 public enum AlertState

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace HaActors.Net.Model;
+namespace HaActors.Net.Model.Alerts;
 
 /// <summary>The <c>ha.alerts</c> block. Its URLs are secrets. An empty value turns a target off.</summary>
 public sealed record AlertSettings
