@@ -14,7 +14,7 @@ public sealed class RequestPipelineTests
 {
     private const string Granted = "HTTP/1.1 204 OK\r\n\r\n";
     private const string Login = "GET /verify HTTP/1.1\r\nX-Login-Service: app\r\n"
-    + "Host: a\r\nX-Forwarded-Host: a\r\nX-Forwarded-Method: GET\r\n"
+        + "Host: a\r\nX-Forwarded-Host: a\r\nX-Forwarded-Method: GET\r\n"
         + "X-Forwarded-Proto: http\r\nX-Forwarded-For: 127.0.0.1\r\nX-Real-IP: 127.0.0.1\r\nX-Forwarded-Uri: /\r\n\r\n";
 
     private static readonly HttpRule ForwardAuth = new(null, new HttpAction.ForwardAuth("app", "/verify", []));

@@ -8,7 +8,7 @@ namespace HaActors.Proxy.Tests.Pipeline;
 public sealed class SuspendedRequestTests : IDisposable
 {
     private const string Login = "GET /verify HTTP/1.1\r\nX-Login-Service: app\r\n"
-    + "Host: a\r\nX-Forwarded-Host: a\r\nX-Forwarded-Method: POST\r\n"
+        + "Host: a\r\nX-Forwarded-Host: a\r\nX-Forwarded-Method: POST\r\n"
         + "X-Forwarded-Proto: http\r\nX-Forwarded-For: 127.0.0.1\r\nX-Real-IP: 127.0.0.1\r\nX-Forwarded-Uri: /\r\n\r\n";
 
     private readonly HttpProxyFixture _proxy =
