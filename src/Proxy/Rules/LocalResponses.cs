@@ -1,5 +1,6 @@
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Proxy.Rules;
 

@@ -1,4 +1,4 @@
-namespace HaActors.Proxy.Rules;
+namespace HaActors.Net.Wire.Http1;
 
 /// <summary>The reason phrases of final responses (RFC 9110 section 15 and its extensions).</summary>
 internal static class ReasonPhrases
