@@ -95,12 +95,14 @@ internal sealed class ActorSystemHost
         return incarnation;
     }
 
-    /// <summary>Waits until every listener has opened or failed.</summary>
+    /// <summary>Waits until every listener has opened or failed, or the actor system has ended.</summary>
     /// <returns>Null on success, otherwise an error message.</returns>
     public async Task<string?> WaitForStartAsync(ProgressWait progress, TimeSpan timeout, Action onProgress)
     {
         var reply = _guardian.Ask<GuardianMessages.StartResult>(GuardianMessages.GetStartResult.Instance, Timeout.InfiniteTimeSpan);
-        return await progress.WaitAsync(reply, timeout, onProgress) ? (await reply).Failure : DescribeStall(timeout);
+        if (!await progress.WaitAsync(Task.WhenAny(reply, Terminated), timeout, onProgress))
+            return DescribeStall(timeout);
+        return reply.IsCompletedSuccessfully ? (await reply).Failure : "the actor system ended before the listeners were open";
     }
 
     /// <summary>Applies new settings.</summary>

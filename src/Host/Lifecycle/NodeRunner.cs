@@ -21,6 +21,9 @@ internal sealed partial class NodeRunner(
     Reloader reloader, NodeServices services, StopSignals signals, RejectedPeerLog rejectedPeers, NodeParts parts, Takeover? takeover)
     : IRunningNode
 {
+    /// <summary>How often a start continues with a new actor system. The cluster removes a member that is too busy to respond.</summary>
+    private const int MaxRestartsDuringStart = 3;
+
     /// <summary>How long a start may make no progress.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(20);
 
@@ -93,7 +96,7 @@ internal sealed partial class NodeRunner(
         }
 
         admin.AttachNodeToPbm(incarnation.Managed);
-        var started = WaitForStartAsync(incarnation);
+        var started = WaitForStartAsync(incarnation, next => admin.AttachNodeToPbm((incarnation = next).Managed));
         _ = DiscoverClusterAsync(incarnation, wasRemoved: false);
         await Task.WhenAny(started, signals.StopRequested);
         if (started.IsCompleted && await started is { } failure)
@@ -157,10 +160,19 @@ internal sealed partial class NodeRunner(
     }
 
     /// <returns>Null once the node serves, otherwise an error message.</returns>
-    private async Task<string?> WaitForStartAsync(ActorSystemHost incarnation)
+    private async Task<string?> WaitForStartAsync(ActorSystemHost incarnation, Action<ActorSystemHost> onRestarted)
     {
         var timeout = takeover is null ? StartTimeout : Takeover.ListenTimeout;
-        var failure = await incarnation.WaitForStartAsync(Progress, timeout, () => _systemd.NotifyProgress(3 * timeout));
+        Task<string?> ListenAsync() => incarnation.WaitForStartAsync(Progress, timeout, () => _systemd.NotifyProgress(3 * timeout));
+        var failure = await ListenAsync();
+        for (var i = 0; i < MaxRestartsDuringStart && failure is not null && incarnation.Terminated.IsCompleted; i++)
+        {
+            if (await RestartAsync() is not { } next)
+                break;
+            onRestarted(incarnation = next);
+            failure = await ListenAsync();
+        }
+
         if (takeover is null)
             return failure;
 
