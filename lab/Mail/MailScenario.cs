@@ -46,9 +46,21 @@ internal sealed class MailScenario(ScenarioReporter reporter, LabSite site) : ID
         using var guide = new StreamReader(typeof(MailScenario).Assembly.GetManifestResourceStream("mail-cluster.md")!);
         site.Cluster.Start(guide.ReadToEnd().Split("```hocon")[1].Split("```")[0].Replace("10.0.0.", "10.77.0."));
         RequireHealthyCluster();
+        MeasureCheckLogs();
         _senders.AddRange(site.Addresses.SelectMany(address => new MailSender[] { new(address, 25), new(address, 587) }));
         CheckSenders();
         CheckSessions();
+    }
+
+    private void MeasureCheckLogs()
+    {
+        var interval = TimeSpan.FromSeconds(7);
+        // Lets the first probes of the other machines end.
+        Thread.Sleep(interval);
+        var before = _servers.Values.Average(server => server.CountLogLines());
+        Thread.Sleep(3 * interval);
+        var lines = _servers.Values.Average(server => server.CountLogLines()) - before;
+        reporter.RecordMeasurement($"checks write {lines / (3 * interval).TotalDays:0} log lines a day on each machine");
     }
 
     private void StopServices(string host)

@@ -36,6 +36,8 @@ internal sealed class MailServer
         Start(Dovecot, "-F", "-c", $"{_folder}/dovecot.conf");
     }
 
+    public int CountLogLines() => File.ReadLines($"{_folder}/log").Count();
+
     public void StopPostfix() => Stop(Postfix, "queue/pid/master.pid");
 
     public void StopDovecot() => Stop(Dovecot, "run/master.pid");

@@ -35,6 +35,8 @@ internal sealed class RefusedLogins
     {
         { Ok: false, Refusal.HidesRole: false } => true,
         { Code: ProbeCode.L7STS, Refusal.Kind: RefusalKind.Full, Manager: ManagerOpinion.None } => _usable.Contains(result.Server),
+        // A server may delay its verdict on a password beyond the timeout.
+        { Late: not LateResponse.None } => _excused.Contains(result.Server),
         _ => false,
     };
 }

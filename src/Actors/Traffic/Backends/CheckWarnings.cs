@@ -53,8 +53,8 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
                 + $"{TitleOf(backend, chosen)}. Demote the wrong one, or set it to maint.",
             { Latest: { } successor } => $"Backend {name} has only a stale primary: {rivals}. Restore its successor, or give up the "
                 + $"successor's writes with: haactors lb set-server {name} {TitleOf(backend, successor)} --state maint",
-            _ => $"Backend {name} has no confirmed primary, so {rivals} gets no new clients. If the failover manager is down, exclude the "
-                + $"other servers with: haactors lb set-server {name} SERVER --state maint",
+            _ => $"Backend {name} has no confirmed primary, and sends no clients to {rivals}. If the failover manager is down, exclude "
+                + $"the other servers with: haactors lb set-server {name} SERVER --state maint",
         };
     }
 

@@ -39,6 +39,7 @@ public sealed class CheckOutcomeTests : VirtualTimeTest
     [InlineData("s1", "rejected down")]
     [InlineData("s2", "rejected up")]
     [InlineData("s1 s2", "rejected rejected", "rising rising")]
+    [InlineData("s1", "rejected down", "awaited awaited")]
     [InlineData("s2", "up up", "late up")]
     [InlineData("s1 s2", "up up", "late late")]
     public void Doubtful_mail_server_gets_clients_only_if_no_other_passes(string pool, params string[] steps)
@@ -98,6 +99,7 @@ public sealed class CheckOutcomeTests : VirtualTimeTest
             {
                 "down" or "unlinked" => (HealthState.Down, ProbeCode.L4TOUT),
                 "rejected" or "full" => (HealthState.Down, ProbeCode.L7STS),
+                "awaited" => (HealthState.Down, ProbeCode.L7TOUT),
                 "late" => (HealthState.GoingDown, ProbeCode.L7TOUT),
                 "rising" => (HealthState.GoingUp, ProbeCode.L7OK),
                 "replica" or "denied" or "replaced" => (HealthState.Standby, ProbeCode.L7ROLE),
@@ -109,6 +111,7 @@ public sealed class CheckOutcomeTests : VirtualTimeTest
                 Primary = code == ProbeCode.L7OK && probe.Role is not null ? new PrimaryClaim(1, default) : null,
                 Manager = Enum.TryParse<ManagerOpinion>(found, ignoreCase: true, out var opinion) ? opinion : ManagerOpinion.None,
                 Refusal = code == ProbeCode.L7STS ? new LoginRefusal(refusal, "bad password", HidesRole: probe.Role is not null) : null,
+                Late = found == "awaited" ? LateResponse.Awaited : LateResponse.None,
                 IsOwnLinkDown = found == "unlinked",
             };
             backend.Tell(new HealthMessages.ServerChecked("app", $"s{index + 1}", state, last, Clock.GetUtcNow()));
