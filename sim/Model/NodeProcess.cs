@@ -80,7 +80,7 @@ internal sealed class NodeProcess
 
         void Request()
         {
-            if (IsStopping || next.Revision != _revision || ReferenceEquals(Active.Pending ?? Active.Current, next))
+            if (IsStopping || next.Revision != _revision || ReferenceEquals(Active.Current, next))
                 return;
 
             Actors.Ask<object>(new GuardianMessages.Reconfigure(next), _ => { });

@@ -44,8 +44,7 @@ internal static class NodeActors
         ReplicationContext Replication(ServiceSettings settings) =>
             new(settings.Node.Name, settings.Replication, services.Problems, services.Time) { FindUnreached = unreached.Find };
 
-        yield return new ChildSpec(
-                "events", settings => EventLogActor.Props(Replication(settings), services.DriftEvents, active))
+        yield return new ChildSpec("events", settings => EventLogActor.Props(Replication(settings), services.DriftEvents, active))
             .Handles<IEventQuery>()
             .Receives<ClusterSnapshot>()
             .Receives<GossipMessages.PlanMade>()
@@ -119,8 +118,7 @@ internal static class NodeActors
             .Receives<VipMessages.VipStatesReported>()
             .Receives<SettingsChanged>();
 
-        yield return new ChildSpec(
-                "planner", settings => PlannerActor.Props(settings, timings, services.Time, services.Outside))
+        yield return new ChildSpec("planner", settings => PlannerActor.Props(settings, timings, services.Time, services.Outside))
             .AsCritical()
             .Handles<IPlannerQuery>()
             .Receives<ClusterSnapshot>()
@@ -145,15 +143,13 @@ internal static class NodeActors
             .Receives<TrafficMessages.ClusterTraffic>()
             .Receives<SettingsChanged>();
 
-        yield return new ChildSpec(
-                "intent", settings => IntentActor.Props(settings.Node.Name, services.Intent, services.Time, timings))
+        yield return new ChildSpec("intent", settings => IntentActor.Props(settings.Node.Name, services.Intent, services.Time, timings))
             .AsCritical()
             .Handles<IntentMessages.Write>()
             .Receives<IntentMessages.CleanUp>()
             .Receives<ClusterSnapshot>();
 
-        yield return new ChildSpec(
-                "commands", _ => CommandActor.Props(active, services.Intent, unreached, services.Time, timings))
+        yield return new ChildSpec("commands", _ => CommandActor.Props(active, services.Intent, unreached, services.Time, timings))
             .Handles<IIntentQuery>()
             .Receives<ClusterSnapshot>();
 
@@ -197,8 +193,7 @@ internal static class NodeActors
             .Receives<ClusterSnapshot>()
             .Receives<SettingsChanged>();
 
-        yield return new ChildSpec(
-                "counters", _ => CountersActor.Props(services.Tally, services.Redundancy, services.DataPlane))
+        yield return new ChildSpec("counters", _ => CountersActor.Props(services.Tally, services.Redundancy, services.DataPlane))
             .Handles<ICounterQuery>();
 
         yield return new ChildSpec(
@@ -217,8 +212,7 @@ internal static class NodeActors
 
         if (services.Connections is { } connections)
         {
-            yield return new ChildSpec(
-                    "connections", settings => ConnectionTableActor.Props(Replication(settings), connections))
+            yield return new ChildSpec("connections", settings => ConnectionTableActor.Props(Replication(settings), connections))
                 .Receives<ClusterSnapshot>();
         }
 
@@ -238,13 +232,11 @@ internal static class NodeActors
             .Receives<ClusterSnapshot>()
             .Receives<SettingsChanged>();
 
-        yield return new ChildSpec(
-                "diagnosis", settings => DiagnosisActor.Props(Replication(settings), services.DataPlane, active))
+        yield return new ChildSpec("diagnosis", settings => DiagnosisActor.Props(Replication(settings), services.DataPlane, active))
             .Handles<IDiagnosisQuery>()
             .Receives<ClusterSnapshot>();
 
-        yield return new ChildSpec(
-                "purges", settings => PurgeActor.Props(Replication(settings), services.Purges, services.DataPlane))
+        yield return new ChildSpec("purges", settings => PurgeActor.Props(Replication(settings), services.Purges, services.DataPlane))
             .Handles<IPurgeQuery>()
             .Receives<ClusterSnapshot>();
 
@@ -279,10 +271,4 @@ internal static class NodeActors
         HealthMessages.BackendChanged changed => changed.Backend,
         _ => null,
     };
-
-    /// <summary>
-    /// True if a message must be delivered even while a reload is stopping its sender, because the actor that replaces the sender will not
-    /// send the message again.
-    /// </summary>
-    public static bool IsSentOnce(object message) => message is VipMessages.VipWarning or TrafficMessages.FrontendWarning;
 }

@@ -11,7 +11,7 @@ namespace HaActors.Actors;
 /// The root of a node's actors, created by the host under the same name on every node. Its children know only their parent, which routes
 /// their messages as <see cref="NodeActors"/> specifies. The redundancy engine and the data plane keep serving while actors restart.
 /// </summary>
-public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
+public sealed class NodeGuardian : UntypedActor, IWithTimers
 {
     private readonly ActiveSettings _settings;
     private readonly ChildRouter _children;
@@ -28,13 +28,11 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
         _settings = settings;
         _children = new ChildRouter(Context, children, settings);
         _recovery = new ChildRecovery(_children, () => Timers, services.Time);
-        _reload = new ReloadCoordinator(_children, settings, new RevisionSwitch(services, settings));
+        _reload = new ReloadCoordinator(_children, settings, services);
         _reload.Start();
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
-
-    public IStash Stash { get; set; } = null!;
 
     /// <param name="settings">The active settings. Like the services, they outlive the actor system.</param>
     public static Props Props(ActiveSettings settings, NodeServices services, NodeTimings timings) =>
@@ -69,11 +67,7 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
                 _reload.OnReconfigure(reconfigure.Next, Sender);
                 break;
             case Terminated terminated:
-                if (!OnStopped(terminated.ActorRef))
-                    _recovery.OnTerminated(terminated);
-                break;
-            case var _ when _reload.IsReplacingChildren:
-                Defer(message);
+                _recovery.OnTerminated(terminated);
                 break;
             case var _ when LateMessages.IsOutdated(message, _settings.Effective):
                 break;
@@ -97,22 +91,5 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers, IWithStash
                     Unhandled(message);
                 break;
         }
-    }
-
-    private bool OnStopped(IActorRef child)
-    {
-        var wasAwaited = _reload.OnStopped(child);
-        if (wasAwaited && !_reload.IsReplacingChildren)
-            Stash.UnstashAll();
-        return wasAwaited;
-    }
-
-    /// <summary>Stashes a message during a reload, until the children of the next revision have started.</summary>
-    private void Defer(object message)
-    {
-        if (!_reload.IsStopping(Sender))
-            Stash.Stash();
-        else if (NodeActors.IsSentOnce(message))
-            _children.Route(message);
     }
 }

@@ -10,17 +10,6 @@ public sealed class ActiveSettings(ServiceSettings start)
 {
     private volatile ServiceSettings _current = start;
     private volatile ServiceSettings _effective = start;
-    private volatile ServiceSettings? _pending;
-
-    /// <summary>
-    /// Settings of a reload that the guardian has accepted but not applied yet. They become current when the old actors have stopped, even
-    /// if the guardian restarts in between.
-    /// </summary>
-    public ServiceSettings? Pending
-    {
-        get => _pending;
-        set => _pending = value;
-    }
 
     /// <summary><see cref="Current"/> with the servers that were discovered or changed at run time. Set by the guardian.</summary>
     public ServiceSettings Effective

@@ -16,7 +16,6 @@ internal sealed class ChildRecovery(ChildRouter children, Func<ITimerScheduler> 
 
     private readonly Dictionary<string, long> _lastRecovery = [];
 
-    /// <summary>Handles a child that has terminated although no reload stopped it.</summary>
     public void OnTerminated(Terminated terminated)
     {
         if (children.SpecOf(terminated.ActorRef) is not { } spec)
@@ -36,7 +35,6 @@ internal sealed class ChildRecovery(ChildRouter children, Func<ITimerScheduler> 
 
     protected override Directive Handle(IActorRef child, Exception exception)
     {
-        // A child without a spec is being replaced by a reload, which is waiting for it to stop.
         if (children.SpecOf(child) is not { } spec)
             return Directive.Stop;
         if (spec.IsCritical)

@@ -11,10 +11,9 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
     private readonly Dictionary<Type, (Child Child, ChildSpec.Subscription Subscription)[]> _routes = [];
     private readonly Dictionary<(Type Type, string Subject), object> _states = [];
 
-    /// <summary>Starts the children that are not running.</summary>
-    public void StartMissing()
+    public void StartAll()
     {
-        foreach (var child in _children.Where(child => child.Ref is null))
+        foreach (var child in _children)
             Start(child);
     }
 
@@ -30,24 +29,8 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
         return routes.Length > 0;
     }
 
-    /// <summary>Null if the actor is not a running child, for example because a reload is stopping it.</summary>
+    /// <summary>Null if the actor is not a running child.</summary>
     public ChildSpec? SpecOf(IActorRef actor) => Array.Find(_children, child => actor.Equals(child.Ref))?.Spec;
-
-    /// <summary>Stops the children that a reload replaces, after they have processed their mailboxes. Returns them.</summary>
-    public HashSet<IActorRef> StopForReload()
-    {
-        var stopping = new HashSet<IActorRef>();
-        foreach (var child in _children)
-        {
-            if (!child.Spec.IsReplacedByReload || child.Ref is not { } actor)
-                continue;
-            child.Ref = null;
-            actor.Tell(PoisonPill.Instance, context.Self);
-            stopping.Add(actor);
-        }
-
-        return stopping;
-    }
 
     /// <summary>Delivers new settings, and forgets the states that they outdate.</summary>
     public void OnSettingsChanged(SettingsChanged changed)
@@ -61,7 +44,7 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
         Route(changed);
     }
 
-    /// <summary>Records that a child has stopped outside a reload.</summary>
+    /// <summary>Records that a child has stopped.</summary>
     public void OnStopped(ChildSpec spec) => Find(spec.Name).Ref = null;
 
     /// <summary>Starts a failed child if it has stopped, and replays the current states to it.</summary>

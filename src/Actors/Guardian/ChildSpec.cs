@@ -15,8 +15,6 @@ internal sealed class ChildSpec(string name, Func<ServiceSettings, Props> props)
 
     public bool IsCritical { get; private set; }
 
-    public bool IsReplacedByReload { get; private set; }
-
     /// <summary>Returns props that construct the child with the latest settings, also when Akka restarts it.</summary>
     public Props CreateProps(ActiveSettings settings) => Props.CreateBy(new Producer(() => props(settings.Effective)));
 
@@ -41,13 +39,6 @@ internal sealed class ChildSpec(string name, Func<ServiceSettings, Props> props)
     public ChildSpec AsCritical()
     {
         IsCritical = true;
-        return this;
-    }
-
-    /// <summary>Makes every reload stop the child and start it with the new settings.</summary>
-    public ChildSpec ReplacedByReload()
-    {
-        IsReplacedByReload = true;
         return this;
     }
 

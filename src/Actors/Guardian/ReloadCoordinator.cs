@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Common;
+using HaActors.Actors.Discovery;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
@@ -7,29 +9,22 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Guardian;
 
 /// <summary>
-/// Runs the start and the reloads of the guardian's children, in the guardian's context. A reload stops the children that it affects,
-/// activates the new settings, starts those children again and replies once every listener has tried to open its port. The redundancy
-/// engine and the data plane keep serving throughout.
+/// Applies reloads, discovered servers and operator commands to the active settings, and publishes the differences. Runs in the guardian's
+/// context. The reply to a reload is sent once the traffic follows the new settings.
 /// </summary>
-internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings settings, RevisionSwitch revisions)
+internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings settings, NodeServices services)
 {
     private readonly List<IActorRef> _startRequesters = [];
     private GuardianMessages.StartResult? _startResult;
     private IActorRef? _requester;
-    private HashSet<IActorRef> _stopping = [];
-    private HashSet<IActorRef> _awaited = [];
-
-    /// <summary>True while a reload waits for actors of the previous revision to stop.</summary>
-    public bool IsReplacingChildren => _awaited.Count > 0;
 
     /// <summary>Set when a graceful stop has begun; reloads are refused from then on.</summary>
     public bool IsShuttingDown { get; set; }
 
-    /// <summary>Starts the children. A reload that the previous guardian accepted but did not complete takes effect now.</summary>
     public void Start()
     {
-        revisions.Begin();
-        children.StartMissing();
+        UpdateServers();
+        children.StartAll();
     }
 
     public void OnReconfigure(ServiceSettings next, IActorRef requester)
@@ -41,27 +36,15 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
             return;
         }
 
-        (_requester, _startResult, settings.Pending) = (requester, null, next);
-        _stopping = children.StopForReload();
-        _awaited = [.. _stopping];
-        if (_awaited.Count == 0)
-            StartRevision();
+        (_requester, _startResult) = (requester, null);
+        var (before, overrides) = (settings.Effective, services.Overrides.Last);
+        settings.Current = next;
+        UpdateServers();
+        services.Tracks.Reconfigure(next.Tracks);
+        services.HealthStates.Prune(settings.Effective, changed: null);
+        children.OnSettingsChanged(new SettingsChanged(before, settings.Effective));
+        PublishOverrides(overrides);
     }
-
-    /// <summary>
-    /// Handles the confirmation that a child has stopped, or that it has stopped its actors for the changed backends. Returns false if the
-    /// reload was not waiting for this child.
-    /// </summary>
-    public bool OnStopped(IActorRef child)
-    {
-        if (!_awaited.Remove(child))
-            return false;
-        if (_awaited.Count == 0)
-            StartRevision();
-        return true;
-    }
-
-    public bool IsStopping(IActorRef child) => _stopping.Contains(child);
 
     public void OnListenersReady(TrafficMessages.ListenersReady ready)
     {
@@ -82,28 +65,30 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
             requester.Tell(_startResult);
     }
 
-    /// <summary>Applies discovered and added servers. Unlike a reload, this restarts no actor and creates no revision.</summary>
+    /// <summary>Applies discovered servers and operator commands.</summary>
     public void OnServerSourcesChanged()
     {
-        var (before, overrides) = (settings.Effective, revisions.Overrides);
-        revisions.UpdateServers();
-        if (revisions.ServerChangesSince(before) is { Changed.IsEmpty: false } replaced)
-            children.Route(replaced);
+        var (before, overrides) = (settings.Effective, services.Overrides.Last);
+        UpdateServers();
+        if (EffectiveServers.FindChangedBackends(before, settings.Effective).ToImmutableArray() is { IsEmpty: false } changed)
+        {
+            services.HealthStates.Prune(settings.Effective, changed.Select(backend => backend.Name).ToHashSet());
+            children.Route(new ServerMessages.ServersReplaced(settings.Effective, changed));
+        }
+
         PublishOverrides(overrides);
     }
 
     private void PublishOverrides(OverrideTable before)
     {
-        if (!revisions.Overrides.Entries.SequenceEqual(before.Entries))
-            children.Route(revisions.Overrides);
+        if (!services.Overrides.Last.Entries.SequenceEqual(before.Entries))
+            children.Route(services.Overrides.Last);
     }
 
-    private void StartRevision()
+    private void UpdateServers()
     {
-        var (before, overrides) = (settings.Effective, revisions.Overrides);
-        revisions.Begin();
-        children.OnSettingsChanged(new SettingsChanged(before, settings.Effective));
-        PublishOverrides(overrides);
-        children.StartMissing();
+        var intent = services.Intent.Current;
+        settings.Effective = EffectiveServers.Compute(settings.Current, intent, services.Discovered);
+        services.Overrides.Last = new AddressStates(settings.Effective, intent).ToOverrides();
     }
 }

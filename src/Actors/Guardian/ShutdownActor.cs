@@ -80,7 +80,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
 
     private void OnSnapshot(ClusterSnapshot snapshot)
     {
-        // The first snapshots after a reload are empty, which does not mean that the node has left.
+        // A node that has not joined knows nothing about its successors.
         if (!snapshot.View.Nodes.ContainsKey(_settings.Current.Node.Name))
             return;
 

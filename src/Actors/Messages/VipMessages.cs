@@ -59,7 +59,7 @@ public static class VipMessages
 
     /// <summary>The connection to a node has closed. Its process, its actor system or the network may have failed.</summary>
     /// <param name="IsSudden">
-    /// True if the connection closed abruptly, which means that the cause was not a configuration reload on that node.
+    /// True if the connection closed abruptly, as when the process is killed.
     /// </param>
     public sealed record NodeDisconnected(string Node, bool IsSudden = false) : INodeMessage;
 

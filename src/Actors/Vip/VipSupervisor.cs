@@ -154,6 +154,8 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
             _states.Remove(name);
         }
 
+        foreach (var vip in changed.Vips.Removed)
+            _services.VipPrograms.NotifyStopped(_services.Notify, _settings.Node.Name, vip, "it was removed from the configuration");
         StartVips(_settings.Vips.RemoveAll(vip => _vips.ContainsKey(vip.Name)));
         foreach (var vip in changed.Vips.Changed)
             _vips[vip.Name].Tell(new VipMessages.ConfigureVip(_vipSettings[vip.Name] = vip));

@@ -118,7 +118,7 @@ internal sealed class ActorSystemHost
 
         await abandon.CancelAsync();
         _ = reply.ContinueWith(failed => failed.Exception, TaskContinuationOptions.OnlyOnFaulted);
-        var isAccepted = ReferenceEquals(_active.Pending ?? _active.Current, next);
+        var isAccepted = ReferenceEquals(_active.Current, next);
         return (isAccepted, Terminated.IsCompleted) switch
         {
             // The actor system ended after the settings were accepted. That counts as success, because the next guardian starts with those
