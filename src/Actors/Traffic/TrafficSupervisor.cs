@@ -233,11 +233,26 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             _children.Listeners[name] = _children.Start(props, $"listener-{name}");
         }
 
+        var previous = _services.DataPlane.Configuration?.Frontends ?? _settings.Frontends;
         _replies.Add(_sender.ApplyAsync(_settings, closed), result =>
         {
+            RecheckNewPorts(previous);
             if (revision == _settings.Revision)
                 OnApplied(result, names.Except(closed));
         });
+    }
+
+    /// <summary>A server may be a frontend that the same reload adds. Its first check has then found the port closed.</summary>
+    private void RecheckNewPorts(ImmutableArray<FrontendSettings> previous)
+    {
+        var ports = PortsOf(_settings.Frontends).Except(PortsOf(previous)).ToHashSet();
+        foreach (var backend in _settings.Backends)
+        {
+            foreach (var server in backend.Servers.Where(server => ports.Contains(server.Port)))
+                Context.Parent.Tell(new HealthMessages.ServerReturned(backend.Name, server.Name));
+        }
+
+        static IEnumerable<int> PortsOf(IEnumerable<FrontendSettings> all) => all.SelectMany(each => each.Binds).Select(bind => bind.Port);
     }
 
     private void OnApplied(ApplyResult result, IEnumerable<string> listening)

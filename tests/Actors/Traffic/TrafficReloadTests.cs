@@ -1,3 +1,4 @@
+using System.Net;
 using Akka.Actor;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
@@ -66,6 +67,18 @@ public sealed class TrafficReloadTests : VirtualTimeTest
 
         Assert.Equal(2, Expect<TrafficMessages.ListenersReady>().Revision);
         Assert.Equal(3, DataPlane.Pools["app"].Members.Length);
+    }
+
+    [Fact]
+    public void Server_on_a_port_that_the_reload_opens_is_checked_again()
+    {
+        var inner = Samples.Frontend with { Name = "inner", Binds = [new(IPAddress.Loopback, 9003)], Backend = Other.Name };
+        var next = _settings with { Revision = 2, Frontends = [Samples.Frontend, inner], Backends = [Grown, Other] };
+        _traffic.Tell(new SettingsChanged(_settings, next));
+
+        Check("s3", HealthState.Down);
+
+        Assert.Equal(new("app", "s3"), Assert.Single(Received<HealthMessages.ServerReturned>()));
     }
 
     [Fact]
