@@ -41,7 +41,7 @@ internal static partial class StartupCatchUp
 
         var isCurrent = stored.Settings is not null && (stored.Overlay?.Id ?? "") == store.History.Head.Bundle;
         var result = isCurrent ? stored : loader.Load(reader);
-        if (result.Overlay is not null)
+        if (result.Overlay is not null && !members.Current.IsRetired)
             LogRevision(logs.CreateLogger("host"), store.History.Head.Number);
         return result;
     }

@@ -80,6 +80,9 @@ internal sealed class ReleaseChanges(ConfigResult read)
         new(
             read.Overlay?.Files.Select(file => file.Original) ?? [],
             "a reload sends a changed file to all nodes, and a renewed certificate needs no command or deploy hook"),
+        new(
+            read.Overlay is null ? [] : [$"node {_services.Node.Name}"],
+            "it follows the cluster's revisions unless ha.admin.apply.enabled is set to off, and does not return after node forget"),
         new(Vips(vip => vip.Requires.IsEmpty && _services.Sites.Length > 1), "it moves for its sites only if it loses none"),
     ];
 
