@@ -33,7 +33,7 @@ public sealed partial class ArchitectureTests
     public void Every_chain_validation_uses_the_policy_without_downloads() => Assert.DoesNotContain(
         // Docker's Unix socket has no TLS.
         Files("").Where(file => !file.EndsWith("/DockerSource.cs")),
-        file => Regex.Count(Code(file), @"new (Ssl\w+AuthenticationOptions|SocketsHttpHandler|HttpClientHandler|X509Chain)\b")
+        file => Regex.Count(Code(file), @"new (Ssl\w+AuthenticationOptions|SocketsHttpHandler|HttpClientHandler|SmtpClient|X509Chain)\b")
             > Regex.Count(Code(file), @"\bChainPolicy\.Create\("));
 
     [Fact]

@@ -9,8 +9,7 @@ namespace HaActors.Config.Nodes;
 internal static class AlertReader
 {
     private const string WebRule = "must be a URL that begins with https:// or http://";
-    private const string SmtpRule = "must be \"smtp://HOST:PORT\" or \"smtp+starttls://HOST:PORT\", optionally with a login; "
-        + "for TLS use STARTTLS on port 587, because port 465 is not supported";
+    private const string SmtpRule = "must be \"SCHEME://HOST:PORT\" with smtp, smtp+starttls or smtps, and optionally with a login";
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
@@ -43,7 +42,7 @@ internal static class AlertReader
     private static bool IsWeb(Uri url) => url.Scheme is "http" or "https";
 
     private static bool IsSmtp(Uri url) =>
-        url is { Scheme: "smtp" or "smtp+starttls", Host.Length: > 0, Port: not (0 or 465), PathAndQuery: "/" };
+        url is { Scheme: "smtp" or "smtps" or "smtp+starttls", Host.Length: > 0, Port: not 0, PathAndQuery: "/" };
 
     private static string ReadUrl(Section section, string key, Func<Uri, bool> isValid, string rule)
     {

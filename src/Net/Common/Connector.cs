@@ -10,10 +10,13 @@ public static class Connector
     private static readonly TimeSpan AttemptDelay = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The <see cref="SocketsHttpHandler.ConnectCallback"/> of every HTTP client that uses TCP.</summary>
-    public static async ValueTask<Stream> ConnectHttpAsync(SocketsHttpConnectionContext context, CancellationToken cancel)
+    public static ValueTask<Stream> ConnectHttpAsync(SocketsHttpConnectionContext context, CancellationToken cancel) =>
+        ConnectTcpAsync(context.DnsEndPoint, cancel);
+
+    public static async ValueTask<Stream> ConnectTcpAsync(DnsEndPoint server, CancellationToken cancel)
     {
-        var addresses = await Dns.GetHostAddressesAsync(context.DnsEndPoint.Host, cancel).WaitAsync(cancel).ConfigureAwait(false);
-        var (socket, _) = await ConnectToAnyAsync(addresses, context.DnsEndPoint.Port, CreateTcpSocket, cancel).ConfigureAwait(false);
+        var addresses = await Dns.GetHostAddressesAsync(server.Host, cancel).WaitAsync(cancel).ConfigureAwait(false);
+        var (socket, _) = await ConnectToAnyAsync(addresses, server.Port, CreateTcpSocket, cancel).ConfigureAwait(false);
         return new NetworkStream(socket, ownsSocket: true);
 
         static Socket CreateTcpSocket(IPAddress to) => new(to.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using HaActors.Config.Credentials;
 using HaActors.Host.Cli.Joining;
@@ -99,14 +98,10 @@ public sealed class JoinTests : IInvitingNode, IDisposable
     {
         using var issuer = new TcpListener(IPAddress.Loopback, 0);
         issuer.Start();
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=client", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(null, [$"http://{issuer.LocalEndpoint}/ca"]));
-        var now = DateTimeOffset.UtcNow;
-        using var issued = request.Create(new("CN=unknown"), X509SignatureGenerator.CreateForECDsa(key), now - Hour, now + Hour, [1]);
+        using var certificate = StrangerCertificate.Create(issuer.LocalEndpoint);
         var accepted = AcceptAsync(IPAddress.Loopback);
 
-        await using var stream = await HandshakeAsync("node", issued.CopyWithPrivateKey(key));
+        await using var stream = await HandshakeAsync("node", certificate);
 
         Assert.Contains("does not match", (await Assert.ThrowsAsync<PeerRejectedException>(() => accepted)).Message);
         Assert.False(issuer.Pending());

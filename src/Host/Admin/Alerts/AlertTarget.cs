@@ -54,21 +54,10 @@ internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, T
     private static async Task SendMailAsync(AlertSettings settings, string recipient, Alert alert, CancellationToken cancel)
     {
         var server = new Uri(settings.Smtp.Length > 0 ? settings.Smtp : "smtp://127.0.0.1");
-        var login = LoginOf(server);
-        var usesTls = login is not null || server.Scheme != "smtp";
-        var defaultPort = usesTls ? 587 : 25;
-        using var client = new SmtpClient(server.IdnHost, server.Port > 0 ? server.Port : defaultPort);
-        client.EnableSsl = usesTls;
-        client.Credentials = login;
-
         var sender = new MailAddress(settings.MailFrom.Length > 0 ? settings.MailFrom : $"haactors@{Dns.GetHostName()}");
-        using var mail = new MailMessage { From = sender, Subject = $"[HaActors] {alert.Title}" };
-        mail.Body = alert.Message.ReplaceLineEndings("\r\n");
-        mail.BodyTransferEncoding = Ascii.IsValid(mail.Body) ? TransferEncoding.SevenBit : TransferEncoding.Base64;
-        mail.Headers["Message-ID"] = $"<{Guid.NewGuid():N}@{sender.Host}>";
-        mail.Headers["Auto-Submitted"] = "auto-generated";
-        mail.To.Add(new MailAddress(recipient));
-        await client.SendMailAsync(mail, cancel);
+        using var client = new AlertMailer();
+        await client.OpenAsync(server, LoginOf(server), cancel);
+        await client.SubmitAsync(sender, new MailAddress(recipient), alert, cancel);
     }
 
     // ntfy accepts JSON only at its root, with the topic in the body.

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using HaActors.Actors.Model.Alerts;
@@ -59,6 +60,26 @@ public sealed class AlertDeliveryTests
     }
 
     [Fact]
+    public async Task Untrusted_mail_server_is_refused_without_a_download_of_its_issuer()
+    {
+        using TcpListener server = new(IPAddress.Loopback, 0), issuer = new(IPAddress.Loopback, 0);
+        server.Start();
+        issuer.Start();
+        using var certificate = StrangerCertificate.Create(issuer.LocalEndpoint);
+
+        var sent = SendAsync($"mail = \"ops@a.test\", smtp = \"smtps://{server.LocalEndpoint}\"");
+        using var client = await server.AcceptTcpClientAsync().WaitAsync(TimeSpan.FromSeconds(30));
+        await using var tls = new SslStream(client.GetStream());
+        await Record.ExceptionAsync(() => tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = SslStreamCertificateContext.Create(certificate, null, offline: true),
+        }));
+
+        Assert.Contains("certificate", await sent);
+        Assert.False(issuer.Pending());
+    }
+
+    [Fact]
     public async Task Test_command_reports_each_target_without_its_secrets()
     {
         await using var server = new TestServer(context => Task.FromResult(context.Response.StatusCode = 302));
@@ -75,7 +96,7 @@ public sealed class AlertDeliveryTests
     [InlineData("webhook", "ftp://a.test/hunter2")]
     [InlineData("ping", "a.test/hunter2")]
     [InlineData("ntfy", "https://a.test/hunter2/")]
-    [InlineData("smtp", "smtps://hunter2@a.test")]
+    [InlineData("smtp", "imap://hunter2@a.test")]
     public void Invalid_url_is_refused_without_showing_it(string key, string url)
     {
         var error = TestConfig.ReadSingleError(TestConfig.Node + $"ha.alerts {{ mail = \"ops@a.test\", {key} = \"{url}\" }}");

@@ -1,0 +1,52 @@
+using System.Net;
+using System.Net.Mail;
+using System.Net.Security;
+using HaActors.Net.Common;
+using MailKit.Security;
+using MimeKit;
+
+namespace HaActors.Host.Admin.Alerts;
+
+/// <summary>Sends one alert by mail. It uses MailKit, because the platform's client accepts no <see cref="ChainPolicy"/>.</summary>
+internal sealed class AlertMailer : MailKit.Net.Smtp.SmtpClient
+{
+    // RFC 5321, RFC 6409 and RFC 8314.
+    private const int RelayPort = 25, SubmissionPort = 587, ImplicitTlsPort = 465;
+
+    /// <summary>Connects and logs in. A login is sent only over TLS.</summary>
+    public async Task OpenAsync(Uri server, NetworkCredential? login, CancellationToken cancel)
+    {
+        var (security, defaultPort) = server switch
+        {
+            { Scheme: "smtps" } or { Scheme: "smtp", Port: ImplicitTlsPort } => (SecureSocketOptions.SslOnConnect, ImplicitTlsPort),
+            { Scheme: "smtp" } when login is null => (SecureSocketOptions.None, RelayPort),
+            _ => (SecureSocketOptions.StartTls, SubmissionPort),
+        };
+        var endpoint = new DnsEndPoint(server.IdnHost, server.Port > 0 ? server.Port : defaultPort);
+        CheckCertificateRevocation = false;
+        await ConnectAsync(await Connector.ConnectTcpAsync(endpoint, cancel), endpoint.Host, endpoint.Port, security, cancel);
+        if (login is not null)
+            await AuthenticateAsync(login, cancel);
+    }
+
+    public async Task SubmitAsync(MailAddress sender, MailAddress recipient, Alert alert, CancellationToken cancel)
+    {
+        using var mail = new MimeMessage { Subject = $"[HaActors] {alert.Title}", Body = new TextPart("plain") { Text = alert.Message } };
+        mail.From.Add((MailboxAddress)sender);
+        mail.To.Add((MailboxAddress)recipient);
+        mail.Headers["Auto-Submitted"] = "auto-generated";
+        await SendAsync(mail, cancel);
+
+        // The server has accepted the mail, so a missing reply to QUIT must not cause a repetition.
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+        await DisconnectAsync(quit: true, timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    protected override SslClientAuthenticationOptions GetSslClientAuthenticationOptions(
+        string host, RemoteCertificateValidationCallback remoteCertificateValidationCallback)
+    {
+        var options = base.GetSslClientAuthenticationOptions(host, remoteCertificateValidationCallback);
+        options.CertificateChainPolicy = ChainPolicy.Create();
+        return options;
+    }
+}
