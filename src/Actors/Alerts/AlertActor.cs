@@ -96,9 +96,10 @@ internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
         var vips = unplanned.Select(each => each.Vip).ToHashSet();
         var sites = settings.Sites.Where(site => map.FrontendsOf(site.Id).SelectMany(map.VipsOf).Any(vip => vips.Contains(vip.Name)));
         var causes = NameList.Format(unplanned.Select(each => $"{each.From} {each.Fault}"), 3);
+        var action = vips.Overlaps(_owned) ? "took over" : "briefly took over";
         _table.AddFailover(
             _node,
-            $"failover: {_node} took over {NameList.Format(vips)}, because {causes}",
+            $"failover: {_node} {action} {NameList.Format(vips)}, because {causes}",
             string.Join(' ', sites.Take(MaxSites).Select(site => site.Name)));
     }
 

@@ -97,7 +97,7 @@ internal sealed class AlertService(Func<NodeConsole> getConsole, NodeServices se
             waiting = [.. targets.Where((_, i) => errors[i] is not null)];
             if (waiting.Count == targets.Count)
             {
-                _tracker.Reset();
+                _tracker.Postpone();
                 return;
             }
         }

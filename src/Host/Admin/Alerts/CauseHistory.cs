@@ -9,6 +9,7 @@ internal sealed class CauseHistory(TimeSpan created)
     public const int SeriesDelays = 20;
 
     private TimeSpan _lastAppearance;
+    private CauseTiming _timing;
     private bool _isCounted;
     private bool _hasEnded = true;
 
@@ -37,13 +38,15 @@ internal sealed class CauseHistory(TimeSpan created)
             return;
         }
 
-        if (_hasEnded)
+        // The time of planned work does not count towards a fault that follows it.
+        if (_hasEnded || (_timing == CauseTiming.Slow && cause.Timing != CauseTiming.Slow))
         {
             Since = now;
             _hasEnded = _isCounted = false;
         }
 
         LastSeen = now;
+        _timing = cause.Timing;
         if (!_isCounted && (cause.Timing == CauseTiming.Strict || now - Since >= WaitOf(cause, delay)))
         {
             _isCounted = true;

@@ -24,6 +24,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     private TimeSpan _delay;
     private TimeSpan _stagger;
     private TimeSpan? _lastCutOff;
+    private TimeSpan _nextCutOffAttempt;
 
     private IEnumerable<AlertEntry> Open => _entries.Values.Where(entry => entry.State == AlertState.Open);
 
@@ -31,7 +32,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     public Alert? Update(AlertView view, TimeSpan delay)
     {
         _now = time.GetElapsedTime(_started);
-        if (IsRejoining(view))
+        if (IsRejoining(view) || (view.IsCutOff && _now < _nextCutOffAttempt))
         {
             Reset();
             return null;
@@ -48,6 +49,9 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
 
     /// <summary>Forgets what this node has seen, so that each cause must last for the delay again.</summary>
     public void Reset() => _histories.Clear();
+
+    /// <summary>Makes the attempts of a node that is cut off rare, because one that meets the return of its network is outdated.</summary>
+    public void Postpone() => _nextCutOffAttempt = _now + (10 * _delay);
 
     private static AlertCause ToCause(AlertEntry failover) => new(failover.Key, IsBad: false, failover.Text, "haactors events")
     {

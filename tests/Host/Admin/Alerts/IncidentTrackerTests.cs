@@ -123,6 +123,7 @@ public sealed class IncidentTrackerTests
     {
         for (var i = 0; i < 10; i++)
         {
+            Run(60, Node with { Timing = CauseTiming.Slow });
             Run(21, Node);
             Run(120, new AlertCause("config-differs", false, "", "") { Timing = CauseTiming.Slow });
         }
