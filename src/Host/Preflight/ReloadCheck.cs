@@ -20,14 +20,13 @@ internal static class ReloadCheck
         foreach (var path in changes.NeedRestart.Where(path => !KeepsValue(path, before, after)))
             yield return $"{path}: changing it {NeedsRestart}";
 
-        // The redundancy engine listens only on the interfaces that had VIPs when the node started.
         var known = before.Services.Vips.Select(vip => vip.Interface).ToHashSet();
-        foreach (var vip in after.Services.Vips.Where(vip => !known.Contains(vip.Interface)))
-        {
-            yield return interfaces.Has(vip.Interface)
-                ? $"ha.vips.{vip.Name}: adding the first VIP on interface {vip.Interface} requires a restart"
-                : $"ha.vips.{vip.Name}: there is no interface {vip.Interface} on this machine";
-        }
+        foreach (var vip in after.Services.Vips.Where(vip => !known.Contains(vip.Interface) && !interfaces.Has(vip.Interface)))
+            yield return $"ha.vips.{vip.Name}: there is no interface {vip.Interface} on this machine";
+
+        // A single machine without an interface runs on loopback. Its first VIP gives it another address.
+        if (known.Count == 0 && after.Services.Vips is [var first, ..] && before.Services.Node.Interface != after.Services.Node.Interface)
+            yield return $"ha.vips.{first.Name}: add a single machine's first VIP with haactors invite --vip; otherwise it {NeedsRestart}";
 
         // During a rollout, nodes with different ids would both own the addresses.
         foreach (var (old, next) in before.Services.Vips.Join(after.Services.Vips, vip => vip.Name, vip => vip.Name, ValueTuple.Create))

@@ -61,7 +61,7 @@ internal sealed partial class HowToSite : IDisposable
         LabFixture.Until(() => File.Exists(socket), StartTimeout, "the stand-in servers listen (they need python3-grpcio)");
     }
 
-    /// <summary>Activates a page's configuration by a reload. The first VIP needs a restart, so pages with VIPs get a new node.</summary>
+    /// <summary>Activates a page's configuration by a reload. Pages with VIPs get a new node.</summary>
     public void Load(HowToPage page)
     {
         File.WriteAllText(Config, Relocate(page.Configuration));
