@@ -70,7 +70,7 @@ internal sealed partial class NetworkActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private string RemovalCause => $"it was removed in configuration revision {_settings.Revision}";
+    private string RemovalCause => $"it was removed in configuration generation {_settings.Revision}";
 
     /// <param name="latest">The current settings, for a restart.</param>
     public static Props Props(StrongBox<ServiceSettings> latest, NetworkServices services) =>
