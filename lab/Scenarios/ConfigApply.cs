@@ -20,6 +20,9 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
         ["Validating", "Address moves", "h1: activated", "h2: activated", "h3: activated", "Committing"];
 
     private int _weight = 10;
+    private (string Lines, string Pem)? _tls;
+
+    private static string CertificateFile => Path.Combine(LabNetwork.StateFolder, "lab.pem");
 
     private LabNode Coordinator => site.Nodes[0];
 
@@ -47,7 +50,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
         reporter.Step("A good change, with a new frontend and its certificate, under traffic");
         var load = LabSite.StartLoad(site.Addresses, Connections, lifetime: null);
         reporter.Await(Timeout, $"{Connections} connections are open", () => load.Opened >= Connections);
-        var file = WriteChange(LabSite.AddTls());
+        var file = WriteChange(AddTls());
         reporter.Check(Coordinator.Pbm("config", "apply", "-file", file).Status == 1, "the TCP port refuses the command");
         ExpectCommandResult(0, "Applied cluster revision 1", Coordinator, "apply", Path.GetRelativePath(".", file));
         RequireWeight(site.Nodes, _weight);
@@ -65,7 +68,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
     private void PreviewMove()
     {
         reporter.Step("A dry run predicts the owner of a new address");
-        var file = WriteChange($"{LabSite.AddTls()}\nha.vips.v9 {{ id = 99, addresses = [\"10.77.0.109/24\"], eligible = [h3] }}");
+        var file = WriteChange($"{AddTls()}\nha.vips.v9 {{ id = 99, addresses = [\"10.77.0.109/24\"], eligible = [h3] }}");
         ExpectCommandResult(0, "v9: (new) -> h3", Coordinator, "apply", "-file", file, "-dry-run", "yes");
         RequireWeight(site.Nodes, --_weight);
     }
@@ -73,7 +76,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
     private void RollBackDeadBackend()
     {
         reporter.Step("A change that kills the backend");
-        var file = WriteChange($"{LabSite.AddTls()}\nha.backends.app.check.port = 1");
+        var file = WriteChange($"{AddTls()}\nha.backends.app.check.port = 1");
         ExpectCommandResult(1, "Rolled back to cluster revision 1", Coordinator, "apply", "-file", file);
         RequireWeight(site.Nodes, --_weight);
         RequireService(site.Nodes);
@@ -83,14 +86,14 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
     {
         reporter.Step($"The coordinator is killed at \"{step}\"");
         var (output, survivors) = (Path.Combine(LabNetwork.StateFolder, $"apply-{_weight}.log"), site.Nodes.Skip(1).ToList());
-        using (Shell.Start(output, "ip", Coordinator.BuildPbmArguments("config", "apply", "-file", WriteChange(LabSite.AddTls()))))
+        using (Shell.Start(output, "ip", Coordinator.BuildPbmArguments("config", "apply", "-file", WriteChange(AddTls()))))
         {
             reporter.Require(Timeout, "the step is reached", () => File.Exists(output) && File.ReadAllText(output).Contains(step));
             Coordinator.Kill();
         }
 
         // A dry run succeeds only after the interrupted rollout has released its reservation on every node.
-        var file = WriteChange(LabSite.AddTls());
+        var file = WriteChange(AddTls());
         RequireService(survivors);
         reporter.Require(Timeout, "the rollout has ended", () =>
         {
@@ -102,7 +105,7 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
 
         ExpectCommandResult(0, "Applied cluster revision", survivors[0], "apply", "-file", file, "-watch", "no");
         // Delete the certificate file, so that the restarted node has to get the certificate from its peers.
-        File.Delete(Path.Combine(LabNetwork.StateFolder, "lab.pem"));
+        File.Delete(CertificateFile);
         Coordinator.Start();
         string? first = null;
         reporter.Require(Timeout, "h1 is back", () => (first = ReadWeight(Coordinator)) is not null);
@@ -145,6 +148,15 @@ internal sealed class ConfigApply(ScenarioReporter reporter, LabSite site)
         var file = Path.Combine(LabNetwork.StateFolder, "change.conf");
         File.WriteAllText(file, $"include \"cluster.conf\"\nha.backends.app.servers.s1a.weight = {++_weight}\n{lines}\n");
         return file;
+    }
+
+    // Always the same certificate, because the nodes would publish a new one as a revision of its own.
+    private string AddTls()
+    {
+        var (lines, pem) = _tls ??= (LabSite.AddTls(), File.ReadAllText(CertificateFile));
+        if (!File.Exists(CertificateFile))
+            File.WriteAllText(CertificateFile, pem);
+        return lines;
     }
 
     private void ExpectCommandResult(int status, string text, LabNode node, params string[] command)

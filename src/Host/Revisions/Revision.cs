@@ -17,6 +17,9 @@ internal sealed record Revision(int Number, long Stamp, string Bundle, string No
     /// <summary>The state before the first <c>config apply</c>. Its id is empty.</summary>
     public static readonly Revision OwnFiles = new(0, 0, "", "", "", "");
 
+    /// <summary>The issuer of a revision that has published a renewed certificate without a command.</summary>
+    public const string RenewalIssuer = "renewal";
+
     private const int IdLength = 12;
 
     /// <summary>

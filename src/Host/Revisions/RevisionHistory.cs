@@ -28,9 +28,14 @@ internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revi
     [JsonIgnore]
     public Revision Head => Revisions.LastOrDefault(Revision.OwnFiles);
 
-    /// <summary>The head's parent. Null if there is none.</summary>
+    /// <summary>The revision before the last one that was not an automatic renewal. Null if there is none.</summary>
     [JsonIgnore]
-    public Revision? Previous => Revisions.Prepend(Revision.OwnFiles).SkipLast(1).LastOrDefault();
+    public Revision? Previous => Revisions.Prepend(Revision.OwnFiles).LastOrDefault(each => each.Number < LastCommanded);
+
+    /// <summary>The number of the latest revision that was not an automatic renewal.</summary>
+    [JsonIgnore]
+    public int LastCommanded =>
+        Revisions.LastOrDefault(each => each is not { Issuer: Revision.RenewalIssuer, TextId: not null }, Revision.OwnFiles).Number;
 
     /// <summary>Equal on nodes that have nothing to learn from each other.</summary>
     [JsonIgnore]

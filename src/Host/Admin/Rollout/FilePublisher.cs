@@ -9,6 +9,8 @@ namespace HaActors.Host.Admin.Rollout;
 internal sealed class FilePublisher(
     Reloader reloader, RolloutAgent agent, RolloutCoordinator coordinator, IRolloutNetwork network, TimeProvider time)
 {
+    public const string Busy = "is publishing changed files; try again";
+
     // Below the timeouts of a rollout request and of systemctl reload.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(40);
 
@@ -62,10 +64,29 @@ internal sealed class FilePublisher(
             Renewal = RenewAsync();
     }
 
+    /// <summary>Runs an operator's change, and repeats it if a publication was in its way. A renewal can begin at any time.</summary>
+    public async Task<CommandResult> BetweenPublicationsAsync(Func<Task<CommandResult>> change)
+    {
+        var start = time.GetTimestamp();
+        while (true)
+        {
+            await Renewal;
+            var head = Store.History.Head.Id;
+            var result = await change();
+            if (result.Ok || !RolloutAgent.IsWorthRetrying(result.Text) || time.GetElapsedTime(start) > MaxWait)
+                return result;
+            var wasOvertaken = Store.History.Head.Id != head && Store.History.HasTextOf(head);
+            if (!wasOvertaken && !result.Text.Contains(Busy, StringComparison.Ordinal))
+                return result;
+            // Publishers wait for odd multiples.
+            await Task.Delay(RetryStep * 2, time);
+        }
+    }
+
     private async Task RenewAsync()
     {
         var members = network.Members;
-        var result = await PublishWithRetryAsync(each => each.Renewed, new RolloutOptions("renewal", _ => { }));
+        var result = await PublishWithRetryAsync(each => each.Renewed, new RolloutOptions(Revision.RenewalIssuer, _ => { }));
         _failedRenewal = result.Ok ? null : (time.GetTimestamp(), members);
         agent.Status.ReportRenewalFailure(result.Ok ? null : result.Text);
     }
@@ -104,6 +125,7 @@ internal sealed class FilePublisher(
             var result = await coordinator.ApplyFilesAsync(history, FileChanges.Apply(head, files), options with
             {
                 Watches = false,
+                IsPublication = true,
                 Comment = names[..Math.Min(names.Length, RolloutOptions.MaxCommentLength)],
             });
             if (result.Changed == true)

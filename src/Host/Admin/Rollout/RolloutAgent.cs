@@ -202,6 +202,8 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     {
         if (Upgrades is { IsBusy: true })
             throw new RevisionException("an upgrade is in progress; try again when it has ended");
+        if (_trial is { IsPublication: true } publication)
+            throw new RevisionException($"{publication.Coordinator.Name} {FilePublisher.Busy}");
         if (_trial is { } other)
             throw new RevisionException($"a rollout from {other.Coordinator.Name} is in progress; try again when it has ended");
         if (!CanReplaceHead(request))
@@ -212,7 +214,11 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
                 $"has cluster revision {Store.History.Head.Number}, on which this change is not based; see config history and try again");
         }
 
-        var trial = _trial = new PendingRollout(request.Rollout, request.Coordinator, request.Bundle) { RenewedAt = time.GetTimestamp() };
+        var trial = _trial = new PendingRollout(request.Rollout, request.Coordinator, request.Bundle)
+        {
+            RenewedAt = time.GetTimestamp(),
+            IsPublication = request.IsPublication,
+        };
         await Follower.Fetcher.DownloadAsync(request.Coordinator, request.Bundle);
         var next = Validate(Follower.SourceOf(request.Bundle));
         var current = reloader.Current.Services;
@@ -307,6 +313,8 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     private sealed record PendingRollout(Guid Id, SiteNode Coordinator, string Bundle)
     {
         public long RenewedAt { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+        public bool IsPublication { get; init; }
 
         public string Differences { get; set; } = "";
 

@@ -42,26 +42,8 @@ internal sealed class RolloutCoordinator(
     }
 
     /// <param name="load">Called only if this node accepts <c>config apply</c>.</param>
-    public async Task<CommandResult> ApplyAsync(Func<ConfigText> load, RolloutOptions options)
-    {
-        // A deploy hook of certbot may apply the configuration while this node publishes the same renewal.
-        await Files.Renewal;
-        var history = await GetLatestHistoryAsync();
-        var text = load();
-        var origin = ExportedText.Find(text.Text)?.OriginOf(reloader.Current.Services.Node.Name, text.FullPath);
-        var bundle = await agent.WithoutPruningAsync(() => BuildBundle(text, isExported: origin is not null, options));
-        var root = ConfigTree.Parse(text, [])!;
-        foreach (var warning in RepeatedKeys.FindWarnings(text).Concat(ReplacedRules.FindWarnings(text, root)))
-            options.Progress($"note: {warning}");
-        if (bundle.FileSets.Count > 0)
-            options.Progress(FormatList("Files", bundle.FileSets.Values.SelectMany(set => set, (_, file) => file.Path).Distinct()));
-
-        // With -if-revision, the operator has seen the latest revision.
-        var stale = options.IfRevision is null ? StaleFile.Find(text, root, origin, reloader.Loaded, Store) : null;
-        stale ??= StaleFile.FindAmong(bundle, Store.FindChangedFiles(reloader.Loaded));
-        var keepsText = ReadHead() is { } head && head.HasSameText(bundle);
-        return await OfferAsync(bundle, new Change(history, "", options) { StaleFile = stale, Origin = origin, KeepsText = keepsText });
-    }
+    public Task<CommandResult> ApplyAsync(Func<ConfigText> load, RolloutOptions options) =>
+        Files.BetweenPublicationsAsync(() => ApplyOnceAsync(load, options));
 
     /// <summary>Applies a bundle that differs from the head of a history only in its files.</summary>
     public Task<CommandResult> ApplyFilesAsync(RevisionHistory history, ConfigBundle bundle, RolloutOptions options) =>
@@ -69,21 +51,8 @@ internal sealed class RolloutCoordinator(
 
     /// <summary>Applies the configuration of an earlier revision as a new revision.</summary>
     /// <param name="number">Null for the previous revision; 0 for the nodes' own files.</param>
-    public async Task<CommandResult> RollBackAsync(int? number, RolloutOptions options)
-    {
-        var history = await GetLatestHistoryAsync();
-        var target = (number is { } given ? history.Find(given) : history.Previous)
-            ?? throw new RevisionException(
-                $"there is no {(number is null ? "previous revision" : $"revision {number}")}; see config history");
-        if (number is null && target.Bundle == history.Head.Bundle)
-        {
-            throw new RevisionException(
-                $"the previous revision, {target.Number}, has the current configuration; see config history and choose one with -to");
-        }
-
-        return await RollOutAsync(
-            new Change(history, target.Bundle, options with { AllowsRemoval = true, Comment = $"rollback to {target.Number}" }));
-    }
+    public Task<CommandResult> RollBackAsync(int? number, RolloutOptions options) =>
+        Files.BetweenPublicationsAsync(() => RollBackOnceAsync(number, options));
 
     /// <summary>Ends a conflict with a revision that descends from all forks and has the configuration of one side.</summary>
     /// <param name="keep">The id of that side's latest revision, or <see cref="Current"/>.</param>
@@ -150,6 +119,41 @@ internal sealed class RolloutCoordinator(
         return history;
     }
 
+    private async Task<CommandResult> ApplyOnceAsync(Func<ConfigText> load, RolloutOptions options)
+    {
+        var history = await GetLatestHistoryAsync();
+        var text = load();
+        var origin = ExportedText.Find(text.Text)?.OriginOf(reloader.Current.Services.Node.Name, text.FullPath);
+        var bundle = await agent.WithoutPruningAsync(() => BuildBundle(text, isExported: origin is not null, options));
+        var root = ConfigTree.Parse(text, [])!;
+        foreach (var warning in RepeatedKeys.FindWarnings(text).Concat(ReplacedRules.FindWarnings(text, root)))
+            options.Progress($"note: {warning}");
+        if (bundle.FileSets.Count > 0)
+            options.Progress(FormatList("Files", bundle.FileSets.Values.SelectMany(set => set, (_, file) => file.Path).Distinct()));
+
+        // With -if-revision, the operator has seen the latest revision.
+        var stale = options.IfRevision is null ? StaleFile.Find(text, root, origin, reloader.Loaded, Store) : null;
+        stale ??= StaleFile.FindAmong(bundle, Store.FindChangedFiles(reloader.Loaded));
+        var keepsText = ReadHead() is { } head && head.HasSameText(bundle);
+        return await OfferAsync(bundle, new Change(history, "", options) { StaleFile = stale, Origin = origin, KeepsText = keepsText });
+    }
+
+    private async Task<CommandResult> RollBackOnceAsync(int? number, RolloutOptions options)
+    {
+        var history = await GetLatestHistoryAsync();
+        var target = (number is { } given ? history.Find(given) : history.Previous)
+            ?? throw new RevisionException(
+                $"there is no {(number is null ? "previous revision" : $"revision {number}")}; see config history");
+        if (number is null && target.Bundle == history.Head.Bundle)
+        {
+            throw new RevisionException(
+                $"the previous revision, {target.Number}, has the current configuration; see config history and choose one with -to");
+        }
+
+        return await RollOutAsync(
+            new Change(history, target.Bundle, options with { AllowsRemoval = true, Comment = $"rollback to {target.Number}" }));
+    }
+
     private ConfigBundle BuildBundle(ConfigText text, bool isExported, RolloutOptions options)
     {
         var kept = KeptFiles.None;
@@ -174,7 +178,12 @@ internal sealed class RolloutCoordinator(
         var encoded = RevisionJson.Encode(bundle);
         var id = ConfigBundle.IdOf(encoded);
         if (!agent.Offers.TryAdd(id, encoded))
-            throw new RevisionException("a rollout of this configuration is in progress; try again when it has ended");
+        {
+            return Files.Renewal.IsCompleted
+                ? throw new RevisionException("a rollout of this configuration is in progress; try again when it has ended")
+                : new CommandResult(false, $"this node {FilePublisher.Busy}");
+        }
+
         try
         {
             return await RollOutAsync(change with { Bundle = id });
@@ -189,7 +198,7 @@ internal sealed class RolloutCoordinator(
     {
         var options = change.Options;
         var head = change.Base.Head;
-        if (options.IfRevision is { } expected && expected != head.Number)
+        if (options.IfRevision is { } expected && (expected < change.Base.LastCommanded || expected > head.Number))
             throw new RevisionException($"-if-revision {expected}: the cluster has revision {head.Number}");
         var nodes = network.Members;
         var self = nodes.FirstOrDefault(member => member.Name == reloader.Current.Services.Node.Name)
@@ -226,7 +235,11 @@ internal sealed class RolloutCoordinator(
     {
         var (history, bundle, options) = change;
         var (head, settings) = (history.Head, reloader.Current.Admin.Apply!);
-        var differs = await run.ValidateAsync(new RolloutRequest.Prepare(run.Id, self, head, bundle) { Resolves = change.Resolves });
+        var differs = await run.ValidateAsync(new RolloutRequest.Prepare(run.Id, self, head, bundle)
+        {
+            Resolves = change.Resolves,
+            IsPublication = options.IsPublication,
+        });
         if (!differs && bundle == head.Bundle && change.Resolves is [])
             return new CommandResult(true, $"Cluster revision {head.Number} is identical. {Unchanged}") { Changed = false };
 

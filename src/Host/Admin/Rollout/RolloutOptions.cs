@@ -7,6 +7,9 @@ internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
     /// <summary>Limits a revision's comment, so that the longest history fits into a cluster message.</summary>
     public const int MaxCommentLength = 200;
 
+    /// <inheritdoc cref="RolloutRequest.Prepare.IsPublication"/>
+    public bool IsPublication { get; init; }
+
     public bool IsDryRun { get; init; }
 
     /// <summary>True if the operator is at a terminal, and can confirm a change about which a script would only be warned.</summary>

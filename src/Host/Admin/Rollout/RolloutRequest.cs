@@ -54,6 +54,9 @@ internal abstract record RolloutRequest
     {
         /// <summary>For <c>config resolve</c>, the ids of the other revisions that the rollout may replace.</summary>
         public string[] Resolves { get; init; } = [];
+
+        /// <summary>True for a rollout of <see cref="FilePublisher"/>, which is so short that other changes wait for it.</summary>
+        public bool IsPublication { get; init; }
     }
 
     /// <summary>Extends the node's reservation for the rollout.</summary>

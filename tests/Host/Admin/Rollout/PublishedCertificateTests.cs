@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using HaActors.Host.Admin.Rollout;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
@@ -32,7 +33,7 @@ public sealed class PublishedCertificateTests : IDisposable
         await PollAsync();
         Assert.Equal([renewed], Published);
 
-        Assert.True((await H1.Coordinator.RollBackAsync(null, _cluster.Options)).Ok);
+        Assert.True((await H1.Coordinator.RollBackAsync(1, _cluster.Options)).Ok);
         await PollAsync();
         Assert.Equal([renewed], Published);
     }
@@ -51,6 +52,30 @@ public sealed class PublishedCertificateTests : IDisposable
         await PollAsync();
         Assert.Equal([renewed], Published);
         Assert.Empty(H1.ProblemKinds);
+    }
+
+    [Fact]
+    public async Task Renewal_neither_fails_a_conditional_change_nor_becomes_what_a_rollback_undoes()
+    {
+        await ApplyAsync();
+        await _cluster.ApplyAsync(3, $"ha.frontends.www.tls.certificates = [\"{Live}\"]");
+        Issue("shop.test", days: 90);
+        await PollAsync();
+        Assert.Equal(3, H1.History.Head.Number);
+
+        Assert.True((await H1.Coordinator.RollBackAsync(null, _cluster.Options with { IfRevision = 2 })).Ok);
+
+        Assert.Equal([2, 2, 2], _cluster.Weights);
+    }
+
+    [Fact]
+    public async Task Apply_waits_for_a_publication_from_another_node()
+    {
+        await ApplyAsync();
+        var prepare = new RolloutRequest.Prepare(Guid.NewGuid(), H1.Members[2], H1.History.Head, "") { IsPublication = true };
+        Assert.Null((await H1.SendAsync(H1.Members[0], prepare)).Error);
+
+        Assert.True((await _cluster.ApplyAsync(3)).Ok);
     }
 
     [Theory]
