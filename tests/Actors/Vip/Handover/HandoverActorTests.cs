@@ -89,5 +89,25 @@ public sealed class HandoverActorTests : VirtualTimeTest
         Assert.Null(LastResort);
     }
 
+    [Fact]
+    public void Connections_continue_after_a_failed_backend_has_moved_the_vip()
+    {
+        var vip = Samples.Vips(1)[0] with { Requires = ["db"] };
+        var actor = Start(HandoverActor.Props(new(Samples.Settings("h1", [vip])), Services.Moving));
+        var moved = Cluster.Owning("h2", "v1").Reporting("h1", report => report with { FailedBackends = ["db"] });
+        actor.Tell(Cluster);
+        Kernel.Connections = 1;
+        Services.Redundancy.Open(vip, 100);
+
+        Lan.Join("h2").Open(vip, 200);
+        actor.Tell(moved);
+        Advance(TimeSpan.FromSeconds(15));
+        actor.Tell(moved);
+
+        Assert.NotEmpty(Services.Moves.Relay.DrainingAddresses);
+        Assert.True(Kernel.Holds("v1"));
+        Assert.DoesNotContain("abort v1", Kernel.Calls);
+    }
+
     private IActorRef StartActor() => Start(HandoverActor.Props(new(Samples.Settings("h1", Samples.Vips(1))), Services.Moving));
 }
