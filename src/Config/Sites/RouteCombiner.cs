@@ -30,7 +30,7 @@ internal static class RouteCombiner
                 }
                 else if (NeedsBackend(route, keys))
                 {
-                    combinations.Add(route.CombineWith(addition, keys));
+                    combinations.Add(route.CombineWith(addition, InheritAcls(keys, addition.Levels.Skip(1).Except(route.Levels))));
                     route.Variants.Add(new PathVariant(addition.Name, combinations[^1].Name));
                 }
             }
@@ -60,7 +60,21 @@ internal static class RouteCombiner
         // The guards of a pattern with a target are never lifted. Those of the addition then run beside them.
         if (route.Path.Pattern is not null)
             keys = Without(keys, key => key == "deny" || RouteReader.AccessKeys.Contains(key));
+        if (keys.Find("backend") is ConfigObject backend && !route.Accepts("cache"))
+            keys = BlockBuilder.From(keys).Set("backend", Without(backend, key => key == "cache")).Build();
         return Without(keys, key => !route.Accepts(key));
+    }
+
+    // The rules of an addition may use the ACLs of the paths around it.
+    private static ConfigObject InheritAcls(ConfigObject keys, IEnumerable<RouteReader> levels)
+    {
+        foreach (var acls in levels.Select(level => level.Block.Find(["backend", "acls"])).OfType<ConfigObject>())
+        {
+            var inherited = new BlockBuilder(keys).Set("backend", new BlockBuilder(keys).Set("acls", acls));
+            keys = (ConfigObject)BlockBuilder.Merge(inherited.Build(), keys)!;
+        }
+
+        return keys;
     }
 
     // On their own, the guards of an addition include those that it inherits, which the route may have replaced.

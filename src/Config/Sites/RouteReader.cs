@@ -106,7 +106,7 @@ internal sealed partial class RouteReader(
             backend.Set("fallback", section.Find("fallback"));
         if (section.GetBool("compress"))
             backend.Set("compression", new BlockBuilder(block).SetList("algo", [Derive(block, "gzip"), Derive(block, "br")]));
-        var rules = InheritList("rules", defaults).ToList();
+        var rules = ListRules(defaults).ToList();
         backend.SetList("rules", rules).SetList("response-rules", InheritList("response-rules", defaults));
         var passwordFile = section.GetScalar("password-file") is { Text.Length: > 0 } file ? file : null;
         var settings = new RouteSettings(Target is null ? RouteTarget.None : Targets[Target])
@@ -132,7 +132,7 @@ internal sealed partial class RouteReader(
             IsGuarded = IsGuarded,
             Role = Role,
             HasRateLimit = rate is not null,
-            ReplacesGuards = path.Pattern is not null && SetsAccess,
+            ReplacesGuards = Role == PathRole.Addition && SetsAccess,
             Includes = [.. Levels.Select(level => (level.Addition ?? level).Name)],
             Variants = [.. Variants],
         };
@@ -254,6 +254,15 @@ internal sealed partial class RouteReader(
 
     private ConfigObject? InheritBlock(string key, Section defaults) =>
         (ConfigObject?)Merge(parent?.InheritBlock(key, defaults) ?? defaults.GetBlock(key), section.GetBlock(key));
+
+    // The rules of an addition precede those of the route, whose allow rule would otherwise skip them.
+    private IEnumerable<ConfigScalar> ListRules(Section defaults)
+    {
+        var all = InheritList("rules", defaults);
+        return Addition is null || block.Find("rules") is null
+            ? all
+            : Levels.Intersect(Addition.Levels).First().InheritList("rules", defaults).Union(section.GetList("rules")).Union(all);
+    }
 
     // Rules add up, so that a path's own rule does not remove the site's login.
     private IEnumerable<ConfigScalar> InheritList(string key, Section defaults) =>

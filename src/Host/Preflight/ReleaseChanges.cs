@@ -38,6 +38,9 @@ internal sealed class ReleaseChanges(ConfigResult read)
             Paths(path => path.IsGuarded),
             "the guards of a path also cover index, fallback and compressed files, and its deny adds to the site's"),
         new(
+            Paths(path => path.ReplacesGuards).Intersect(Backends(backend => backend.Http.Folder is { Fallback.Length: > 0 })),
+            "a path that replaces the site's guards does not replace those of a fallback file; give that file its own entry"),
+        new(
             Paths(path => path is { Role: PathRole.Addition, Pattern: not null }),
             "a pattern without a target only adds its keys, and leaves each path its servers or folder"),
         new(

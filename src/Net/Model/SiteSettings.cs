@@ -80,7 +80,7 @@ public sealed record SitePath(string Prefix, string Backend)
     /// <summary>True if the frontend has a limit with the name of <see cref="Backend"/>.</summary>
     public bool HasRateLimit { get; init; }
 
-    /// <summary>True for a pattern that replaces an access key of the path or site around it.</summary>
+    /// <summary>True for an entry without a target that replaces an access key of the path or site around it.</summary>
     public bool ReplacesGuards { get; init; }
 
     /// <summary>The backends of the parts whose keys this one already has, including its own.</summary>

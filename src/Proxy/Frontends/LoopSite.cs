@@ -50,7 +50,7 @@ internal sealed class LoopSite
         matches.Guarded = target.IsPattern && selected != target ? null : addition;
         if (_checksSpellings)
             FindGuards(path, head.Path(bytes), matches);
-        if (addition.Settings.ReplacesGuards && addition != target && ScriptPaths.MayEndEarlier(path, addition.Settings.Prefix))
+        if (addition is { IsPattern: true, Settings.ReplacesGuards: true } && ScriptPaths.MayEndEarlier(path, addition.Settings.Prefix))
             matches.AddGuard(target);
         return selected;
     }
@@ -63,6 +63,25 @@ internal sealed class LoopSite
             return;
         FindAdditions(path, selected, matches);
         FindGuards(path, received: default, matches);
+    }
+
+    /// <summary>Restores the guards that an entry has replaced for the request's URL, but not for the fallback file.</summary>
+    /// <param name="path">The file's own URL path, normalized.</param>
+    public void GuardFallback(ReadOnlySpan<byte> path, PathMatches matches)
+    {
+        var isReplacedForUrl = false;
+        foreach (var each in _paths)
+        {
+            if (!each.Settings.ReplacesGuards)
+                continue;
+            if (!each.Matches(path))
+                isReplacedForUrl |= matches.Selected?.Includes(each) == true;
+            else if (each.IsPattern)
+                return;
+        }
+
+        if (isReplacedForUrl)
+            matches.AddGuard(FindTarget(path, withPatterns: false));
     }
 
     private (LoopPath Addition, LoopPath Path) FindVariant(LoopPath target, PathMatches matches)

@@ -98,6 +98,8 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
             if (path.Overflowed)
                 return request.Fail(414, "the path of the file is too long");
             site.AddFile(path.Written, request.Paths);
+            if (file.Match == FileMatch.Fallback)
+                site.GuardFallback(path.Written, request.Paths);
             if (guards.OnRequest(request) is var result and not StageResult.Continue)
                 return result;
         }

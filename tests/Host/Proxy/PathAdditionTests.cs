@@ -91,6 +91,54 @@ public sealed class PathAdditionTests : SiteProxyTest
             Assert.Equal((path, 401), (path, await StatusAsync($"a.test{path}")));
     }
 
+    [Theory]
+    [InlineData("/other", 401)]
+    [InlineData("/app.html", 200)]
+    [InlineData("*.html", 200)]
+    public async Task Fallback_file_keeps_the_password_of_the_site_unless_it_is_open_itself(string open, int status)
+    {
+        Configure($$"""
+            "a.test" { root = "{{CreateFolder("app.html", "a.css")}}", fallback = app.html, password-file = "@USERS"
+              paths { "/public".password-file = "", "*.css".password-file = "", "{{open}}".password-file = "" } }
+            """);
+
+        Assert.Equal(200, await StatusAsync("a.test/a.css"));
+        foreach (var path in new[] { "/missing.css", "/public/missing" })
+        {
+            Assert.Equal((path, status), (path, await StatusAsync($"a.test{path}")));
+            Assert.Equal("app.html", (await GetAsync($"a.test{path}", Alice)).Summary);
+        }
+    }
+
+    [Theory]
+    [InlineData("allow", "deny")]
+    [InlineData("deny", "allow")]
+    public async Task Allow_rule_does_not_skip_the_rules_of_an_overlapping_entry(string ofPath, string ofPattern)
+    {
+        Configure($$"""
+            "a.test" { to = @A, paths {
+              "/app" { to = @B, allow = "127.0.0.1", rules = ["{{ofPath}}"] }, "*.env".rules = ["{{ofPattern}}"]
+            } }
+            """);
+
+        Assert.Equal(403, await StatusAsync("a.test/app/a.env"));
+    }
+
+    [Fact]
+    public async Task Backend_keys_stay_valid_where_entries_overlap()
+    {
+        Configure($$"""
+            "a.test" { to = @A, paths {
+              "/static".root = "{{CreateFolder("a.js")}}", "*.js".backend.cache.default-max-age = 1m, "*.php".to = @B
+              "/a" { to = @A, backend.acls.own = "src 127.0.0.1" }, "/a/b" { timeout = 5s, rules = ["set-header X-Own 1 if own"] }
+            } }
+            """);
+
+        Assert.Equal("a.js", (await GetAsync("a.test/static/a.js")).Summary);
+        await GetAsync("a.test/a/b/c.php");
+        Assert.Equal("1", B.Requests.Single().Headers["X-Own"]);
+    }
+
     [Fact]
     public async Task Deny_of_a_path_adds_to_that_of_the_site()
     {
