@@ -161,10 +161,10 @@ public sealed class SiteFormTests : SiteProxyTest
     }
 
     [Theory]
-    [InlineData("to = @B", "B /")]
-    [InlineData("to = @B, deny = [\"127.0.0.0/8\"]", " 403 ")]
-    [InlineData("to = @B, backend.max-body-size = 1", " 413 ")]
-    public async Task Buffered_request_follows_a_reload_during_its_upload(string keys, string expected)
+    [InlineData("to = @B")]
+    [InlineData("to = @B, deny = [\"127.0.0.0/8\"]")]
+    [InlineData("to = @B, backend.max-body-size = 1")]
+    public async Task Buffered_request_keeps_its_configuration_through_a_reload(string keys)
     {
         Configure("\"a.test\" { to = @A, buffer-requests = on }");
         using var client = new TcpClient();
@@ -178,8 +178,10 @@ public sealed class SiteFormTests : SiteProxyTest
         Plane.RunOnEveryLoop((_, _) => { });
         await client.Client.SendAsync("2\r\nab\r\n0\r\n\r\n"u8.ToArray());
 
-        Assert.Contains(expected, await reader.ReadToEndAsync().WaitAsync(Timeout));
-        Assert.All(B.Requests, request => Assert.Equal(("2", "ab"), (request.Headers["Content-Length"], request.Body)));
+        Assert.Contains("A /", await reader.ReadToEndAsync().WaitAsync(Timeout));
+        var request = Assert.Single(A.Requests);
+        Assert.Equal(("2", "ab"), (request.Headers["Content-Length"], request.Body));
+        Assert.Empty(B.Requests);
     }
 
     [Fact]
