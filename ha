@@ -211,7 +211,8 @@ lab)
     lab_needs || exit 1
     [ "${1:-}" != migration ] || need_debian "migration" keepalived=keepalived ucarp=ucarp || true
     [ "${1:-}" != bgp ] || need_debian "bgp" bird=bird2 || exit 1
-    [ "${1:-}" != mail ] || need_debian "mail" postfix=postfix /usr/lib/dovecot/imap=dovecot-imapd || exit 1
+    [ "${1:-}" != mail ] || need_debian "mail" postfix=postfix /usr/lib/dovecot/imap=dovecot-imapd \
+        /usr/lib/dovecot/pop3=dovecot-pop3d || exit 1
     [ "${1:-}" != https ] || need_debian "https" pebble=pebble || true
     [ "${1:-}" != explore ] || need_debian "explore" '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' || true
     [ "${1:-}" != chaos ] || need_debian "chaos" keepalived=keepalived '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' || true

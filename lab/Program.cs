@@ -36,7 +36,7 @@ internal static class Program
             new("one certificate by ACME, renewed through faults", HttpsScenario.Nodes, HttpsScenario.Addresses, false, HttpsScenario.Run),
         ["cache"] = new("cached pages outlast their servers; simultaneous misses; purges, also of a node that is away",
             CacheScenario.Nodes, CacheScenario.Addresses, false, CacheScenario.Run),
-        ["mail"] = new("Postfix and Dovecot on three nodes, through stopped services, a host loss and a drain", MailScenario.Nodes,
+        ["mail"] = new("Postfix and Dovecot on three nodes, through stopped services, a host loss, a join and a drain", MailScenario.Nodes,
             MailScenario.Addresses, false, MailScenario.Run),
         ["partitions"] =
             new("three kinds of network partition, and recovery from each", Partitions.Nodes, Partitions.Addresses, true, Partitions.Run),

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace HaActors.Lab.Mail;
 
-/// <summary>A client's connection for SMTP or IMAP, in the network namespace of the thread that creates it.</summary>
+/// <summary>A client's connection for SMTP, IMAP or POP3, in the network namespace of the thread that creates it.</summary>
 internal sealed class MailConnection : IDisposable
 {
     // Longer than the 6 s for which postscreen delays a new client.
@@ -27,10 +27,10 @@ internal sealed class MailConnection : IDisposable
     public void RemoveTimeout() => _socket.ReceiveTimeout = 0;
 
     /// <summary>Sends a command and reads up to the expected line.</summary>
-    public void Send(string command, string expected)
+    public string Send(string command, string expected)
     {
         _socket.Send(Encoding.ASCII.GetBytes($"{command}\r\n"));
-        Expect(expected);
+        return Expect(expected);
     }
 
     /// <summary>Returns the next line with this prefix. Skips only continued and untagged lines.</summary>

@@ -3,10 +3,10 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Mail;
 
-/// <summary>Runs the configuration of docs/how-to/mail-cluster.md with Postfix and Dovecot on three machines.</summary>
+/// <summary>Runs the configuration of docs/how-to/mail-cluster.md with Postfix and Dovecot on three machines, then four.</summary>
 internal sealed class MailScenario(ScenarioReporter reporter, LabSite site) : IDisposable
 {
-    public const int Nodes = 3;
+    public const int Nodes = 4;
     public const int Addresses = 3;
 
     private const int MessagesPerStep = 5;
@@ -16,6 +16,7 @@ internal sealed class MailScenario(ScenarioReporter reporter, LabSite site) : ID
     private readonly Dictionary<string, MailServer> _servers =
         site.Nodes.ToDictionary(node => node.Name, node => new MailServer(node.Name));
 
+    private readonly MailRing _ring = new(reporter);
     private readonly List<MailSender> _senders = [];
     private readonly List<IdleSession> _sessions = [];
     private readonly HashSet<Submission> _knownFailures = [];
@@ -28,6 +29,7 @@ internal sealed class MailScenario(ScenarioReporter reporter, LabSite site) : ID
         scenario.Start();
         scenario.StopServices(site.Nodes[1].Name);
         scenario.LoseHost();
+        scenario.AddMachine(site.Nodes[^1]);
         scenario.Drain(site.Nodes[1]);
         scenario.CountMessages();
     }
@@ -41,10 +43,12 @@ internal sealed class MailScenario(ScenarioReporter reporter, LabSite site) : ID
     private void Start()
     {
         reporter.Step("Three machines start Postfix, Dovecot and a node");
-        foreach (var server in _servers.Values)
-            server.Start();
-        using var guide = new StreamReader(typeof(MailScenario).Assembly.GetManifestResourceStream("mail-cluster.md")!);
-        site.Cluster.Start(guide.ReadToEnd().Split("```hocon")[1].Split("```")[0].Replace("10.0.0.", "10.77.0."));
+        foreach (var node in site.Nodes.SkipLast(1))
+        {
+            _servers[node.Name].Start();
+            _ring.Add(node);
+        }
+
         RequireHealthyCluster();
         MeasureCheckLogs();
         _senders.AddRange(site.Addresses.SelectMany(address => new MailSender[] { new(address, 25), new(address, 587) }));
@@ -57,9 +61,9 @@ internal sealed class MailScenario(ScenarioReporter reporter, LabSite site) : ID
         var interval = TimeSpan.FromSeconds(7);
         // Lets the first probes of the other machines end.
         Thread.Sleep(interval);
-        var before = _servers.Values.Average(server => server.CountLogLines());
+        var before = _ring.Members.Average(node => _servers[node.Name].CountLogLines());
         Thread.Sleep(3 * interval);
-        var lines = _servers.Values.Average(server => server.CountLogLines()) - before;
+        var lines = _ring.Members.Average(node => _servers[node.Name].CountLogLines()) - before;
         reporter.RecordMeasurement($"checks write {lines / (3 * interval).TotalDays:0} log lines a day on each machine");
     }
 
@@ -101,14 +105,27 @@ internal sealed class MailScenario(ScenarioReporter reporter, LabSite site) : ID
         CheckSessions();
     }
 
+    private void AddMachine(LabNode node)
+    {
+        reporter.Step($"{node.Name} joins, and starts Postfix and Dovecot afterwards");
+        _ring.Add(node);
+        reporter.Require(Timeout, "its servers are listed as down", () => CountServers(site.Nodes[0], "down") == MailRing.Services);
+        _servers[node.Name].Start();
+        RequireHealthyCluster();
+        CheckSenders();
+        CheckSessions();
+    }
+
     private void Drain(LabNode node)
     {
-        reporter.Step($"{node.Name} and its servers are drained");
-        Shell.Run("ip", node.BuildPbmArguments("server", "drain", node.Address));
+        reporter.Step($"{node.Name} is drained, and its servers with it");
         Shell.Run("ip", node.BuildPbmArguments("node", "drain", node.Name));
         reporter.Require(Timeout, "the others hold all addresses", () => site.IsBalanced([.. site.Nodes.Except([node])]));
         CheckSenders();
         reporter.Check(_senders.TrueForAll(sender => sender.Submissions.Last().Server != node.Name), "it gets no new messages");
+        var drained = site.Nodes[0].ShowTable("lb").Where(row => row["admin"] == "drain").Select(row => row["address"].Split(':')[0]);
+        reporter.Check(drained.SequenceEqual(Enumerable.Repeat(node.Address, MailRing.Services)), "only its servers are drained");
+        reporter.Check(_senders.Exists(sender => sender.Submissions.Last().Server == site.Nodes[^1].Name), "the new machine accepts mail");
         CheckSessions();
     }
 
@@ -125,12 +142,29 @@ internal sealed class MailScenario(ScenarioReporter reporter, LabSite site) : ID
             acknowledged.Except(Directory.GetFiles($"{MailServer.Mailboxes}/{MailSender.User}/new").SelectMany(File.ReadLines)).Count();
     }
 
+    private static int CountServers(LabNode node, string state) => node.ShowTable("lb").Count(row => row["state"] == state);
+
+    private static bool HasMailByPop3(string address)
+    {
+        var count = 0;
+        NamespaceThread.Start(LabSite.Client, () =>
+        {
+            using var connection = new MailConnection();
+            connection.Connect(address, 110);
+            connection.Expect("+OK");
+            connection.Send($"USER {IdleSession.User}", "+OK");
+            connection.Send("PASS secret", "+OK");
+            count = int.Parse(connection.Send("STAT", "+OK").Split(' ')[1]);
+        }).Join();
+        return count > 0;
+    }
+
     private void RequireHealthyCluster()
     {
-        reporter.Require(2 * Timeout, "each node has one address and finds all servers up", () =>
-            LabSite.IsOneCluster([.. site.Nodes])
-            && site.Nodes.All(node => node.ShowTable("lb") is [_, ..] rows && rows.All(row => row["state"] == "up"))
-            && site.IsBalanced([.. site.Nodes]));
+        reporter.Require(2 * Timeout, "the addresses are spread, and each node finds the servers of all machines up", () =>
+            LabSite.IsOneCluster(_ring.Members)
+            && _ring.Members.TrueForAll(node => CountServers(node, "up") == MailRing.Services * _ring.Members.Count)
+            && site.IsBalanced(_ring.Members));
         _owners = site.ReadHolders();
     }
 
@@ -171,5 +205,6 @@ internal sealed class MailScenario(ScenarioReporter reporter, LabSite site) : ID
         NamespaceThread.Start(LabSite.Client, () => MailSender.Send(site.Addresses[0], 587, IdleSession.User, "news")).Join();
         reporter.Await(Timeout, $"{kept} earlier and {_sessions.Count - kept} new IDLE sessions are notified of a message", () =>
             _sessions.TrueForAll(session => !session.HasEnded && session.Messages >= _notifications));
+        reporter.Check(site.Addresses.All(HasMailByPop3), "all addresses serve the mailbox by POP3");
     }
 }

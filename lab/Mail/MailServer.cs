@@ -97,7 +97,7 @@ internal sealed class MailServer
         state_dir = {{_folder}}/state
         log_path = /dev/stderr
         listen = *
-        protocols = imap
+        protocols = imap pop3
         login_greeting = {{_host}}
         ssl = no
         disable_plaintext_auth = no
@@ -110,6 +110,13 @@ internal sealed class MailServer
         userdb {
           driver = static
           args = uid={{Nobody}} gid={{Nobody}}
+        }
+        service pop3-login {
+          service_count = 0
+          inet_listener pop3 {
+            port = 10110
+            haproxy = yes
+          }
         }
         service imap-login {
           service_count = 0

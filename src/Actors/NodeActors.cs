@@ -221,7 +221,7 @@ internal static class NodeActors
 
         yield return new ChildSpec(
                 "discovery",
-                settings => DiscoveryActor.Props(settings, Replication(settings), services.Discovered, services.Intent))
+                settings => DiscoveryActor.Props(settings, Replication(settings), services.Discovered, services.Intent, services.Memory))
             .Handles<IDiscoveryQuery>()
             .Receives<ClusterSnapshot>()
             .Receives<ServerMessages.ServersReplaced>()

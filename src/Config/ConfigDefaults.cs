@@ -1,3 +1,4 @@
+using HaActors.Config.Services;
 using HaActors.Config.Sites;
 using HaActors.Config.Syntax;
 using HaActors.Net.Model;
@@ -10,7 +11,7 @@ internal static class ConfigDefaults
     /// <summary>Returns the value that a key would have if it were not set, and the path of that value. Null if it has none.</summary>
     public static (string[] Path, ConfigValue Value)? Find(ConfigObject root, string[] path)
     {
-        if ((ReferenceConf.Tree.Find(path) ?? FindGeneratedBind(root, path)) is { } builtIn)
+        if ((ReferenceConf.Tree.Find(path) ?? FindInService(root, path) ?? FindGeneratedBind(root, path)) is { } builtIn)
             return (path, builtIn);
         return FindNextLevel(root, path) is { } next ? FindEffective(root, next) : null;
     }
@@ -23,7 +24,8 @@ internal static class ConfigDefaults
     public static IEnumerable<(string[] Path, string Backend)> ListSiteLevels(ConfigObject root) =>
         from level in ConfigSchema.Sites.FindEntries(root).Concat(ConfigSchema.Paths.FindEntries(root))
         let key = level.Length > 3 ? ParsePath(level[^1]) : PathKey.WholeSite
-        select (level, key.ToBackendName(level[2].ToLowerInvariant().TrimEnd('.')));
+        let written = root.Find([.. level, "backend-name"]) as ConfigScalar
+        select (level, written?.Text ?? key.ToBackendName(level[2].ToLowerInvariant().TrimEnd('.')));
 
     private static string[]? FindNextLevel(ConfigObject root, string[] path)
     {
@@ -48,6 +50,8 @@ internal static class ConfigDefaults
             ["ha", "sites", _, .., "backend", "servers"] => [.. path[..^2], "to"],
             ["ha", "sites", var site, "paths", var prefix, .. var key] => [.. FindEnclosingLevel(root, site, ParsePath(prefix)), .. key],
             ["ha", "site-defaults", "backend", .. var key] => LocateBackendDefault(key),
+            ["ha", "service-defaults", "backend", .. var key] => LocateBackendDefault(key),
+            ["ha", "service-defaults", "check", ..] => LocateBackendDefault(path[2..]),
             ["ha", "site-defaults", "acme", .. var key] => ["ha", "frontends", SiteSettings.TlsFrontend, "tls", "acme", .. key],
             ["ha", "backends", var name, .. var key] => LocateInSite(root, name, key) ?? LocateBackendDefault(key),
             ["ha", "providers", var name, .. var key] => root.Find(["ha", "providers", name, "type"]) is ConfigScalar type
@@ -95,9 +99,20 @@ internal static class ConfigDefaults
         }
     }
 
+    private static ConfigValue? FindInService(ConfigObject root, string[] path)
+    {
+        var generated = path switch
+        {
+            ["ha", "frontends", var name, .. var key] => ServiceEntries.Find(root, each => each.Name == name)?.Frontend.Find(key),
+            ["ha", "backends", var name, .. var key] => ServiceEntries.Find(root, each => each.BackendName == name)?.Backend.Find(key),
+            _ => null,
+        };
+        return generated is ConfigList list ? list with { Items = list.Items.RemoveAll(InheritedLists.IsPlaceholder) } : generated;
+    }
+
     private static ConfigScalar? FindGeneratedBind(ConfigObject root, string[] path)
     {
-        if (path is not ["ha", "frontends", var name, "bind"] || FindGeneratedPort(name) is not { } port
+        if (path is not ["ha", "frontends", var name, "bind"] || (FindGeneratedPort(name) ?? FindPortOfSite(root, name)) is not { } port
             || root.Find(["ha", "sites"]) is not ConfigObject { Fields.IsEmpty: false } sites)
         {
             return null;
@@ -113,6 +128,12 @@ internal static class ConfigDefaults
         ["sites", "http" or "https", var port] when ushort.TryParse(port, out _) => port,
         _ => null,
     };
+
+    private static string? FindPortOfSite(ConfigObject root, string frontend)
+    {
+        var sites = SiteReader.Read(new Section(new ConfigReadContext(), root, ReferenceConf.Tree).GetSection("ha"));
+        return sites.Find(site => site.Settings.OwnFrontend == frontend) is { } found ? $"{found.Port}" : null;
+    }
 
     private static string PrefixOf(string path) => path.TrimEnd('*', '/');
 }

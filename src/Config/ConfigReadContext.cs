@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using HaActors.Config.Routing;
+using HaActors.Config.Services;
 using HaActors.Config.Syntax;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
@@ -143,12 +144,18 @@ internal sealed class ConfigReadContext
         (_found ??= Lookups.ToLookup(lookup => lookup.Path, lookup => lookup.Value))[path].LastOrDefault();
 
     /// <param name="value">The value as written. Secrets are hidden in the error.</param>
-    public void Fail(string path, string? value, string rule, string source) =>
-        _errors.Add(value is null
-            ? new ConfigError(path, null, rule, source)
-            : new ConfigError(
-                path, Secrets.Redact(path, value), RuleSecrets.HideInMessage(path, value, rule + TypoHints.FindValueHint(path, value)),
-                source));
+    public void Fail(string path, string? value, string rule, string source)
+    {
+        if (value is not null)
+        {
+            var hint = ServiceHints.FindForUrl(path, value);
+            rule = RuleSecrets.HideInMessage(path, value, rule + TypoHints.FindValueHint(path, value)) + hint;
+            // The URL of a database may contain its password.
+            value = hint.Length > 0 && value.Contains('@') ? null : Secrets.Redact(path, value);
+        }
+
+        _errors.Add(new ConfigError(path, value, rule, source));
+    }
 
     public void Fail(ConfigValue value, string rule) =>
         Fail(value.Path, (value as ConfigScalar)?.Text, rule, value.Source);

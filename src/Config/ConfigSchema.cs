@@ -11,7 +11,10 @@ internal static class ConfigSchema
     private static readonly string[] TlsBlocks = [.. FrontendBlocks.Select(frontend => $"{frontend}.tls")];
 
     private static readonly string[] BackendBlocks =
-        ["ha.backends.*", "ha.site-defaults.backend", "ha.sites.*.backend", "ha.sites.*.paths.*.backend"];
+    [
+        "ha.backends.*", "ha.site-defaults.backend", "ha.sites.*.backend", "ha.sites.*.paths.*.backend", "ha.service-defaults.backend",
+        "ha.services.*.backend",
+    ];
 
     public static readonly EntryKind Vips = new("vips", "ha") { DefaultsKey = "vip-defaults", IsCopiedWhole = true };
 
@@ -22,6 +25,8 @@ internal static class ConfigSchema
     public static readonly EntryKind Sites = new("sites", "ha") { DefaultsKey = "site-defaults", IsCopiedWhole = true };
 
     public static readonly EntryKind Paths = new("paths", "ha.sites.*") { IsCopiedWhole = true };
+
+    public static readonly EntryKind Services = new("services", "ha") { DefaultsKey = "service-defaults", IsCopiedWhole = true };
 
     public static readonly EntryKind Frontends = new("frontends", "ha") { DefaultsKey = "frontend-defaults", IsCopiedWhole = true };
 
@@ -42,7 +47,10 @@ internal static class ConfigSchema
     public static readonly EntryKind ApiTokens = new("tokens", "ha.admin.http") { OnlyPublicKey = "level", AllowsDuplicates = true };
 
     public static readonly EntryKind[] Entries =
-        [Vips, Tracks, Providers, Sites, Paths, Frontends, Limits, AcmeCertificates, ClientAuth, Backends, Servers, UserLists, ApiTokens];
+    [
+        Vips, Tracks, Providers, Sites, Paths, Services, Frontends, Limits, AcmeCertificates, ClientAuth, Backends, Servers, UserLists,
+        ApiTokens,
+    ];
 
     /// <summary>The blocks that describe one machine. They are local, and never part of a revision.</summary>
     public static readonly string[] MachineBlocks = ["akka", "ha.node", "ha.cluster", "ha.admin", "ha.log"];
@@ -87,12 +95,13 @@ internal static class ConfigSchema
         [_, "admin", ..] => false,
         [.., "bind" or "addresses" or "users" or "names" or "name-servers" or "servers"] or [.., "acls", _] => true,
         ["ha", "sites", _, .., "to" or "backup" or "aliases"] => true,
+        ["ha", "services", _, "to" or "backup" or "listen" or "certificate"] => true,
         _ => false,
     };
 
     /// <summary>True for a list in which an item means the same however often it occurs, unlike a rule or a program's argument.</summary>
     public static bool IsSet(string key) => key is "bind" or "to" or "servers" or "allow" or "names" or "server-names" or "alpn"
-        or "deny" or "backup" or "forward-auth-headers" or "trusted-proxies"
+        or "deny" or "backup" or "forward-auth-headers" or "trusted-proxies" or "listen"
         or "certificate" or "certificates" or "ciphers" or "ciphersuites" or "groups" or "track" or "requires" or "eligible"
         or "unicast-peers" or "retry-on" or "algo" or "type" or "expect-rcode" or "capture-request-headers" or "capture-response-headers";
 
@@ -105,7 +114,8 @@ internal static class ConfigSchema
     public static bool IsSiteHeader(string[] path) => path is ["ha", "sites" or "site-defaults", .., "headers" or "request-headers", _];
 
     /// <summary>True if the key holds a request's path and query.</summary>
-    public static bool IsUri(string[] path) => path is [.., "uri"] or ["ha", "sites" or "site-defaults", .., "health" or "forward-auth"];
+    public static bool IsUri(string[] path) => path is [.., "uri"] or ["ha", "sites" or "site-defaults", .., "health" or "forward-auth"]
+        or ["ha", "services", _, "health"];
 
     private static KeyPattern[] Parse(string[] patterns) => [.. patterns.Select(pattern => new KeyPattern(pattern))];
 }

@@ -3,6 +3,7 @@ using System.Net;
 using HaActors.Config.Checks;
 using HaActors.Config.Nodes;
 using HaActors.Config.Routing;
+using HaActors.Config.Services;
 using HaActors.Config.Sites;
 using HaActors.Config.Syntax;
 using HaActors.Config.Traffic;
@@ -151,6 +152,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         root = DefaultInterface.Add(root, interfaces, RunningNode, IsOffline, own.Enrollment);
         var withSites = root;
         root = SiteEntries.Add(root, reading, out var sites);
+        root = ServiceEntries.Add(root, reading, out var tcpServices);
         var top = new Section(reading, root, ReferenceConf.Tree);
         var ha = top.GetSection("ha");
         var akka = top.GetBlock("akka");
@@ -173,6 +175,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Replication = ReplicationReader.Read(ha.GetSection("replication")),
         };
         services = IdentityHeaders.CopyToBackends(new SiteBinder(services, withSites, interfaces, reading).Bind(sites));
+        services = new ServiceBinder(services, interfaces).Bind(tcpServices);
         var log = LogReader.Read(ha.GetSection("log"));
         // Both logs share stdout, and a reader of JSON lines cannot parse text between them.
         if (log.Format == ProcessLogFormat.Json && root.Find(["ha", "log", "sessions", "to"]) is ConfigScalar { Text: "stdout" })
@@ -193,13 +196,16 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             LogFormat = log.Format,
             SessionLog = log.Sessions,
         };
-        // Already read, with the sites.
+        // Already read, with the sites and services.
         ha.Find("userlists");
         ha.Find("sites");
         ha.Find("site-defaults");
+        ha.Find("services");
+        ha.Find("service-defaults");
         ha.RejectUnknownKeys();
 
         reading.Warnings.UnionWith(IgnoredDefaults.FindWarnings(asWritten, services));
+        reading.Warnings.UnionWith(ServiceHints.FindWarnings(services));
         ApplyReader.Validate(settings, reading);
         HaConfigValidator.Validate(settings, root, reading, interfaces);
         if (sites.Count > 0 && reading.Errors.IsEmpty)
@@ -219,7 +225,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         return new ConfigResult(reading.Errors.IsEmpty ? settings : null, reading.Errors, reading.Keys, written)
         {
             Own = own,
-            Expanded = new(() => new SiteRuleText(sites).AddRules(root)),
+            Expanded = new(() => ServiceEntries.AddRuleText(new SiteRuleText(sites).AddRules(root), tcpServices)),
             Overlay = overlay,
             Files = [.. reading.Files],
             SkippedFiles = [.. reading.SkippedFiles],

@@ -43,6 +43,12 @@ internal sealed partial class LocalKeys
             }
         }
 
+        foreach (var service in ConfigSchema.Services.FindEntries(root).Where(service => Contains([.. service, "to"])))
+        {
+            var backend = (root.Find([.. service, "backend-name"]) as ConfigScalar)?.Text ?? service[^1];
+            inSites.Add($"ha.backends.{backend}.servers.{SharedConfig.OrderKey}");
+        }
+
         return path => path.Split('[')[0] is var key
             && (inSites.Contains(key) || (!key.StartsWith(SitePrefix, StringComparison.Ordinal) && Contains(key.Split('.'))));
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using HaActors.PbmProtocol;
 
 namespace HaActors.Pbm;
 
@@ -10,14 +11,15 @@ namespace HaActors.Pbm;
 internal sealed record NodeAddress(string Text, params EndPoint[] Places)
 {
     /// <summary>The default of ha.admin.pbm.socket.</summary>
-    public const string DefaultFile = "/run/haactors/pbm.sock";
+    public const string DefaultFile = SocketFiles.OfSystem;
 
     private static readonly EndPoint DefaultPort = new DnsEndPoint("127.0.0.1", 9110);
 
-    /// <summary>The local node: its socket file if that exists, with the default port as the fallback.</summary>
-    public static NodeAddress Default { get; } = File.Exists(DefaultFile)
-        ? new(DefaultFile, new UnixDomainSocketEndPoint(DefaultFile), DefaultPort)
-        : new("127.0.0.1:9110", DefaultPort);
+    /// <summary>The local node: the socket files of the system and of the user if they exist, and then the default port.</summary>
+    public static NodeAddress Default { get; } =
+        new[] { DefaultFile, SocketFiles.OfUser }.OfType<string>().Where(File.Exists).ToList() is [var first, ..] files
+            ? new(first, [.. files.Select(file => new UnixDomainSocketEndPoint(file)), DefaultPort])
+            : new("127.0.0.1:9110", DefaultPort);
 
     /// <summary>The first word of a command never contains a colon or a slash, so a word that does is an address.</summary>
     public static bool LooksLikeAddress(string word) => word.Contains(':') || word.Contains('/');

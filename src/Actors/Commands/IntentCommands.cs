@@ -218,7 +218,8 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
                let state = states.FindLatest(each.Backend, each.Server) is null
                    ? set?.State ?? TrafficOverride.NoState
                    : states.StateOf(each.Backend, each.Server).ToKeyword()
-               let values = $"{state}{(set?.Weight >= 0 ? $", weight {set.Weight}" : "")}"
+               let ofNode = states.IsDrainedWithNode(each.Backend, each.Server) ? $", but drained with node {each.Server.Node}" : ""
+               let values = $"{state}{ofNode}{(set?.Weight >= 0 ? $", weight {set.Weight}" : "")}"
                let isAddress = each.Server.Title != each.Server.Name
                let name = isAddress ? each.Server.Address : map.Describe(each.Backend, each.Server.Name)
                group map.TitleOf(each.Backend) by (Line: $"{name}: {values}", isAddress) into same

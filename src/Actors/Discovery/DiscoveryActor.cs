@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using HaActors.Actors.Cluster;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
@@ -28,13 +29,16 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
 
     private readonly ReplicationContext _context;
     private readonly DiscoveredServers _lists;
+    private readonly RetainedClusterState _cluster;
     private readonly Dictionary<string, (BackendSettings Backend, ServerSource Source)> _sources = [];
     private ServiceSettings _settings;
 
-    public DiscoveryActor(ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent)
+    public DiscoveryActor(
+        ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent, RetainedClusterState cluster)
         : base("discovered servers", context)
     {
         (_settings, _context, _lists) = (settings, context, lists);
+        _cluster = cluster;
 
         Receive<LookupDue>(due => LookUp(due.Backend));
         Receive<LookupEnded>(ended =>
@@ -48,8 +52,9 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
 
     private long Now => _context.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public static Props Props(ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent) =>
-        Akka.Actor.Props.Create(() => new DiscoveryActor(settings, context, lists, intent));
+    public static Props Props(
+        ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent, RetainedClusterState cluster) =>
+        Akka.Actor.Props.Create(() => new DiscoveryActor(settings, context, lists, intent, cluster));
 
     protected override void PreStart() => OpenSources();
 
@@ -85,7 +90,7 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
     {
         foreach (var backend in _settings.Backends.Where(backend => backend.Discovery is not null))
         {
-            _sources[backend.Name] = (backend, ServerSource.Create(backend, _settings, _lists, _context.Time));
+            _sources[backend.Name] = (backend, ServerSource.Create(backend, _settings, _lists, _context.Time, ListMembers));
             LookUp(backend.Name);
         }
 
@@ -93,6 +98,8 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
         ReportEmptyBackends(_settings);
         NotifyIfChanged(_lists.Retain(ShouldKeep));
     }
+
+    private IEnumerable<(string Name, string Endpoint)> ListMembers() => _cluster.Roster.Select(member => (member.Name, member.Endpoint));
 
     private void CloseSources()
     {

@@ -48,6 +48,6 @@ internal static class EffectiveServers
         where old.IsDiscoveryPending != next.IsDiscoveryPending || !old.Servers.Select(KeyOf).SequenceEqual(next.Servers.Select(KeyOf))
         select next;
 
-    private static (string, string, int, int, int, bool, int?, string?) KeyOf(ServerSettings server) =>
-        (server.Name, server.Host, server.Port, server.Weight, server.MaxConnections, server.Backup, server.Priority, server.DnsName);
+    private static (string, string, int, int, bool, int?, string?, string?) KeyOf(ServerSettings server) =>
+        (server.Name, server.Address, server.Weight, server.MaxConnections, server.Backup, server.Priority, server.DnsName, server.Node);
 }

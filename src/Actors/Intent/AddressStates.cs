@@ -23,9 +23,9 @@ internal sealed class AddressStates(ServiceSettings settings, OperatorIntent int
     public AdminState StateOf(string backend, ServerSettings server) =>
         AdminStates.Parse(FindDeciding(backend, server)?.Value) ?? OwnStateOf(backend, server);
 
-    /// <summary>Returns the overrides with an entry for each server whose state comes from its address.</summary>
+    /// <summary>Returns the overrides with an entry for each server whose state comes from its address or its node.</summary>
     public OverrideTable ToOverrides() => new(intent.Overrides.Entries.SetItems(
-        from each in FindOverridden()
+        from each in FindOverridden().Concat(FindDrainedWithNode())
         let weight = intent.Overrides.WeightOf(each.Backend, each.Server.Name, TrafficOverride.AsConfigured)
         let entry = new TrafficOverride(each.Backend, each.Server.Name, each.By.Value, weight, each.By.Stamp, each.By.Node)
         select KeyValuePair.Create(entry.Key, entry)));
@@ -44,6 +44,17 @@ internal sealed class AddressStates(ServiceSettings settings, OperatorIntent int
         var latest = KeysOf(server).Select(Find).MaxBy(entry => entry?.Stamp);
         return Find(OwnKeyOf(backend, server))?.Stamp > latest?.Stamp ? null : latest;
     }
+
+    public bool IsDrainedWithNode(string backend, ServerSettings server) =>
+        server.Node is { } node && intent.Drains.Contains(node) && StateOf(backend, server) == AdminState.Ready;
+
+    private IEnumerable<(string Backend, ServerSettings Server, IntentEntry By)> FindDrainedWithNode() =>
+        from node in intent.Drains
+        let drain = intent.Entries[new IntentKey(IntentKey.Drain, node)] with { Value = AdminState.Drain.ToKeyword() }
+        from backend in settings.Backends
+        from server in backend.Servers
+        where server.Node == node && IsDrainedWithNode(backend.Name, server)
+        select (backend.Name, server, drain);
 
     private IntentEntry? FindDeciding(string backend, ServerSettings server) => OwnStateOf(backend, server) switch
     {

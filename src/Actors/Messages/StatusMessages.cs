@@ -80,6 +80,9 @@ public static class StatusMessages
         /// <summary>In configuration order.</summary>
         public ImmutableArray<SiteView> Sites { get; init; } = [];
 
+        /// <summary>The entries of <c>ha.services</c>, in configuration order.</summary>
+        public ImmutableArray<SiteView> Services { get; init; } = [];
+
         /// <summary>In configuration order, including those of the sites.</summary>
         public ImmutableArray<BackendView> Backends { get; init; } = [];
 

@@ -17,7 +17,7 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
     /// <summary>True for a path that only repeats the servers of its site.</summary>
     public bool SharesServers { get; init; }
 
-    /// <summary>True if a site needs it, and the nodes at which the site's clients arrive can all serve it.</summary>
+    /// <summary>True if a site or service needs it, and the nodes at which its clients arrive can all serve it.</summary>
     public bool ServesClients { get; init; }
 
     /// <summary>True if it has a server for its clients even if all fail their checks: by <c>fail-open</c>, or a slow one.</summary>
@@ -32,6 +32,9 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
 /// <param name="Since">When its health last changed.</param>
 public sealed record ServerView(string Name, string Address, HealthState Health, ServerCondition Condition, DateTimeOffset Since)
 {
+    /// <inheritdoc cref="ServerSettings.Node"/>
+    public string? Node { get; init; }
+
     /// <summary>True if the operator wrote only its address, and the name is generated.</summary>
     public bool IsNamedByAddress => ServerSettings.IsGeneratedName(Name, Address);
 }

@@ -32,7 +32,7 @@ public enum CertificateCondition
     Unusable,
 }
 
-/// <summary>A site in the whole cluster.</summary>
+/// <summary>A site or service in the whole cluster.</summary>
 /// <param name="Backends">Those of its paths, and last its own.</param>
 /// <param name="FailsOn">The reachable nodes that cannot serve the site or one of its paths, whether or not they own a VIP.</param>
 public sealed record SiteView(string Name, SiteState State, ImmutableArray<BackendView> Backends, ImmutableArray<string> FailsOn)

@@ -57,16 +57,22 @@ internal sealed class ServiceSurvey
             Nodes = [.. _nodes],
             Owners = _snapshot.Owners(),
             Backends = backends,
-            Sites = [.. _settings.Sites.Select(site => ViewOf(site, [.. _map.BackendsOf(site).Select(backend => byName[backend])]))],
+            Sites = [.. _settings.Sites.Select(site => ViewOf(site.Name, [.. _map.BackendsOf(site).Select(backend => byName[backend])]))],
+            Services = [.. _settings.Frontends.Where(IsService).Select(service => ViewOf(service, byName[service.Backend]))],
         };
     }
+
+    private static bool IsService(FrontendSettings frontend) => frontend.ServiceProtocol is not null;
 
     private BackendView ViewOf(string backend)
     {
         var servers = (_own.GetValueOrDefault(backend)?.Servers ?? [])
-            .Select(server => new ServerView(server.Server, server.Address, server.State, server.Condition, server.Since));
+            .Select(server => new ServerView(server.Server, server.Address, server.State, server.Condition, server.Since)
+            {
+                Node = _map.FindServer(backend, server.Server)?.Node,
+            });
         var site = _map.SiteOf(backend);
-        List<string> dependents = site is null ? [.. _map.GuardedBy(backend)] : [backend];
+        List<string> dependents = site is null && !_map.FrontendsOf(backend).Any(IsService) ? [.. _map.GuardedBy(backend)] : [backend];
         return new BackendView(backend, _map.TitleOf(backend), [.. servers])
         {
             Site = site?.Name ?? "",
@@ -78,8 +84,16 @@ internal sealed class ServiceSurvey
         };
     }
 
-    private SiteView ViewOf(SiteSettings site, ImmutableArray<BackendView> backends) => new(
-        site.Name,
+    private SiteView ViewOf(FrontendSettings service, BackendView backend)
+    {
+        var lacksCertificate = EntryNodesOf(service).SelectMany(node => _faultsOf[(node, "")])
+            .Any(fault => fault.Kind == FaultKind.Certificate && fault.Frontends.Contains(service.Name));
+        var view = ViewOf(service.Name, [backend]);
+        return lacksCertificate ? view with { Certificate = CertificateCondition.Unusable } : view;
+    }
+
+    private SiteView ViewOf(string name, ImmutableArray<BackendView> backends) => new(
+        name,
         backends.IsEmpty ? SiteState.Up : StateOf(backends),
         backends,
         [.. _nodes.Where(node => !_snapshot.IsStopping(node) && backends.Any(backend => Fails(node, backend.Name)))]);

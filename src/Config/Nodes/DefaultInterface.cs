@@ -36,8 +36,6 @@ internal static class DefaultInterface
             Select(last.Interface, last.Prefix.Address);
         else if (remembered is not null)
             node.Set("interface", remembered.Interface);
-        else if (nodes.Count + vips.Count == 0 && ha.Find("sites") is null)
-            return root;
         else if (nodes.Count + vips.Count == 0)
             node.Set("interface", Loopback);
         else if (isOffline)

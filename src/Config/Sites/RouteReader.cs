@@ -19,6 +19,7 @@ internal sealed partial class RouteReader(
     private static readonly Dictionary<string, RouteTarget> Targets = new()
     {
         ["to"] = RouteTarget.Servers,
+        ["to-nodes"] = RouteTarget.Servers,
         ["root"] = RouteTarget.Folder,
         ["redirect"] = RouteTarget.Redirect,
         ["respond"] = RouteTarget.Response,
@@ -34,7 +35,7 @@ internal sealed partial class RouteReader(
     private static readonly string[][] GuardKeys =
         [["allow"], ["deny"], ["password-file"], ["forward-auth"], ["respond"], ["rules"], ["backend", "rules"]];
 
-    private static readonly string[] PoolKeys = ["to", "health", "sticky", "cache", "timeout"];
+    private static readonly string[] PoolKeys = ["to", "to-nodes", "health", "sticky", "cache", "timeout"];
 
     // The keys of a backend that do not affect how its servers are used.
     private static readonly string[] RequestKeys =
@@ -44,7 +45,7 @@ internal sealed partial class RouteReader(
 
     public PathKey Path => path;
 
-    public string Name => field ??= path.ToBackendName(host);
+    public string Name => field ??= (parent is null ? TargetReader.ReadName(section, "backend-name") : null) ?? path.ToBackendName(host);
 
     public ConfigObject Block => block;
 
@@ -66,7 +67,9 @@ internal sealed partial class RouteReader(
     /// <summary>The nearest level that sets a target.</summary>
     private RouteReader Owner => HasTarget(block) ? this : parent?.Owner ?? this;
 
-    private string? Target => Targets.Keys.FirstOrDefault(key => Owner.Block.Find(key) is not null);
+    private string? Target => TargetKey == "to-nodes" ? "to" : TargetKey;
+
+    private string? TargetKey => Targets.Keys.FirstOrDefault(key => Owner.Block.Find(key) is not null);
 
     /// <summary>True for <c>root</c> alone, and also beside <c>to</c>, where the servers get what the folder lacks.</summary>
     private bool HasFolder => Target is "to" or "root" && Owner.Block.Find("root") is not null;
@@ -188,11 +191,11 @@ internal sealed partial class RouteReader(
 
     private void RejectUnusedKeys()
     {
-        foreach (var key in Targets.Keys.Where(key => IsOwn(key) && key != Target && !(key == "root" && HasFolder)))
-            section.Reading.Fail(block.Find(key)!, $"cannot be combined with {Target}; move one into paths {{ \"/PATH\" {{ ... }} }}");
+        foreach (var key in Targets.Keys.Where(key => IsOwn(key) && key != TargetKey && !(key == "root" && HasFolder)))
+            section.Reading.Fail(block.Find(key)!, $"cannot be combined with {TargetKey}; move one into paths {{ \"/PATH\" {{ ... }} }}");
         foreach (var (key, target) in Options.Where(option => IsOwn(option.Key) && !Accepts(option.Key)))
             section.Reading.Fail(block.Find(key)!, $"needs the key \"{target}\" as the only target");
-        if (IsOwn("backup") && block.Find("to") is null)
+        if (IsOwn("backup") && (block.Find("to") ?? block.Find("to-nodes")) is null)
             section.Reading.Fail(block.Find("backup")!, "needs the key \"to\" beside it");
         if (IsOwn("strip-prefix") && (parent is null || Owner != this))
             section.Reading.Fail(block.Find("strip-prefix")!, "applies only to an entry of paths that has to, root or redirect");
@@ -206,7 +209,8 @@ internal sealed partial class RouteReader(
 
     private void AddServers(BlockBuilder backend, ConfigObject? overrides)
     {
-        var servers = TargetReader.ReadServers(section, hasBackups: Owner.Block.Find("backup") is not null, out var encrypts);
+        var servers = TargetReader.ReadServers(section, Owner.Block, out var encrypts);
+        TargetReader.AddNodes(backend, Owner.Block);
         if (encrypts)
             backend.Set("tls", new BlockBuilder(block).Set("enabled", "on"));
         encrypts |= overrides?.Find(["tls", "enabled"]) is ConfigScalar { Text: "on" or "true" or "yes" };

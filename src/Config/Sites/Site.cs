@@ -7,7 +7,7 @@ namespace HaActors.Config.Sites;
 /// <summary>An entry of <c>ha.sites</c>, with the values that the readers of frontends and backends have yet to validate.</summary>
 /// <param name="Hosts">The site's name and then its aliases, in lower case.</param>
 /// <param name="Routes">In the order of <see cref="SiteSettings.Paths"/>.</param>
-internal sealed record Site(ImmutableArray<ConfigScalar> Hosts, bool UsesTls, ImmutableArray<SiteRoute> Routes)
+internal sealed record Site(ImmutableArray<ConfigScalar> Hosts, bool UsesTls, ImmutableArray<SiteRoute> Routes, string? OwnFrontend)
 {
     public string Id => Routes[^1].Path.Backend;
 
@@ -21,7 +21,19 @@ internal sealed record Site(ImmutableArray<ConfigScalar> Hosts, bool UsesTls, Im
 
     public bool WantsHttp3 { get; init; }
 
-    public SiteSettings Settings { get; } = new([.. Hosts.Select(host => host.Text)], UsesTls, [.. Routes.Select(route => route.Path)]);
+    public SiteSettings Settings { get; } = new([.. Hosts.Select(host => host.Text)], UsesTls, [.. Routes.Select(route => route.Path)])
+    {
+        OwnFrontend = OwnFrontend,
+    };
+
+    /// <summary>Port 80 also redirects to HTTPS, and responds to the CA.</summary>
+    public bool NeedsPort80 => OwnFrontend is null && (Settings.Port == 0 || Acme is not null);
+
+    public int Port => Settings.Port switch
+    {
+        0 => UsesTls ? 443 : 80,
+        var own => own,
+    };
 }
 
 /// <summary>A site or one of its paths.</summary>

@@ -70,7 +70,7 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigObject written,
 
     private void ShareServers(SiteRoute route, BackendSettings backend, BackendSettings parent)
     {
-        if (backend.Servers.IsEmpty || backend.Discovery != parent.Discovery
+        if (!backend.NeedsServers || backend.Discovery != parent.Discovery
             || !backend.Servers.Select(server => server.Identity()).SequenceEqual(parent.Servers.Select(server => server.Identity())))
         {
             return;
@@ -91,7 +91,7 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigObject written,
     private FrontendSettings BindFrontend(FrontendSettings frontend, List<Site> sites, ServiceSettings bound)
     {
         var known = sites.Zip(bound.Sites).Where(site => site.Second.IsKnownTo(frontend.Name)).ToList();
-        if (known.Count == 0 && !(frontend.Name == SiteSettings.PlainFrontend && sites.Exists(site => site.Acme is not null)))
+        if (known.Count == 0 && !(frontend.Name == SiteSettings.PlainFrontend && sites.Exists(site => site.NeedsPort80)))
             return frontend;
         if (frontend.Http is not { } http)
         {

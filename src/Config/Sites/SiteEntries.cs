@@ -66,15 +66,14 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
 
         var empty = new BlockBuilder(_origin).SetList("rules", []).Build();
         AddBackend(SiteSettings.UnknownBackend, new RouteSettings(RouteTarget.None), empty);
-        if (sites.Exists(site => site.Settings is { UsesTls: true, Port: 0 }))
+        if (sites.Exists(site => site.Settings is { UsesTls: true, Port: 0, OwnFrontend: null }))
             AddBackend(SiteSettings.RedirectBackend, new RouteSettings(RouteTarget.Https), empty);
         var frontends = new BlockBuilder(_origin);
         var served = sites.ToLookup(site => site.Settings.Frontend);
-        // Port 80 also redirects to HTTPS, and responds to the CA.
-        if (sites.Exists(site => site.Settings.Port == 0 || site.Acme is not null))
+        if (sites.Exists(site => site.NeedsPort80))
             frontends.Set(SiteSettings.PlainFrontend, CreateFrontend(SiteSettings.PlainFrontend, 80, served[SiteSettings.PlainFrontend]));
         foreach (var group in served.Where(group => group.Key != SiteSettings.PlainFrontend))
-            frontends.Set(group.Key, CreateFrontend(group.Key, group.First().Settings.Port is > 0 and var port ? port : 443, group));
+            frontends.Set(group.Key, CreateFrontend(group.Key, group.First().Port, group));
         return From(ha).Set("frontends", Combine("frontend", frontends)).Set("backends", Combine("backend", backends)).Build();
 
         void AddBackend(string name, RouteSettings route, ConfigObject keys)

@@ -54,8 +54,10 @@ internal sealed record SiteName(ConfigScalar Host, int Port)
     {
         if (text.AsSpan().ContainsAny(", "))
             return "must be one host name; write \"example.com\" { aliases = [\"www.example.com\"] }";
-        if (text.Contains("://", StringComparison.Ordinal))
+        if (text.Split("://") is ["http" or "https", _])
             return "must be a host name without a scheme; for plain HTTP, write https = off";
+        if (text.Contains("://", StringComparison.Ordinal))
+            return "must be the host name of a web site";
         if (text.Contains('/'))
             return "must be a host name without a path; write \"example.com\" { paths { \"/api\" { to = \"10.0.0.31:8080\" } } }";
         if (text.Contains(':'))

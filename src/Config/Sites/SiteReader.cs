@@ -30,6 +30,12 @@ internal static class SiteReader
         var seen = new Dictionary<string, ConfigScalar>();
         foreach (var host in sites.SelectMany(site => site.Hosts).Where(host => !seen.TryAdd(host.Text, host)))
             ha.Reading.Fail(host, $"is already served by {seen[host.Text].Path} at {seen[host.Text].Source}");
+        foreach (var shared in sites.Where(site => site.OwnFrontend is not null).GroupBy(site => site.OwnFrontend))
+        {
+            if (shared.DistinctBy(site => (site.Port, site.UsesTls)).ToList() is [var first, var other, ..])
+                ha.Reading.Fail(other.Hosts[0], $"has the frontend-name of {first.Settings.Name}, so it needs the same port and https");
+        }
+
         return sites;
     }
 
@@ -58,7 +64,8 @@ internal static class SiteReader
         if (acme?.Find("names") is { } ownNames)
             section.Reading.Fail(ownNames, "is set by the site; add names with aliases = [\"www.example.com\"]");
         var whole = new RouteReader(hosts[0].Text, PathKey.WholeSite, block, section, usesTls, parent: null);
-        var site = new Site([.. hosts], usesTls, [.. ReadPaths(section, whole).Select(route => route.Read(defaults, access))])
+        var frontend = TargetReader.ReadName(section, "frontend-name");
+        var site = new Site([.. hosts], usesTls, [.. ReadPaths(section, whole).Select(route => route.Read(defaults, access))], frontend)
         {
             Certificates = certificates,
             Acme = usesAcme ? BlockBuilder.From(block with { Fields = acme?.Fields ?? [] }).SetList("names", names).Build() : null,

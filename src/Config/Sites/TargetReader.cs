@@ -10,10 +10,12 @@ namespace HaActors.Config.Sites;
 internal static class TargetReader
 {
     /// <summary>Returns the <c>servers</c> of a backend from <c>to</c> and <c>backup</c>.</summary>
+    /// <param name="owner">The block that names the servers.</param>
     /// <param name="usesTls">True if the servers are written as https URLs.</param>
-    public static ConfigValue ReadServers(Section route, bool hasBackups, out bool usesTls)
+    public static ConfigValue ReadServers(Section route, ConfigObject owner, out bool usesTls)
     {
-        var to = route.Find("to")!;
+        var to = owner.Find("to") ?? new ConfigList(owner.Path, owner.Source, []);
+        var hasBackups = owner.Find("backup") is not null;
         usesTls = false;
         if (to is ConfigObject)
         {
@@ -22,12 +24,31 @@ internal static class TargetReader
             return to;
         }
 
+        var active = owner.Find("to") is null ? [] : route.GetList("to");
         var backups = hasBackups ? route.GetList("backup") : [];
-        List<ConfigScalar> servers = [.. route.GetList("to"), .. backups.Select(server => server with { Text = $"{server.Text} backup" })];
+        List<ConfigScalar> servers = [.. active, .. backups.Select(server => server with { Text = $"{server.Text} backup" })];
         usesTls = servers.Exists(IsHttps);
         foreach (var plain in usesTls ? servers.Where(server => !IsHttps(server)) : [])
             route.Reading.Fail(plain, "must start with https:// like the other servers");
         return new ConfigList(to.Path, to.Source, [.. servers.Select(WithoutHttps)]);
+    }
+
+    /// <summary>Adds the keys that <c>to-nodes</c> stands for, if the block has it.</summary>
+    public static void AddNodes(BlockBuilder backend, ConfigObject owner)
+    {
+        if (owner.Find("to-nodes") is { } port)
+            backend.Set("discovery", new BlockBuilder(port).Set("nodes", port)).Set("prefer-local", "on");
+    }
+
+    /// <summary>Reads the name that replaces the generated one of a frontend or backend. Returns null if there is none.</summary>
+    public static string? ReadName(Section entry, string key)
+    {
+        if (entry.Find(key) is null || entry.GetScalar(key) is not { } name)
+            return null;
+        if (Names.IsEntryName(name.Text) && !name.Text.StartsWith("sites-", StringComparison.Ordinal))
+            return name.Text;
+        entry.Reading.Fail(name, $"{Names.EntryRule}, but not with sites-");
+        return null;
     }
 
     /// <param name="mayBeRelative">False for the whole site, which would redirect to itself.</param>

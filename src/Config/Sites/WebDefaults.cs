@@ -37,8 +37,12 @@ internal static class WebDefaults
         var compression = backend.Http.Compression.Codings.IsEmpty ? frontend?.Http?.Compression : backend.Http.Compression;
         if (compression is { Codings.IsEmpty: false, Types.IsEmpty: true })
             backend = backend with { Http = backend.Http with { Compression = compression with { Types = TextTypes } } };
-        return backend with { Servers = [.. backend.Servers.Select(TryAllAddresses)] };
+        return TryAllAddresses(backend);
     }
+
+    /// <summary>Makes the checks find the address of a host name at which the server listens.</summary>
+    public static BackendSettings TryAllAddresses(BackendSettings backend) =>
+        backend with { Servers = [.. backend.Servers.Select(TryAllAddresses)] };
 
     private static ServerSettings TryAllAddresses(ServerSettings server) =>
         server is { IsUnixSocket: false, AddressPosition: 0 } && !IPAddress.TryParse(server.Host, out _)

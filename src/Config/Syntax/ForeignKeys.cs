@@ -3,6 +3,11 @@ namespace HaActors.Config.Syntax;
 /// <summary>Shows the equivalent of a word from nginx, Caddy or HAProxy.</summary>
 internal static class ForeignKeys
 {
+    public const string TcpExample = "ha.services.ssh { listen = 2222, to = [\"10.0.0.21:22\"] }";
+
+    public const string UdpExample =
+        "ha.frontends.dns { mode = kernel, bind = \"udp *:53\", backend = dns }, ha.backends.dns.servers = [\"10.0.1.21:53\"]";
+
     // The first entry whose key is valid in the block applies. An example is configuration text for that block, or for the top level if
     // it starts with "ha.". Alternatives follow ", or ", and a remark stands in parentheses. HintTests applies each one.
     private static readonly (string Words, string Key, string Example)[] Entries =
@@ -13,7 +18,15 @@ internal static class ForeignKeys
         ("upstream upstreams to targets", "servers", "servers = [\"10.0.0.21:8080\"]"),
         ("server-name server-alias domain domains names host hosts", "paths", "aliases = [\"www.example.com\"]"),
         ("location locations handle handle-path route routes", "paths", "paths { \"/api\" { to = \"10.0.0.31:8080\" } }"),
-        ("listen bind port", "paths", "ha.sites.\"example.com:8443\".to = \"10.0.0.21:8080\" (the port is part of the site's name)"),
+        ("listen bind port", "paths",
+            $"ha.sites.\"example.com:8443\".to = \"10.0.0.21:8080\" (for HTTP), or {TcpExample} (for other protocols)"),
+        ("mode protocol tcp", "paths", TcpExample),
+        ("tcp stream streams layer4 listen", "frontends", TcpExample),
+        ("services tcp stream", "ha", TcpExample),
+        ("udp", "frontends", UdpExample),
+        ("udp", "to", UdpExample),
+        ("bind port from", "listen", "listen = 2222"),
+        ("send-proxy send-proxy-v2", "proxy-protocol", "proxy-protocol = on"),
         ("listen port", "accept-proxy", "bind = [\":80\"]"),
         ("ssl-certificate-key", "https", "key = \"/etc/ssl/private/site.key\""),
         ("tls ssl cert crt ssl-certificate", "https",

@@ -68,7 +68,7 @@ internal static class InheritedLists
     private static bool IsExtendedList(Assignment each) => each is { Path.Length: > 1, Extends: true }
         && (each.Statement.Appends || Substitutions.Replace(each.ValueText, _ => "").TrimStart().StartsWith('['));
 
-    private static bool IsPlaceholder(ConfigValue item) =>
+    public static bool IsPlaceholder(ConfigValue item) =>
         item is ConfigScalar scalar && scalar.Text.StartsWith(Placeholder, StringComparison.Ordinal);
 
     private static ImmutableArray<ConfigValue> ItemsOf(ConfigValue value) => value is ConfigList list ? list.Items : [value];

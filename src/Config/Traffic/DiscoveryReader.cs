@@ -10,7 +10,7 @@ internal static class DiscoveryReader
 {
     private const int DnsPort = 53;
 
-    private static readonly string[] Types = ["file", "srv", "docker"];
+    private static readonly string[] Types = ["file", "srv", "docker", "nodes"];
 
     /// <returns>Null if the backend has no such block.</returns>
     public static DiscoverySettings? Read(Section backend)
@@ -23,6 +23,7 @@ internal static class DiscoveryReader
         {
             ["file"] => new FileDiscovery(ReadAbsolutePath(section, "file")),
             ["docker"] => new DockerDiscovery(ReadAbsolutePath(section, "docker")),
+            ["nodes"] => new NodeDiscovery(section.GetInt("nodes", 1, ushort.MaxValue)),
             ["srv"] => ReadSrv(section),
             _ => null,
         };

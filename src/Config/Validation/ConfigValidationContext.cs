@@ -38,6 +38,13 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
             reading.Fail(shared.Path, value, $"{rule} (inherited by {path})", shared.Source);
     }
 
+    /// <summary>Reports a value under the key of the site or service from which it was generated.</summary>
+    public void FailAtOrigin(string path, string value, string rule)
+    {
+        var origin = FindValueOrParent(path);
+        reading.Fail(origin.Path, value, rule, origin.Source);
+    }
+
     /// <summary>Reports an error if the key is set directly.</summary>
     public void RejectIfSet(string path, string rule)
     {

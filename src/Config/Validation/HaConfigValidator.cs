@@ -19,6 +19,7 @@ internal static class HaConfigValidator
         new KernelModeValidator(context).Validate();
         new AcmeValidator(context).Validate();
         new BindValidator(context).Validate();
+        new LoopValidator(context).Validate();
         new NodeValidator(context).Validate();
     }
 }

@@ -13,7 +13,7 @@ internal static class CommandOverview
     [
         ("Set up", "proxy init import invite join cluster-key"),
         ("Change the configuration", "edit check reload config explain expand"),
-        ("Monitor", "status alerts top site health traffic events counters metrics track discovery report"),
+        ("Monitor", "status alerts top site service health traffic events counters metrics track discovery report"),
         ("Manage servers and clients", "server lb cache certificate limit ban"),
         ("Manage nodes and VIPs", "node vip cluster leave"),
         ("Maintain", "upgrade backup restore hand-over version"),

@@ -10,8 +10,8 @@ namespace HaActors.Net.Discovery;
 
 /// <summary>
 /// A server that is discovered or added at run time. Its text form is used in server files, on the wire and in stored state:
-/// <c>[NAME] HOST:PORT [weight=N] [maxconn=N] [backup] [priority=N] [dns-name=NAME]</c>. Options that are not set come from
-/// the backend's server defaults.
+/// <c>[NAME] HOST:PORT [weight=N] [maxconn=N] [backup] [priority=N] [dns-name=NAME] [node=NAME]</c>. Options that are not set come
+/// from the backend's server defaults.
 /// </summary>
 public sealed partial record ServerEntry(string Name, string Host, int Port)
 {
@@ -33,6 +33,9 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
 
     /// <inheritdoc cref="ServerSettings.DnsName"/>
     public string? DnsName { get; init; }
+
+    /// <inheritdoc cref="ServerSettings.Node"/>
+    public string? Node { get; init; }
 
     public string Address => Host.Contains(':') ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
@@ -86,7 +89,8 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
         ["backup", var value] => throw InvalidOptionError("backup", value, "must be yes or no"),
         ["priority", var value] => entry with { Backup = true, Priority = ParseNumber("priority", value, 1, ushort.MaxValue) },
         ["dns-name", var value] when IsHostName(value) => entry with { DnsName = value },
-        _ => throw InvalidOptionError("option", option, "must be weight=N, maxconn=N, backup, priority=N or dns-name=NAME"),
+        ["node", var value] when value.Length > 0 && !value.Any(char.IsControl) => entry with { Node = value },
+        _ => throw InvalidOptionError("option", option, "must be weight=N, maxconn=N, backup, priority=N, dns-name=NAME or node=NAME"),
     });
 
     public ServerSettings ToSettings(ServerSettings defaults) => defaults with
@@ -99,7 +103,9 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
         Backup = Backup || defaults.Backup,
         Priority = Priority,
         DnsName = DnsName,
-        Cookie = "",
+        Node = Node,
+        // The default cookie is the name, which would show a node's address to clients.
+        Cookie = Node is null ? "" : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Name)), 0, 4),
     };
 
     public override string ToString() => string.Concat(
@@ -108,7 +114,8 @@ public sealed partial record ServerEntry(string Name, string Host, int Port)
         MaxConnections is null ? "" : $" maxconn={MaxConnections}",
         Backup ? " backup" : "",
         Priority is null ? "" : $" priority={Priority}",
-        DnsName is null ? "" : $" dns-name={DnsName}");
+        DnsName is null ? "" : $" dns-name={DnsName}",
+        Node is null ? "" : $" node={Node}");
 
     internal static bool IsHostName(string text) =>
         text.Length <= MaxHostLength && HostRegex().IsMatch(text) && text.Any(char.IsAsciiLetter);

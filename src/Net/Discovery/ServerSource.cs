@@ -16,7 +16,13 @@ public abstract class ServerSource : IDisposable
     /// <summary>The last complete list, which may stem from before a reload or restart.</summary>
     internal ImmutableArray<ServerEntry> Known { get; set; } = [];
 
-    public static ServerSource Create(BackendSettings backend, ServiceSettings settings, DiscoveredServers stored, TimeProvider time)
+    /// <param name="members">Lists the name and cluster endpoint of each member. It is called on the thread pool.</param>
+    public static ServerSource Create(
+        BackendSettings backend,
+        ServiceSettings settings,
+        DiscoveredServers stored,
+        TimeProvider time,
+        Func<IEnumerable<(string Name, string Endpoint)>> members)
     {
         var kernelFamilies = from frontend in settings.Frontends
                              where frontend.Kernel is not null && frontend.Backend == backend.Name
@@ -27,6 +33,7 @@ public abstract class ServerSource : IDisposable
             FileDiscovery file => new FileSource(file.Target, time),
             SrvDiscovery srv => new SrvSource(srv) { RequiredFamilies = [.. kernelFamilies.Distinct()] },
             DockerDiscovery docker => new DockerSource(docker.Target, backend.Name, settings.Node),
+            NodeDiscovery nodes => new NodeSource(nodes.Port, settings.Node, members),
             _ => throw new ArgumentException($"Backend {backend.Name} has no discovery source.", nameof(backend)),
         };
         source.Known = [.. (stored.Find(backend.Name, settings.Node.Name)?.Servers ?? []).Select(ServerEntry.Parse)];

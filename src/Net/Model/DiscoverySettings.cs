@@ -21,3 +21,9 @@ public sealed record SrvDiscovery(string Target, ImmutableArray<IPEndPoint> Name
 
 /// <summary>The labeled containers of each node's own Docker engine. Nodes share their lists.</summary>
 public sealed record DockerDiscovery(string Target) : DiscoverySettings("docker", Target);
+
+/// <summary>The same port on each member of the cluster, whether or not its node is running.</summary>
+public sealed record NodeDiscovery(int Port) : DiscoverySettings(Keyword, $"port {Port} of the nodes")
+{
+    public const string Keyword = "nodes";
+}

@@ -41,8 +41,11 @@ public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, Im
     /// <summary>The name of the site's own backend and rate limit.</summary>
     public string Id => Paths[^1].Backend;
 
+    /// <summary>Its <c>frontend-name</c>, or null. <see cref="PlainFrontend"/> does not redirect to such a frontend.</summary>
+    public string? OwnFrontend { get; init; }
+
     /// <summary>The frontend that serves the site.</summary>
-    public string Frontend => (UsesTls ? TlsFrontend : PlainFrontend) + (Port == 0 ? "" : $"-{Port}");
+    public string Frontend => OwnFrontend ?? (UsesTls ? TlsFrontend : PlainFrontend) + (Port == 0 ? "" : $"-{Port}");
 
     public IEnumerable<string> Backends => Paths.Select(path => path.Backend);
 
@@ -52,7 +55,7 @@ public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, Im
     public IEnumerable<string> Folders => Paths.Select(path => path.Folder).OfType<string>().Distinct();
 
     /// <summary>Whether the frontend serves the site, or redirects to it.</summary>
-    public bool IsKnownTo(string frontend) => frontend == Frontend || (frontend == PlainFrontend && Port == 0);
+    public bool IsKnownTo(string frontend) => frontend == Frontend || (frontend == PlainFrontend && Port == 0 && OwnFrontend is null);
 
     /// <param name="host">An entry of <see cref="Hosts"/>.</param>
     public static string WithoutPort(string host) => host.Split(':')[0] is { Length: > 0 } name ? name : AnyHost;

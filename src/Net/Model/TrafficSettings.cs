@@ -51,6 +51,9 @@ public sealed record FrontendSettings(
     /// <summary>Null in mode tcp, which proxies connections unchanged.</summary>
     public HttpSettings? Http { get; init; }
 
+    /// <summary>The protocol of the entry of <c>ha.services</c> that has this name; null for other frontends.</summary>
+    public string? ServiceProtocol { get; init; }
+
     /// <summary>Those of <see cref="Binds"/> that the operator has not written. The frontend opens without them if it must.</summary>
     public ImmutableArray<IPEndPoint> OptionalBinds { get; init; } = [];
 
@@ -261,6 +264,10 @@ public record ServerSettings(string Name, string Host, int Port, int Weight, boo
 
     /// <summary>The host for TLS and for the Host header of checks.</summary>
     public string HostName => IsUnixSocket ? "localhost" : DnsName ?? Host;
+
+    /// <summary>The node whose drain also drains this server, or null.</summary>
+    [JsonIgnore]
+    public string? Node { get; init; }
 
     /// <summary>The name under which discovery found the address in <see cref="Host"/>; otherwise null.</summary>
     public string? DnsName { get; init; }

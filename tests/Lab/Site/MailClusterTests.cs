@@ -10,7 +10,8 @@ public sealed class MailClusterTests
     [SkippableFact]
     public void No_acknowledged_message_is_lost_and_only_sessions_of_the_failed_part_end()
     {
-        Skip.IfNot(File.Exists(MailServer.Postfix) && File.Exists(MailServer.Dovecot), "needs Debian packages postfix and dovecot-imapd");
+        string[] programs = [MailServer.Postfix, "/usr/lib/dovecot/imap", "/usr/lib/dovecot/pop3"];
+        Skip.IfNot(programs.All(File.Exists), "needs Debian packages postfix, dovecot-imapd and dovecot-pop3d");
         using var site = new SiteUnderTest(MailScenario.Nodes, MailScenario.Addresses);
         var reporter = TimeLimits.CreateReporter();
 

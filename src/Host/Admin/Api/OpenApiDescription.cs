@@ -17,6 +17,7 @@ internal sealed class OpenApiDescription
         ["cluster show"] = typeof(MemberRow),
         ["status show"] = typeof(StatusRow),
         ["site show"] = typeof(SiteRow),
+        ["service show"] = typeof(ServiceRow),
         ["server show"] = typeof(AddressRow),
         ["vip show"] = typeof(AdminMessages.VipRow),
         ["vip explain"] = typeof(AdminMessages.ExplainRow),

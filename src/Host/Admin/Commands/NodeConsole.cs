@@ -25,8 +25,8 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// <summary>The tables that can be shown.</summary>
     public static readonly string[] Subjects =
     [
-        "status", "site", "server", "vip", "node", "lb", "traffic", "health", "track", "certificate", "limit", "counters", "discovery",
-        "cache",
+        "status", "site", "service", "server", "vip", "node", "lb", "traffic", "health", "track", "certificate", "limit", "counters",
+        "discovery", "cache",
     ];
 
     private const int VipHistoryLength = 20;
@@ -72,6 +72,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     {
         "status" => Render(StatusRow.From(await GetFindingsAsync(), format), format),
         "site" => Render(await SiteTable.ReadAsync(this), format),
+        "service" => Render(await ServiceTable.ReadAsync(this), format),
         "server" => Render(await AddressTable.ReadAsync(this), format),
         "vip" => Render((await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows, format),
         "node" => Render((await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows, format),

@@ -43,6 +43,19 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
         return waited with { Changed = waited.Ok ? drained.Changed : null, Unreached = drained.Unreached };
     }
 
+    /// <summary>Other nodes may have connections to the servers that are drained with this one. Returns null if there are none.</summary>
+    private async Task<string?> DescribeServerSessionsAsync(StatusMessages.ServiceReport service)
+    {
+        var own = service.Backends
+            .SelectMany(backend => backend.Servers.Where(server => server.Node == node), (backend, server) => (backend.Name, server.Name))
+            .ToHashSet();
+        if (own.Count == 0)
+            return null;
+        var servers = await console.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance);
+        var sessions = servers.Rows.Where(row => own.Contains((row.Backend, row.Server))).Sum(row => row.Sessions);
+        return sessions == 0 ? null : $"{node}: {sessions} connections to its servers left";
+    }
+
     private async Task<CommandResult> WaitAsync(HashSet<string> moved, TimeSpan maxWait, CancellationToken stop)
     {
         var elapsed = Stopwatch.StartNew();
@@ -52,7 +65,8 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
         while (true)
         {
             var nodes = (await console.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;
-            var obstacle = FindObstacle(node, moved, await console.GetServiceAsync());
+            var service = await console.GetServiceAsync();
+            var obstacle = FindObstacle(node, moved, service) ?? await DescribeServerSessionsAsync(service);
             // A node that is reloading or rejoining knows nothing about the others.
             if (nodes is [{ Status: "joining" }])
                 obstacle = "this node is not a member of the cluster now";

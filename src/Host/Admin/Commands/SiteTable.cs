@@ -96,7 +96,7 @@ internal static class SiteTable
         _ => CertificateCondition.Usable,
     };
 
-    private static string Format(SiteState state) => state switch
+    public static string Format(SiteState state) => state switch
     {
         SiteState.Up => "up",
         SiteState.Degraded or SiteState.Partial => "degraded",

@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Model;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Commands;
@@ -22,20 +23,22 @@ internal enum StatusLevel
 }
 
 /// <summary>One item of the status summary.</summary>
-/// <param name="Kind">The type of the affected objects: sites, site, vip, node, frontend, backend, server or address.</param>
+/// <param name="Kind">The type of the affected objects: sites, services, site, vip, node, frontend, backend, server or address.</param>
 /// <param name="Since">UTC, ISO 8601; empty if unknown.</param>
 /// <param name="Subjects">Names of the affected objects, separated by spaces. A server is <c>BACKEND/SERVER</c>.</param>
 internal sealed record Finding(StatusLevel Level, string Kind, string Text, string Since, string Subjects)
 {
     /// <summary>The subjects as the operator wrote them.</summary>
     public string Titles { get; init; } = Subjects;
+
+    public bool IsCount() => Kind is StatusSummary.SiteCount or StatusSummary.ServiceCount;
 }
 
 /// <summary>Summarizes the cluster's tables as a short list of findings. Has no side effects.</summary>
 internal static class StatusSummary
 {
-    /// <summary>The kind of the finding that counts the served sites.</summary>
-    public const string SiteCount = "sites";
+    /// <summary>The kinds of the findings that count the served sites and services.</summary>
+    public const string SiteCount = "sites", ServiceCount = "services";
 
     /// <summary>Returns the number of sites and VIPs served and every abnormal condition, worst first.</summary>
     public static IReadOnlyList<Finding> CollectFindings(
@@ -46,15 +49,17 @@ internal static class StatusSummary
         IReadOnlyCollection<StatusMessages.ProblemRow> problems)
     {
         var causes = new ServerFindings(service);
+        var isConfirmed = problems.All(problem => problem.Kind != NodeProblems.UnconfirmedOwner);
         return
         [
-            .. CountSites(service.Sites, isConfirmed: problems.All(problem => problem.Kind != NodeProblems.UnconfirmedOwner))
+            .. CountServed(service.Sites, "site", SiteCount, isConfirmed)
+                .Concat(CountServed(service.Services, "service", ServiceCount, isConfirmed))
                 .Concat(CheckVips(vips, problems, hasSites: !service.Sites.IsEmpty))
                 .Concat(problems.Where(problem => !causes.Explains(problem)).Select(ToFinding).DistinctBy(finding => finding.Text))
                 .Concat(nodes.Select(CheckNode).OfType<Finding>())
                 .Concat(causes.Find()).Concat(CheckFrontends(WithoutStaleStates(traffic, nodes)))
                 .OrderByDescending(finding => finding.Level)
-                .ThenByDescending(finding => finding.Kind == SiteCount)
+                .ThenByDescending(finding => finding.IsCount())
 
                 // A dead server precedes the count of the addresses that it leaves unserved.
                 .ThenByDescending(finding => finding is { Level: StatusLevel.Bad, Kind: "server" or "address" }),
@@ -77,23 +82,23 @@ internal static class StatusSummary
     /// </summary>
     public static IEnumerable<Finding> CheckSources(IEnumerable<ServerMessages.SourceRow> sources) =>
         from row in sources
-        where row is { Type: not ServerMessages.SourceRow.CommandType, Age: not null }
+        where row is { Type: not (ServerMessages.SourceRow.CommandType or NodeDiscovery.Keyword), Age: not null }
         let text = $"{row.Backend}: {FormatCount(row.Servers, "server", "servers")} from {row.Source}, read by {row.Node} {row.Age} s ago"
         select new Finding(row.Error.Length == 0 ? StatusLevel.Good : StatusLevel.Warning, "backend", text, row.Updated, row.Backend);
 
     /// <summary>The level's name in status output and metrics.</summary>
     public static string ToDisplayName(this StatusLevel level) => level.ToString().ToLowerInvariant();
 
-    private static IEnumerable<Finding> CountSites(IReadOnlyCollection<SiteView> sites, bool isConfirmed)
+    private static IEnumerable<Finding> CountServed(IReadOnlyCollection<SiteView> sites, string noun, string kind, bool isConfirmed)
     {
         if (sites.Count == 0)
             yield break;
 
         var unserved = sites.Where(site => !site.IsServed).Select(site => site.Name).ToList();
         var served = isConfirmed ? "served" : "may be served";
-        var text = $"{sites.Count - unserved.Count} of {FormatCount(sites.Count, "site", "sites")} {served}";
+        var text = $"{sites.Count - unserved.Count} of {FormatCount(sites.Count, noun, kind)} {served}";
         var level = sites.Select(LevelOf).Append(isConfirmed ? StatusLevel.Good : StatusLevel.Warning).Max();
-        yield return new Finding(level, SiteCount, text, "", string.Join(' ', unserved))
+        yield return new Finding(level, kind, text, "", string.Join(' ', unserved))
         {
             Titles = NameList.Format(unserved),
         };

@@ -27,6 +27,7 @@ internal static class Palettes
             run => AlertService.TestAsync(run.Console.Settings)),
 
         CreateShowCommand("site", PbmLevel.User, "Shows the state, traffic, errors and certificate of each site."),
+        CreateShowCommand("service", PbmLevel.User, "Shows the state, servers and connections of each TCP service."),
 
         .. ServerPalette.AddressCommands,
         CreateShowCommand("vip", PbmLevel.User, "Shows the owner of each VIP, when and why it took over, and the failover order."),

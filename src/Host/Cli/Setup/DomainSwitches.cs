@@ -50,23 +50,23 @@ internal sealed record DomainSwitches(IReadOnlyList<string> Domains, string Emai
         var plain = ServiceBlocks.FormatList(
             binds.Where(bind => bind.EndsWith(HttpsPort, StringComparison.Ordinal)).Select(bind => $"{bind[..^HttpsPort.Length]}:80"));
         if (plain.Length > 0)
-            text.AddLine($"    redirect {{ bind = [{plain}], mode = http, rules = [\"redirect scheme https code 308\"] }}", "--domain");
+        {
+            text.AddLine(
+                $"  frontends.redirect {{ bind = [{plain}], mode = http, rules = [\"redirect scheme https code 308\"] }}", "--domain");
+        }
     }
 
-    /// <summary>Adds the <c>tls.acme</c> block to the frontend that is being written.</summary>
+    /// <summary>Adds the <c>acme</c> keys to the site or service that is being written.</summary>
     public void AddAcme(ConfigWriter text)
     {
-        var source = string.Join(' ', Domains.Select(name => $"--domain {name}"));
-        text.AddLine("      tls.acme {", source).AddLine($"        names = [{ServiceBlocks.FormatList(Domains)}]", source);
         Add("email", "--email", Email);
         Add("directory", "--acme-directory", Directory);
         Add("ca-file", "--acme-ca-file", CaFile);
-        text.AddLine("      }");
 
         void Add(string key, string option, string value)
         {
             if (value.Length > 0)
-                text.AddLine($"        {key} = {HoconText.Quote(value)}", $"{option} {value}");
+                text.AddLine($"    acme.{key} = {HoconText.Quote(value)}", $"{option} {value}");
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed record InitAnswers(IReadOnlyList<string> Nodes, ServiceSwitches 
 internal sealed class InitDialog(
     TextReader input, TextWriter output, TextWriter errors, Func<InitAnswers, IEnumerable<ConfigError>> findErrors)
 {
-    // A site is valid only with a server, and its name is validated before the question for its servers.
+    // A site or service is valid only with a server, and is validated before the question for its servers.
     private const string PlaceholderServer = "192.0.2.1:80";
 
     /// <summary>Returns null if the input ends before the last answer.</summary>
@@ -35,7 +35,7 @@ internal sealed class InitDialog(
         "--vip" => answers with { Switches = answers.Switches with { Vips = values } },
         "--from" when values is [var name] && IsSiteName(name) && answers.Switches.Mode is "tcp" or "http" =>
             answers with { Switches = answers.Switches with { Site = new SiteSwitches(name, ""), To = [PlaceholderServer] } },
-        "--from" => answers with { Switches = answers.Switches with { From = values } },
+        "--from" => answers with { Switches = answers.Switches with { From = values, To = values is [] ? [] : [PlaceholderServer] } },
         _ => answers with { Switches = answers.Switches with { To = values } },
     };
 

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
+using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Cli.Setup;
 
@@ -26,13 +27,29 @@ internal static class ProxyCommand
         command.SetAction(parsed =>
         {
             var service = withDomain(parsed, switches(parsed));
-            var text = ProxyConfigTemplate.Render(service, parsed.GetValue(page)!, Interfaces.ReadLocal(), FindFreePort());
+            // A printed configuration may be meant for another account.
+            var socket = parsed.GetValue(print) || CanCreateSystemSocket() ? null : SocketFiles.OfUser;
+            var text = ProxyConfigTemplate.Render(service, parsed.GetValue(page)!, Interfaces.ReadLocal(), FindFreePort(), socket);
             if (!parsed.GetValue(print))
                 return NodeCommand.Run(ConfigSource.FromText("haactors proxy", text), errors);
             output.Write(text.Text);
             return ExitStatus.Success;
         });
         return command;
+    }
+
+    private static bool CanCreateSystemSocket()
+    {
+        try
+        {
+            var folder = Directory.CreateDirectory(Path.GetDirectoryName(SocketFiles.OfSystem)!);
+            File.Create(Path.Combine(folder.FullName, Path.GetRandomFileName()), bufferSize: 1, FileOptions.DeleteOnClose).Dispose();
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     private static int FindFreePort()

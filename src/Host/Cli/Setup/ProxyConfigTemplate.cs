@@ -8,7 +8,8 @@ internal static class ProxyConfigTemplate
 {
     /// <param name="page">The endpoint of the status pages, or <c>none</c>.</param>
     /// <param name="clusterPort">A free TCP port. The node runs alone, and its cluster port listens only on the loopback interface.</param>
-    public static ConfigText Render(ServiceSwitches switches, string page, Interfaces interfaces, int clusterPort)
+    /// <param name="socket">The socket file for commands; null for the default.</param>
+    public static ConfigText Render(ServiceSwitches switches, string page, Interfaces interfaces, int clusterPort, string? socket = null)
     {
         var text = new ConfigWriter()
             .AddLine("ha {")
@@ -16,6 +17,8 @@ internal static class ProxyConfigTemplate
             .AddLine($"  cluster {{ port = {clusterPort} }}")
             .AddLine("  admin {")
             .AddLine("    pbm { host = \"\" }");
+        if (socket is not null)
+            text.AddLine($"    pbm.socket = {HoconText.Quote(socket)}");
         if (page != "none")
             text.AddLine($"    http {{ bind = {HoconText.Quote(page)} }}", $"--page {page}");
         text.AddLine("  }");

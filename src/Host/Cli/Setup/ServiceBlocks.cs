@@ -4,7 +4,7 @@ using HaActors.Config.Vips;
 
 namespace HaActors.Host.Cli.Setup;
 
-/// <summary>Generates the VIP, frontend and backend blocks of a configuration.</summary>
+/// <summary>Generates the VIP and the site or service of a configuration.</summary>
 internal static class ServiceBlocks
 {
     /// <summary>
@@ -25,61 +25,65 @@ internal static class ServiceBlocks
             .AddLine("  }");
     }
 
-    /// <summary>Adds a site, or a frontend and its backend.</summary>
+    /// <summary>Adds a site or a service. Scripts rely on the names main, servers, s1 and redirect.</summary>
     public static void AddProxy(ConfigWriter text, ServiceSwitches switches)
     {
         if (switches.Site is { } site)
-        {
             text.AddLine().AddLine("  sites {").AddLine($"    {site.Format(switches)}", $"--site {site.Name}").AddLine("  }");
-            return;
-        }
-
-        if (switches.From.Count == 0 && switches.To.Count == 0)
-            return;
-        var from = switches.From.Select(bind => bind.StartsWith(':') ? $"*{bind}" : bind);
-        text.AddLine()
-            .AddLine("  # Frontends accept clients. mode = http balances each request; the default, tcp, forwards each connection.")
-            .AddLine("  frontends {")
-            .AddLine("    main {")
-            .AddLine($"      bind = [{FormatList(from)}]", FormatSwitches("--from", switches.From))
-            .AddLine("      backend = servers");
-        // The default stays unwritten, so that the frontend can later be merged with that of sites.
-        if (switches.Mode != "tcp")
-            text.AddLine($"      mode = {HoconText.Quote(switches.Mode)}", $"--mode {switches.Mode}");
-        if (switches.Mode == "tcp")
-        {
-            text.AddLine("      # A connection is closed after this time without data. Database and SSH sessions can be silent for hours.")
-                .AddLine("      timeout-tunnel = 8h");
-        }
-        else if (switches.Mode == "http")
-        {
-            text.AddLine("      # Sends the client's address in X-Forwarded-For. Behind another proxy, remove the rule to keep its values.")
-                .AddLine("      forwarded-for = on")
-                .AddLine("      rules = [\"del-header X-Forwarded-For\"]");
-        }
-
-        switches.Domain?.AddAcme(text);
-        text.AddLine("    }");
-        if (switches is { Domain: not null, Mode: "http" })
-            DomainSwitches.AddRedirect(text, from);
-        text.AddLine("  }")
-            .AddLine()
-            .AddLine("  # Backends group the servers. A server receives traffic while its health check passes.")
-            .AddLine("  backends {")
-            .AddLine("    servers {")
-            .AddLine(
-                switches.Health.Length == 0
-                    ? "      check { type = tcp }"
-                    : $"      check {{ type = http, uri = {HoconText.Quote(switches.Health)} }}", $"--health {switches.Health}")
-            .AddLine("      servers {");
-        for (var i = 0; i < switches.To.Count; i++)
-            text.AddLine($"        s{i + 1} {{ address = {HoconText.Quote(switches.To[i])} }}", $"--to {switches.To[i]}");
-        text.AddLine("      }")
-            .AddLine("    }")
-            .AddLine("  }");
+        else if (switches is { Mode: "http", From.Count: > 0, To.Count: > 0 })
+            AddSite(text.AddLine(), switches);
+        else if (switches.From.Count + switches.To.Count > 0)
+            AddService(text.AddLine(), switches);
     }
 
     public static string FormatList(IEnumerable<string> values) => string.Join(", ", values.Select(HoconText.Quote));
+
+    private static void AddService(ConfigWriter text, ServiceSwitches switches)
+    {
+        text.AddLine("  # For mail or a database, add its protocol, such as protocol = imap, to get the matching health check.")
+            .AddLine("  services.main {", "--from and --to")
+            .AddLine($"    listen = [{FormatList(ListAddresses(switches))}]", FormatSwitches("--from", switches.From));
+        if (switches.Domain is { } domain)
+            text.AddLine($"    acme.names = [{FormatList(domain.Domains)}]", FormatSwitches("--domain", domain.Domains));
+        AddCommonKeys(text, switches);
+        if (switches is { Mode: not "tcp", From.Count: > 0, To.Count: > 0 })
+            text.AddLine($"  frontends.main.mode = {HoconText.Quote(switches.Mode)}", $"--mode {switches.Mode}");
+    }
+
+    private static void AddSite(ConfigWriter text, ServiceSwitches switches)
+    {
+        var from = ListAddresses(switches);
+        var port = from is [[':', .. var digits] only] && Endpoints.TryParseNumber(digits, 1, ushort.MaxValue, out _) ? only : "";
+        var names = switches.Domain?.Domains.Distinct(StringComparer.OrdinalIgnoreCase).ToList() ?? [];
+        var source = names.Count > 0 ? FormatSwitches("--domain", names) : FormatSwitches("--from", switches.From);
+        text.AddLine($"  sites.{HoconText.Quote(names.FirstOrDefault("*") + port)} {{", source).AddLine("    frontend-name = main");
+        if (names.Count > 0)
+            text.AddLine($"    https = on, aliases = [{FormatList(names.Skip(1))}]", source);
+        AddCommonKeys(text, switches);
+        if (port.Length == 0)
+            text.AddLine($"  frontends.main.bind = [{FormatList(from)}]", FormatSwitches("--from", switches.From));
+        if (names.Count > 0)
+            DomainSwitches.AddRedirect(text.AddLine("  frontends.main.backend = servers    # for other host names"), from);
+    }
+
+    private static void AddCommonKeys(ConfigWriter text, ServiceSwitches switches)
+    {
+        text.AddLine("    backend-name = servers");
+        foreach (var (index, server) in switches.To.Index())
+            text.AddLine($"    to.s{index + 1}.address = {HoconText.Quote(server)}", $"--to {server}");
+        if (switches.Health.Length > 0)
+            text.AddLine($"    health = {HoconText.Quote(switches.Health)}", $"--health {switches.Health}");
+        switches.Domain?.AddAcme(text);
+        text.AddLine("  }");
+    }
+
+    /// <summary>A port stays on IPv4 if a server has the same one on IPv6, because that server may run on this machine.</summary>
+    private static List<string> ListAddresses(ServiceSwitches switches) =>
+    [
+        .. from written in switches.From
+           let address = written.All(char.IsAsciiDigit) ? $":{written}" : written
+           select switches.To.Any(server => server.EndsWith($"]{address}", StringComparison.Ordinal)) ? $"*{address}" : address,
+    ];
 
     private static string FormatSwitches(string name, IEnumerable<string> values) =>
         string.Join(' ', values.Select(value => $"{name} {value}"));

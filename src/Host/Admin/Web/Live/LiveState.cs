@@ -44,8 +44,10 @@ internal sealed record LiveState(
                 new LiveTable<Finding>(
                     "verdict", StatusSummary.CollectFindings(vips, nodes, service, traffic, overview.Problems), finding => finding.Text),
                 new LiveTable<SiteRow>("sites", SiteTable.Build(sites, service, traffic, certificates), row => row.Site),
+                new LiveTable<ServiceRow>("services", ServiceTable.Build(console.Settings, service, traffic), row => row.Service),
                 new LiveTable<LiveBackend>("backends", LiveBackend.From(service), row => row.Name),
-                new LiveTable<AddressRow>("addresses", sites.IsEmpty ? [] : AddressTable.Build(service, servers), row => row.Address),
+                new LiveTable<AddressRow>(
+                    "addresses", sites.IsEmpty && service.Services.IsEmpty ? [] : AddressTable.Build(service, servers), row => row.Address),
                 new LiveTable<AdminMessages.VipRow>("vips", vips, row => row.Name),
                 // Omit columns that change every second and are of little use.
                 new LiveTable<AdminMessages.NodeRow>("nodes", nodes.Select(row => row with { ReportAge = null }), row => row.Name),

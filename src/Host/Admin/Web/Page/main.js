@@ -4,7 +4,7 @@ import { html, showRows, subject } from './html.js';
 import { follow, silentFor, state } from './stream.js';
 import { exact, since, spoken, tick } from './time.js';
 import { serverHead, serverRows } from './servers.js';
-import { siteHead, siteRows } from './sites.js';
+import { serviceHead, serviceRows, siteHead, siteRows } from './sites.js';
 import { alignGraphs, frontendHead, frontendRows } from './traffic.js';
 import { addressHead, addressRows, eventRows, sourceHead, sourceRows, versionText } from './views.js';
 import { certificateHead, certificateRows } from './certificates.js';
@@ -30,6 +30,7 @@ function showAll() {
   const fits = row => (!isOn(problems) || row.problem) && matches(row, wanted);
   alignGraphs(tables);
   showTable('#sites', siteHead(), siteRows(tables), fits);
+  showTable('#services', serviceHead(), serviceRows(tables), fits);
   showTable('#addresses', addressHead(tables), addressRows(tables), fits);
   showTable('#frontends', frontendHead(), frontendRows(tables), fits);
   const servers = serverRows(tables);
@@ -55,11 +56,11 @@ function showTable(section, head, all, fits) {
   showRows($(`${section} tbody`), rows.length ? rows : [none]);
 }
 
-// The count of sites comes first. Other findings are sorted by severity, worst first. Within one severity, causes precede their
+// Sites and services come first. Other findings are sorted by severity, worst first. Within one severity, causes precede their
 // consequences: a server that leaves a site without service, then VIPs, then nodes.
 const order = ['vip', 'node', 'backend', 'address', 'server', 'frontend'];
 const isCause = finding => ['address', 'server'].includes(finding.kind) && finding.level === 3;
-const rank = finding => finding.kind === 'sites' ? -100 : (isCause(finding) ? -2 : order.indexOf(finding.kind)) - 10 * (finding.level ?? 0);
+const rank = finding => ['sites', 'services'].includes(finding.kind) ? -100 : (isCause(finding) ? -2 : order.indexOf(finding.kind)) - 10 * (finding.level ?? 0);
 
 function showVerdict(findings) {
   findings.sort((a, b) => rank(a) - rank(b));
@@ -83,6 +84,7 @@ function findingText({ kind, subjects = '', titles = '', text: words, since: tim
   const text = html`${words}${time ? html` (${since(time)})` : ''}`;
   if (kind === 'address') subjects = titles;
   if (kind === 'sites') kind = 'site';
+  if (kind === 'services') kind = 'frontend';
   if (!subjects) return text;
   return subjects.includes(' ') ? subject('problems', '', text) : subject(kind, subjects, text);
 }

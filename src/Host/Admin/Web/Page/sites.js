@@ -1,13 +1,14 @@
-// The table of sites, in the format of showRows, and the details of a site.
+// The tables of sites and services, in the format of showRows, and the details of a site.
 import { certificateState, date } from './certificates.js';
 import { facts, html, subject } from './html.js';
 import { rankingContent } from './rankings.js';
-import { hitRate, trafficCells, trafficHead } from './traffic.js';
+import { hitRate, short, trafficCells, trafficHead } from './traffic.js';
 
 const looks = { up: 'up', degraded: 'going', down: 'down' };
 const words = text => (text ?? '').split(' ').filter(Boolean);
 const namesOf = site => [site.site, ...words(site.aliases)];
 const siteState = site => html`<span class="state ${looks[site.state]}">${site.state}</span>`;
+const stateCell = site => html`${siteState(site)} <small class="detail">${site.servers ? `${site.servers} up` : ''}</small>${site.failsOn && site.state !== 'down' ? html` <small class="bad">fails on ${site.failsOn}</small>` : ''}`;
 const certificate = site => site.certificate ? certificateState(site.certificate) : html`<span class="quiet">HTTP</span>`;
 
 // Returns the host names of each backend that belongs to a site, so that a filter by host name also finds the site's servers.
@@ -30,13 +31,28 @@ export function siteRows(tables) {
       text: `${site.state} ${site.certificate ?? ''}`,
       cells: [
         html`${subject('site', site.site)} <small>${site.aliases}</small> ${hitRate(tables, `site ${site.site}`)}`,
-        html`${siteState(site)} <small class="detail">${site.servers ? `${site.servers} up` : ''}</small>${site.failsOn && site.state !== 'down' ? html` <small class="bad">fails on ${site.failsOn}</small>` : ''}`,
+        stateCell(site),
         html`${certificate(site)} <small class="detail">${site.expires ? `until ${site.expires.slice(0, 10)}` : ''}</small>`,
         ...trafficCells(traffic),
       ],
     };
   }).sort((a, b) => b.severity - a.severity || a.key.localeCompare(b.key));
 }
+
+export const serviceHead = () =>
+  [{ key: 'head', cells: ['Service', { tag: 'th', content: 'State' }, { tag: 'th', look: 'number', content: 'Sessions' }, ...trafficHead] }];
+
+export const serviceRows = tables => Object.values(tables.services ?? {}).map(service => ({
+  key: service.service,
+  problem: service.state !== 'up' || Boolean(service.failsOn),
+  text: `${service.service} ${service.protocol} ${service.state} ${service.listen}`,
+  cells: [
+    html`${subject('frontend', service.service)} <small title="${service.listen}">${service.protocol}</small>`,
+    stateCell(service),
+    { look: 'number', content: short(service.sessions) },
+    ...trafficCells(tables.traffic?.[`frontend ${service.service}`] ?? {}),
+  ],
+})).sort((a, b) => b.problem - a.problem || a.key.localeCompare(b.key));
 
 // `backends` is the rendered list of its backends and their servers.
 export function siteContent(site, backends, rankings) {

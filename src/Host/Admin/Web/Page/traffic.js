@@ -59,7 +59,7 @@ export const frontendHead = () =>
   [{ key: 'head', cells: ['Frontend', { tag: 'th', content: 'State' }, { tag: 'th', look: 'number', content: 'Sessions' }, ...trafficHead] }];
 
 export function frontendRows(tables) {
-  return Object.values(tables.traffic ?? {}).filter(row => row.type === 'frontend').map(row => {
+  return Object.values(tables.traffic ?? {}).filter(row => row.type === 'frontend' && !tables.services?.[row.name]).map(row => {
     const everywhere = row.closed?.split(' ').length === Object.keys(tables.nodes ?? {}).length;
     return {
       key: row.name,

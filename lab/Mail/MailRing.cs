@@ -1,0 +1,43 @@
+using HaActors.Lab.Network;
+using HaActors.Lab.Sites;
+
+namespace HaActors.Lab.Mail;
+
+/// <summary>Builds the cluster as its guide does: the first machine gets the file, and each other one is invited.</summary>
+internal sealed class MailRing(ScenarioReporter reporter)
+{
+    public const int Services = 4;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
+
+    public List<LabNode> Members { get; } = [];
+
+    public void Add(LabNode node)
+    {
+        node.UseStateFolder();
+        if (Members is [var first, ..])
+        {
+            var invitation = Run(first, "invite").Trim().Split(' ');
+            Run(node, [.. invitation[1..], "--name", node.Name]);
+        }
+        else
+        {
+            using var guide = new StreamReader(typeof(MailRing).Assembly.GetManifestResourceStream("mail-cluster.md")!);
+            var ring = guide.ReadToEnd().Split("```hocon")[1].Split("```")[0].Replace("10.0.0.", "10.77.0.");
+            File.WriteAllText(node.Config, $"{ring}ha.node.name = {node.Name}\nha.admin.http.bind = \"127.0.0.1:{LabNode.PagesPort}\"\n");
+        }
+
+        // The machines of a lab share one file system.
+        File.AppendAllText(node.Config, $"ha.admin.pbm.socket = \"{LabNetwork.StateFolder}/{node.Name}.pbm\"\n");
+        node.Start();
+        Members.Add(node);
+        reporter.Require(Timeout, $"{node.Name} is a member", () => LabSite.IsOneCluster(Members));
+    }
+
+    private static string Run(LabNode node, params string[] arguments) => Shell.Run(
+        "ip",
+        [
+            "netns", "exec", LabNetwork.NamespaceOf(node.Name), "env", .. node.Environment, Path.Combine(node.Programs, "haactors"),
+            .. arguments, "--config", node.Config,
+        ]);
+}

@@ -1,0 +1,52 @@
+using HaActors.Config.Syntax;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
+
+namespace HaActors.Config.Services;
+
+/// <summary>Leads from other ways of writing a TCP or UDP service to the right one.</summary>
+internal static class ServiceHints
+{
+    /// <summary>Returns an addition to the error about an address that is written as a URL, or empty.</summary>
+    public static string FindForUrl(string path, string value) => (path.Split('.'), value.Split("://")) switch
+    {
+        (["ha", "services", ..], [var scheme, _]) => FindForProtocol(scheme),
+        (["ha", "sites" or "frontends" or "backends", ..], [not ("http" or "https") and var scheme, _]) => FindForProtocol(scheme),
+        _ => "",
+    };
+
+    public static string FindForProtocol(string name) => name switch
+    {
+        "udp" or "dns" => $"; for UDP, write {ForeignKeys.UdpExample}",
+        "tcp" or "ssh" => $"; for TCP, write {ForeignKeys.TcpExample}",
+        "http" or "https" => "; for HTTP, write ha.sites.\"www.example.com\".to = \"10.0.0.21:8080\"",
+        _ => ServiceProtocol.Find(name) is { } protocol ? $"; for {protocol.Name}, write {FormatExample(protocol)}" : "",
+    };
+
+    public static IEnumerable<string> FindWarnings(ServiceSettings settings)
+    {
+        var backends = settings.Backends.ToLookup(backend => backend.Name);
+        foreach (var site in settings.Sites)
+        {
+            var ports = site.Backends.SelectMany(name => backends[name]).SelectMany(PortsOf).Prepend(site.Port);
+            if (ports.Select(ServiceProtocol.FindByPort).FirstOrDefault(found => found is not null) is { } protocol)
+            {
+                yield return $"site {site.Name} uses HTTP on port {protocol.Port}, which belongs to {protocol.Name}; "
+                    + $"for that, write {FormatExample(protocol)}";
+            }
+        }
+
+        foreach (var service in settings.Frontends.Where(frontend => frontend.ServiceProtocol is not null))
+        {
+            var probed = backends[service.Backend].Where(backend => backend.Check is { Probe: TcpProbeSettings, Port: 0 });
+            if (probed.SelectMany(PortsOf).Any(port => ServiceProtocol.FindByPort(port)?.Name == "mysql"))
+                yield return $"ha.services.{service.Name}: MySQL blocks a host whose checks only connect; set protocol = mysql";
+        }
+    }
+
+    private static IEnumerable<int> PortsOf(BackendSettings backend) =>
+        backend.Servers.Select(server => server.Port).Append((backend.Discovery as NodeDiscovery)?.Port ?? 0);
+
+    private static string FormatExample(ServiceProtocol protocol) =>
+        $"ha.services.{protocol.Name} {{ protocol = {protocol.Name}, to = [\"10.0.0.21\"] }}";
+}

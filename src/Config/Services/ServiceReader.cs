@@ -1,0 +1,220 @@
+using HaActors.Config.Sites;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
+using static HaActors.Config.Syntax.BlockBuilder;
+
+namespace HaActors.Config.Services;
+
+/// <summary>Translates one entry of <c>ha.services</c>. Values that go into its frontend or backend are validated there.</summary>
+/// <param name="ha">The operator's configuration, whose general defaults replace those of a protocol.</param>
+/// <param name="defaults">The block <c>service-defaults</c>.</param>
+internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObject block)
+{
+    public static readonly string[] InheritedKeys = ["proxy-protocol", "allow", "deny", "timeout", "check", "backend"];
+
+    private const string PatroniPort = "8008";
+
+    private static readonly string[] OwnKeys =
+        ["protocol", "listen", "to", "to-nodes", "backup", "certificate", "key", "acme", "health", "role", "patroni", "backend-name"];
+
+    // The keys that identify a server, and the password that only such a server may get.
+    private static readonly string[] VerificationKeys = ["sni", "ca-file", "password"];
+
+    private readonly Section _section = defaults.DefaultsFor(block);
+
+    private ConfigReadContext Reading => _section.Reading;
+
+    /// <summary>The key that makes the node end TLS, or null.</summary>
+    private ConfigValue? Certificate => block.Find("acme") ?? SiteEntries.ItemsOf(block.Find("certificate")).FirstOrDefault();
+
+    private bool UsesNodes => block.Find("to-nodes") is not null;
+
+    /// <summary>Returns null if its frontend or backend would only repeat an error in generated terms.</summary>
+    public Service? Read(string name, AccessReader access)
+    {
+        foreach (var key in OwnKeys.Concat(InheritedKeys))
+            _section.Find(key);
+        _section.RejectUnknownKeys();
+        if (ReadProtocol() is not { } protocol)
+            return null;
+        var listen = ReadListen(protocol);
+        if (!HasServers() || listen.Count == 0)
+            return null;
+
+        var ports = listen.SelectMany(PortsOf).Distinct().ToList();
+        if (Certificate is { } certificate && protocol.Inner is { } plain && plain.Port != protocol.Port && ports.Contains(plain.Port))
+            Reading.Fail(certificate, $"clients of port {plain.Port} use STARTTLS with the server; remove this key or that port");
+        var atServers = Certificate is null ? protocol : protocol.Inner ?? protocol;
+        var backend = CreateBackend(atServers, atServers.Port == 0 && ports is [var only] ? only : atServers.Port);
+        return new Service(name, ReadBackendName(name), protocol, CreateFrontend(name, protocol, listen), backend)
+        {
+            DualStackPorts = [.. listen.Where(item => ToBind(item) != item).SelectMany(PortsOf)],
+            Allowed = access.ReadNetworks(_section, "allow"),
+            Denied = access.ReadNetworks(_section, "deny") ?? [],
+        };
+    }
+
+    private static ConfigScalar ToBind(ConfigScalar item) =>
+        item.Text.TrimStart(':') is var ports && ports.All(c => char.IsAsciiDigit(c) || c == '-') && !Endpoints.IsV6(item.Text)
+            ? item with { Text = $"*:{ports}" }
+            : item;
+
+    private static IEnumerable<int> PortsOf(ConfigScalar item) => Endpoints.ParseBinds(ToBind(item).Text).Select(bind => bind.Port);
+
+    private static ConfigValue AddPort(ConfigValue item, int port)
+    {
+        if (port == 0 || item is not ConfigScalar server)
+            return item;
+        var host = server.Text.Split(' ')[0];
+        var options = server.Text[host.Length..];
+        if (Endpoints.TryParseIPv6(host.Trim('[', ']'), out var address))
+            return server with { Text = $"[{address}]:{port}{options}" };
+        return host.Contains(':') ? server : server with { Text = $"{host}:{port}{options}" };
+    }
+
+    private string ReadBackendName(string name) => TargetReader.ReadName(_section, "backend-name") ?? name;
+
+    private ServiceProtocol? ReadProtocol()
+    {
+        if ((block.Find("protocol") is null ? Derive(block, "tcp") : _section.GetScalar("protocol")) is not { } name)
+            return null;
+        if (ServiceProtocol.Find(name.Text) is not { } protocol)
+        {
+            var names = string.Join(", ", ServiceProtocol.All.Select(each => each.Name));
+            Reading.Fail(name, $"must be one of: {names}{ServiceHints.FindForProtocol(name.Text)}");
+            return null;
+        }
+
+        if (Certificate is not { } certificate)
+            return protocol;
+        if (protocol.FindEncrypted() is null)
+            Reading.Fail(certificate, $"clients of {protocol.Name} negotiate TLS with the server; install the certificate there");
+        return protocol.FindEncrypted();
+    }
+
+    private List<ConfigScalar> ReadListen(ServiceProtocol protocol)
+    {
+        if (block.Find("listen") is null && protocol.Port > 0)
+            return [Derive(block, $"{protocol.Port}")];
+        if (SiteEntries.ItemsOf(block.Find("listen")).Length > 0)
+            return [.. _section.GetList("listen")];
+        Reading.Fail(block, "needs listen = PORT, or a protocol with a standard port, such as protocol = postgresql");
+        return [];
+    }
+
+    private bool HasServers()
+    {
+        var servers = SiteEntries.ItemsOf(block.Find("to"));
+        var urls = servers.Concat(SiteEntries.ItemsOf(block.Find("backup"))).OfType<ConfigScalar>()
+            .Where(server => server.Text.Contains("://", StringComparison.Ordinal)).ToList();
+        urls.ForEach(url => Reading.Fail(url, "must be \"HOST\" or \"HOST:PORT\", without a scheme"));
+        if (UsesNodes && block.Find("to") is { } to)
+            Reading.Fail(to, "cannot be combined with to-nodes; list spare servers in backup");
+        if (servers.Length > 0 || UsesNodes || Inherit("backend")?.Find("discovery") is not null)
+            return urls.Count == 0;
+        Reading.Fail(block, "needs to = [\"HOST:PORT\"], or to-nodes = PORT if each node runs a server");
+        return false;
+    }
+
+    private ConfigObject CreateFrontend(string name, ServiceProtocol protocol, List<ConfigScalar> listen)
+    {
+        if (block.Find("acme") is ConfigObject acme && SiteEntries.ItemsOf(acme.Find("names")).Length == 0)
+            Reading.Fail(acme, "needs names: the DNS names of the certificate");
+        // The empty values keep the certificates of frontend-defaults from turning TLS on.
+        var tls = new BlockBuilder(block).SetList("certificates", SiteEntries.ItemsOf(block.Find("certificate")))
+            .Set("key", block.Find("key") ?? Derive(block, ""))
+            .Set("acme", block.Find("acme") ?? new BlockBuilder(block).SetList("names", []).Build())
+            .Set("acme-certificates", new BlockBuilder(block));
+        var frontend = new BlockBuilder(block).Set("mode", "tcp").SetList("bind", listen.Select(ToBind))
+            .Set("backend", ReadBackendName(name)).Set("tls", tls);
+        SetDefault(frontend, "frontend-defaults", "timeout-tunnel", protocol.IdleTime);
+        return frontend.Build();
+    }
+
+    private ConfigObject CreateBackend(ServiceProtocol protocol, int port)
+    {
+        var servers = TargetReader.ReadServers(_section, block, out _);
+        if (servers is ConfigList list)
+            servers = list with { Items = [.. list.Items.Select(item => AddPort(item, port))] };
+        var backend = new BlockBuilder(block).Set("servers", servers).Set("check", CreateCheck(protocol));
+        TargetReader.AddNodes(backend, block);
+        SetDefault(backend, "backend-defaults", "server-failover", "on");
+        // A mail client opens several connections to one mailbox.
+        if (protocol.Check is "imap" or "pop3")
+            SetDefault(backend, "backend-defaults", "balance", "source");
+        if (_section.GetDuration("timeout", TimeSpan.Zero, TimeSpan.FromHours(24)) > TimeSpan.Zero)
+            backend.Set("timeout-tunnel", _section.Find("timeout"));
+        if (_section.Find("proxy-protocol") is { } written && !ReferenceConf.IsDefault(written))
+        {
+            var header = Certificate is null ? "v2" : "v2-ssl";
+            var server = new BlockBuilder(written).Set("send-proxy", _section.GetBool("proxy-protocol") ? header : "none");
+            backend.Set("server-defaults", server);
+        }
+
+        return SiteEntries.Customize(backend.Build(), Inherit("backend"), defaults: null);
+    }
+
+    private ConfigValue? CreateCheck(ServiceProtocol protocol)
+    {
+        var own = Merge(Inherit("check"), Inherit("backend")?.Find("check")) as ConfigObject;
+        var check = new BlockBuilder(block).Set("type", protocol.Check);
+        if (block.Find("health") is { } uri)
+            check.Set("type", "http").Set("uri", uri);
+        if (ReadPatroniPort() is { } patroni)
+            SetCheckDefault(check.Set("patroni-port", patroni), "role", "primary");
+        check.Set("role", block.Find("role"));
+
+        var usesProtocol = (own?.Find("type") ?? check.Find("type")) is ConfigScalar type && type.Text == protocol.Check;
+        var isEncrypted = protocol.Inner is not null || Inherit("backend")?.Find(["tls", "enabled"]) is ConfigScalar
+        {
+            Text: "on" or "true" or "yes",
+        };
+        if (usesProtocol && isEncrypted && protocol.Port > 0)
+            check.Set("tls", "implicit");
+        // Clients verify the certificate themselves, by a name that the node does not know.
+        if (usesProtocol && protocol.Inner is not null && !VerificationKeys.Any(IsWritten))
+            SetCheckDefault(check, "verify", "none");
+        if (!IsWritten("inter"))
+            SetIntervals(check, protocol, hasRole: (check.Find("role") ?? own?.Find("role")) is not null);
+        if (protocol.IsMail && UsesNodes)
+            SetCheckDefault(check, "probed-by", "local");
+        return Merge(check.Build(), own);
+
+        bool IsWritten(string key) => (own?.Find(key) ?? ha.Find(["check-defaults", key])) is not null;
+    }
+
+    private void SetIntervals(BlockBuilder check, ServiceProtocol protocol, bool hasRole)
+    {
+        if (hasRole)
+        {
+            // Writes wait for the next check after a promotion.
+            check.Set("inter", "500ms");
+            SetCheckDefault(check, "timeout", "2s");
+        }
+        else if (protocol.IsMail)
+        {
+            // Mail servers log each connection and limit their rate. Server failover covers the time between checks.
+            check.Set("inter", "7s");
+            SetCheckDefault(check, "fastinter", "1s");
+            SetCheckDefault(check, "downinter", "2s");
+        }
+    }
+
+    private ConfigValue? ReadPatroniPort() => block.Find("patroni") switch
+    {
+        ConfigScalar { Text: [>= '1' and <= '9', ..] } port => port,
+        { } flag when _section.GetBool("patroni") => Derive(flag, PatroniPort),
+        _ => null,
+    };
+
+    private ConfigObject? Inherit(string key) =>
+        Merge(defaults.GetBlock(key), _section.GetBlock(key)) is ConfigObject { Fields.IsEmpty: false } merged ? merged : null;
+
+    private void SetCheckDefault(BlockBuilder check, string key, string value) => SetDefault(check, "check-defaults", key, value);
+
+    private void SetDefault(BlockBuilder entry, string generalDefaults, string key, string value)
+    {
+        if (ha.Find([generalDefaults, key]) is null)
+            entry.Set(key, value);
+    }
+}

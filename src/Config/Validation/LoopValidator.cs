@@ -1,0 +1,38 @@
+using System.Net;
+using HaActors.Net.Model;
+
+namespace HaActors.Config.Validation;
+
+/// <summary>Rejects a service, or a backend of nodes, whose connections would return to its own frontend.</summary>
+internal sealed class LoopValidator(ConfigValidationContext context)
+{
+    private const string Remedy = "move the server to another port, or listen only on a VIP";
+
+    public void Validate()
+    {
+        var backends = context.Services.Backends.ToLookup(backend => backend.Name);
+        foreach (var frontend in context.Services.Frontends.Where(frontend => frontend is { Disabled: false, Kernel: null }))
+        {
+            foreach (var backend in frontend.ServedBackends().Distinct().SelectMany(name => backends[name]))
+            {
+                var path = $"ha.backends.{backend.Name}";
+                if (backend.Discovery is NodeDiscovery nodes && Accepts(frontend, context.Services.Node.Address, nodes.Port))
+                    context.FailAtOrigin($"{path}.discovery.nodes", $"{nodes.Port}", $"{backend.Title} would connect to itself; {Remedy}");
+                foreach (var server in frontend.ServiceProtocol is null ? [] : backend.Servers.Where(each => Accepts(frontend, each)))
+                    context.FailAtOrigin($"{path}.servers", server.Address, $"{frontend.Name} would connect to itself; {Remedy}");
+            }
+        }
+    }
+
+    private bool Accepts(FrontendSettings frontend, ServerSettings server) =>
+        IPAddress.TryParse(server.Host == "localhost" ? "127.0.0.1" : server.Host, out var address)
+        && Accepts(frontend, address, server.Port);
+
+    private bool Accepts(FrontendSettings frontend, IPAddress address, int port) =>
+        frontend.Binds.Any(bind => bind.Overlaps(new IPEndPoint(address, port)) && (!bind.IsOnAllAddresses() || IsOfCluster(address)));
+
+    private bool IsOfCluster(IPAddress address) => IPAddress.IsLoopback(address) || address.Equals(context.Services.Node.Address)
+        || context.Settings.Cluster.Seeds.Any(seed => seed.Host == $"{address}")
+        || context.Services.Vips.Select(vip => vip.Addresses).Concat(context.Interfaces.ByName.Values)
+            .Any(prefixes => prefixes.Any(prefix => prefix.Address.Equals(address)));
+}

@@ -1,0 +1,51 @@
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Net.Model;
+
+namespace HaActors.Host.Admin.Commands;
+
+/// <summary>A row of <c>service show</c>.</summary>
+/// <param name="State">As in <see cref="SiteRow"/>.</param>
+/// <param name="Servers">Usable and expected servers, as in <c>1/2</c>. Those with another database role are not expected.</param>
+/// <param name="Sessions">Open connections on all nodes.</param>
+/// <param name="Total">Connections since the nodes started.</param>
+/// <param name="Listen">Separated by spaces.</param>
+/// <param name="FailsOn">The nodes that cannot serve it, separated by spaces.</param>
+internal sealed record ServiceRow(
+    string Service, string Protocol, string State, string Servers, long Sessions, long Total, string Listen, bool Served, string FailsOn);
+
+/// <summary>Adds the traffic to the state of each entry of <c>ha.services</c>.</summary>
+internal static class ServiceTable
+{
+    public static async Task<IReadOnlyCollection<ServiceRow>> ReadAsync(NodeConsole console)
+    {
+        if (console.Settings.Frontends.All(frontend => frontend.ServiceProtocol is null))
+            return [];
+        var traffic = await console.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers);
+        return Build(console.Settings, await console.GetServiceAsync(), traffic.Rows);
+    }
+
+    public static IReadOnlyCollection<ServiceRow> Build(
+        ServiceSettings settings, StatusMessages.ServiceReport report, IEnumerable<AdminMessages.TrafficRow> traffic) =>
+    [
+        .. from view in report.Services
+           join frontend in settings.Frontends on view.Name equals frontend.Name
+           join row in traffic.Where(row => row.Type == "frontend") on view.Name equals row.Name into nodes
+           select new ServiceRow(
+               view.Name,
+               frontend.ServiceProtocol ?? "",
+               SiteTable.Format(view.Certificate == CertificateCondition.Usable ? view.State : SiteState.Down),
+               CountServers(view.Backends[0]),
+               nodes.Sum(node => node.Sessions),
+               nodes.Sum(node => node.Total),
+               string.Join(' ', frontend.Endpoints),
+               view.IsServed,
+               string.Join(' ', view.FailsOn)),
+    ];
+
+    private static string CountServers(BackendView backend)
+    {
+        var usable = backend.Servers.Count(server => server.Condition == ServerCondition.Usable);
+        return $"{usable}/{backend.Servers.Count(server => usable == 0 || server.Condition != ServerCondition.Standby)}";
+    }
+}
