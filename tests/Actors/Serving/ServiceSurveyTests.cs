@@ -28,6 +28,20 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
         Assert.Equal((state, failsOn), (site.State, string.Join(' ', site.FailsOn)));
     }
 
+    [Theory]
+    [InlineData("h1", SiteState.Up)]
+    [InlineData("h2", SiteState.Down)]
+    public void Service_is_judged_like_a_site(string failing, SiteState state)
+    {
+        var frontend = Samples.Frontend with { Backend = "a", ServiceProtocol = "tcp" };
+        var settings = SampleSites.Settings with { Sites = [], Frontends = [frontend] };
+        var own = new Dictionary<string, HealthMessages.BackendChanged>();
+
+        var service = new ServiceSurvey(settings, Healthy.Failing(failing, "a"), own, Healthy.Owners()).Build().Services.Single();
+
+        Assert.Equal((state, failing), (service.State, service.FailsOn.Single()));
+    }
+
     [Fact]
     public void Site_is_down_without_its_login_service()
     {

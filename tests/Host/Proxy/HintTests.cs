@@ -15,6 +15,7 @@ public sealed partial class HintTests : SiteProxyTest
     private const string Top = "ha.sites.\"a.test\".to = @A\n#", Ha = "ha { sites.\"a.test\".to = @A\n# }";
     private const string Bare = "ha.sites.\"a.test\" { # }", Site = "ha.sites.\"a.test\" { to = @A\n# }";
     private const string Folder = "ha.sites.\"a.test\" { root = \"/srv/www\"\n# }", Cache = "ha.sites.\"a.test\" { to = @A, cache { # } }";
+    private const string Service = "ha.services.app { protocol = imap, to = @A\n# }";
     private const string Pools = "ha.backends { app.servers = [@A], api.servers = [@B] }\n";
     private const string Frontend = Pools + "ha.frontends.sites-http { backend = app\n# }";
     private const string BareBackend = "ha.frontends.sites-http.backend = app\nha.backends.app { # }", Backend = Pools + BareBackend;
@@ -68,7 +69,11 @@ public sealed partial class HintTests : SiteProxyTest
         new(Frontend, "location", Get("example.com/api/x", "example.com/x"), "B /api/x, A /x"),
 
         // These need a fixed port, a CA, a node or a long time, so the resulting settings are observed.
-        new(Site, "listen", Setting(services => services.Frontends.Any(each => each.Binds[0].Port == 8443)), "True"),
+        new(Site, "listen", Listeners, @".*0:8443\b.*", @".*0:2222\b.*"),
+        new(Ha, "tcp", Listeners, @".*0:2222\b.*"),
+        new(Ha, "udp", Listeners, ".*udp 0.0.0.0:53.*"),
+        new(Service, "bind", Listeners, @".*0:2222\b.*"),
+        new(Service, "send_proxy", Pool(backend => backend.Servers[0].SendProxy), "Version2"),
         new(OwnFrontend, "listen", Setting(services => services.Frontends.Single(each => each.Name == "www").Binds[0].Port), "80"),
         new(Secure + Site, "ssl_certificate", Certificate(each => each.ChainFile), ".*/site.pem", ""),
         new(Secure + Site.Replace("#", "certificate = \"/etc/ssl/chain.pem\"\n#"), "ssl_certificate_key",
@@ -173,6 +178,8 @@ public sealed partial class HintTests : SiteProxyTest
 
     private static Observer Setting(Func<ServiceSettings, object> read) =>
         (test, text) => Task.FromResult($"{read(test.Read(OtherSite, text))}");
+
+    private static Observer Listeners => Setting(services => string.Join(' ', services.Frontends.SelectMany(each => each.Endpoints)));
 
     private static Observer Pool(Func<BackendSettings, object> read) =>
         Setting(services => read(services.Backends.Single(backend => backend.Title is "a.test" or "app")));

@@ -56,6 +56,11 @@ internal sealed partial class HowToSite : IDisposable
         var servers = LabNetwork.NamespaceOf("servers");
         foreach (var host in new[] { 12, 13, 22, 23, 31 })
             Shell.Run("ip", "-n", servers, "addr", "add", $"10.0.0.{host}/24", "dev", "eth0");
+        // The stand-in also serves as the mail server on the node's own machine.
+        Shell.Run(
+            "ip", "netns", "exec", LabNetwork.NamespaceOf("lb1"), "nft",
+            "add table ip mail; add chain ip mail own { type nat hook output priority 0; }; "
+            + "add rule ip mail own ip daddr 10.0.0.11 tcp dport { 10025, 10110, 10143, 10587 } dnat to 10.0.0.12");
         var (script, socket) = (Path.Combine(HowToPage.Repository, "tests/Lab/Manual/servers.py"), Relocate("/run/app/http.sock"));
         Shell.Start($"{LabNetwork.StateFolder}/servers.log", "ip", "netns", "exec", servers, "/usr/bin/python3", script, socket).Dispose();
         LabFixture.Until(() => File.Exists(socket), StartTimeout, "the stand-in servers listen (they need python3-grpcio)");

@@ -31,6 +31,18 @@ public sealed class SiteStatusTests
         Site(SiteState.Up, Backend("docs.test", true)));
 
     [Fact]
+    public void Services_are_counted_and_listed_beside_sites()
+    {
+        var settings = TestConfig.ReadValid("ha.services.db { protocol = mysql, to = a }").Services;
+        var report = Outage with { Services = [new SiteView("db", SiteState.Degraded, [new BackendView("db", "db", [DeadA, B])], [])] };
+
+        Assert.Contains(Findings(report), finding => finding is { Level: StatusLevel.Good, Text: "1 of 1 service served" });
+        Assert.Equal(
+            [new ServiceRow("db", "mysql", "degraded", "1/2", 3, 9, "0.0.0.0:3306 [::]:3306", true, "")],
+            ServiceTable.Build(settings, report, [new("frontend", "", "db", "h1", "open", 3, 0, 0, 0, 9, 0, 0)]));
+    }
+
+    [Fact]
     public void Healthy_site_without_a_vip_is_reported_as_served()
     {
         var finding = Assert.Single(Findings(Service(Site(SiteState.Up, Backend("shop.test", true, A)))));

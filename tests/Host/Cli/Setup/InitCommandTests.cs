@@ -82,6 +82,23 @@ public sealed class InitCommandTests : CommandTest
         Assert.Empty(Directory.GetFiles(Files.Folder));
     }
 
+    [Theory]
+    [InlineData("tcp")]
+    [InlineData("http")]
+    public void Script_can_extend_the_frontend_and_backend_by_their_names(string mode)
+    {
+        Init(Service with { Mode = mode });
+        File.AppendAllText(PathOf("cluster.conf"), """
+            ha.frontends.main.bind += "*:81"
+            ha.backends.servers.servers.s2.address = "10.77.0.22:8080"
+            """);
+
+        var services = TestConfig.File(PathOf("node.conf")).Settings!.Services;
+
+        Assert.Equal([80, 81], services.Frontends.Single().Binds.Select(bind => bind.Port).Distinct());
+        Assert.Equal(["s1", "s2"], services.Backends.SelectMany(backend => backend.Servers, (_, server) => server.Name));
+    }
+
     [Fact]
     public void Existing_configuration_is_not_overwritten()
     {

@@ -1,0 +1,192 @@
+using HaActors.Config.Syntax;
+using HaActors.Config.Tests.Schema;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Config.Tests.Services;
+
+public sealed class ServiceEntryTests
+{
+    [Theory]
+    [InlineData("tcp, listen = 22", 22, "Tcp", false, 480)]
+    [InlineData("smtp", 25, "Mail", false, 15)]
+    [InlineData("submission", 587, "Mail", false, 15)]
+    [InlineData("submissions", 465, "Mail", true, 15)]
+    [InlineData("imap", 143, "Mail", false, 35)]
+    [InlineData("imaps", 993, "Mail", true, 35)]
+    [InlineData("pop3", 110, "Mail", false, 15)]
+    [InlineData("pop3s", 995, "Mail", true, 15)]
+    [InlineData("ldap", 389, "Ldap", false, 480)]
+    [InlineData("ldaps", 636, "Ldap", true, 480)]
+    [InlineData("postgresql", 5432, "Postgresql", false, 480)]
+    [InlineData("mysql", 3306, "Mysql", false, 480)]
+    [InlineData("redis", 6379, "Redis", false, 480)]
+    [InlineData("rediss", 6379, "Redis", true, 480)]
+    public void Protocol_selects_port_check_and_idle_time(string protocol, int port, string check, bool usesTls, int minutes)
+    {
+        var (frontend, backend) = Read($"protocol = {protocol}, to = a");
+
+        Assert.Equal(("x", "x", $"a:{port}"), (frontend.Name, backend.Name, backend.Servers.Single().Address));
+        Assert.Equal([$"0.0.0.0:{port}", $"[::]:{port}"], frontend.Endpoints);
+        Assert.Equal(($"{check}ProbeSettings", usesTls), (backend.Check!.Probe.GetType().Name, backend.Check.Probe.UsesTls));
+        Assert.Equal(minutes, frontend.Timeouts.Tunnel.TotalMinutes);
+        Assert.NotNull(backend.Balancing.Failover);
+    }
+
+    [Fact]
+    public void Servers_have_weights_backups_and_the_port_of_the_protocol() => Assert.Equal(
+        ["a:6379 5 False", "[2001:db8::1]:6379 100 False", "[2001:db8::2]:7 100 False", "b:6379 100 True"],
+        Read("""protocol = redis, listen = 1, to = ["a weight=5", "2001:db8::1", "[2001:db8::2]:7"], backup = b""")
+            .Backend.Servers.Select(server => $"{server.Address} {server.Weight} {server.Backup}"));
+
+    [Theory]
+    [InlineData("patroni = on", DatabaseRole.Primary, 8008)]
+    [InlineData("patroni = 8009, role = replica", DatabaseRole.Replica, 8009)]
+    public void Patroni_supplies_the_role(string keys, DatabaseRole expected, int port)
+    {
+        var role = Read($"protocol = postgresql, to = a, {keys}").Backend.Check!.Probe.Role!;
+
+        Assert.Equal((expected, port), (role.Required, Assert.IsType<PatroniSettings>(role.Manager).Port));
+    }
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("sni = a.test", true)]
+    [InlineData("user = u, password = p", true)]
+    public void Check_of_a_tls_port_verifies_if_it_has_a_name_or_sends_a_password(string keys, bool verifies) => Assert.Equal(
+        verifies, Assert.IsType<MailProbeSettings>(Read($"protocol = imaps, to = a, check {{ {keys} }}").Backend.Check!.Probe).Tls!.Verify);
+
+    [Fact]
+    public void Only_its_own_certificate_makes_a_service_end_tls()
+    {
+        using var ca = new TestCa();
+        var issued = ca.Issue("a.test");
+        var files = $"\"{issued.Certificate}\", key = \"{issued.Key}\"";
+
+        var (frontend, backend) = Read($"protocol = imap, to = a, proxy-protocol = on, certificate = {files}");
+
+        Assert.Equal((993, 1), (frontend.Binds[0].Port, frontend.Tls!.Certificates.Length));
+        Assert.Equal((143, ProxyHeader.Version2Tls), (backend.Servers[0].Port, backend.Servers[0].SendProxy));
+        Assert.False(backend.Check!.Probe.UsesTls);
+        Assert.Null(Read("protocol = imap, to = a", $"ha.frontend-defaults.tls {{ certificates = {files} }}").Frontend.Tls);
+    }
+
+    [Fact]
+    public void General_defaults_change_the_tuning_but_not_the_protocol()
+    {
+        var (frontend, backend) = Read("protocol = imap, to = a", """
+            ha.frontend-defaults { mode = http, timeout-tunnel = 1h }
+            ha.backend-defaults.server-failover = off
+            ha.check-defaults { type = http, inter = 3s }
+            """);
+
+        Assert.Equal((null, null), (frontend.Http, backend.Balancing.Failover));
+        Assert.Equal((1, 3), (frontend.Timeouts.Tunnel.Hours, backend.Check!.Inter.Seconds));
+        Assert.IsType<MailProbeSettings>(backend.Check.Probe);
+    }
+
+    [Fact]
+    public void Access_lists_precede_the_written_rules_and_equal_their_expansion()
+    {
+        var result = TestConfig.Text("""
+            ha.service-defaults.allow = 10.0.0.0/8
+            ha.services.x { listen = 22, to = a, allow += 192.0.2.0/24, deny = 10.1.0.0/16 }
+            ha.frontends.x.connection-rules += accept
+            """);
+        string[] rules = ["reject if { src 10.1.0.0/16 }", "reject unless { src 10.0.0.0/8 192.0.2.0/24 }", "accept"];
+        var written = Read("listen = 22, to = a", $"ha.frontends.x.connection-rules = [\"{string.Join("\", \"", rules)}\"]").Frontend;
+
+        var expanded = (ConfigList)result.Expanded!.Value.Find(["ha", "frontends", "x", "connection-rules"])!;
+        Assert.Equal(rules, expanded.Items.Cast<ConfigScalar>().Select(rule => rule.Text));
+        Assert.Equal(written.ConnectionRules.Select(Describe), result.Settings!.Services.Frontends[0].ConnectionRules.Select(Describe));
+
+        static string Describe(HttpRule rule) => rule.When switch
+        {
+            HttpCondition.Source source => $"{rule.Action} if {string.Join(' ', source.Networks)}",
+            HttpCondition.Not negated => $"not {Describe(rule with { When = negated.Part })}",
+            _ => $"{rule.Action}",
+        };
+    }
+
+    [Fact]
+    public void Services_sites_and_their_paths_can_use_the_nodes()
+    {
+        var backends = TestConfig.ReadValid("""
+            ha.services.x { protocol = imap, to-nodes = 81, backup = b }
+            ha.sites."a.test" { to-nodes = 81, sticky = on, paths { "/same".timeout = 1m, "/other".to = "b:80" } }
+            ha.sites."b.test" { to = "b:80", paths."/mail".to-nodes = 81 }
+            """).Services.Backends.Where(backend => backend is { Discovery: NodeDiscovery { Port: 81 }, PreferLocal: true });
+
+        Assert.Equal(
+            ["a.test 0 ", "a.test/same 0 site-a_test", "b.test/mail 0 ", "x 1 "],
+            backends.Select(each => $"{each.Title} {each.Servers.Length} {each.SharesServersOf}").Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("to = a", "", "needs listen")]
+    [InlineData("listen = 22", "", "needs to")]
+    [InlineData("listen = 70000, to = \"a:1\"", ".listen", "1-65535")]
+    [InlineData("listen = 22, to-nodes = 0", ".to-nodes", "1-65535")]
+    [InlineData("listen = 22, to = a, to-nodes = 23", ".to", "cannot be combined")]
+    [InlineData("listen = 22, to = a, role = primary", ".role", "applies only to")]
+    [InlineData("protocol = mysql, to = a, patroni = on", ".patroni", "applies only to postgresql")]
+    [InlineData("protocol = mysql, to = a, certificate = /a.pem", ".certificate", "negotiate TLS with the server")]
+    [InlineData("protocol = udp, to = a", ".protocol", "mode = kernel")]
+    [InlineData("protocol = http, to = a", ".protocol", "ha.sites")]
+    [InlineData("protocol = imap, to-nodes = 143", ".to-nodes", "connect to itself")]
+    [InlineData("protocol = imap, to = localhost", ".to", "connect to itself")]
+    [InlineData("protocol = imap, to = \"::1\"", ".to", "connect to itself")]
+    [InlineData("protocol = imap, to = 10.77.0.11", ".to", "connect to itself")]
+    public void Error_names_the_key_of_the_service(string keys, string key, string rule)
+    {
+        var error = TestConfig.ReadSingleError($"ha.services.x {{ {keys} }}");
+
+        Assert.Equal($"ha.services.x{key}", error.Path);
+        Assert.Contains(rule, error.Rule);
+    }
+
+    [Fact]
+    public void Service_on_a_vip_may_use_its_own_port_on_the_nodes() => Assert.Equal(
+        ["10.77.0.100:25"],
+        Read("listen = \"10.77.0.100:25\", to-nodes = 25", "ha.vips.v.addresses = 10.77.0.100/24").Frontend.Endpoints);
+
+    [Theory]
+    [InlineData("sites.\"tcp://:22\".to = \"a:22\"", "ha.services.ssh")]
+    [InlineData("sites.\":22\".to = \"tcp://a:22\"", "ha.services.ssh")]
+    [InlineData("sites.\":53\".to = \"udp://a:53\"", "mode = kernel")]
+    [InlineData("sites.\":1\".to = \"postgres://u:hunter2@a/db\"", "protocol = postgresql")]
+    [InlineData("services.x.to = \"postgres://u:hunter2@a/db\"", "without a scheme; for postgresql")]
+    [InlineData("tcp.x.listen = 22", "ha.services.ssh")]
+    [InlineData("sites.\"*\".to-nodes = 80", "connect to itself")]
+    [InlineData("services.www { listen = 1, to = a }", "the name of another frontend")]
+    [InlineData("services.x { listen = 1, to = a, allow = 10.0.0.1 }, frontends.x.mode = kernel", "without inspection")]
+    [InlineData("sites { \":1\" { respond = a, frontend-name = x }, \":2\" { respond = b, frontend-name = x } }", "same port")]
+    public void Other_form_is_rejected_with_advice(string text, string advice)
+    {
+        var errors = string.Join('\n', TestConfig.Text($"{SampleBlocks.Base}ha {{ {text} }}").Errors);
+
+        Assert.Contains(advice, errors);
+        Assert.DoesNotContain("hunter2", errors);
+    }
+
+    [Theory]
+    [InlineData("sites.\":5432\".to = \"a:80\"", "protocol = postgresql")]
+    [InlineData("sites.\":81\".to = \"a:993\"", "protocol = imaps")]
+    [InlineData("services.x { listen = 3306, to = a }", "protocol = mysql")]
+    [InlineData("services.x { listen = 1, to = a }, backends.x.servers = \"b:1\"", "replaces the addresses of ha.services.x")]
+    public void Likely_mistake_gets_a_warning(string text, string advice) =>
+        Assert.Contains(advice, Assert.Single(TestConfig.Text($"ha {{ {text} }}").Warnings));
+
+    [Fact]
+    public void File_with_only_a_backend_needs_no_interface() =>
+        Assert.Equal("lo", TestConfig.ReadValid(TestConfig.App).Services.Node.Interface);
+
+    private static (FrontendSettings Frontend, BackendSettings Backend) Read(string keys, string more = "")
+    {
+        var result = TestConfig.Text($"ha.services.x {{ {keys} }}\n{more}");
+        Assert.Empty(result.Errors);
+        Assert.Empty(result.Warnings);
+        return (result.Settings!.Services.Frontends.Single(), result.Settings.Services.Backends.Single());
+    }
+}
