@@ -24,7 +24,14 @@ internal sealed class MailRing(ScenarioReporter reporter)
         {
             using var guide = new StreamReader(typeof(MailRing).Assembly.GetManifestResourceStream("mail-cluster.md")!);
             var ring = guide.ReadToEnd().Split("```hocon")[1].Split("```")[0].Replace("10.0.0.", "10.77.0.");
-            File.WriteAllText(node.Config, $"{ring}ha.node.name = {node.Name}\nha.admin.http.bind = \"127.0.0.1:{LabNode.PagesPort}\"\n");
+            // The last line spares the first invite the replacement of the running program, which is slow on a busy machine.
+            File.WriteAllText(node.Config, $"""
+                {ring}
+                ha.node.name = {node.Name}
+                ha.admin.http.bind = "127.0.0.1:{LabNode.PagesPort}"
+                ha.admin.apply.enabled = on
+
+                """);
         }
 
         // The machines of a lab share one file system.
