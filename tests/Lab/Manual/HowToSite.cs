@@ -49,6 +49,7 @@ internal sealed partial class HowToSite : IDisposable
         File.WriteAllText(_node.Config, $"""
             include "{Config}"
             ha.node.name = lb1
+            ha.node.interface = eth0
             ha.cluster.seeds = []
             ha.admin.pbm.socket = "{LabNetwork.StateFolder}/pbm.sock"
             """);
