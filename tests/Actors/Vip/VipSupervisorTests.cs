@@ -70,10 +70,12 @@ public sealed class VipSupervisorTests : VirtualTimeTest
     [InlineData("127.77.0.13", "v2")]
     public void Lost_connection_marks_a_node_as_suspect_only_if_no_other_node_shares_its_host(string second, string suspected)
     {
-        var vips = Samples.Vips(2);
+        var vips = Samples.Vips(3);
         var plan = PlanFor("v1", "h2", "h1");
+        // Only the next-ranked node probes, so this one leaves v3 alone.
+        plan = plan with { Rankings = plan.Rankings.Add("v3", new VipRanking(["h2", "h3", "h1"], "test")) };
         var snapshot = Snapshots.Of(4, plan with { Rankings = plan.Rankings.Add("v2", new VipRanking(["h4", "h1"], "test")) })
-            .Owning("h2", "v1")
+            .Owning("h2", "v1", "v3")
             .Owning("h4", "v2")
             .With("h2", node => node with { Address = node.Address.WithHost(second) });
         var supervisor = Start(VipSupervisor.Props(Samples.Settings("h1", vips), Services.Vips, Timings));
