@@ -43,6 +43,8 @@ internal sealed class FileChangeFinder(RevisionStore store)
                     AddNewCertificate(changes, file);
                 else if (file.State != OriginalState.InSync)
                     changes.Edited.Add(file);
+                else if (file is { Digest: "", Seen: not "" } && File.Exists(file.Path))
+                    changes.Refusals.Add($"{file.Path} cannot be read, so the cluster keeps its earlier version. Check its permissions.");
             }
 
             return changes;
