@@ -77,10 +77,10 @@ internal static class RouteCombiner
         return keys;
     }
 
-    // On their own, the guards of an addition include those that it inherits, which the route may have replaced.
+    // On their own, the rules of an addition precede the route's login, and bring the guards that the addition inherits.
     private static bool NeedsBackend(RouteReader route, ConfigObject keys) => keys.Fields.Any(field =>
         !KeysWithoutBackend.Contains(field.Key)
-        || (field.Key is "rules" or "deny" && route.Levels.SkipLast(1).Any(level => level.SetsAccess)));
+        || (field.Key is "rules" or "deny" && route.Levels.Any(level => level.SetsAccess)));
 
     private static ConfigObject Without(ConfigObject block, Func<string, bool> isRemoved) =>
         block with { Fields = block.Fields.RemoveAll(field => isRemoved(field.Key)) };

@@ -36,6 +36,7 @@ internal static class SiteReader
                 ha.Reading.Fail(other.Hosts[0], $"has the frontend-name of {first.Settings.Name}, so it needs the same port and https");
         }
 
+        LoginSiteCheck.Run(sites, ha.Reading);
         return sites;
     }
 

@@ -1,3 +1,5 @@
+using HaActors.Tests.Shared;
+
 namespace HaActors.Host.Tests.Proxy;
 
 /// <summary>Entries of <c>paths</c> without a target, and the files and logins that they guard.</summary>
@@ -210,6 +212,27 @@ public sealed class PathAdditionTests : SiteProxyTest
         var sent = B.Requests.Single().Headers;
         Assert.Equal([$"localhost:{B.Endpoint.Port}", "a.test"], [sent["Host"], sent["X-Forwarded-Host"]]);
         Assert.Equal(500, await StatusAsync("b.test/"));
+    }
+
+    [Fact]
+    public void Login_service_behind_a_site_is_refused()
+    {
+        var read = TestConfig.Text(TextOf("\"sso.test\".to = @B, \"a.test\" { to = @A, forward-auth = \"http://SSO.test/verify\" }"));
+
+        Assert.Contains("is a site of this configuration", Assert.Single(read.Errors).Rule);
+    }
+
+    [Fact]
+    public async Task Rules_of_a_pattern_follow_the_login_and_keep_the_guards_of_a_written_backend()
+    {
+        Configure(
+            """
+            "a.test" { to = @A, password-file = "@USERS", paths { "/b".to = @B, "/c".to = @B, "*.js".rules = "del-header Authorization" } }
+            """,
+            "ha.backends.site-a_test_c.rules = [\"deny 410\"]");
+
+        Assert.Equal("B /b/a.js", (await GetAsync("a.test/b/a.js", Alice)).Summary);
+        Assert.Equal(410, await StatusAsync("a.test/c/a.js", Alice));
     }
 
     [Theory]
