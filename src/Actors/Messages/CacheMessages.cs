@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
-using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Messages;
 

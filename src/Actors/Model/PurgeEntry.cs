@@ -1,4 +1,4 @@
-using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Model;
 

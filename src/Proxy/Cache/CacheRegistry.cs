@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Content;
 using HaActors.Proxy.Core;

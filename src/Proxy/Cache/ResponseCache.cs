@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Content;
 

@@ -1,4 +1,4 @@
-using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Cache.CacheFixture;

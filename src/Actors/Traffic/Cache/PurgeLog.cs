@@ -1,5 +1,5 @@
 using HaActors.Actors.Model;
-using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Traffic.Cache;
 

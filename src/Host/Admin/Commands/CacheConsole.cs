@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Host.Admin.Commands;
 

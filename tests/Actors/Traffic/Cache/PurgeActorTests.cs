@@ -4,7 +4,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
 using HaActors.Actors.Traffic.Cache;
-using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Tests.Traffic.Cache;
 

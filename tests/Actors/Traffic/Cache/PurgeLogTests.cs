@@ -1,6 +1,6 @@
 using HaActors.Actors.Model;
 using HaActors.Actors.Traffic.Cache;
-using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Tests.Traffic.Cache;
 

@@ -4,7 +4,7 @@ using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
-using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Commands;

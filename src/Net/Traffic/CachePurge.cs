@@ -1,4 +1,4 @@
-namespace HaActors.Net.Model;
+namespace HaActors.Net.Traffic;
 
 /// <summary>
 /// Selects stored responses by the URL that the client requested, before any rule rewrote it. All conditions must hold, and the default
