@@ -32,6 +32,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
     private IActorRef? _outlookRequester;
     private TimeSpan _drainTimeout;
     private long? _drainStartedAt;
+    private string[] _ownedAtRelease = [];
     private int _vipsReleased;
     private long? _sessionsKilled;
     private bool _keptConnectionsEnded;
@@ -144,6 +145,8 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
     private void ReleaseVips()
     {
         _phase = Phase.Releasing;
+        var owned = _snapshot?.Reports.GetValueOrDefault(_settings.Current.Node.Name)?.Owned ?? [];
+        _ownedAtRelease = [.. owned.Select(each => each.Vip)];
         Timers.Cancel(nameof(CountDue));
         Context.Parent.Tell(new VipMessages.ReleaseVips("shutdown"));
         Timers.StartSingleTimer(nameof(ReleaseTimedOut), ReleaseTimedOut.Instance, _timings.ReleaseTimeout);
@@ -177,7 +180,9 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
     private void DrainAfterProviders()
     {
         var settings = _settings.Current;
-        var isSwitching = settings.Vips.Where(vip => vip.Provider is not null && _services.Moves.Kept.Contains(vip.Name))
+        // On a busy machine, the relay may not list a released VIP yet.
+        var isSwitching = settings.Vips.Where(vip => vip.Provider is not null)
+            .Where(vip => _services.Moves.Kept.Contains(vip.Name) || (vip.IsRelayed && _ownedAtRelease.Contains(vip.Name)))
             .Any(vip => _snapshot is null || PlannedMoves.IsSwitching(_snapshot, vip.Name, settings.Node.Name));
         if (!isSwitching || _drainTimeout <= _timings.AcceptGrace)
         {
