@@ -217,9 +217,11 @@ public sealed class PathAdditionTests : SiteProxyTest
     [Fact]
     public void Login_service_behind_a_site_is_refused()
     {
-        var read = TestConfig.Text(TextOf("\"sso.test\".to = @B, \"a.test\" { to = @A, forward-auth = \"http://SSO.test/verify\" }"));
+        var error = TestConfig.ReadSingleError("""
+            ha.sites { "sso.test".to = "10.0.0.5:9091", "a.test" { to = "10.0.0.6:80", forward-auth = "https://SSO.test/verify" } }
+            """);
 
-        Assert.Contains("is a site of this configuration", Assert.Single(read.Errors).Rule);
+        Assert.Contains("is a site of this configuration", error.Rule);
     }
 
     [Fact]

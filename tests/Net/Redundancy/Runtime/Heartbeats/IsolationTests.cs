@@ -30,7 +30,8 @@ public sealed class IsolationTests : IDisposable
         (_test.KeepFrames, _test.RepliesToProbe) = (true, arp => arp.TargetIp == Gateway);
         _test.RunUntil(() => !_test.Link.Isolation.IsIsolated);
 
-        Assert.Contains(_test.Frames, frame => ArpFrame.TryRead(frame, out var arp) && arp.SenderIp == 0x0a4d0065);
+        // The probes may have used up the ARP budget of this second.
+        _test.RunUntil(() => _test.Frames.Any(frame => ArpFrame.TryRead(frame, out var arp) && arp.SenderIp == 0x0a4d0065));
         _test.FlushReports();
         Assert.Equal([true, false], _reports.TakeLast(2));
     }
