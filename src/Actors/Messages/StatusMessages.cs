@@ -41,6 +41,7 @@ public static class StatusMessages
         public override int GetHashCode() => (Addresses.Length, Silent.Length, Lossy.Length, Rivals.Length).GetHashCode();
     }
 
+    /// <summary>The VIPs that the reporting node would take over only after the protocol's timeout.</summary>
     /// <param name="Reason">The name of a <see cref="Net.Model.Vips.TakeoverReason"/>.</param>
     /// <param name="Vips">Separated by spaces.</param>
     public sealed record SlowTakeover(string Reason, string Vips);
