@@ -169,8 +169,8 @@ public sealed class FirstYearTests(ITestOutputHelper output) : IDisposable
 
     private void AddSite(string host, string name)
     {
-        _machines[host].Write("/root/site", $"ha.sites.\"{name}.example.com\" {{ to = \"10.0.0.21:8080\", https = off }}\n");
-        Run(host, "EDITOR='cat /root/site >>' haactors edit </dev/null");
+        _machines[host].Write("/srv/site", $"ha.sites.\"{name}.example.com\" {{ to = \"10.0.0.21:8080\", https = off }}\n");
+        Run(host, "EDITOR='cat /srv/site >>' haactors edit </dev/null");
     }
 
     /// <summary>Stores a certificate as certbot does: numbered files in an archive, and links that are replaced one by one.</summary>
