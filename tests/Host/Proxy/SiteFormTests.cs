@@ -95,7 +95,11 @@ public sealed class SiteFormTests : SiteProxyTest
     [Fact]
     public async Task Failure_of_the_login_service_counts_under_its_site()
     {
-        await using var login = new TestServer(context => Task.FromResult(context.Response.StatusCode = 500));
+        await using var login = new TestServer(context =>
+        {
+            context.Response.StatusCode = 500;
+            return Task.CompletedTask;
+        });
         Configure($$""" "a.test" { to = @A, forward-auth = "http://{{login.Endpoint}}/verify" } """);
 
         await GetAsync("a.test/");

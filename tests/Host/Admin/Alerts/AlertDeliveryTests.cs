@@ -82,7 +82,11 @@ public sealed class AlertDeliveryTests
     [Fact]
     public async Task Test_command_reports_each_target_without_its_secrets()
     {
-        await using var server = new TestServer(context => Task.FromResult(context.Response.StatusCode = 302));
+        await using var server = new TestServer(context =>
+        {
+            context.Response.StatusCode = 302;
+            return Task.CompletedTask;
+        });
 
         var result = await AlertService.TestAsync(Read($"""
             webhook = "http://{server.Endpoint}/hunter2", program = ["/bin/sh", "-c", "test $HA_EVENT = test"]
