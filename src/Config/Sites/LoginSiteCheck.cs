@@ -13,6 +13,9 @@ internal static class LoginSiteCheck
 
     public static void Run(List<Site> sites, ConfigReadContext reading)
     {
+        // The index needs valid names.
+        if (!reading.Errors.IsEmpty)
+            return;
         var proxies = sites.Where(site => site.Routes.Any(route => route.Settings.Target == RouteTarget.Servers));
         var index = new SiteIndex([.. proxies.Select(site => site.Settings)]);
         foreach (var route in sites.SelectMany(site => site.Routes))
