@@ -40,7 +40,8 @@ public sealed class WorkerJsonTests
                       from name in ListStoredProperties(type).Except(sent.Select(each => each.Name))
                       select name;
         Assert.Contains(typeof(HttpAction.ReplacePath), types);
-        Assert.Equal([nameof(ServerSettings.Health)], skipped.Distinct());
+        // Only the actors read these.
+        Assert.Equal([nameof(ServerSettings.Health), nameof(ServerSettings.Node)], skipped.Distinct().Order());
 
         void Visit(Type type)
         {
