@@ -20,7 +20,8 @@ internal static class UnconfirmedOwners
             .ToHashSet();
         var isolated = observation.Settings.Vips.Where(vip => observation.Wire.IsolatedInterfaces.Contains(vip.Interface))
             .Select(vip => vip.Name).ToHashSet();
-        var names = vips.Where(vip => vip.Owner.Length > 0 && (hasStalled || isolated.Contains(vip.Name) || !IsConfirmed(vip)))
+        var doubtsAll = hasStalled || IsUnheardByMajority(observation.Wire);
+        var names = vips.Where(vip => vip.Owner.Length > 0 && (doubtsAll || isolated.Contains(vip.Name) || !IsConfirmed(vip)))
             .Select(vip => vip.Name).ToList();
         if (names.Count == 0)
             yield break;
@@ -44,6 +45,10 @@ internal static class UnconfirmedOwners
             return IsPresent(vip.Owner) && !late.Contains(vip.Owner) && IsReached(vip.Owner, vip.Name);
         }
     }
+
+    /// <summary>The peers that still hear such a node are probably cut off together with it.</summary>
+    private static bool IsUnheardByMajority(SegmentSnapshot wire) =>
+        2 * wire.Peers.Count(peer => peer.Reception == HeartbeatReception.OneWay) > wire.Peers.Count(peer => !peer.IsSilent) + 1;
 
     /// <summary>True if all peers that this node hears report that they do not hear it.</summary>
     private static bool IsUnheard(SegmentSnapshot wire) =>
