@@ -2,25 +2,25 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Architecture.Tests;
 
-/// <summary>Compares the table of problems in docs/monitoring.md with the kinds that the source reports.</summary>
+/// <summary>Compares the tables of docs/problems.md with the kinds that the source reports.</summary>
 public sealed partial class ProblemKindTests
 {
     private const string Literal = "\"(?<kind>[a-z]+[0-9]?(-[a-z]+)*)\"";
 
     private static readonly string[][] Rows =
     [
-        .. File.ReadLines(Path.Combine(Repository.Root, "docs/monitoring.md"))
-            .SkipWhile(line => line != "| kind | level | condition | remedy |").Skip(2).TakeWhile(line => line.StartsWith('|'))
+        .. File.ReadLines(Path.Combine(Repository.Root, "docs/problems.md"))
+            .Where(line => line.StartsWith("| ", StringComparison.Ordinal) && line != "| problem | remedy | kind |")
             .Select(line => line.Trim('|').Split('|', StringSplitOptions.TrimEntries)),
     ];
 
-    private static readonly string[] Documented = [.. Rows.Select(row => row[0].Trim('`'))];
+    private static readonly string[] Documented = [.. Rows.Select(row => row[^1].Trim('`'))];
 
     [Fact]
-    public void Every_kind_has_one_row_with_a_remedy_in_alphabetical_order()
+    public void Every_kind_has_one_row_with_a_remedy()
     {
-        Assert.All(Rows, row => Assert.True(row is [_, _, _, [_, ..]], $"{row[0]} needs a level, a condition and a remedy"));
-        Assert.Equal(Documented.Distinct().Order(StringComparer.Ordinal), Documented);
+        Assert.All(Rows, row => Assert.True(row is [[_, ..], [_, ..], _], $"{row[^1]} needs a condition and a remedy"));
+        Assert.Equal(Documented.Distinct(), Documented);
     }
 
     [Fact]

@@ -49,6 +49,20 @@ public sealed partial class ExampleConfigurationTests : IDisposable
         Assert.Contains(key, errors);
     }
 
+    [Theory]
+    [MemberData(nameof(Pages))]
+    public void Examples_assume_no_interface_name_and_keep_https_for_logins(string page) =>
+        Assert.All(ManualPages.Blocks(page, "hocon"), example =>
+        {
+            Assert.DoesNotContain("eth0", example);
+            if (example.Contains("https = off", StringComparison.Ordinal))
+                Assert.DoesNotMatch("password|auth|login", example);
+        });
+
+    [Fact]
+    public void Example_file_of_the_package_is_valid() =>
+        Assert.True(Check(ManualPages.Read("packaging/example.conf"), out var errors), errors);
+
     private bool Check(string example, out string errors)
     {
         var certificate = _ca.Issue("example.com", "10.77.0.11");
@@ -67,8 +81,8 @@ public sealed partial class ExampleConfigurationTests : IDisposable
         }
     }
 
-    /// <summary>An example that sets the node's interface is a whole file and gets no prelude.</summary>
-    private static string PreludeOf(string example) => NodeInterface().IsMatch(example)
+    /// <summary>An example with sites, services, seeds or the node's interface is a whole file and gets no prelude.</summary>
+    private static string PreludeOf(string example) => WholeFile().IsMatch(example)
         ? ""
         : string.Join('\n', from part in Prelude where example.Contains(part.Keyword, StringComparison.Ordinal) select part.Definition);
 
@@ -98,8 +112,8 @@ public sealed partial class ExampleConfigurationTests : IDisposable
     [GeneratedRegex(@"(?<![\w/])/(etc|usr|var/log)(/[\w.-]+)+")]
     private static partial Regex AbsolutePath();
 
-    [GeneratedRegex(@"\bnode(\.|\s*\{[^}]*)interface")]
-    private static partial Regex NodeInterface();
+    [GeneratedRegex(@"\bnode(\.|\s*\{[^}]*)interface|\bha\.(sites|services)\b|\bseeds\b")]
+    private static partial Regex WholeFile();
 
     [GeneratedRegex(@"^\s*(ha|akka)\b", RegexOptions.Multiline)]
     private static partial Regex RootKey();

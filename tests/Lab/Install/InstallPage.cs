@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Lab.Tests.Install;
 
-/// <summary>The commands in docs/install.md, grouped by heading. Tracks which groups a test has used.</summary>
+/// <summary>The commands of the installation pages, grouped by heading. Tracks which groups a test has used.</summary>
 internal sealed partial class InstallPage
 {
     private readonly Dictionary<string, string> _commands = [];
 
-    public InstallPage(string file)
+    public InstallPage(params string[] files)
     {
-        foreach (var section in Heading().Split(File.ReadAllText(file)))
+        foreach (var section in files.SelectMany(file => Heading().Split(File.ReadAllText(file))))
         {
             var commands = string.Concat(Block().Matches(section).Select(match => match.Groups[1].Value));
             if (commands.Length > 0)
@@ -23,7 +23,7 @@ internal sealed partial class InstallPage
     public string TakeCommands(string heading) =>
         _commands.Remove(heading, out var commands)
             ? commands
-            : throw new InvalidOperationException($"docs/install.md: no commands under \"{heading}\"");
+            : throw new InvalidOperationException($"The manual has no commands under \"{heading}\"");
 
     [GeneratedRegex("^##+ ", RegexOptions.Multiline)]
     private static partial Regex Heading();

@@ -3,7 +3,7 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Install;
 
-/// <summary>Runs every command in docs/install.md, in order, on two minimal Debian machines.</summary>
+/// <summary>Runs every command in docs/install.md, and creates a cluster of copied files, on two minimal Debian machines.</summary>
 [StartsFirst]
 [Trait("Tier", "Release")]
 public sealed class InstallPageTests
@@ -27,7 +27,8 @@ public sealed class InstallPageTests
         Programs.Serve("s2", "s2", "10.0.0.22:8080");
         using var h1 = DebianMachine.Boot(PackageBuild.Tree, "h1");
         using var h2 = DebianMachine.Boot(PackageBuild.Tree, "h2");
-        var page = new InstallPage(PackageBuild.Page);
+        var docs = Path.GetDirectoryName(PackageBuild.Page)!;
+        var page = new InstallPage(PackageBuild.Page, Path.Combine(docs, "how-to", "configuration-management.md"));
 
         // An older version first, so that there is something to upgrade.
         Shell.Run("sh", DebianMachine.Script("older.sh"), deb, h1.Home);

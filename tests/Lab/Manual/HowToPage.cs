@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Lab.Tests.Manual;
 
-/// <summary>A page of docs/how-to. Its first hocon block is the configuration, and its console blocks are the steps to run.</summary>
+/// <summary>A page of the manual. Its console blocks are steps to run, each with the hocon block before it.</summary>
 internal sealed partial class HowToPage(string file)
 {
     public static readonly string Repository = Path.GetFullPath("../..", Programs.Folder);
@@ -10,31 +10,45 @@ internal sealed partial class HowToPage(string file)
     private readonly string _text = File.ReadAllText(file);
 
     public static IEnumerable<HowToPage> All =>
-        Directory.GetFiles(Path.Combine(Repository, "docs", "how-to"), "*.md").Order(StringComparer.Ordinal)
+        Directory.GetFiles(Path.Combine(Repository, "docs"), "*.md", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
             .Select(path => new HowToPage(path));
 
     public string Name => Path.GetFileNameWithoutExtension(file);
 
-    public string Configuration => Blocks("hocon").FirstOrDefault("ha.node.interface = eth0");
+    public bool IsGuide => Path.GetFileName(Path.GetDirectoryName(file)) == "how-to";
 
-    public bool HasVips => Configuration.Contains("vips", StringComparison.Ordinal);
+    public string Configuration => Blocks("hocon").First();
 
-    public IEnumerable<HowToStep> Steps =>
-        from block in Blocks("console")
-        from step in $"\n{block}".Split("\n$ ", StringSplitOptions.RemoveEmptyEntries)
-        let lines = step.Replace("\\\n", "", StringComparison.Ordinal).Split('\n', StringSplitOptions.RemoveEmptyEntries)
-        select new HowToStep(lines[0], lines[1..]);
+    public IEnumerable<HowToExample> Examples =>
+        from part in Regex.Split(_text, "(?=```hocon\n)")
+        let steps = ReadSteps(part).ToList()
+        where steps.Count > 0
+        select new HowToExample(Name, ReadBlocks(part, "hocon").FirstOrDefault("ha { }"), steps);
 
     /// <summary>The test classes that a comment names for the parts that one node cannot show.</summary>
     public IEnumerable<string> TestedBy => TestComment().Matches(_text).SelectMany(comment => comment.Groups[1].Value.Split(", "));
 
     public override string ToString() => Name;
 
-    public IEnumerable<string> Blocks(string language) =>
-        Regex.Matches(_text, $"```{language}\n(.*?)```", RegexOptions.Singleline).Select(block => block.Groups[1].Value);
+    public IEnumerable<string> Blocks(string language) => ReadBlocks(_text, language);
+
+    private static IEnumerable<HowToStep> ReadSteps(string text) =>
+        from block in ReadBlocks(text, "console")
+        from step in $"\n{block}".Split("\n$ ", StringSplitOptions.RemoveEmptyEntries)
+        let lines = step.Replace("\\\n", "", StringComparison.Ordinal).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        select new HowToStep(lines[0], lines[1..]);
+
+    private static IEnumerable<string> ReadBlocks(string text, string language) =>
+        Regex.Matches(text, $"```{language}\n(.*?)```", RegexOptions.Singleline).Select(block => block.Groups[1].Value);
 
     [GeneratedRegex("<!-- Tested by (.*?) -->")]
     private static partial Regex TestComment();
+}
+
+/// <summary>A complete configuration and the steps that demonstrate it.</summary>
+internal sealed record HowToExample(string Page, string Configuration, IReadOnlyList<HowToStep> Steps)
+{
+    public bool HasVips => Configuration.Contains("vips", StringComparison.Ordinal);
 }
 
 /// <summary>A shell command and an excerpt of its output, in which three dots stand for any text within a line.</summary>

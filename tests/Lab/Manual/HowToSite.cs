@@ -33,7 +33,7 @@ internal sealed partial class HowToSite : IDisposable
           local host={{LabNetwork.NamespaceOf("client")}}
           [[ $* != *127.0.0.1* ]] || host={{LabNetwork.NamespaceOf("lb1")}}
           ip netns exec $host curl -q -sS --noproxy '*' --max-time 10 --cacert {{_ca.CaFile}} \
-            $(printf -- '--connect-to %s::10.0.0.11: ' {,www.,shop.}example.com) "$@"
+            "$@" $(printf -- '--connect-to %s::10.0.0.11: ' {,www.,shop.}example.com)
         }
         """;
 
@@ -46,11 +46,11 @@ internal sealed partial class HowToSite : IDisposable
         Install(_ca.Issue("example.com"), "/etc/letsencrypt/live/example.com", "fullchain.pem", "privkey.pem");
         File.WriteAllText(Relocate("/etc/haactors/users"), "alice:" + Shell.Run("openssl", "passwd", "-6", "secret"));
         File.WriteAllText(Relocate("/etc/haactors/maintenance.html"), "<h1>Back soon</h1>\n");
+        // The default certificates replace those from a public CA.
         File.WriteAllText(_node.Config, $"""
+            ha.site-defaults.certificate = ["{Relocate("/etc/haactors/certs")}", "{Relocate("/etc/letsencrypt/live")}"]
             include "{Config}"
             ha.node.name = lb1
-            ha.node.interface = eth0
-            ha.cluster.seeds = []
             ha.admin.pbm.socket = "{LabNetwork.StateFolder}/pbm.sock"
             """);
 
@@ -67,11 +67,11 @@ internal sealed partial class HowToSite : IDisposable
         LabFixture.Until(() => File.Exists(socket), StartTimeout, "the stand-in servers listen (they need python3-grpcio)");
     }
 
-    /// <summary>Activates a page's configuration by a reload. Pages with VIPs get a new node.</summary>
-    public void Load(HowToPage page)
+    /// <summary>Activates an example's configuration by a reload. Examples with VIPs get a new node.</summary>
+    public void Load(HowToExample example)
     {
-        File.WriteAllText(Config, Relocate(page.Configuration));
-        if (_node.IsRunning && !page.HasVips)
+        File.WriteAllText(Config, Relocate(example.Configuration));
+        if (_node.IsRunning && !example.HasVips)
         {
             Follow(new HowToStep("pbm config reload", []));
             return;

@@ -9,17 +9,17 @@ public sealed class HowToTests(ITestOutputHelper output)
     [SkippableFact]
     public void Commands_in_the_how_to_pages_print_the_documented_output()
     {
-        var pages = HowToPage.All.Where(page => page.Steps.Any()).OrderBy(page => page.HasVips).ToList();
+        var examples = HowToPage.All.SelectMany(page => page.Examples).OrderBy(example => example.HasVips).ToList();
         using var site = new HowToSite();
         site.Prepare();
 
-        Assert.NotEmpty(pages);
+        Assert.NotEmpty(examples);
         // Stop at the first failure: an unfinished page can leave state that fails the later ones.
-        foreach (var page in pages)
+        foreach (var example in examples)
         {
-            output.WriteLine($"docs/how-to/{page}.md");
-            site.Load(page);
-            foreach (var step in page.Steps)
+            output.WriteLine(example.Page);
+            site.Load(example);
+            foreach (var step in example.Steps)
                 site.Follow(step);
         }
     }
@@ -32,9 +32,9 @@ public sealed class HowToTests(ITestOutputHelper output)
                 .Select(File.ReadAllText));
 
         // The tests have no container engine.
-        Assert.All(HowToPage.All.Where(page => page.Name != "run-in-a-container"), page =>
+        Assert.All(HowToPage.All.Where(page => page.IsGuide && page.Name != "run-in-a-container"), page =>
         {
-            Assert.True(page.Steps.Any() || page.TestedBy.Any(), "Add a console block, or the comment <!-- Tested by CLASS -->.");
+            Assert.True(page.Examples.Any() || page.TestedBy.Any(), "Add a console block, or the comment <!-- Tested by CLASS -->.");
             Assert.All(page.TestedBy, name => Assert.Matches($@"class {name}\b", source));
         });
     }
