@@ -26,7 +26,7 @@ usage: ./ha COMMAND
   lab [SCENARIO] [--keep] [--strict]
                             runs and measures a scenario in network namespaces; ./ha lab --help lists the scenarios
   lab explore [--seed N] [--minutes M]
-                            injects random faults into a cluster and checks its invariants (docs/explore.md)
+                            injects random faults into a cluster and checks its invariants (docs/simulator.md)
   lab down                  removes every trace of a lab
   sim [--seed N] [--minutes M]
                             runs the nodes in virtual time under random faults; needs no root (docs/simulator.md)
