@@ -14,7 +14,7 @@ public sealed partial class ProblemKindTests
             .Select(line => line.Trim('|').Split('|', StringSplitOptions.TrimEntries)),
     ];
 
-    private static readonly string[] Documented = [.. Rows.Select(row => row[^1].Trim('`'))];
+    private static readonly string[] Documented = [.. Rows.SelectMany(row => row[^1].Split(", ")).Select(kind => kind.Trim('`'))];
 
     [Fact]
     public void Every_kind_has_one_row_with_a_remedy()
