@@ -81,9 +81,9 @@ public sealed partial class ExampleConfigurationTests : IDisposable
         }
     }
 
-    /// <summary>An example with sites, services, seeds or the node's interface is a whole file and gets no prelude.</summary>
+    /// <summary>An example with sites, services, seeds or the node's interface is a whole file for the host lb1.</summary>
     private static string PreludeOf(string example) => WholeFile().IsMatch(example)
-        ? ""
+        ? "ha.node.name = lb1"
         : string.Join('\n', from part in Prelude where example.Contains(part.Keyword, StringComparison.Ordinal) select part.Definition);
 
     /// <summary>Creates a file in the test's folder whose content suits its name, and returns the path to use instead.</summary>
