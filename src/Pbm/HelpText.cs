@@ -1,4 +1,5 @@
 using HaActors.PbmProtocol;
+using HaActors.PbmProtocol.Client;
 
 namespace HaActors.Pbm;
 
@@ -6,14 +7,14 @@ namespace HaActors.Pbm;
 internal static class HelpText
 {
     /// <param name="about">The help topic: empty, the name of a command group, or a group and one of its commands.</param>
-    /// <returns>A value of ExitStatus.</returns>
+    /// <returns>A value of PbmStatus.</returns>
     public static int Print(IReadOnlyList<PaletteHelp> palettes, IReadOnlyList<string> about, TextWriter output, TextWriter error)
     {
         var chosen = palettes.Where(palette => about.Count == 0 || palette.Name == about[0]).ToList();
         if (chosen.Count == 0 && about.Count > 0)
         {
             error.WriteLine($"there is no palette '{about[0]}'; available: {string.Join(", ", palettes.Select(palette => palette.Name))}");
-            return ExitStatus.Usage;
+            return PbmStatus.Usage;
         }
 
         var commands = chosen.SelectMany(palette => palette.Commands.Select(command => (Palette: palette, Command: command)))
@@ -22,7 +23,7 @@ internal static class HelpText
         {
             error.WriteLine($"palette {about[0]} has no command '{about[1]}'; available: "
                 + $"{string.Join(", ", chosen[0].Commands.Select(command => command.Name))}");
-            return ExitStatus.Usage;
+            return PbmStatus.Usage;
         }
 
         foreach (var (palette, command) in commands)
@@ -38,7 +39,7 @@ internal static class HelpText
             }
         }
 
-        return ExitStatus.Success;
+        return PbmStatus.Success;
     }
 
     private static string FormatPositionalUsage(ArgumentHelp argument) =>

@@ -1,5 +1,6 @@
-using HaActors.Pbm.Terminal;
-using HaActors.Pbm.Top;
+using HaActors.PbmProtocol.Client;
+using HaActors.PbmProtocol.Terminal;
+using HaActors.PbmProtocol.Top;
 
 namespace HaActors.Pbm;
 
@@ -29,7 +30,7 @@ public static class PbmClient
     private const string CompleteOption = "--complete";
 
     /// <param name="input">Lines for the prompt.</param>
-    /// <returns>A value of ExitStatus.</returns>
+    /// <returns>A value of PbmStatus.</returns>
     public static Task<int> RunAsync(IReadOnlyList<string> args, TextReader input, TextWriter output, TextWriter error) =>
         RunAsync(args, input, output, error, null);
 
@@ -40,7 +41,7 @@ public static class PbmClient
         if (args is ["--help" or "-h", ..] or ["top", "--help" or "-h"])
         {
             await output.WriteAsync(Help).ConfigureAwait(false);
-            return ExitStatus.Success;
+            return PbmStatus.Success;
         }
 
         if (args is [CompleteOption, var line])
@@ -51,35 +52,34 @@ public static class PbmClient
         var words = hasNode ? args.Skip(1).ToList() : args;
         if (hasNode && !NodeAddress.TryParse(args[0], out node))
         {
-            var message = $"'{args[0]}' is neither HOST:PORT with a port 1-65535 nor the path of a socket file";
+            var message = NodeAddress.DescribeInvalid(args[0]);
             if (StatusCheck.IsRequested(words))
                 return await StatusCheck.FailAsync(message, output).ConfigureAwait(false);
             await error.WriteLineAsync(message).ConfigureAwait(false);
-            return ExitStatus.Usage;
+            return PbmStatus.Usage;
         }
 
         if (StatusCheck.IsRequested(words))
-            return await StatusCheck.RunAsync(node, words, output, StatusCheck.Timeout).ConfigureAwait(false);
-        var isInteractive = screen is not null && (input != Console.In || !Console.IsInputRedirected);
-        var session = new Session(node, output, error, screen) { Keyboard = isInteractive ? input : null };
-        if (words.Count > 0 && words is not ["top"])
-            return await session.RunAsync(words).ConfigureAwait(false);
-        if (words.Count > 0 && screen is null)
         {
-            await error.WriteLineAsync("top needs a terminal; use status, vip show or lb show instead").ConfigureAwait(false);
-            return ExitStatus.Usage;
+            Task Query(TextWriter reply) => new Session(new NodeClient(node, reply, reply), reply, reply).RunAsync(words);
+            return await StatusCheck.RunAsync(node, Query, output, StatusCheck.Timeout).ConfigureAwait(false);
         }
+
+        if (words is ["top"])
+            return await new TopProgram(node, output).RunAsync(screen, error).ConfigureAwait(false);
+        var isInteractive = screen is not null && (input != Console.In || !Console.IsInputRedirected);
+        var session = new Session(new NodeClient(node, output, error, screen) { Keyboard = isInteractive ? input : null }, output, error);
+        if (words.Count > 0)
+            return await session.RunAsync(words).ConfigureAwait(false);
 
         try
         {
-            if (words.Count > 0)
-                return await new TopProgram(node, output).RunAsync().ConfigureAwait(false);
             return await new Prompt(node, session, input, output).RunAsync().ConfigureAwait(false);
         }
         catch (NodeUnreachableException e)
         {
             await error.WriteLineAsync(e.Message).ConfigureAwait(false);
-            return ExitStatus.Unreachable;
+            return PbmStatus.Unreachable;
         }
     }
 
@@ -98,19 +98,19 @@ public static class PbmClient
 
         try
         {
-            var palettes = await new Session(node, TextWriter.Null, TextWriter.Null).GetPalettesAsync().ConfigureAwait(false);
+            var palettes = await new NodeClient(node, TextWriter.Null, TextWriter.Null).GetPalettesAsync().ConfigureAwait(false);
             foreach (var proposal in await Completion.FindAsync(palettes, ["help", "top"], rest, new NodeTables(node).ListNamesAsync)
                 .ConfigureAwait(false))
             {
                 await output.WriteLineAsync(proposal).ConfigureAwait(false);
             }
 
-            return ExitStatus.Success;
+            return PbmStatus.Success;
         }
         catch (NodeUnreachableException)
         {
             // Tab completion must not print errors.
-            return ExitStatus.Unreachable;
+            return PbmStatus.Unreachable;
         }
     }
 }

@@ -1,4 +1,4 @@
-using HaActors.Pbm.Terminal;
+using HaActors.PbmProtocol.Terminal;
 
 namespace HaActors.Pbm;
 

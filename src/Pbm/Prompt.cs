@@ -1,15 +1,16 @@
 using System.Text;
+using HaActors.PbmProtocol.Client;
 
 namespace HaActors.Pbm;
 
 /// <summary>Reads commands line by line until exit or the end of input.</summary>
 internal sealed class Prompt(NodeAddress node, Session session, TextReader input, TextWriter output)
 {
-    /// <returns>The ExitStatus of the last command.</returns>
+    /// <returns>The PbmStatus of the last command.</returns>
     /// <exception cref="NodeUnreachableException">The node does not reply at startup.</exception>
     public async Task<int> RunAsync()
     {
-        var palettes = await session.GetPalettesAsync().ConfigureAwait(false);
+        var palettes = await new NodeClient(node, output, output).GetPalettesAsync().ConfigureAwait(false);
         await output.WriteLineAsync($"{node}: type help to list the commands or exit to quit; Tab completes").ConfigureAwait(false);
         var status = HelpText.Print(palettes, [], output, output);
         var prompt = $"{node}> ";

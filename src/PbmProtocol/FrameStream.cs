@@ -26,14 +26,8 @@ public sealed class FrameStream(Stream stream) : IDisposable
     /// <exception cref="InvalidDataException">The frame is too long or not a message.</exception>
     public async Task<WireMessage?> ReadAsync(int maxBytes, CancellationToken cancel)
     {
-        var header = new byte[HeaderLength];
-        if (await _stream.ReadAtLeastAsync(header, HeaderLength, throwOnEndOfStream: false, cancel).ConfigureAwait(false) < HeaderLength)
+        if (await ReadFrameAsync(maxBytes, cancel).ConfigureAwait(false) is not { } body)
             return null;
-        var length = BinaryPrimitives.ReadUInt32BigEndian(header);
-        if (length > maxBytes)
-            throw new InvalidDataException($"a frame of {length} bytes exceeds the limit of {maxBytes}");
-        var body = new byte[length];
-        await _stream.ReadExactlyAsync(body, cancel).ConfigureAwait(false);
         try
         {
             return JsonSerializer.Deserialize<WireMessage>(body, Json) ?? throw new InvalidDataException(
@@ -46,9 +40,24 @@ public sealed class FrameStream(Stream stream) : IDisposable
     }
 
     /// <summary>Writes one message. Calls must not overlap.</summary>
-    public async Task WriteAsync(WireMessage message, CancellationToken cancel)
+    public Task WriteAsync(WireMessage message, CancellationToken cancel) =>
+        WriteFrameAsync(JsonSerializer.SerializeToUtf8Bytes(message, Json), cancel);
+
+    internal async Task<byte[]?> ReadFrameAsync(int maxBytes, CancellationToken cancel)
     {
-        var body = JsonSerializer.SerializeToUtf8Bytes(message, Json);
+        var header = new byte[HeaderLength];
+        if (await _stream.ReadAtLeastAsync(header, HeaderLength, throwOnEndOfStream: false, cancel).ConfigureAwait(false) < HeaderLength)
+            return null;
+        var length = BinaryPrimitives.ReadUInt32BigEndian(header);
+        if (length > maxBytes)
+            throw new InvalidDataException($"a frame of {length} bytes exceeds the limit of {maxBytes}");
+        var body = new byte[length];
+        await _stream.ReadExactlyAsync(body, cancel).ConfigureAwait(false);
+        return body;
+    }
+
+    internal async Task WriteFrameAsync(byte[] body, CancellationToken cancel)
+    {
         var frame = new byte[HeaderLength + body.Length];
         BinaryPrimitives.WriteInt32BigEndian(frame, body.Length);
         body.CopyTo(frame, HeaderLength);

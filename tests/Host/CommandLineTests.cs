@@ -103,12 +103,12 @@ public sealed class CommandLineTests : CommandTest
     public void Wrong_usage_exits_with_2(params string[] args)
     {
         Assert.Equal(ExitStatus.Usage, HostCommands.Run(args, Output, Errors));
-        Assert.Contains("haactors --help", Errors.ToString());
+        Assert.Matches(@"haactors (\w+ )?--help", Errors.ToString());
     }
 
     [Theory]
     [InlineData("-c node.conf -t", "haactors check FILE")]
-    [InlineData("run --config node.conf", "haactors node --config FILE")]
+    [InlineData("start --config node.conf", "haactors run --config FILE")]
     [InlineData("check -c node.conf", "--config FILE")]
     [InlineData("-s reload", "haactors reload")]
     [InlineData("file-server --root /srv", "root = ")]
@@ -125,36 +125,6 @@ public sealed class CommandLineTests : CommandTest
         Assert.Equal(ExitStatus.Usage, HostCommands.Run(["node", "--config", "node.conf", "--konfig"], Output, Errors));
         Assert.Contains("'--konfig'", Errors.ToString());
     }
-
-    [Fact]
-    public void Help_names_the_commands_and_the_exit_statuses()
-    {
-        Assert.Equal(ExitStatus.Success, HostCommands.Run(["--help"], Output, Errors));
-        foreach (var word in new[] { "node", "check", "import", "version", "Exit status" })
-            Assert.Contains(word, Output.ToString());
-    }
-
-    [Fact]
-    public void Every_command_of_pbm_is_passed_on_and_its_group_is_in_the_help()
-    {
-        HostCommands.Run(["--help"], Output, Errors);
-
-        Assert.All(Host.Admin.Management.Palettes.All, command =>
-        {
-            Assert.True(PbmShortcut.Matches([command.Palette, command.Name]));
-            Assert.True(PbmShortcut.Matches(["[::1]:9110", command.Palette, command.Name]));
-            Assert.Contains($"\n  {command.Palette} ", Output.ToString());
-        });
-        Assert.Matches(@"Maintain:\n  upgrade ", Output.ToString());
-    }
-
-    [Theory]
-    [InlineData("node")]
-    [InlineData("node --config node.conf")]
-    [InlineData("help check")]
-    [InlineData("explain server")]
-    [InlineData("[suggest:4] node")]
-    public void Own_command_is_not_passed_to_pbm(string line) => Assert.False(PbmShortcut.Matches(line.Split(' ')));
 
     [Theory]
     [InlineData("version")]

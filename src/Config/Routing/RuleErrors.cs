@@ -26,15 +26,8 @@ internal static class RuleErrors
     public static string FormatUsage(string word, SyntaxEntry entry) => $"{word}: expected {entry.Syntax}, for example: {entry.Example}";
 
     /// <summary>Returns "; did you mean NAME?", or null if no name is similar.</summary>
-    public static string? SuggestKeyword(string word, IEnumerable<string> names)
-    {
-        // First look for a name with the same letters. Swapped letters and wrong case are common typos, but exceed the allowed edit
-        // distance in a short word.
-        var nearest = names.FirstOrDefault(name => Letters(name) == Letters(word)) ?? Names.FindMostSimilar(word.Replace('_', '-'), names);
-        return nearest is null ? null : $"; did you mean {nearest}?";
-
-        static string Letters(string text) => string.Concat(text.ToLowerInvariant().Where(char.IsLetterOrDigit).Order());
-    }
+    public static string? SuggestKeyword(string word, IEnumerable<string> names) =>
+        Spelling.Correct(word, names) is { } nearest ? $"; did you mean {nearest}?" : null;
 
     /// <summary>The error for a word that is not one of a few choices.</summary>
     public static FormatException UnexpectedWord(string word, params string[] choices) =>

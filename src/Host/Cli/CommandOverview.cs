@@ -1,73 +1,41 @@
-using System.CommandLine;
-using HaActors.Host.Admin.Management;
+using HaActors.Host.Cli.Syntax;
 
 namespace HaActors.Host.Cli;
 
-/// <summary><c>haactors --help</c>: the program's own commands and those of the node, grouped by task.</summary>
+/// <summary><c>haactors --help</c> and <c>haactors help --all</c>: the commands, grouped by task.</summary>
 internal static class CommandOverview
 {
-    private const int Indent = 16, Width = 100;
+    public const string ExitStatuses =
+        "Exit status: 0 success, 1 invalid configuration (one error per line on stderr), 2 usage error, 3 start failed (port in use, "
+            + "interface or privilege missing), 4 internal error, 5 output could not be written, 6 removed from the cluster. "
+            + "A command for the running node exits with 1 if it fails, and with 3 if no node is reachable.";
 
-    // The first words of the commands.
-    private static readonly (string Title, string Words)[] Tasks =
-    [
-        ("Set up", "proxy init import invite join cluster-key"),
-        ("Change the configuration", "edit check reload config explain expand"),
-        ("Monitor", "status alerts top site service health traffic events counters metrics track discovery report"),
-        ("Manage servers and clients", "server lb cache certificate limit ban"),
-        ("Manage nodes and VIPs", "node vip cluster leave"),
-        ("Maintain", "upgrade backup restore hand-over version"),
-    ];
+    private const string Usage = "Usage: haactors COMMAND [ARGUMENTS] [OPTIONS]";
 
-    public static void Print(RootCommand root, string footer, TextWriter output)
+    private static IEnumerable<CatalogSection> Sections => CommandCatalog.Silent.Sections.Where(section => !section.IsHidden);
+
+    public static void PrintEveryday(TextWriter output)
     {
-        var own = root.Subcommands.Where(command => !command.Hidden)
-            .Select(command => (Word: command.Name, Text: FirstSentence(command.Description!)));
-        var ofNode = Palettes.All.Where(command => command.Palette != "status").GroupBy(command => command.Palette)
-            .Select(group => (Word: group.Key, Text: Describe([.. group])));
-        var entries = own.Concat(ofNode).ToLookup(entry => entry.Word, entry => entry.Text);
-        var others = entries.Select(entry => entry.Key).Except(Tasks.SelectMany(task => task.Words.Split(' ')));
-
-        output.WriteLine("Usage: haactors COMMAND [ARGUMENTS]\n");
-        Wrap("", root.Description!, output);
-        foreach (var (title, words) in Tasks)
-            PrintTask(title, words.Split(' '));
-        if (others.Any())
-            PrintTask("Other", others);
-        output.WriteLine("\nhaactors COMMAND --help describes a command. To manage another node, put HOST:PORT first.\n");
-        Wrap("", footer, output);
-
-        void PrintTask(string title, IEnumerable<string> words)
+        var help = new HelpWriter(output);
+        output.WriteLine(Usage);
+        foreach (var section in Sections)
         {
-            output.WriteLine($"\n{title}:");
-            foreach (var word in words)
-            {
-                foreach (var text in entries[word])
-                    Wrap($"  {word}".PadRight(Indent), text, output);
-            }
+            var lines = section.Entries.SelectMany(entry => entry.Everyday).Select(line => line.Split(": "));
+            help.WriteRows(section.Title, lines.Select(parts => new HelpRow(parts[0], $"{parts[1]}.")));
         }
+
+        var others = Sections.SelectMany(section => section.Entries).Where(entry => entry.Everyday is []).Select(entry => entry.Word);
+        help.WriteParagraph($"More: {string.Join(", ", others.Order(StringComparer.Ordinal))}.");
+        help.WriteParagraph("haactors COMMAND --help describes a command. haactors help --all lists them all.");
     }
 
-    // A group's only command needs no name.
-    private static string Describe(PbmCommand[] group) =>
-        group is [var only] ? FirstSentence(only.Description) : string.Join(" | ", group.Select(each => each.Name));
-
-    private static string FirstSentence(string text) => $"{text.Split(". ")[0].TrimEnd('.')}.";
-
-    private static void Wrap(string head, string text, TextWriter output)
+    public static void PrintAll(TextWriter output)
     {
-        var line = head;
-        foreach (var word in text.Split(' '))
-        {
-            if (line.Length + word.Length > Width)
-            {
-                output.WriteLine(line.TrimEnd());
-                line = new string(' ', head.Length);
-            }
-
-            line += $"{word} ";
-        }
-
-        output.WriteLine(line.TrimEnd());
+        var help = new HelpWriter(output);
+        output.WriteLine(Usage);
+        foreach (var section in Sections)
+            help.WriteSummaries(section.Title, section.Entries.SelectMany(entry => entry.Create().GetLeaves()));
+        help.WriteParagraph("To manage another node, put its HOST:PORT or socket file before the command.");
+        help.WriteParagraph(ExitStatuses);
     }
 }

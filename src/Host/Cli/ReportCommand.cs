@@ -27,17 +27,12 @@ internal sealed class ReportCommand(
         {
             file, config, state,
         };
-        command.Validators.Add(parsed =>
-        {
-            if (parsed.GetValue(file) is ['-', ..] option)
-                parsed.AddError($"Unrecognized command or argument '{option}'.");
-        });
         command.SetAction(parsed =>
             RunAsync(parsed.GetValue(file), parsed.GetRequiredValue(config), parsed.GetRequiredValue(state)).GetAwaiter().GetResult());
         return command;
     }
 
-    public static Task<ProgramOutput> RunInstalledAsync(string[] command) => PbmShortcut.FindProgram(command[0]) is { } program
+    public static Task<ProgramOutput> RunInstalledAsync(string[] command) => InstalledPrograms.Find(command[0]) is { } program
         ? ProgramOutput.RunAsync([program, .. command[1..]])
         : Task.FromResult(new ProgramOutput(null, "", $"{command[0]} is not installed"));
 

@@ -13,6 +13,7 @@ internal static class ExplainCommand
     public static Command Create(TextWriter output, TextWriter errors)
     {
         var key = new Argument<string>("KEY") { Description = "For example ha.vips.web.preempt, timeout-connect or path-beg." };
+        key.CompletionSources.Add(_ => KeyReference.All.SelectMany(entry => new[] { entry.Path, entry.Path.Split('.')[^1] }));
         var command = new Command("explain", "Describes a configuration key, condition, action, variable or log field.") { key };
         command.SetAction(parsed => Run(parsed.GetRequiredValue(key), output, errors));
         return command;

@@ -60,7 +60,7 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
     public async Task<TrialResult> TryAsync(string[] program, string? release)
     {
         if (OwnProgram.Arguments is not ["node", ..])
-            return new("only a process that was started with haactors node can be upgraded");
+            return new("only a process that was started with haactors run can be upgraded");
 
         var trial = await UpgradeTrial.RunAsync(program);
         if (trial.Failure is not null)

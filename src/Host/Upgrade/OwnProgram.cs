@@ -12,8 +12,14 @@ internal static class OwnProgram
         ? [Environment.ProcessPath!, typeof(OwnProgram).Assembly.Location]
         : [Environment.ProcessPath!];
 
-    /// <summary>The subcommand and its options.</summary>
-    public static string[] Arguments => Environment.GetCommandLineArgs()[1..];
+    /// <summary>The subcommand and its options. <c>run</c> is spelled <c>node</c>, which every release accepts.</summary>
+    public static string[] Arguments => Environment.GetCommandLineArgs()[1..] switch
+    {
+        ["run", [not ('-' or '@'), ..] file] => ["node", "--config", file],
+        ["run", "--", var file] => ["node", "--config", file],
+        ["run", .. var options] => ["node", .. options],
+        var others => others,
+    };
 
     public static string Release => $"haactors {VersionInfo.Product} (commit {VersionInfo.Commit})";
 
@@ -28,7 +34,8 @@ internal static class OwnProgram
         if (inherited?.StartCommand is { } known)
             return known;
 
-        var words = inherited is null ? File.ReadAllText("/proc/self/cmdline").Split('\0')[..^(Arguments.Length + 1)] : ["haactors"];
+        var count = Environment.GetCommandLineArgs().Length;
+        var words = inherited is null ? File.ReadAllText("/proc/self/cmdline").Split('\0')[..^count] : ["haactors"];
         if (words[0].Contains('/'))
             return words;
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Where(Path.IsPathRooted);

@@ -19,7 +19,8 @@ public sealed record InheritedChildren(GuardProcess[] Guards, int[] Programs);
 public static class ProgramSwitch
 {
     // Holds the descriptor of the message.
-    private const string Variable = "HAACTORS_HANDOFF";
+    /// <summary>The environment variable that is set for a program that replaces another one.</summary>
+    public const string Variable = "HAACTORS_HANDOFF";
 
     private const int MaxTrialOutput = 16 * 1024;
 

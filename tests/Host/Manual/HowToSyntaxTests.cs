@@ -1,9 +1,8 @@
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
+using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli;
-using HaActors.Pbm;
-using HaActors.PbmProtocol;
-using Palettes = HaActors.Host.Admin.Management.Palettes;
+using HaActors.Host.Cli.Syntax;
 
 namespace HaActors.Host.Tests.Manual;
 
@@ -42,26 +41,10 @@ public sealed partial class HowToSyntaxTests
     private static string? FindMistake(string command, bool isComplete)
     {
         var words = CommandLineParser.SplitCommandLine(command.Replace('\'', '"')).ToArray();
-        if (words[0] == "pbm" || PbmShortcut.Matches(words[1..]))
-            return FindPbmMistake([.. words[1..].SkipWhile(NodeAddress.LooksLikeAddress)], isComplete);
-        var parsed = HostCommands.CreateRootCommand(TextWriter.Null, TextWriter.Null).Parse(words[1..]);
-        return (isComplete ? parsed.Errors.Select(error => error.Message) : parsed.UnmatchedTokens).FirstOrDefault();
-    }
-
-    private static string? FindPbmMistake(string[] words, bool isComplete)
-    {
-        if (words is ["top"] or ["help", ..])
-            return null;
-        var palette = Palettes.All.Where(known => known.Palette == words[0]).Select(known => known.ToHelp()).ToList();
-        if (palette is [var only] && words is [_] or [_, ['-', ..], ..])
-            words = [words[0], only.Name, .. words[1..]];
-        if (palette.Find(known => known.Name == words.ElementAtOrDefault(1)) is not { } command)
-            return "unknown command";
-
-        var request = new RunCommand(words[0], words[1], CommandLine.ToNameValuePairs(command, words[2..]));
-        if (!isComplete)
-            command = command with { Arguments = [.. command.Arguments.Select(argument => argument with { Mandatory = false })] };
-        return CommandSyntax.Validate([new PaletteHelp(words[0], [command])], request);
+        var line = ParsedLine.Parse(words[1..], TextWriter.Null, TextWriter.Null);
+        if (words[0] == "pbm" && line.Words[0] is not ("top" or "help") && !Palettes.All.Any(known => known.Palette == line.Words[0]))
+            return "not a command of pbm";
+        return isComplete ? line.FindMistake() : UsageErrors.FindUnknownWords(line.Result).FirstOrDefault();
     }
 
     /// <summary>Matches a command up to a comment, pipe or redirection.</summary>

@@ -1,8 +1,11 @@
+using System.CommandLine;
 using System.Runtime.CompilerServices;
 using HaActors.Config.Routing;
 using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli;
+using HaActors.Host.Cli.Remote;
+using HaActors.Host.Cli.Syntax;
 using HaActors.Host.Manual;
 using HaActors.Net.Syntax;
 using HaActors.Proxy.Log;
@@ -12,6 +15,26 @@ namespace HaActors.Host.Tests.Manual;
 /// <summary>The pages under docs/reference and the man pages match the code. With HA_UPDATE_DOCS=1 the tests rewrite them.</summary>
 public sealed class ReferencePageTests
 {
+    private const string CommandSyntax = $"""
+        ```
+        haactors [NODE] COMMAND [ARGUMENTS] [OPTIONS]
+        ```
+
+        - `haactors --help` lists the everyday commands, and `haactors COMMAND --help` describes one. Neither needs a running node.
+        - Write an option as `--name value` or `--name=value`.
+        - A group alone, such as `haactors vip`, runs its `show` command or its only command. The exception is `haactors node` in a unit,
+          a script or a pipe, which [runs a node](#run).
+
+        A command with an [access level](../admin.md) runs on a node:
+
+        - `NODE` is `HOST:PORT` or a socket file. The default is the local node: `/run/haactors/pbm.sock`, then `127.0.0.1:9110`.
+        - `-o json` prints JSON with stable keys. `-o wide` prints the columns that a terminal omits.
+        - The [REST API](../how-to/rest-api.md) takes the names of its options as parameters.
+        - The program `pbm` runs it too, by group and name: `pbm config reload`. Both programs accept `-wait yes` for `--wait`.
+
+        {CommandOverview.ExitStatuses}
+        """;
+
     [Fact]
     public void Configuration_reference_page_is_up_to_date() => AssertCurrent(
         "configuration.md",
@@ -19,30 +42,22 @@ public sealed class ReferencePageTests
         KeyReference.All.Select(Describe).Prepend("A reload applies a change of any key, unless its entry says otherwise."));
 
     [Fact]
-    public void Pbm_command_reference_page_is_up_to_date() => AssertCurrent(
-        "pbm.md",
-        "pbm command reference",
-        from command in Palettes.All
-        let api = new ApiOperation(command)
-        select ($"## {command}\n\n{Escape(command.Description)}\n\n"
-            + $"Access level: {command.Level.ToString().ToLowerInvariant()}. REST API: `{api.Method} {api.Path}`.\n\n"
-            + string.Join('\n', command.Arguments.Select(Describe))).TrimEnd());
-
-    [Fact]
-    public void Haactors_command_reference_page_is_up_to_date() => AssertCurrent(
-        "haactors.md",
-        "haactors command reference",
-        from command in HostCommands.CreateRootCommand(TextWriter.Null, TextWriter.Null).Subcommands
-        where !command.Hidden
-        let symbols = command.Children.Select(symbol => $"- `{symbol.Name}`: {Escape(symbol.Description!)}")
-        select $"## {command.Name}\n\n{Escape(command.Description!)}\n\n{string.Join('\n', symbols)}".TrimEnd());
+    public void Command_reference_page_is_up_to_date() => AssertCurrent(
+        "commands.md",
+        "Command reference",
+        CommandCatalog.Silent.Sections.SelectMany(section => CommandsOf(section).Select(Describe).Prepend($"## {section.Title}"))
+            .Prepend(CommandSyntax));
 
     [Fact]
     public void Man_page_of_haactors_is_up_to_date() => AssertManPageCurrent(
         "haactors.8",
-        from command in HostCommands.CreateRootCommand(TextWriter.Null, TextWriter.Null).Subcommands
-        where !command.Hidden
-        select FormatManEntry(command.Name, command.Children.Select(symbol => symbol.Name), command.Description!));
+        from command in CommandCatalog.Silent.Sections.SelectMany(CommandsOf)
+        let row = HelpRow.Of(command)
+        select FormatManEntry(row.Usage["haactors ".Length..], HelpRow.OfOptions(command).Select(option => option.Usage), row.Text));
+
+    [Fact]
+    public void Completion_script_of_the_package_is_up_to_date() =>
+        AssertFileCurrent(PathOf("../../packaging/completion"), $"{ShellScripts.ByShell["bash"]}\n");
 
     [Fact]
     public void Man_page_of_pbm_is_up_to_date() => AssertManPageCurrent(
@@ -72,9 +87,27 @@ public sealed class ReferencePageTests
         return $"{level} {entry.Path}\n\n{Escape(entry.Description)}\n\n{properties}".TrimEnd();
     }
 
-    private static string Describe(Argument argument) =>
-        $"- `{argument.Switches[0]}`{(argument.IsRequired ? " (required)" : "")}: {Escape(argument.Description)}"
-        + (argument.Values is [{ Length: > 0 } first, ..] ? $" Default: `{first}`." : "");
+    private static IEnumerable<Command> CommandsOf(CatalogSection section) =>
+        section.Entries.SelectMany(entry => entry.Create().GetLeaves()).Where(command => command.Description is not null);
+
+    private static string Describe(Command command)
+    {
+        var (usage, text) = HelpRow.Of(command);
+        var rows = HelpRow.OfArguments(command).Concat(HelpRow.OfOptions(command)).Where(row => !row.Usage.Contains("--output"));
+        List<string> parts =
+        [
+            $"### {command.GetPath()}", $"`{usage}`", Escape(text),
+            string.Join('\n', rows.Select(row => $"- `{row.Usage}`: {Escape(row.Text)}")),
+        ];
+        if (command is RemoteCommand { Definition: var definition })
+        {
+            var api = new ApiOperation(definition);
+            var synonym = $"{definition}" == command.GetPath() ? "" : $"Short for `{definition}`. ";
+            parts.Add($"{synonym}Access level: {definition.Level.ToString().ToLowerInvariant()}. REST API: `{api.Method} {api.Path}`.");
+        }
+
+        return string.Join("\n\n", parts.Where(part => part.Length > 0));
+    }
 
     /// <summary>Escapes Markdown outside code spans.</summary>
     private static string Escape(string text) =>
@@ -90,7 +123,7 @@ public sealed class ReferencePageTests
     private static string FormatManEntry(string name, IEnumerable<string> arguments, string description)
     {
         var list = string.Join(", ", arguments);
-        var text = list.Length == 0 ? description : $"{description}\nArguments: {list}.";
+        var text = list.Length == 0 ? description : $"{description}\nOptions: {list}.";
         return $".TP\n.B {name}\n{text}\n".Replace(@"\", @"\e").Replace("-", @"\-");
     }
 

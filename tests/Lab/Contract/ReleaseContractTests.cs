@@ -109,9 +109,11 @@ public sealed class ReleaseContractTests
         .. Palettes.All.SelectMany(command => command.Arguments.SelectMany(argument => argument.Switches)
             .Select(name => $"command {command} {name}")
             .Append($"command {command}")),
-        .. HostCommands.CreateRootCommand(TextWriter.Null, TextWriter.Null).Subcommands.SelectMany(command => ListOptions(command)
+        .. CommandCatalog.Silent.CreateRoot().Subcommands.SelectMany(command => ListOptions(command)
             .Select(name => $"program {command.Name} {name}")
             .Append($"program {command.Name}")),
+        .. ListOptions(ParsedLine.Parse(["node", "--config", "node.conf"], TextWriter.Null, TextWriter.Null).Command)
+            .Select(name => $"program node {name}"),
     ];
 
     private static IEnumerable<string> ListOptions(Command command) =>

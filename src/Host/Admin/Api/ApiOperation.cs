@@ -20,9 +20,6 @@ internal sealed record ApiOperation(PbmCommand Command)
     public IEnumerable<Argument> Parameters => Command.Arguments.Where(argument =>
         (Command.Palette, argument.Name) is not ((_, "output") or ("status", "check") or ("events", "follow")));
 
-    /// <summary>Whether the argument is a flag, which takes "yes" or "no" in pbm and a boolean in JSON.</summary>
-    public static bool IsFlag(Argument argument) => argument.Values is ["yes", "no"] or ["no", "yes"];
-
     /// <summary>Translates a request to the switches of pbm.</summary>
     /// <exception cref="ApiException">A parameter is unknown, repeated, empty or missing.</exception>
     public async Task<List<(string Switch, string Value)>> ReadSwitchesAsync(HttpRequest request)
@@ -49,7 +46,7 @@ internal sealed record ApiOperation(PbmCommand Command)
         // Reject empty values. An omitted filter selects everything, so an unset variable in a client's script must not be treated as
         // omitted.
         [""] => throw BadRequest($"{argument.Name}: must not be empty; omit it to get the default"),
-        [var text] when !IsFlag(argument) => text,
+        [var text] when !argument.IsFlag => text,
         ["true" or "yes"] => "yes",
         ["false" or "no"] => "no",
         [_] => throw BadRequest($"{argument.Name}: must be true or false"),

@@ -158,7 +158,7 @@ internal sealed class OpenApiDescription
 
     private static JsonNode SchemaOf(Argument argument)
     {
-        var isFlag = ApiOperation.IsFlag(argument);
+        var isFlag = argument.IsFlag;
         var description = isFlag ? argument.Description.Replace("yes:", "true:").Replace("no:", "false:") : argument.Description;
         var schema = ToJson(new { type = isFlag ? "boolean" : "string", description });
         if (argument is { IsRequired: false, Values: [var first, ..] })

@@ -59,7 +59,7 @@ internal static class Rows
     private static CommandResult ToBriefResult(Type rowType, TextTable table) =>
         ToResult(table) with { Table = BriefColumns.Select(rowType, table) };
 
-    private static TextTable ToCells<T>(IReadOnlyCollection<T> rows, ServiceMap? names)
+    public static TextTable ToCells<T>(IReadOnlyCollection<T> rows, ServiceMap? names)
     {
         var columns = typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance);
         var backendColumn = Array.Find(columns, column => column.Name == "Backend");

@@ -8,7 +8,7 @@ namespace HaActors.Host.Admin.Management;
 internal sealed record Argument(string Name, string Description, params string[] Switches)
 {
     public static readonly Argument Output =
-        new("output", "Output format: table, wide or json.", "-o", "-O") { Values = ["table", "wide", "json"] };
+        new("output", "Output format; wide has all columns.", "-o", "-O") { Values = ["table", "wide", "json"] };
 
     public bool IsRequired { get; init; }
 
@@ -19,6 +19,25 @@ internal sealed record Argument(string Name, string Description, params string[]
     /// The values that pbm suggests for completion. The first is the default. If the list is empty, the default is an empty string.
     /// </summary>
     public string[] Values { get; init; } = [];
+
+    /// <summary>True if help and completion omit the argument, because only other commands use it.</summary>
+    public bool IsHidden { get; init; }
+
+    /// <summary>True if the argument takes "yes" or "no", which is a boolean in JSON.</summary>
+    public bool IsFlag => Values is ["yes", "no"] or ["no", "yes"];
+
+    /// <summary>The placeholder of the value in the help.</summary>
+    public string ValueName => Name switch
+    {
+        "timeout" or "expires" or "time" => "DURATION",
+        "last" or "count" or "weight" or "maxconn" => "NUMBER",
+        "to" or "if-revision" or "keep" => "REVISION",
+        "lose" or "drain" or "join" => "NODE",
+        "host" or "client" => "ADDRESS",
+        "content" or "comment" or "reason" => "TEXT",
+        "about" => "NAME",
+        _ => Values.Length > 1 ? string.Join('|', Values) : Name.ToUpperInvariant(),
+    };
 
     /// <summary>An argument with the switch -NAME, which can be abbreviated to its first letter.</summary>
     public static Argument WithShortSwitch(string name, string description) =>

@@ -19,15 +19,15 @@ internal static class ClusterPalette
         new("cluster", "show", PbmLevel.User, "Shows the members of the cluster as this node sees them.",
             [Argument.Output],
             run => Task.FromResult(Show(Cluster.Get(run.Node.System), run.Output))),
-        new("cluster", "join", PbmLevel.Admin, "Makes this node join the cluster of another node.",
+        new("cluster", "join", PbmLevel.Admin, "Connects a configured node to a member. To add a machine, use haactors join.",
             [Member with { IsRequired = true }],
-            run => WithAddress((cluster, address) => Join(cluster, address, run.Console.ClusterPort))(run)),
+            run => WithAddress(run, (cluster, address) => Join(cluster, address, run.Console.ClusterPort))),
         new("cluster", "leave", PbmLevel.Admin, "Makes a member leave and rejoin; this node by default. See also haactors leave.",
             [Member],
-            WithAddress((cluster, address) => Remove(cluster, address, "leave", cluster.Leave))),
+            run => WithAddress(run, (cluster, address) => Remove(cluster, address, "leave", cluster.Leave))),
         new("cluster", "down", PbmLevel.Admin, "Removes a member that is unreachable and will not return.",
             [Member with { IsRequired = true }],
-            WithAddress((cluster, address) => Remove(cluster, address, "down", cluster.Down))),
+            run => WithAddress(run, (cluster, address) => Remove(cluster, address, "down", cluster.Down))),
         new("cluster", "token", PbmLevel.Admin, "Creates a token for haactors join. Its holder can become root on all nodes.",
             [Argument.Optional("expires", "How long the token is valid, at most 24h.", "1h")],
             run => Task.FromResult(CreateToken(run)))
@@ -113,7 +113,7 @@ internal static class ClusterPalette
     }
 
     /// <summary>Parses the address argument, which defaults to this node.</summary>
-    private static Func<Invocation, Task<CommandResult>> WithAddress(Func<Cluster, Address, CommandResult> handler) => run =>
+    private static Task<CommandResult> WithAddress(Invocation run, Func<Cluster, Address, CommandResult> handler)
     {
         var cluster = Cluster.Get(run.Node.System);
         if (cluster.IsTerminated)
@@ -130,5 +130,5 @@ internal static class ClusterPalette
         {
             return Task.FromResult(new CommandResult(false, $"'{text}' is not an address such as {cluster.SelfAddress}"));
         }
-    };
+    }
 }

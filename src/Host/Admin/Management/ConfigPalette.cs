@@ -21,10 +21,10 @@ internal static class ConfigPalette
         Optional("allow-removal", "yes: remove services, or undo a change from another node, without a question or warning.", "no", "yes");
     private static readonly Argument AllowMinority =
         Optional("allow-minority", "yes: continue without a majority of the nodes, at the risk of a conflict.", "no", "yes");
-    private static readonly Argument Draft = Optional("draft", "For haactors edit: a file to read in place of another.");
-    private static readonly Argument Replaces = Optional("replaces", "For haactors edit: the full path of that other file.");
+    private static readonly Argument Draft = ForEdit("draft", "A file to read in place of another.");
+    private static readonly Argument Replaces = ForEdit("replaces", "The full path of that other file.");
     private static readonly Argument AllowRestart =
-        Optional("allow-restart", "For haactors edit. yes: accept a draft that needs a restart, without activating it.", "no", "yes");
+        ForEdit("allow-restart", "yes: accept a draft that needs a restart, without activating it.", "no", "yes");
 
     public static readonly PbmCommand[] Commands =
     [
@@ -100,6 +100,9 @@ internal static class ConfigPalette
             [Output],
             run => Task.FromResult(Rows.ToResult(CreateCoordinator(run).GetHistory(), FormatOf(run)))),
     ];
+
+    private static Argument ForEdit(string name, string description, params string[] values) =>
+        Optional(name, $"For haactors edit. {description}", values) with { IsHidden = true };
 
     private static Task<CommandResult> ReloadAsync(Invocation run)
     {

@@ -1,5 +1,6 @@
 using HaActors.Config;
 using HaActors.Host.Admin.Alerts;
+using HaActors.Host.Admin.Details;
 using HaActors.Host.Admin.Drill;
 using static HaActors.Host.Admin.Management.Argument;
 
@@ -26,7 +27,9 @@ internal static class Palettes
             [],
             run => AlertService.TestAsync(run.Console.Settings)),
 
-        CreateShowCommand("site", PbmLevel.User, "Shows the state, traffic, errors and certificate of each site."),
+        new("site", "show", PbmLevel.User, "Shows the state, traffic, errors and certificate of each site.",
+            [Optional("site", "Only the site with this name or alias, and its servers.") with { IsPositional = true }, Output],
+            run => new DetailConsole(run.Console).ShowSiteAsync(run["site"], run.Output)),
         CreateShowCommand("service", PbmLevel.User, "Shows the state, servers and connections of each TCP service."),
 
         .. ServerPalette.AddressCommands,
@@ -68,7 +71,8 @@ internal static class Palettes
             [Node],
             run => run.Console.ForgetNodeAsync(run["node"])),
 
-        CreateShowCommand("lb", PbmLevel.User, "Shows the servers as this node sees them, with the sessions of all nodes."),
+        CreateShowCommand("lb", PbmLevel.User, "Shows the servers as this node sees them, with the sessions of all nodes.")
+            with { IsHidden = true },
         new("lb", "set-server", PbmLevel.Admin,
             "Sets the admin state or the weight of a server on all nodes, until it is set again.",
             [

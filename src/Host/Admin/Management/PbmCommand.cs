@@ -18,6 +18,9 @@ internal sealed record PbmCommand(
     /// </summary>
     public bool NeedsAuthentication { get; init; }
 
+    /// <summary>True if the help of haactors omits the command, because another one replaces it for everyday use.</summary>
+    public bool IsHidden { get; init; }
+
     /// <summary>Runs the command. An exception from the handler becomes a failed result.</summary>
     /// <param name="progress">Sends a line to the client before the result. Must be thread-safe.</param>
     /// <param name="disconnected">Signaled when the client has left.</param>

@@ -1,5 +1,6 @@
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Details;
 using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;
@@ -19,8 +20,8 @@ internal static class ServerPalette
     public static readonly PbmCommand[] AddressCommands =
     [
         new("server", "show", PbmLevel.User, "Shows each server address once, with the sites and backends that use it.",
-            [Output],
-            run => run.Console.ShowAsync("server", run.Output)),
+            [Optional("host", "Only this HOST:PORT or HOST, and its state in each site.") with { IsPositional = true }, Output],
+            run => new DetailConsole(run.Console).ShowServerAsync(run["host"], run.Output)),
         new("server", "drain", PbmLevel.Admin, "Sends no new clients to an address or a host, in all sites and backends and on all nodes.",
             [
                 Host,

@@ -84,7 +84,7 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
         if (StartsService && await TryStartServiceAsync())
             await WaitUntilServingAsync(settings, offer.Members.Length + 1);
         else
-            output.WriteLine($"Start the node with: STATE_DIRECTORY={files.StateFolder} haactors node --config {files.Config}");
+            output.WriteLine($"Start the node with: STATE_DIRECTORY={files.StateFolder} haactors run --config {files.Config}");
         return ExitStatus.Success;
     }
 
@@ -128,7 +128,7 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
     /// <summary>Returns false on a machine without systemd.</summary>
     private static async Task<bool> TryStartServiceAsync()
     {
-        if (PbmShortcut.FindProgram("systemctl") is not { } systemctl)
+        if (InstalledPrograms.Find("systemctl") is not { } systemctl)
             return false;
         using var process = Process.Start(systemctl, ["enable", "--now", "haactors"]);
         await process.WaitForExitAsync();

@@ -39,7 +39,7 @@ internal sealed class LeaveCommand(string file, string stateFolder, TextWriter o
     // A failure does no harm, because the node refuses to start.
     private static async Task DisableServiceAsync()
     {
-        if (PbmShortcut.FindProgram("systemctl") is not { } systemctl)
+        if (InstalledPrograms.Find("systemctl") is not { } systemctl)
             return;
         using var process = Process.Start(systemctl, ["disable", "--now", "haactors"]);
         await process.WaitForExitAsync();

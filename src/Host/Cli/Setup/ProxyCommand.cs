@@ -16,7 +16,7 @@ internal static class ProxyCommand
     public static Command Create(TextWriter output, TextWriter errors)
     {
         var command = new Command("proxy",
-            "Runs a load balancer without a configuration file: haactors proxy --from :80 --to 10.0.0.21:8080");
+            "Runs a load balancer without a configuration file. Example: haactors proxy --from :80 --to 10.0.0.21:8080");
         var switches = ServiceSwitches.AddTo(command, needsServers: true);
         var withDomain = DomainSwitches.AddTo(command);
         var page = ServiceSwitches.CreateOption("--page", "ADDRESS:PORT",

@@ -35,7 +35,7 @@ internal sealed record ServiceSwitches
         var vip = CreateListOption("--vip", "ADDRESS/LENGTH", "A virtual address. Can be repeated.", isRequired: false);
         var mode = CreateOption("--mode", "tcp|http",
             "http balances each request separately and sends the client's address in X-Forwarded-For.", "tcp");
-        var health = CreateOption("--health", "PATH",
+        var health = CreateOption("--health", "URL-PATH",
             "Path for HTTP health checks, which expect status 200-399. Default: a TCP connect check.", "");
         Option[] all = [from, to, vip, mode, health];
         foreach (var option in all)

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using HaActors.Config;
 using HaActors.Host.Cli;
 using HaActors.PbmProtocol;
-using PbmStatus = HaActors.Pbm.ExitStatus;
+using HaActors.PbmProtocol.Client;
 
 namespace HaActors.Host.Tests.Admin.Management;
 

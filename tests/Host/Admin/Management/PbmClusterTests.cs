@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Akka.Cluster;
 using HaActors.Host.Admin.Management;
-using PbmStatus = HaActors.Pbm.ExitStatus;
+using HaActors.PbmProtocol.Client;
 
 namespace HaActors.Host.Tests.Admin.Management;
 

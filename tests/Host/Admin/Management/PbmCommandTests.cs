@@ -2,8 +2,8 @@ using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Pbm;
+using HaActors.PbmProtocol.Client;
 using HaActors.Tests.Shared;
-using PbmStatus = HaActors.Pbm.ExitStatus;
 
 namespace HaActors.Host.Tests.Admin.Management;
 

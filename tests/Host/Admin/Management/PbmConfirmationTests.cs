@@ -2,8 +2,8 @@ using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Pbm;
-using HaActors.Pbm.Terminal;
 using HaActors.PbmProtocol;
+using HaActors.PbmProtocol.Terminal;
 
 namespace HaActors.Host.Tests.Admin.Management;
 

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using HaActors.Host.Admin.Management;
-using PbmStatus = HaActors.Pbm.ExitStatus;
+using HaActors.PbmProtocol.Client;
 
 namespace HaActors.Host.Tests.Admin.Management;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using HaActors.Host.Admin.Commands;
-using HaActors.Pbm.Terminal;
 using HaActors.PbmProtocol;
+using HaActors.PbmProtocol.Terminal;
 
 namespace HaActors.Host.Tests.Admin.Management;
 

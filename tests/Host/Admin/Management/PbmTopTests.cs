@@ -1,5 +1,5 @@
-using HaActors.Pbm.Terminal;
-using HaActors.Pbm.Top;
+using HaActors.PbmProtocol.Terminal;
+using HaActors.PbmProtocol.Top;
 
 namespace HaActors.Host.Tests.Admin.Management;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Host.Admin.Management;
-using HaActors.Pbm;
+using HaActors.PbmProtocol.Client;
 
 namespace HaActors.Host.Tests.Admin.Management;
 
@@ -28,9 +28,10 @@ public sealed class StatusCheckTests
         using var hung = new TcpListener(IPAddress.Loopback, 0);
         using var output = new StringWriter();
         hung.Start();
+        var node = new NodeAddress("h1", hung.LocalEndpoint);
 
         var status = await StatusCheck.RunAsync(
-            new NodeAddress("h1", hung.LocalEndpoint), ["status", "-check", "yes"], output, TimeSpan.FromSeconds(0.1));
+            node, reply => new NodeClient(node, reply, reply).RunAsync("status", "show", []), output, TimeSpan.FromSeconds(0.1));
 
         Assert.Equal((3, "UNKNOWN: h1 did not respond within 0.1 s\n"), (status, output.ToString()));
     }

@@ -1,9 +1,9 @@
 using System.Globalization;
 
-namespace HaActors.Pbm.Top;
+namespace HaActors.PbmProtocol.Top;
 
-/// <summary>The key bindings of <c>pbm top</c>. The server keys match HATop's.</summary>
-internal static class TopKeys
+/// <summary>The key bindings of <c>top</c>. The server keys match HATop's.</summary>
+public static class TopKeys
 {
     public const string Help =
         "1-3 Tab: view   arrows, Page: row   F4 weight as configured  F5 -10  F6 -1  F7 +1  F8 +10   F9 ready  F10 maint  d drain   q quit";

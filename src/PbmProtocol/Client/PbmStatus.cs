@@ -1,7 +1,7 @@
-namespace HaActors.Pbm;
+namespace HaActors.PbmProtocol.Client;
 
-/// <summary>Exit statuses of pbm.</summary>
-public static class ExitStatus
+/// <summary>Exit statuses of the commands that run on a node.</summary>
+public static class PbmStatus
 {
     public const int Success = 0;
 

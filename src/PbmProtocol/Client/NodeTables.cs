@@ -1,16 +1,16 @@
 using System.Text.Json;
 
-namespace HaActors.Pbm;
+namespace HaActors.PbmProtocol.Client;
 
 /// <summary>Reads a node's tables as rows of strings, keyed by column name.</summary>
-internal sealed class NodeTables(NodeAddress node)
+public sealed class NodeTables(NodeAddress node)
 {
     /// <param name="palette">A command group (palette) that has a <c>show</c> command.</param>
     /// <exception cref="NodeUnreachableException">The node returned no table.</exception>
     public async Task<IReadOnlyList<IReadOnlyDictionary<string, string>>> ReadAsync(string palette)
     {
         var (status, output, error) = await RunCommandAsync(palette, "show", "-o", "json").ConfigureAwait(false);
-        if (status != ExitStatus.Success)
+        if (status != PbmStatus.Success)
             throw new NodeUnreachableException(error);
         using var json = JsonDocument.Parse(output);
         return
@@ -21,11 +21,12 @@ internal sealed class NodeTables(NodeAddress node)
     }
 
     /// <summary>Runs a command and captures its output.</summary>
+    /// <param name="words">The group, the command, and then alternating switches and values.</param>
     public async Task<(int Status, string Output, string Error)> RunCommandAsync(params string[] words)
     {
         using var output = new StringWriter();
         using var error = new StringWriter();
-        var status = await new Session(node, output, error).RunAsync(words).ConfigureAwait(false);
+        var status = await new NodeClient(node, output, error).RunAsync(words[0], words[1], words[2..]).ConfigureAwait(false);
         return (status, output.ToString().Trim(), error.ToString().Trim());
     }
 

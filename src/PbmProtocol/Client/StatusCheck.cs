@@ -1,10 +1,10 @@
-namespace HaActors.Pbm;
+namespace HaActors.PbmProtocol.Client;
 
 /// <summary>
-/// <c>pbm status -check yes</c> as a Nagios plugin: all output goes to standard output, and the first word of the output determines the
+/// <c>status --check</c> as a Nagios plugin: all output goes to standard output, and the first word of the output determines the
 /// exit status.
 /// </summary>
-internal static class StatusCheck
+public static class StatusCheck
 {
     private const int Unknown = 3;
 
@@ -15,7 +15,7 @@ internal static class StatusCheck
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
 
     /// <summary>
-    /// True if the command is a status check, even a malformed one. Malformed checks count because Nagios would read pbm's exit status 2
+    /// True if the command is a status check, even a malformed one. Malformed checks count because Nagios would read the exit status 2
     /// for usage errors as critical.
     /// </summary>
     public static bool IsRequested(IReadOnlyList<string> words) =>
@@ -23,13 +23,14 @@ internal static class StatusCheck
         && words.SelectMany(word => word.Split('=', 2)).ToList() is var parts
         && parts.Index().Any(part => part.Item is "-check" or "--check" && parts.ElementAtOrDefault(part.Index + 1) != "no");
 
+    /// <param name="query">Runs the command, and writes its output and its errors.</param>
     /// <returns>0 ok, 1 warning, 2 critical, 3 unknown.</returns>
-    public static async Task<int> RunAsync(NodeAddress node, IReadOnlyList<string> words, TextWriter output, TimeSpan timeout)
+    public static async Task<int> RunAsync(NodeAddress node, Func<TextWriter, Task> query, TextWriter output, TimeSpan timeout)
     {
         var reply = new StringWriter();
         try
         {
-            await new Session(node, reply, reply).RunAsync(words).WaitAsync(timeout).ConfigureAwait(false);
+            await query(reply).WaitAsync(timeout).ConfigureAwait(false);
         }
         catch (TimeoutException)
         {

@@ -1,10 +1,10 @@
-namespace HaActors.Pbm.Top;
+namespace HaActors.PbmProtocol.Top;
 
-/// <summary>A view of <c>pbm top</c>, selected by its number key.</summary>
+/// <summary>A view of <c>top</c>, selected by its number key.</summary>
 /// <param name="Palette">The command group whose <c>show</c> command provides the view's table.</param>
 /// <param name="Columns">In display order. Columns that the node does not provide are hidden.</param>
 /// <param name="Names">The columns that identify a row.</param>
-internal sealed record TopView(string Title, string Palette, string[] Columns, string[] Names)
+public sealed record TopView(string Title, string Palette, string[] Columns, string[] Names)
 {
     /// <summary>The name of the rate column, which the client computes from the difference between consecutive refreshes.</summary>
     public const string Rate = "rate";

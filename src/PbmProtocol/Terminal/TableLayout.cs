@@ -1,13 +1,12 @@
 using System.Globalization;
-using HaActors.PbmProtocol;
 
-namespace HaActors.Pbm.Terminal;
+namespace HaActors.PbmProtocol.Terminal;
 
 /// <summary>
 /// Fits a table to a terminal. Shows ages instead of timestamps and then, as needed, drops empty columns, wraps cells and drops more
 /// columns.
 /// </summary>
-internal static class TableLayout
+public static class TableLayout
 {
     private const string Gap = "  ";
 

@@ -1,10 +1,10 @@
 using System.Globalization;
-using HaActors.Pbm.Terminal;
+using HaActors.PbmProtocol.Terminal;
 
-namespace HaActors.Pbm.Top;
+namespace HaActors.PbmProtocol.Top;
 
-/// <summary>The state and rendering of <c>pbm top</c>. Does no I/O.</summary>
-internal sealed class TopState
+/// <summary>The state and rendering of <c>top</c>. Does no I/O.</summary>
+public sealed class TopState
 {
     private const int FramingLines = 5;
 

@@ -1,13 +1,11 @@
-using HaActors.PbmProtocol;
-
-namespace HaActors.Pbm.Terminal;
+namespace HaActors.PbmProtocol.Terminal;
 
 /// <summary>
 /// The terminal that output is formatted for. Redirected output has no screen and is written exactly as the node sent it.
 /// </summary>
 /// <param name="Width">In columns.</param>
 /// <param name="HasColours">See https://no-color.org.</param>
-internal sealed record Screen(int Width, int Height, bool HasColours)
+public sealed record Screen(int Width, int Height, bool HasColours)
 {
     private const string Escape = "\u001b[";
 

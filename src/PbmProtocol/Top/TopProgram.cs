@@ -1,9 +1,10 @@
-using HaActors.Pbm.Terminal;
+using HaActors.PbmProtocol.Client;
+using HaActors.PbmProtocol.Terminal;
 
-namespace HaActors.Pbm.Top;
+namespace HaActors.PbmProtocol.Top;
 
-/// <summary><c>pbm top</c>: shows a continuously updated view of the cluster until the user presses q.</summary>
-internal sealed class TopProgram(NodeAddress node, TextWriter output)
+/// <summary><c>top</c>: shows a continuously updated view of the cluster until the user presses q.</summary>
+public sealed class TopProgram(NodeAddress node, TextWriter output)
 {
     private const string EnterAlternateScreen = "\u001b[?1049h\u001b[?25l";
     private const string LeaveAlternateScreen = "\u001b[?25h\u001b[?1049l";
@@ -17,11 +18,26 @@ internal sealed class TopProgram(NodeAddress node, TextWriter output)
     private readonly NodeTables _tables = new(node);
     private readonly TopState _state = new() { Message = TopKeys.Help };
 
-    /// <returns>A value of ExitStatus.</returns>
-    /// <exception cref="NodeUnreachableException">The node does not reply at startup.</exception>
-    public async Task<int> RunAsync()
+    /// <param name="screen">Null if the output is redirected.</param>
+    /// <returns>A value of PbmStatus.</returns>
+    public async Task<int> RunAsync(Screen? screen, TextWriter error)
     {
-        await RefreshAsync().ConfigureAwait(false);
+        if (screen is null)
+        {
+            await error.WriteLineAsync("top needs a terminal; use status, vip show or server show instead").ConfigureAwait(false);
+            return PbmStatus.Usage;
+        }
+
+        try
+        {
+            await RefreshAsync().ConfigureAwait(false);
+        }
+        catch (NodeUnreachableException e)
+        {
+            await error.WriteLineAsync(e.Message).ConfigureAwait(false);
+            return PbmStatus.Unreachable;
+        }
+
         await output.WriteAsync(EnterAlternateScreen).ConfigureAwait(false);
         // Handle Ctrl-C like q, so that the terminal's screen is restored.
         Console.TreatControlCAsInput = true;
@@ -45,7 +61,7 @@ internal sealed class TopProgram(NodeAddress node, TextWriter output)
             await output.WriteAsync(LeaveAlternateScreen).ConfigureAwait(false);
         }
 
-        return ExitStatus.Success;
+        return PbmStatus.Success;
     }
 
     private async Task RefreshAsync()

@@ -1,14 +1,13 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
-using HaActors.PbmProtocol;
 
-namespace HaActors.Pbm;
+namespace HaActors.PbmProtocol.Client;
 
 /// <summary>The address of a node's pbm listener.</summary>
 /// <param name="Text">As the user wrote it, for messages.</param>
 /// <param name="Places">The endpoints to connect to, which are tried in order.</param>
-internal sealed record NodeAddress(string Text, params EndPoint[] Places)
+public sealed record NodeAddress(string Text, params EndPoint[] Places)
 {
     /// <summary>The default of ha.admin.pbm.socket.</summary>
     public const string DefaultFile = SocketFiles.OfSystem;
@@ -53,6 +52,9 @@ internal sealed record NodeAddress(string Text, params EndPoint[] Places)
         address = new NodeAddress(text, new DnsEndPoint(text[..colon].Trim('[', ']'), port));
         return true;
     }
+
+    /// <summary>The message for a text that <see cref="TryParse"/> has rejected.</summary>
+    public static string DescribeInvalid(string text) => $"'{text}' is neither HOST:PORT with a port 1-65535 nor the path of a socket file";
 
     public override string ToString() => Text;
 

@@ -1,0 +1,72 @@
+using HaActors.Actors.Messages;
+using HaActors.Config.Values;
+using HaActors.Host.Admin.Commands;
+using HaActors.Net.Common;
+using HaActors.Net.Model;
+using HaActors.PbmProtocol;
+
+namespace HaActors.Host.Admin.Details;
+
+/// <summary>Executes <c>site show</c> and <c>server show</c>. With a name, JSON has the same rows as without, but only its own.</summary>
+internal sealed class DetailConsole(NodeConsole console)
+{
+    /// <param name="name">Empty for all sites.</param>
+    public Task<CommandResult> ShowSiteAsync(string name, string output) => console.ExecuteAsync(output, async format =>
+    {
+        if (name.Length == 0)
+            return await console.ShowAsync("site", format);
+        var sites = console.Settings.Sites;
+        if ((sites.FirstOrDefault(each => each.Name == name) ?? new SiteIndex(sites).Find(name.ToLowerInvariant())) is not { } site)
+            return RejectName("site", name, sites.Select(each => each.Name));
+
+        var rows = (await SiteTable.ReadAsync(console)).Where(row => row.Site == site.Name).ToList();
+        return await RenderAsync(rows, format, server => site.Backends.Contains(server.Backend));
+    });
+
+    /// <param name="address">HOST:PORT, a host, or empty for all servers.</param>
+    public Task<CommandResult> ShowServerAsync(string address, string output) => console.ExecuteAsync(output, async format =>
+    {
+        if (address.Length == 0)
+            return await console.ShowAsync("server", format);
+        var all = await AddressTable.ReadAsync(console);
+        var servers = console.Names.SelectAddress(address);
+        if (servers.Count == 0)
+            return RejectName("server", address, all.Select(row => row.Address));
+
+        var addresses = servers.Select(each => each.Server.Address).ToHashSet();
+        var names = servers.Select(each => (each.Backend, each.Server.Name)).ToHashSet();
+        var rows = all.Where(row => addresses.Contains(row.Address)).ToList();
+        return await RenderAsync(rows, format, server => names.Contains((server.Backend, server.Server)));
+    });
+
+    private static CommandResult RejectName(string kind, string name, IEnumerable<string> known)
+    {
+        // The comparison takes time in proportion to the length, and no host name is longer.
+        const int MaxLength = 260;
+        var advice = name.Length <= MaxLength && Spelling.Correct(name, known) is { } similar
+            ? $"did you mean {similar}?"
+            : $"haactors {kind} show lists them";
+        return new CommandResult(false, $"{PrintableText.From(name)}: no such {kind}; {advice}");
+    }
+
+    /// <summary>One line for each column that has a value.</summary>
+    private static string FormatFields(TextTable table, IReadOnlyList<string> row)
+    {
+        var width = table.Head.Max(name => name.Length);
+        var fields = table.Head.Zip(row).Where(field => field.Second != "-");
+        return string.Join('\n', fields.Select(field => $"{field.First.PadRight(width)}  {field.Second}"));
+    }
+
+    private async Task<CommandResult> RenderAsync<T>(List<T> rows, RowFormat format, Func<AdminMessages.ServerRow, bool> isRelated)
+    {
+        if (format != RowFormat.Table)
+            return console.Render(rows, format);
+
+        var cells = Rows.ToCells(rows, console.Names);
+        var parts = cells.Rows.Select(row => FormatFields(cells, row)).ToList();
+        var servers = (await console.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows.Where(isRelated).ToList();
+        if (console.Render(servers, format).Table is { Rows.Count: > 0 } brief)
+            parts.Add(Rows.ToResult(brief).Text);
+        return new CommandResult(true, string.Join("\n\n", parts));
+    }
+}

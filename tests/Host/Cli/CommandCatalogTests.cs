@@ -1,0 +1,127 @@
+using HaActors.Host.Admin.Management;
+using HaActors.Host.Cli;
+using HaActors.Host.Cli.Remote;
+using HaActors.Host.Cli.Syntax;
+using HaActors.Host.Common;
+
+namespace HaActors.Host.Tests.Cli;
+
+/// <summary>The help, the suggestions and the completion that are made from the command table.</summary>
+public sealed class CommandCatalogTests : CommandTest
+{
+    [Fact]
+    public void First_screen_has_20_commands_with_their_real_arguments()
+    {
+        var rows = Help("--help").Split('\n').Where(line => line.StartsWith(' ')).Select(line => line.Trim().Split("  ")[0]).ToList();
+        var usages = CommandCatalog.Silent.CreateRoot().GetLeaves().Select(command => HelpRow.Of(command).Usage);
+
+        Assert.Equal(20, rows.Count);
+        Assert.Empty(rows.Select(row => $"haactors {row}").Except(usages.Select(usage => usage.Replace(" [OPTIONS]", "").Split(" --")[0])));
+    }
+
+    [Fact]
+    public void Full_help_has_the_exit_statuses_and_omits_the_advanced_commands()
+    {
+        var help = Help("help --all");
+
+        Assert.All(["\n  config apply ", "\n  version ", "Exit status"], text => Assert.Contains(text, help));
+        Assert.DoesNotMatch(@"\n  (cluster |hand-over|counters|lb show|health|upgrade-trial)", help);
+    }
+
+    [Fact]
+    public void Table_has_every_command_of_the_node()
+    {
+        var offered = CommandCatalog.Silent.CreateRoot().GetLeaves().OfType<RemoteCommand>().Select(command => command.Definition);
+        Assert.Empty(Palettes.All.Except(offered));
+    }
+
+    [Fact]
+    public void Every_command_has_help_in_the_same_style() => Assert.All(CommandCatalog.Silent.CreateRoot().GetLeaves(), command =>
+    {
+        var help = Help($"{command.GetPath()} --help");
+
+        Assert.StartsWith($"Usage: {command.GetFullName()}", help);
+        Assert.Equal(help, Help($"help {command.GetPath()}"));
+        Assert.DoesNotMatch(@"(?i)palette|<[A-Z]+>|yes: |\n  -[a-z]{2}|.{81}", help);
+    });
+
+    [Theory]
+    [InlineData("node --help", "node undrain")]
+    [InlineData("reload -h", "--dry-run  ")]
+    [InlineData("config apply --help", "--watch no ")]
+    [InlineData("events --help", "--follow")]
+    [InlineData("cluster --help", "cluster revoke")]
+    public void Help_lists_the_commands_or_options(string line, string expected) => Assert.Contains(expected, Help(line));
+
+    [Theory]
+    [InlineData("stauts", "Did you mean haactors status?")]
+    [InlineData("help stauts", "Did you mean haactors status?")]
+    [InlineData("sites", "Did you mean haactors site?")]
+    [InlineData("error", "Did you mean haactors errors?")]
+    [InlineData("rollback", "Did you mean haactors config rollback?")]
+    [InlineData("node drian h1", "Did you mean haactors node drain?")]
+    [InlineData("vip list", "Did you mean haactors vip show?")]
+    [InlineData("site shop.test", "Did you mean haactors site show shop.test?")]
+    [InlineData("node drain --wiat", "Did you mean --wait?")]
+    [InlineData("status --json", "Did you mean --output json?")]
+    [InlineData("expand --confg", "Did you mean --config?")]
+    [InlineData("vip move web", "Missing NODE")]
+    [InlineData("vip move web h1 --node h2", "Unexpected argument 'h1'")]
+    [InlineData("node drain h1 --timeout", "--timeout")]
+    [InlineData("node drain h1 --timeout 1m -timeout 2m", "--timeout")]
+    [InlineData("h2:9110 leave", "works only on this machine")]
+    [InlineData("h2:0 status", "1-65535")]
+    public void Mistake_is_explained(string line, string expected) => Assert.Contains(expected, Parse(line).FindMistake());
+
+    [Theory]
+    [InlineData("node --config a.conf", "run")]
+    [InlineData("node --config=a.conf", "run")]
+    [InlineData("node -o json", "node show")]
+    [InlineData("[::1]:9110 node", "node show")]
+    [InlineData("server", "server show")]
+    [InlineData("alerts", "alerts test")]
+    [InlineData("status show -o json", "status")]
+    [InlineData("expand a.conf", "expand")]
+    [InlineData("explain server", "explain")]
+    [InlineData("backup -- -file", "backup")]
+    [InlineData("join h1 -", "join")]
+    [InlineData("hand-over systemctl --no-block stop haactors", "hand-over")]
+    public void Line_selects_its_command(string line, string command) =>
+        Assert.Equal((command, null), (Parse(line).Command.GetPath(), Parse(line).FindMistake()));
+
+    [Theory]
+    [InlineData("70 (haactors) R 60 70 60 34816 70 0", true)] // typed
+    [InlineData("70 (haactors) R 65 65 60 34816 65 0", false)] // in a script
+    [InlineData("70 (haactors) R 60 70 60 34816 60 0", false)] // in the background
+    [InlineData("70 (haactors) R 60 70 70 34816 70 0", false)] // the command of tmux
+    [InlineData("7 (haactors) R 1 7 1 34816 7 0", false)] // below a container's init
+    public void Only_the_job_of_a_shell_counts_as_typed(string stat, bool expected) =>
+        Assert.Equal(expected, BareNodeCommand.IsForegroundJob(stat));
+
+    [Theory]
+    [InlineData("se", "server service")]
+    [InlineData("clu", "cluster-key")]
+    [InlineData("node ", "drain forget show undrain")]
+    [InlineData("help vip m", "move")]
+    [InlineData("check ", ShellScripts.Files)]
+    [InlineData("config apply --dry-run no", ShellScripts.Files)]
+    [InlineData("node --config /e", ShellScripts.Files)]
+    [InlineData("reload --", "--allow-minority --dry-run --help --node --output")]
+    [InlineData("vip -o ", "json table wide")]
+    [InlineData("status --output=j", "--output=json")]
+    [InlineData("proxy --mode ", "http tcp")]
+    [InlineData("explain ha.node.interf", "ha.node.interface")]
+    [InlineData("completion ", "bash fish zsh")]
+    [InlineData("nope ", "")]
+    public void Last_word_is_completed(string line, string expected) =>
+        Assert.Equal(expected, string.Join(' ', LineCompleter.Complete($"haactors {line}")));
+
+    private static ParsedLine Parse(string line) => ParsedLine.Parse(line.Split(' '), TextWriter.Null, TextWriter.Null);
+
+    private string Help(string line)
+    {
+        Output.GetStringBuilder().Clear();
+        Assert.Equal(ExitStatus.Success, HostCommands.Run(line.Split(' '), Output, Errors));
+        return Output.ToString();
+    }
+}
