@@ -1,8 +1,9 @@
 using HaActors.Proxy.Core;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Proxy.Tests;
 
-/// <summary>Puts the only loop of a proxy on virtual time, which stands still except in <see cref="Advance"/>.</summary>
+/// <summary>Puts the loops of a proxy on a <see cref="ManualClock"/>, and lets them work between its ticks.</summary>
 internal sealed class LoopClock : IResumable
 {
     public const int TickMilliseconds = 20;
@@ -10,26 +11,32 @@ internal sealed class LoopClock : IResumable
     // Loopback delivers at once, so these iterations are enough to accept a client, connect to a server and forward a message.
     private const int IterationsPerTick = 4;
 
+    private readonly ManualClock _time = new();
+    private readonly DataPlane _plane;
     private readonly EventLoop _loop;
     private TaskCompletionSource _done = new();
     private Action? _onTick;
     private long _iterationsLeft;
-    private long _elapsed;
 
     public LoopClock(ProxyFixture proxy)
+        : this(proxy.Plane)
     {
-        _loop = proxy.Plane.Loops.Single();
-        proxy.Plane.RunOnEveryLoop((loop, _) =>
-        {
-            var start = loop.Now;
-            loop.Clock = () => start + _elapsed;
-        });
+    }
+
+    public LoopClock(DataPlane plane)
+    {
+        _plane = plane;
+        _loop = plane.Loops[0];
+        // Stop all loops before choosing their common time, so that none of them goes back.
+        plane.RunOnEveryLoop((loop, _) => loop.Clock = () => loop.Now);
+        var start = plane.Loops.Max(loop => loop.Now);
+        plane.RunOnEveryLoop((loop, _) => loop.Clock = () => start + Now);
     }
 
     /// <summary>The virtual milliseconds since the clock was created.</summary>
-    public long Now => _elapsed;
+    public long Now => (long)_time.Elapsed.TotalMilliseconds;
 
-    /// <param name="onTick">Runs on the loop's thread, and must not block.</param>
+    /// <param name="onTick">Runs on the first loop's thread, and must not block.</param>
     public void Advance(long milliseconds, Action? onTick = null)
     {
         _done = new();
@@ -37,7 +44,14 @@ internal sealed class LoopClock : IResumable
         _iterationsLeft = milliseconds / TickMilliseconds * IterationsPerTick;
         _loop.Post(loop => loop.ScheduleResume(this));
         _done.Task.WaitAsync(4 * ProxyFixture.TestTimeout).GetAwaiter().GetResult();
+        // Wakes the other loops, which wait for their timers in real time.
+        _plane.RunOnEveryLoop((_, _) => { });
     }
+
+    public void Advance(TimeSpan time) => Advance((long)time.TotalMilliseconds);
+
+    /// <summary>Advances to the first tick after the timeout.</summary>
+    public void Exceed(TimeSpan timeout) => Advance((long)timeout.TotalMilliseconds + TickMilliseconds);
 
     public void Resume()
     {
@@ -51,7 +65,7 @@ internal sealed class LoopClock : IResumable
         {
             if (_iterationsLeft % IterationsPerTick == 0)
             {
-                _elapsed += TickMilliseconds;
+                _time.Elapsed += TimeSpan.FromMilliseconds(TickMilliseconds);
                 _onTick?.Invoke();
             }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
@@ -117,17 +116,17 @@ public sealed class SlownessTests
     {
         var limit = 4 * Short;
         using var plane = new ProxyFixture(loops: 1, timeouts: new TrafficTimeouts(TestTimeout, limit, limit));
+        var clock = new LoopClock(plane);
         using var listener = plane.Listen();
         plane.UseServers(listener);
         using var slow = plane.Connect();
         using var server = Accept(listener);
         const int reads = 20;
         server.Send(new byte[reads * 100_000]);
-        var clock = Stopwatch.StartNew();
         for (var sip = 1; sip <= reads; sip++)
         {
             slow.ReceiveExactly(100_000);
-            WaitUntil(() => clock.Elapsed > sip * limit / 8, "the time for the next");
+            clock.Advance(limit / 8);
         }
 
         slow.SendText("more");
@@ -186,16 +185,17 @@ public sealed class SlownessTests
     public void Server_timeout_restarts_when_a_slow_reader_catches_up()
     {
         using var plane = new HttpProxyFixture(timeouts: new TrafficTimeouts(TestTimeout, TestTimeout, Short));
+        var clock = new LoopClock(plane.Plane);
         (var slow, var server) = plane.StartRequest();
         var sent = SendUntilBuffered(plane.Plane, server, "HTTP/1.1 200 OK\r\nDate: now\r\nContent-Length: 100000000\r\n\r\n");
-        // A timeout on another connection shows that the server timeout has elapsed.
-        Assert.StartsWith("HTTP/1.1 504 ", plane.StartRequest().Client.ReceiveToEnd());
+        clock.Advance(2.5 * Short);
 
-        var clock = Stopwatch.StartNew();
         slow.ReceiveExactly(sent);
-        slow.ExpectReset();
+        clock.Advance(Short - CoarseStep);
+        Assert.Equal(1, plane.Www.Sessions);
 
-        Assert.InRange(clock.Elapsed, Short - CoarseStep, TestTimeout);
+        clock.Exceed(2 * Short);
+        slow.ExpectReset();
     }
 
     // Both sides have the same timeout, so the side that was active last is not the one to blame.
@@ -203,15 +203,16 @@ public sealed class SlownessTests
     public void Session_that_goes_idle_after_a_slow_client_has_read_all_data_ends_with_a_client_timeout()
     {
         using var plane = new ProxyFixture(loops: 1, timeouts: new TrafficTimeouts(TestTimeout, 4 * Short, 4 * Short));
+        var clock = new LoopClock(plane);
         using var listener = plane.Listen();
         plane.UseServers(listener);
         using var slow = plane.Connect();
         using var server = Accept(listener);
         var sent = SendUntilBuffered(plane.Plane, server, "+OK\r\n");
-        var held = Stopwatch.StartNew();
-        WaitUntil(() => held.Elapsed > 2 * CoarseStep, "the loop's clock to go on");
+        clock.Advance(2 * CoarseStep);
 
         slow.ReceiveExactly(sent);
+        clock.Exceed(8 * Short);
         slow.ExpectReset();
 
         WaitUntil(() => plane.Www.Sessions == 0, "the end");

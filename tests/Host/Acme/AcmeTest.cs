@@ -5,6 +5,7 @@ using HaActors.Host.Acme;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Status;
+using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -19,7 +20,7 @@ public abstract class AcmeTest : CommandTest
         Node = Start("h1");
     }
 
-    private protected SteppedClock Clock { get; } = new();
+    private protected ManualClock Clock { get; } = new(DelayMode.Shortened) { Start = DateTimeOffset.UtcNow };
 
     private protected FakeCa Ca { get; }
 
@@ -62,22 +63,5 @@ public abstract class AcmeTest : CommandTest
     {
         Clock.Elapsed += after;
         return new Renewer(Node).RunAsync(Settings, cancel).WaitAsync(TimeSpan.FromMinutes(2), CancellationToken.None);
-    }
-
-    private protected sealed class SteppedClock : TimeProvider
-    {
-        private readonly DateTimeOffset _start = DateTimeOffset.UtcNow;
-
-        public TimeSpan Elapsed { get; set; }
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override DateTimeOffset GetUtcNow() => _start + Elapsed;
-
-        public override long GetTimestamp() => Elapsed.Ticks;
-
-        // Shortens the pauses between requests.
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, dueTime > TimeSpan.FromMilliseconds(100) ? dueTime / 1000 : dueTime, period);
     }
 }

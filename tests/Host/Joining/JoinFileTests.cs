@@ -42,7 +42,7 @@ public sealed class JoinFileTests : CommandTest
         Assert.Equal(before, AllFiles);
 
         using var staged = Stage(offer);
-        staged.Commit(offer, cluster.Clock.Now);
+        staged.Commit(offer, cluster.Clock.GetUtcNow());
         Assert.Equal(Earlier.Order(), AllFiles.Where(file => file.Contains("before-join")).Select(File.ReadAllText).Order());
         Assert.StartsWith(TestConfig.Node, File.ReadAllText(Target.Config));
     }

@@ -7,7 +7,7 @@ using HaActors.Host.Cli.Joining;
 using HaActors.Host.Joining;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
-using HaActors.Host.Tests.Admin.Rollout;
+using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Joining;
@@ -19,7 +19,7 @@ public sealed class JoinTests : IInvitingNode, IDisposable
 
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
-    private readonly RolloutCluster.JumpingClock _clock = new();
+    private readonly ManualClock _clock = new() { Start = DateTimeOffset.UtcNow };
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly JoinServer _server;
     private readonly JoinToken _token;

@@ -1,10 +1,11 @@
 using HaActors.Host.Lifecycle;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Host.Tests.Lifecycle;
 
 public sealed class BackoffTests
 {
-    private readonly SteppedTime _time = new();
+    private readonly ManualClock _time = new() { Elapsed = TimeSpan.FromDays(1) };
 
     [Fact]
     public void Delay_doubles_up_to_30_seconds()
@@ -19,16 +20,7 @@ public sealed class BackoffTests
         var backoff = new Backoff(_time);
         backoff.NextDelay();
         backoff.NextDelay();
-        _time.Now += TimeSpan.FromMinutes(3);
+        _time.Elapsed += TimeSpan.FromMinutes(3);
         Assert.Equal(TimeSpan.FromSeconds(1), backoff.NextDelay());
-    }
-
-    private sealed class SteppedTime : TimeProvider
-    {
-        public TimeSpan Now { get; set; } = TimeSpan.FromDays(1);
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Now.Ticks;
     }
 }

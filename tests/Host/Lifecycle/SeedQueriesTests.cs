@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Config;
 using HaActors.Host.Lifecycle;
+using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Lifecycle;
@@ -10,7 +11,7 @@ public sealed class SeedQueriesTests : IDisposable
     private static readonly HostPort Seed = new("192.0.2.12", 4053);
     private static readonly ImmutableArray<string> Members = [$"{Seed}"];
 
-    private readonly SteppedClock _clock = new();
+    private readonly ManualClock _clock = new(DelayMode.Shortened);
     private readonly List<string> _log = [];
     private readonly List<TaskCompletionSource<ImmutableArray<string>?>> _sent = [];
     private readonly SeedQueries _queries;
@@ -50,14 +51,14 @@ public sealed class SeedQueriesTests : IDisposable
     {
         await _queries.QueryAsync(Seed);
         Assert.Null(await _queries.QuerySeparatelyAsync(Seed, wasMember: false));
-        _clock.Seconds += 15;
+        _clock.AdvanceSeconds(15);
         await _queries.QueryAsync(Seed);
 
         Assert.Contains("has not replied for 15 s", Assert.Single(_log));
         Assert.NotNull(await _queries.QuerySeparatelyAsync(Seed, wasMember: false));
-        _clock.Seconds += 29;
+        _clock.AdvanceSeconds(29);
         Assert.Null(await _queries.QuerySeparatelyAsync(Seed, wasMember: false));
-        _clock.Seconds += 1;
+        _clock.AdvanceSeconds(1);
         Assert.NotNull(await _queries.QuerySeparatelyAsync(Seed, wasMember: false));
     }
 

@@ -119,7 +119,8 @@ public sealed class EnrollmentTests : IAsyncLifetime, IDisposable
     [Fact]
     public void Restored_node_is_admitted_until_it_is_forgotten_again()
     {
-        var archive = new BackupCollector(Node.StateFolder, _ => { }).Collect(Node.OwnFile, CreateReader(), _cluster.Clock.Now);
+        var archive = new BackupCollector(Node.StateFolder, _ => { })
+            .Collect(Node.OwnFile, CreateReader(), _cluster.Clock.GetUtcNow());
         var restorer = new BackupRestorer(archive, Node.StateFolder);
         restorer.Restore();
         Assert.Empty(restorer.FindConflicts());

@@ -3,6 +3,7 @@ using HaActors.Actors.Model;
 using HaActors.Host.State;
 using HaActors.Net.Names;
 using HaActors.Net.Status;
+using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -18,7 +19,7 @@ public sealed class StateFileTests : IDisposable
 
     private readonly TempFiles _files = new();
     private readonly NodeProblems _problems = new(TimeProvider.System);
-    private readonly ManualTimer _timer = new();
+    private readonly ManualClock _clock = new();
 
     public void Dispose() => _files.Dispose();
 
@@ -59,11 +60,11 @@ public sealed class StateFileTests : IDisposable
         var obstacle = _files.Write("folder", "");
         var file = Open("folder/bans");
         Assert.Contains(obstacle, await file.SaveAsync(Bans));
-        _timer.Fire();
+        _clock.AdvanceSeconds(1);
         Assert.Equal("disk", Assert.Single(_problems.Current).Kind);
 
         File.Delete(obstacle);
-        _timer.Fire();
+        _clock.AdvanceSeconds(1);
 
         Assert.Equal(Bans, file.Load());
         Assert.Empty(_problems.Current);
@@ -96,11 +97,11 @@ public sealed class StateFileTests : IDisposable
     {
         var rejected = _files.Write("bans.rejected", "");
         Open("bans").Load();
-        _timer.Fire();
+        _clock.AdvanceSeconds(1);
         Assert.Equal("state", Assert.Single(_problems.Current).Kind);
 
         File.Delete(rejected);
-        _timer.Fire();
+        _clock.AdvanceSeconds(1);
 
         Assert.Empty(_problems.Current);
     }
@@ -130,18 +131,5 @@ public sealed class StateFileTests : IDisposable
     }
 
     private StateFile<IReadOnlyCollection<Ban>> Open(string name) =>
-        new(Path.Combine(_files.Folder, name), new BanFormat(), _problems, NullLogger.Instance) { Time = _timer };
-
-    private sealed class ManualTimer : TimeProvider
-    {
-        private TimerCallback? _due;
-
-        public void Fire() => Interlocked.Exchange(ref _due, null)!(null);
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            _due = callback;
-            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
-        }
-    }
+        new(Path.Combine(_files.Folder, name), new BanFormat(), _problems, NullLogger.Instance) { Time = _clock };
 }

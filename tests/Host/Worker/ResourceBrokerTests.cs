@@ -6,6 +6,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Proxy.Broker;
 using HaActors.Proxy.Folders;
+using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Worker;
@@ -13,7 +14,7 @@ namespace HaActors.Host.Tests.Worker;
 public sealed class ResourceBrokerTests : IDisposable
 {
     private readonly TempFiles _files = new();
-    private readonly SteppedClock _clock = new();
+    private readonly ManualClock _clock = new();
     private readonly ResourceBroker _broker;
     private readonly BrokerClient _client;
     private readonly StaticFolder _site;
@@ -69,7 +70,7 @@ public sealed class ResourceBrokerTests : IDisposable
         _broker.Grants.Set("app", BrokerGrants.None);
         Assert.Equal("page", Read(_site, ""));
 
-        _clock.Seconds += (long)GrantTable.Grace.TotalSeconds + 1;
+        _clock.AdvanceSeconds(GrantTable.Grace.TotalSeconds + 1);
 
         Assert.Null(Read(_site, ""));
     }

@@ -2,6 +2,7 @@ using System.Net;
 using HaActors.Net.Connections;
 using HaActors.Net.Status;
 using HaActors.Net.Wire;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Net.Tests.Connections;
 
@@ -14,7 +15,7 @@ public sealed class ConnectionReplicationTests
     private static readonly ClientConnection Proxied = FromPort(1);
     private static readonly ClientConnection Forwarded = FromPort(2) with { Server = At("10.0.0.21", 8080), SourcePort = 5000 };
 
-    private readonly Clock _clock = new();
+    private readonly ManualClock _clock = new();
     private readonly List<Node> _running = [];
     private readonly Node _h1;
     private readonly Node _h2;
@@ -136,7 +137,7 @@ public sealed class ConnectionReplicationTests
         Run(1);
         Assert.Empty(_h2.Conntrack);
 
-        _clock.Now += PeerConnections.Retention;
+        _clock.Elapsed += PeerConnections.Retention;
         Run(5);
         Assert.Empty(_h3.Conntrack);
     }
@@ -199,18 +200,9 @@ public sealed class ConnectionReplicationTests
     {
         for (var step = 0; step < 4 * seconds; step++)
         {
-            _clock.Now += TimeSpan.FromMilliseconds(250);
+            _clock.Elapsed += TimeSpan.FromMilliseconds(250);
             _running.ForEach(node => node.Replication.Run());
         }
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public TimeSpan Now { get; set; }
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Now.Ticks;
     }
 
     private sealed class Node : IConnectionKernel

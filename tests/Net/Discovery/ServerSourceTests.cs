@@ -1,6 +1,7 @@
 using System.Net;
 using HaActors.Net.Discovery;
 using HaActors.Net.Model;
+using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 using static HaActors.Tests.Shared.DockerStandIn;
 
@@ -9,7 +10,7 @@ namespace HaActors.Net.Tests.Discovery;
 public sealed class ServerSourceTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("ha-discovery-");
-    private readonly SteppedClock _clock = new();
+    private readonly ManualClock _clock = new();
 
     public void Dispose() => _folder.Delete(recursive: true);
 
@@ -92,7 +93,7 @@ public sealed class ServerSourceTests : IDisposable
         using var source = new FileSource(Write("list", "a 10.0.0.1:8080\n"), _clock);
         await source.LookUpAsync();
         Write("list", text);
-        for (; _clock.Seconds < 5; _clock.Seconds += 4)
+        for (; _clock.Elapsed.TotalSeconds < 5; _clock.AdvanceSeconds(4))
             Assert.Equal(8080, Assert.Single((await source.LookUpAsync()).Servers!.Value).Port);
 
         Assert.Equal(expected, string.Join('|', (await source.LookUpAsync()).Servers!.Value));

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Names;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Net.Tests.Names;
 
@@ -10,7 +11,7 @@ public sealed class HostNamesTests
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Refresh = TimeSpan.FromSeconds(30);
 
-    private readonly Clock _clock = new();
+    private readonly ManualClock _clock = new();
     private readonly BlockingCollection<string> _lookups = [];
     private readonly HostNames _names;
     private Func<string[]> _resolve = () => ["10.77.0.12"];
@@ -139,7 +140,7 @@ public sealed class HostNamesTests
         if (responds)
             response.SetResult(["10.77.0.12"]);
         else
-            _clock.Fire();
+            _clock.AdvanceSeconds(2);
         await prefetch.WaitAsync(TestTimeout);
 
         Assert.Equal(responds ? new HostAddress(IPAddress.Parse("10.77.0.12"), "") : HostAddress.Pending, _names.Find("web.example"));
@@ -152,18 +153,20 @@ public sealed class HostNamesTests
     public void Subscriber_is_notified_of_changes_at_its_interval_until_disposed(int seconds)
     {
         var (interval, lookupTime) = (TimeSpan.FromSeconds(seconds), TimeSpan.FromMilliseconds(20));
+        var lookup = new TaskCompletionSource<string[]>();
+        _resolve = () => lookup.Task.WaitAsync(TestTimeout).Result;
         using var changes = new BlockingCollection<string?>();
         using (_names.Watch(["web.example", "10.0.0.1"], interval, () => changes.Add(_names.Find("web.example").Address?.ToString())))
         {
-            _clock.Fire();
+            _clock.Advance(lookupTime);
+            lookup.SetResult(["10.77.0.12"]);
             Assert.Equal("10.77.0.12", Next());
             _resolve = () => ["10.77.0.13"];
             _clock.Advance(interval - lookupTime);
-            _clock.Fire();
             Assert.Equal("10.77.0.13", Next());
         }
 
-        Assert.Empty(_clock.Timers);
+        Assert.False(_clock.HasTimers);
 
         string? Next() => changes.TryTake(out var next, TestTimeout) ? next : "nothing was told";
     }
@@ -185,41 +188,5 @@ public sealed class HostNamesTests
         }
 
         return _names.Find("web.example").Address?.ToString();
-    }
-
-    /// <summary>A manual clock. The test advances the time and fires the timers.</summary>
-    private sealed class Clock : TimeProvider
-    {
-        private long _now = 1;
-
-        public ConcurrentDictionary<ITimer, Action> Timers { get; } = new();
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Interlocked.Read(ref _now);
-
-        public void Advance(TimeSpan time) => Interlocked.Add(ref _now, time.Ticks);
-
-        public void Fire()
-        {
-            foreach (var timer in Timers.Values)
-                timer();
-        }
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            var timer = new Timer(this);
-            Timers[timer] = () => callback(state);
-            return timer;
-        }
-
-        private sealed class Timer(Clock clock) : ITimer
-        {
-            public bool Change(TimeSpan dueTime, TimeSpan period) => throw new NotSupportedException();
-
-            public void Dispose() => clock.Timers.TryRemove(this, out _);
-
-            public ValueTask DisposeAsync() => throw new NotSupportedException();
-        }
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Names;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Net.Tests.Names;
 
@@ -79,7 +80,7 @@ public sealed class TemplateTests
     {
         private ImmutableArray<IPAddress> _found;
 
-        public TemplateRegistry Registry { get; } = new(new FixedClock(startedAt));
+        public TemplateRegistry Registry { get; } = new(new ManualClock { Elapsed = TimeSpan.FromSeconds(startedAt) });
 
         public string Resolve(string found, int size = 5)
         {
@@ -89,10 +90,5 @@ public sealed class TemplateTests
 
         public string Servers(int size = 5) => string.Join(
             ' ', Enumerable.Range(1, size).Select(place => Registry.AddressOf("app", place, size, () => _found)?.ToString()[7..] ?? "-"));
-    }
-
-    private sealed class FixedClock(long seconds) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.FromUnixTimeSeconds(seconds);
     }
 }

@@ -1,17 +1,17 @@
 using HaActors.Net.Providers;
-using HaActors.Tests.Shared;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Net.Tests.Providers;
 
 public sealed class CallBudgetTests
 {
-    private readonly SteppedClock _clock = new();
+    private readonly ManualClock _clock = new();
 
     [Fact]
     public void Calls_per_hour_never_exceed_the_limit()
     {
         var (budget, calls) = (new CallBudget(100, _clock), 0);
-        for (; _clock.Seconds < 3600; _clock.Seconds++)
+        for (; _clock.Elapsed.TotalSeconds < 3600; _clock.AdvanceSeconds(1))
             calls += SpendAll(budget, isUrgent: true);
         Assert.InRange(calls, 99, 100);
     }

@@ -1,6 +1,6 @@
 using HaActors.Net.Relay;
 using HaActors.Net.Status;
-using HaActors.Tests.Shared;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Net.Tests.Relay;
 
@@ -11,7 +11,7 @@ public sealed class AnnouncedPausesTests
     private static readonly RelayMember Paused =
         new("h2", [new RelayEndpoint("v1", "v1", 2, 2, "")], true, true, TimeSpan.Zero) { Vips = ["v1"], IsPaused = true };
 
-    private readonly NodeProblems _problems = new(new SteppedClock());
+    private readonly NodeProblems _problems = new(new ManualClock());
     private readonly AnnouncedPauses _pauses;
 
     public AnnouncedPausesTests()

@@ -77,15 +77,18 @@ public sealed class BrowserTests
     public void Slow_personal_page_is_not_replaced_during_a_long_poll()
     {
         using var site = new CacheFixture(Lenient with { LockTimeout = TimeSpan.FromMilliseconds(10) });
+        var clock = new LoopClock(site.Proxy);
         site.Forward(Request(), Response(""));
         var first = site.Send(Request("/", "Cookie: session=1"));
         var (server, _) = site.Accept();
-        Thread.Sleep(1200);
+        clock.Advance(1200);
 
         var second = site.Send(Request("/", "Cookie: session=2"));
+        clock.Advance(100);
         var (other, _) = site.Accept();
 
-        Assert.False(second.Poll(TimeSpan.FromMilliseconds(1300), SelectMode.SelectRead));
+        clock.Advance(1300);
+        Assert.False(second.Poll(0, SelectMode.SelectRead));
         other.SendText(Response("", "second"));
         Assert.Equal("second", Message.Read(second).Body);
         server.SendText(Response("", "own"));

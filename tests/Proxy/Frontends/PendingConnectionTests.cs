@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
@@ -78,8 +77,7 @@ public sealed class PendingConnectionTests : IDisposable
         }
 
         // Longer than the grace period of a client without a request.
-        var clock = Stopwatch.StartNew();
-        WaitUntil(() => clock.Elapsed > TimeSpan.FromSeconds(1.5), "the time");
+        new LoopClock(plane).Advance(1500);
 
         var next = DedicatedThread.Run(() => SendRequest(plane, protocol));
         Assert.Equal(Slots, plane.Plane.KillSessions(new SessionFilter()));

@@ -172,11 +172,12 @@ public sealed class ClientFailureTests
     {
         var limit = TimeSpan.FromSeconds(4);
         using var plane = new HttpProxyFixture(new HttpSettings { RequestTimeout = limit });
+        var clock = new LoopClock(plane.Plane);
         var client = plane.Connect();
-        WaitUntil(
-            () => plane.Plane.ListSessions(new SessionFilter(), 1) is [var session] && session.Age > 0.5 * limit,
-            "a client that is silent for half of its time");
+        WaitUntil(() => plane.Www.Sessions == 1, "the accept");
+        clock.Advance(limit / 2);
         client.SendText("GET / HTTP/1.1\r\nHos");
+        clock.Exceed(limit / 2);
 
         Assert.StartsWith("HTTP/1.1 408 ", client.ReceiveToEnd());
         var sinceItsFirstByte = int.Parse(plane.NextLogLine().Split(" -1/-1/-1/-1/")[1].Split(' ')[0]);

@@ -92,7 +92,10 @@ public sealed class RequestBufferTests
     {
         var brief = TimeSpan.FromMilliseconds(500);
         using var proxy = new HttpProxyFixture(pool: Buffering, timeouts: new(brief, brief, brief));
-        Assert.StartsWith("HTTP/1.1 408 ", StartUpload(proxy, Chunked).ReceiveToEnd());
+        var clock = new LoopClock(proxy.Plane);
+        var client = StartUpload(proxy, Chunked);
+        clock.Advance(2 * brief);
+        Assert.StartsWith("HTTP/1.1 408 ", client.ReceiveToEnd());
         Assert.Contains(" cR-- ", proxy.NextLogLine());
     }
 

@@ -11,7 +11,7 @@ public sealed class HonestPeerTests
     // Twice the burst that a peer may send without other traffic.
     private const int Many = 2000;
 
-    private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
 
     [Fact]
     public void Ping_after_every_message_is_not_treated_as_a_flood()
@@ -132,13 +132,13 @@ public sealed class HonestPeerTests
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task Idle_grpc_call_is_not_closed_by_the_client_or_server_timeout(bool isRequestComplete, bool hasResponseBegun)
+    public void Idle_grpc_call_is_not_closed_by_the_client_or_server_timeout(bool isRequestComplete, bool hasResponseBegun)
     {
-        var timeouts = new TrafficTimeouts(ProxyFixture.TestTimeout, Short, Short) { Tunnel = TimeSpan.FromHours(1) };
+        var timeouts = new TrafficTimeouts(ProxyFixture.TestTimeout, Limit, Limit) { Tunnel = TimeSpan.FromHours(1) };
         using var call = new Http2Call(isRequestComplete, timeouts);
         if (hasResponseBegun)
             call.Respond();
-        await Task.Delay(2 * Short);
+        new LoopClock(call.Plane.Plane).Advance(2 * Limit);
         if (!hasResponseBegun)
             call.Respond();
         call.Server.SendData(1, "event");
@@ -151,10 +151,12 @@ public sealed class HonestPeerTests
     [InlineData("text/html", false)]
     public void Tunnel_timeout_applies_to_server_sent_events_and_the_server_timeout_to_other_responses(string type, bool isTunnel)
     {
-        var (server, tunnel) = isTunnel ? (TimeSpan.FromHours(1), Short * 5) : (Short * 5, TimeSpan.FromHours(1));
+        var (server, tunnel) = isTunnel ? (TimeSpan.FromHours(1), Limit) : (Limit, TimeSpan.FromHours(1));
         var timeouts = new TrafficTimeouts(ProxyFixture.TestTimeout, ProxyFixture.TestTimeout, server) { Tunnel = tunnel };
         using var plane = new HttpProxyFixture(timeouts: timeouts);
+        var clock = new LoopClock(plane.Plane);
         plane.StartRequest().Server.SendText($"HTTP/1.1 200 OK\r\nContent-Type: {type}\r\nTransfer-Encoding: chunked\r\n\r\n");
+        clock.Advance(2 * Limit);
         Assert.Contains(" sD-- ", plane.NextLogLine());
     }
 }

@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http2;
@@ -119,13 +119,17 @@ public sealed class StreamEndTests
         client.SendRequest(1, isEnd: false, WebSocket);
         using var server = plane.Accept();
         server.ReceiveExactly(1);
+        server.ReceiveExactly(server.Available);
         server.SendText("HTTP/1.1 101 Switching\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n");
         client.Expect("HEADERS 1 :status=200");
 
-        var begun = Stopwatch.GetTimestamp();
+        var clock = new LoopClock(plane.Plane);
         client.SendData(1, "bye", isEnd: true);
-        server.ReceiveToEnd();
-        Assert.InRange(Stopwatch.GetElapsedTime(begun), TimeSpan.FromSeconds(1), TimeSpan.MaxValue);
+        server.Expect("bye");
+        clock.Advance(1000);
+        Assert.False(server.Poll(0, SelectMode.SelectRead));
+        clock.Advance(5000);
+        server.ExpectEof();
         server.SendText("bye");
         client.Expect("DATA 1 bye");
     }

@@ -292,6 +292,7 @@ public sealed class LimitTests
     public void Greeting_delay_resets_clients_that_send_too_early_and_serves_clients_that_wait()
     {
         using var plane = With(false);
+        var clock = new LoopClock(plane);
         using var listener = plane.Listen();
         plane.UseServers(listener);
         plane.Plane.OpenFrontend(plane.Frontend with { GreetingDelay = TimeSpan.FromMilliseconds(500) });
@@ -300,6 +301,7 @@ public sealed class LimitTests
         early.SendText("EHLO junk");
 
         early.ExpectReset();
+        clock.Advance(600);
         Accept(listener).SendText("220 ready");
 
         waiting.Expect("220 ready");

@@ -53,8 +53,10 @@ public sealed class ContentRuleTests : IDisposable
     [MemberData(nameof(WithAndWithoutTls))]
     public void Timeout_applies_the_rules_to_the_data_so_far(bool isTls)
     {
+        var clock = new LoopClock(_plane);
         using var client = Connect(isTls, Routes, TimeSpan.FromSeconds(2));
         client.Write("SSH"u8);
+        clock.Advance(3000);
         using var server = Accept(_listeners["ssh"]);
 
         server.Expect("SSH");

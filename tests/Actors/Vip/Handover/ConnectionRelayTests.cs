@@ -22,7 +22,7 @@ public sealed class ConnectionRelayTests : IDisposable
     private readonly FakeLan _lan = new();
     private readonly FakeRedundancyEngine _engine;
     private readonly FakeHandover _kernel = new();
-    private readonly OneTimerClock _clock = new();
+    private readonly ManualClock _clock = new();
     private readonly NodeProblems _problems;
     private readonly ConnectionRelay _relay;
 
@@ -50,7 +50,7 @@ public sealed class ConnectionRelayTests : IDisposable
         Report(Member with { IsReachable = isReachable, IsStopping = isStopping });
         if (phase is not null)
             Hear(phase.Value);
-        _clock.Advance(NodeList.Margin.TotalSeconds);
+        _clock.AdvanceSeconds(NodeList.Margin.TotalSeconds);
 
         Assert.Equal(state, Peer.State);
     }
@@ -63,10 +63,10 @@ public sealed class ConnectionRelayTests : IDisposable
         Report(Member);
         Hear(PeerPhase.Dead);
 
-        _clock.Advance(4.7);
+        _clock.AdvanceSeconds(4.7);
         _relay.Configure([Vip], Grace);
         Assert.Empty(departures);
-        _clock.Advance(0.1);
+        _clock.AdvanceSeconds(0.1);
         Assert.Equal([("h2", RelayPeerState.Left)], departures);
     }
 
@@ -77,13 +77,13 @@ public sealed class ConnectionRelayTests : IDisposable
     {
         Report(Member);
         Hear(PeerPhase.Dead);
-        _clock.Advance(1);
+        _clock.AdvanceSeconds(1);
 
-        _clock.Pause(seconds);
+        _clock.Elapsed += TimeSpan.FromSeconds(seconds);
 
-        _clock.Advance(4.7);
+        _clock.AdvanceSeconds(4.7);
         Assert.Equal(RelayPeerState.Silent, Peer.State);
-        _clock.Advance(0.1);
+        _clock.AdvanceSeconds(0.1);
         Assert.Equal(RelayPeerState.Left, Peer.State);
     }
 
@@ -96,7 +96,7 @@ public sealed class ConnectionRelayTests : IDisposable
         var applied = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _relay.WhenApplied(applied.SetResult);
 
-        _clock.Pause(60);
+        _clock.Elapsed += TimeSpan.FromSeconds(60);
         _kernel.Release();
         await applied.Task;
         _relay.Configure([Vip], Grace);
@@ -137,16 +137,16 @@ public sealed class ConnectionRelayTests : IDisposable
     public void Previous_owner_holds_the_vip_until_its_connections_have_ended_and_the_provider_has_switched()
     {
         OwnAndRelease();
-        _clock.Advance(10);
+        _clock.AdvanceSeconds(10);
         Assert.Equal(["v1"], _kernel.Plan.Moved);
 
         _relay.SetCluster(new RelayCluster([Member], ["v1"], []));
         _kernel.Connections = 0;
-        _clock.Advance(10);
+        _clock.AdvanceSeconds(10);
         Assert.True(_kernel.Holds("v1"));
 
         Report(Member);
-        _clock.Advance(1);
+        _clock.AdvanceSeconds(1);
         Assert.False(_kernel.Holds("v1"));
         Assert.Empty(_kernel.Calls);
     }
@@ -157,11 +157,11 @@ public sealed class ConnectionRelayTests : IDisposable
     public void Connections_are_reset_at_the_drain_timeout_unless_the_vip_has_returned(bool returns)
     {
         OwnAndRelease();
-        _clock.Advance(Vip.DrainTimeout.TotalSeconds - 1);
+        _clock.AdvanceSeconds(Vip.DrainTimeout.TotalSeconds - 1);
         Assert.Empty(_kernel.Calls);
         if (returns)
             _engine.Open(Vip, 100);
-        _clock.Advance(2);
+        _clock.AdvanceSeconds(2);
 
         Assert.Equal(!returns, _kernel.Calls.Contains("abort v1"));
         Assert.Equal(returns, _kernel.Holds("v1"));
@@ -173,13 +173,13 @@ public sealed class ConnectionRelayTests : IDisposable
     public void Drain_just_after_an_upgrade_times_out_only_once_the_node_is_drained(int secondsAfter, bool timesOut)
     {
         _relay.SetCluster(new RelayCluster([Member], [], []) { DrainLimit = DrainLimit.ExceptNew });
-        _clock.Advance(secondsAfter);
+        _clock.AdvanceSeconds(secondsAfter);
         OwnAndRelease();
-        _clock.Advance(Vip.DrainTimeout.TotalSeconds + 1);
+        _clock.AdvanceSeconds(Vip.DrainTimeout.TotalSeconds + 1);
         Assert.Equal(timesOut, _kernel.Calls.Contains("abort v1"));
 
         _relay.SetCluster(new RelayCluster([Member], [], []) { DrainLimit = DrainLimit.All });
-        _clock.Advance(Vip.DrainTimeout.TotalSeconds + 1);
+        _clock.AdvanceSeconds(Vip.DrainTimeout.TotalSeconds + 1);
         Assert.Contains("abort v1", _kernel.Calls);
     }
 
@@ -191,7 +191,7 @@ public sealed class ConnectionRelayTests : IDisposable
         Report(Member with { IsPaused = true, IsStopping = true });
         _relay.SetCluster(RelayCluster.Empty);
         Hear(phase);
-        _clock.Advance(60);
+        _clock.AdvanceSeconds(60);
 
         Assert.Equal(state, Peer.State);
     }
@@ -209,7 +209,7 @@ public sealed class ConnectionRelayTests : IDisposable
         Assert.Equal(holds, _kernel.Holds("v1"));
 
         _kernel.Connections = 0;
-        _clock.Advance(1);
+        _clock.AdvanceSeconds(1);
         Assert.False(_kernel.Holds("v1"));
     }
 
@@ -229,7 +229,7 @@ public sealed class ConnectionRelayTests : IDisposable
     {
         OwnAndRelease();
         _relay.SetCluster(new RelayCluster([Member], [], ["v1"]));
-        _clock.Advance(1);
+        _clock.AdvanceSeconds(1);
 
         Assert.False(_kernel.Holds("v1"));
     }
@@ -257,7 +257,7 @@ public sealed class ConnectionRelayTests : IDisposable
     {
         _kernel.HoldError = "read-only";
         OwnAndRelease();
-        _clock.Advance(1);
+        _clock.AdvanceSeconds(1);
 
         Assert.Contains("read-only", Assert.Single(_problems.Current).Text);
         Assert.Equal(["abort v1"], _kernel.Calls);
@@ -300,13 +300,13 @@ public sealed class ConnectionRelayTests : IDisposable
         var third = new NodeLiveness([IPAddress.Parse("10.77.0.13")], PeerPhase.Alive) { Interface = Vip.Interface, Mac = new(13) };
         _engine.NodeWatcher!(third with { Hears = [new MacAddress(PeerMac)] });
         Hear(PeerPhase.Dead);
-        _clock.Advance(60);
+        _clock.AdvanceSeconds(60);
         Assert.Equal(RelayPeerState.Indirect, _kernel.Plan.Links[0].Peers[0].State);
 
         _engine.NodeWatcher(third);
-        _clock.Advance(3.2);
+        _clock.AdvanceSeconds(3.2);
         Assert.Equal(RelayPeerState.Silent, _kernel.Plan.Links[0].Peers[0].State);
-        _clock.Advance(0.1);
+        _clock.AdvanceSeconds(0.1);
         Assert.Equal(RelayPeerState.Left, _kernel.Plan.Links[0].Peers[0].State);
     }
 
@@ -317,7 +317,7 @@ public sealed class ConnectionRelayTests : IDisposable
     {
         _kernel.DoPeersReturnProbes = false;
         Report(Member);
-        _clock.Advance(seconds);
+        _clock.AdvanceSeconds(seconds);
         Assert.Equal(isReported, _problems.Current.Any());
 
         Hear(PeerPhase.Alive);
@@ -335,10 +335,10 @@ public sealed class ConnectionRelayTests : IDisposable
         _kernel.DoPeersReturnProbes = false;
         Report(Member);
         Hear(PeerPhase.Alive);
-        _clock.Advance(2);
+        _clock.AdvanceSeconds(2);
         Assert.Empty(_problems.Current);
 
-        _clock.Advance(2);
+        _clock.AdvanceSeconds(2);
         Assert.Equal(RelayPeerState.Left, Peer.State);
         Assert.Contains("filters source addresses", Assert.Single(_problems.Current).Text);
         Assert.Equal(new RelayProof([], [Member.Name], IsBlocked: true), _engine.RelayProofs["v1"]);
@@ -348,7 +348,7 @@ public sealed class ConnectionRelayTests : IDisposable
         Assert.Equal(["abort v1"], _kernel.Calls);
 
         _kernel.DoPeersReturnProbes = true;
-        _clock.Advance(10);
+        _clock.AdvanceSeconds(10);
         Assert.Equal(RelayPeerState.Present, Peer.State);
         Assert.Empty(_problems.Current);
         Assert.Equal(new RelayProof([Peer.Mac], [], IsBlocked: false), _engine.RelayProofs["v1"]);
@@ -358,7 +358,7 @@ public sealed class ConnectionRelayTests : IDisposable
 
     private void ReportLater(params string[] vips)
     {
-        _clock.Advance(1);
+        _clock.AdvanceSeconds(1);
         Report(Member with { ReportedAt = _clock.GetElapsedTime(0), Vips = [.. vips] });
     }
 
@@ -375,46 +375,4 @@ public sealed class ConnectionRelayTests : IDisposable
 
     private void Hear(PeerPhase phase) =>
         _engine.NodeWatcher!(new NodeLiveness([IPAddress.Parse("10.77.0.12")], phase) { Interface = Vip.Interface, Mac = new(PeerMac) });
-
-    private sealed class OneTimerClock : TimeProvider, ITimer
-    {
-        private TimerCallback? _callback;
-        private long _now;
-        private long _due = long.MaxValue;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => _now;
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            _callback = callback;
-            return this;
-        }
-
-        public bool Change(TimeSpan dueTime, TimeSpan period)
-        {
-            _due = _now + dueTime.Ticks;
-            return true;
-        }
-
-        public void Pause(double seconds) => _now += TimeSpan.FromSeconds(seconds).Ticks;
-
-        public void Advance(double seconds)
-        {
-            var end = _now + TimeSpan.FromSeconds(seconds).Ticks;
-            while (_due <= end)
-            {
-                _now = Math.Max(_now, _due);
-                _due = long.MaxValue;
-                _callback!(null);
-            }
-
-            _now = end;
-        }
-
-        public void Dispose() => _due = long.MaxValue;
-
-        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
-    }
 }

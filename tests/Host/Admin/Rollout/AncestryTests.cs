@@ -53,7 +53,7 @@ public sealed class AncestryTests : IDisposable
         _cluster.Isolate(H1, H2);
         await _cluster.ApplyAsync(3);
         _cluster.Isolate(H3);
-        _cluster.Clock.Now += TimeSpan.FromDays(days);
+        _cluster.Clock.Start += TimeSpan.FromDays(days);
         await _cluster.ApplyAsync(4, options: Forced, via: 2);
         _cluster.Isolate(_cluster.Nodes);
         await H3.RestartAsync();
@@ -190,7 +190,7 @@ public sealed class AncestryTests : IDisposable
         if (siteWeight > 1)
             await _cluster.ApplyAsync(siteWeight);
         _cluster.Isolate(H3);
-        _cluster.Clock.Now += TimeSpan.FromDays(1);
+        _cluster.Clock.Start += TimeSpan.FromDays(1);
         await RestartWithSeedsAsync(H3, "h3");
         await _cluster.ApplyAsync(8, via: 2);
         await _cluster.ApplyAsync(9, via: 2);

@@ -8,6 +8,7 @@ using HaActors.Host.Revisions;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Status;
+using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
@@ -26,7 +27,7 @@ internal sealed class RolloutCluster : IDisposable
 
     public TempFiles Files { get; } = new();
 
-    public JumpingClock Clock { get; } = new();
+    public ManualClock Clock { get; } = new(DelayMode.Jump) { Start = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero) };
 
     public Node[] Nodes { get; }
 
@@ -198,29 +199,6 @@ internal sealed class RolloutCluster : IDisposable
             Agent = new RolloutAgent(Reloader, this, this, Problems, _cluster.Clock);
             Coordinator = new RolloutCoordinator(Reloader, Agent, this, this, _cluster.Clock);
             Agent.Files = Coordinator.Files;
-        }
-    }
-
-    /// <summary>A delay advances the time and ends at once. Periodic timers never fire.</summary>
-    public sealed class JumpingClock : TimeProvider
-    {
-        private long _ticks;
-
-        public DateTimeOffset Now { get; set; } = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
-
-        public override DateTimeOffset GetUtcNow() => Now;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Interlocked.Read(ref _ticks);
-
-        public void Advance(TimeSpan time) => Interlocked.Add(ref _ticks, time.Ticks);
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        {
-            var isDelay = period == Timeout.InfiniteTimeSpan;
-            Advance(isDelay ? dueTime : TimeSpan.Zero);
-            return base.CreateTimer(callback, state, isDelay ? TimeSpan.Zero : Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
     }
 }

@@ -88,7 +88,7 @@ public sealed class RolloutTests : IDisposable
     [Fact]
     public async Task Rollout_waits_for_a_health_check_with_a_long_interval_and_rolls_back_if_it_fails()
     {
-        _cluster.StateOf = _ => _cluster.Clock.GetElapsedTime(0) > TimeSpan.FromSeconds(19) ? ServiceState.Down : ServiceState.Served;
+        _cluster.StateOf = _ => _cluster.Clock.Elapsed > TimeSpan.FromSeconds(19) ? ServiceState.Down : ServiceState.Served;
 
         Assert.False((await _cluster.ApplyAsync(2, "ha.backends.app.check.inter = 20s")).Ok);
         Assert.Equal([2, 1], H1.Activated);
@@ -117,7 +117,7 @@ public sealed class RolloutTests : IDisposable
             if (dying.IsUp)
                 break;
 
-            cluster.Clock.Advance(RolloutAgent.Lease * 2);
+            cluster.Clock.Elapsed += RolloutAgent.Lease * 2;
             await cluster.SynchronizeAsync();
             var weight = Assert.Single(cluster.Nodes.Where(node => node.IsUp).Select(node => node.Weight).Distinct());
             Assert.Equal(isChanged ? 2 : 1, weight);

@@ -1,7 +1,7 @@
 using HaActors.Net.Health;
 using HaActors.Net.Health.Databases;
 using HaActors.Net.Model.Checks;
-using HaActors.Tests.Shared;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Net.Tests.Health.Databases;
 
@@ -12,7 +12,7 @@ public sealed class ReplicaLagTests
     private static readonly CheckSettings Check = new(
         new PostgresqlProbeSettings("u", null) { Role = new(DatabaseRole.Replica, 5 * Second) }, Second, Second, Second, Second, 1, 1);
 
-    private readonly SteppedClock _clock = new();
+    private readonly ManualClock _clock = new();
     private readonly PrimaryPositions _positions;
 
     public ReplicaLagTests() => _positions = new PrimaryPositions(_clock);
@@ -47,7 +47,7 @@ public sealed class ReplicaLagTests
         Assert.False(ReplicaPasses(50, reportedLag: 60));
         RunPrimary("a", 100);
         Assert.False(ReplicaPasses(50, reportedLag: 60));
-        _clock.Seconds += 60;
+        _clock.AdvanceSeconds(60);
         Assert.False(ReplicaPasses(100, reportedLag: 60));
     }
 
@@ -55,7 +55,7 @@ public sealed class ReplicaLagTests
     public void Last_position_of_a_dead_primary_counts_until_it_has_a_successor()
     {
         RunPrimary("a", 100, 900);
-        _clock.Seconds += 10;
+        _clock.AdvanceSeconds(10);
         Assert.False(ReplicaPasses(100, reportedLag: 0));
         RunPrimary("b", 100);
         Assert.True(ReplicaPasses(100, reportedLag: 0));
@@ -68,9 +68,9 @@ public sealed class ReplicaLagTests
     {
         RunPrimary("a", 100);
         Assert.True(ReplicaPasses(100, reportedLag: 0));
-        _clock.Seconds += 5;
+        _clock.AdvanceSeconds(5);
         Assert.True(ReplicaPasses(100, reportedLag));
-        _clock.Seconds++;
+        _clock.AdvanceSeconds(1);
         Assert.False(ReplicaPasses(100, reportedLag));
     }
 
@@ -83,7 +83,7 @@ public sealed class ReplicaLagTests
         var role = new RoleCheck("db", "r", check, _positions, _clock);
         var progress = new ProbeProgress();
         role.Evaluate(PostgresqlReplication.Parse("replica 100 0"), progress);
-        _clock.Seconds += 2;
+        _clock.AdvanceSeconds(2);
         role.Evaluate(PostgresqlReplication.Parse($"primary 100 00000001 {uptime}"), progress);
 
         Assert.Equal(hasRestarted, progress.Primary!.HasRestarted);
@@ -93,7 +93,7 @@ public sealed class ReplicaLagTests
     {
         foreach (var position in positionEachSecond)
         {
-            _clock.Seconds++;
+            _clock.AdvanceSeconds(1);
             Evaluate(server, $"primary {position} 00000001 9");
         }
     }

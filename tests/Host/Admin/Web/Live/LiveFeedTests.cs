@@ -2,6 +2,7 @@ using System.Text.Json;
 using Akka.Actor;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Web.Live;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Host.Tests.Admin.Web.Live;
 
@@ -12,7 +13,7 @@ public sealed class LiveFeedTests : IAsyncLifetime
     private readonly ActorSystem _system = ActorSystem.Create("feed-test");
     private readonly LiveGuardian.SharedState _state = new();
     private readonly CancellationTokenSource _timeout = new(TestTimeout);
-    private readonly WatchedTime _time = new();
+    private readonly ManualClock _time = new();
     private LiveFeed _feed = null!;
 
     public Task InitializeAsync()
@@ -39,6 +40,7 @@ public sealed class LiveFeedTests : IAsyncLifetime
         Assert.Equal(1, whole.GetProperty("events").GetArrayLength());
 
         _state.Owner = "h2";
+        _time.AdvanceSeconds(1);
         (name, var changes) = await NextAsync(viewer);
         Assert.Equal("changes", name);
         Assert.Equal("""{"set":{"web":{"owner":"h2"}}}""", changes.GetProperty("vips").GetRawText());
@@ -55,6 +57,7 @@ public sealed class LiveFeedTests : IAsyncLifetime
         Assert.Same(one.Current.Json, other.Current.Json);
 
         _state.Owner = "h2";
+        _time.AdvanceSeconds(1);
         await one.MoveNextAsync();
         await other.MoveNextAsync();
         Assert.Equal("changes", one.Current.Event);
@@ -71,6 +74,7 @@ public sealed class LiveFeedTests : IAsyncLifetime
         foreach (var owner in new[] { "h2", "h3" })
         {
             _state.Owner = owner;
+            _time.AdvanceSeconds(1);
             await quick.MoveNextAsync();
         }
 
@@ -85,7 +89,9 @@ public sealed class LiveFeedTests : IAsyncLifetime
         await using (var viewer = _feed.FollowAsync(_timeout.Token).GetAsyncEnumerator())
             await viewer.MoveNextAsync();
         Assert.Equal(0, _feed.Viewers);
-        await _time.TimerDisposed.Task.WaitAsync(_timeout.Token);
+        _time.AdvanceSeconds(1);
+        while (_time.HasTimers)
+            await Task.Delay(10, _timeout.Token);
         var readings = Volatile.Read(ref _state.PollCount);
 
         await using var next = _feed.FollowAsync(_timeout.Token).GetAsyncEnumerator();
@@ -118,31 +124,5 @@ public sealed class LiveFeedTests : IAsyncLifetime
     {
         Assert.True(await viewer.MoveNextAsync());
         return (viewer.Current.Event, JsonSerializer.Deserialize<JsonElement>(viewer.Current.Json));
-    }
-
-    /// <summary>The system's time, which reports when the feed disposes the timer that drives its polls.</summary>
-    private sealed class WatchedTime : TimeProvider
-    {
-        public TaskCompletionSource TimerDisposed { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            new WatchedTimer(base.CreateTimer(callback, state, dueTime, period), TimerDisposed);
-    }
-
-    private sealed class WatchedTimer(ITimer timer, TaskCompletionSource disposed) : ITimer
-    {
-        public bool Change(TimeSpan dueTime, TimeSpan period) => timer.Change(dueTime, period);
-
-        public void Dispose()
-        {
-            timer.Dispose();
-            disposed.TrySetResult();
-        }
-
-        public ValueTask DisposeAsync()
-        {
-            Dispose();
-            return ValueTask.CompletedTask;
-        }
     }
 }
