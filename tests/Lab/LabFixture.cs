@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
@@ -22,9 +23,9 @@ public static class LabFixture
     /// <summary>Skips the calling test with a reason if namespaces cannot be created.</summary>
     public static void Require()
     {
-        Skip.IfNot(Environment.UserName == "root", "needs root: makes network namespaces");
-        Skip.IfNot(
-            File.Exists("/usr/sbin/ip") || File.Exists("/sbin/ip") || File.Exists("/usr/bin/ip"), "needs ip: Debian package iproute2");
+        Needs.NetworkNamespaces();
+        Needs.Mounts();
+        Needs.Pcap();
         Programs.Find("haactors");
         Programs.Find("lab");
     }

@@ -11,7 +11,7 @@ public sealed class FolderFailureTests : WorkerTest
     [SkippableFact]
     public async Task Hung_mount_delays_no_other_folder_and_its_known_files_are_still_served()
     {
-        Skip.IfNot(HungMount.IsAvailable, "needs root and FUSE");
+        Needs.Fuse();
         var remote = Path.GetDirectoryName(Files.Write("remote/index.html", "remote"))!;
         Configure($$"""
             ha.frontends.www.rules = ["use-backend local if { path /local }"]
@@ -50,7 +50,7 @@ public sealed class FolderFailureTests : WorkerTest
     [SkippableFact]
     public void Hung_folder_is_a_problem_without_any_request()
     {
-        Skip.IfNot(HungMount.IsAvailable, "needs root and FUSE");
+        Needs.Fuse();
         var monitor = CreateMonitor(Files.Folder);
         using var mount = new HungMount(Files.Folder);
 

@@ -24,8 +24,6 @@ internal sealed class HungMount : IDisposable
             throw new IOException($"cannot mount FUSE on {folder}");
     }
 
-    public static bool IsAvailable => Environment.IsPrivilegedProcess && File.Exists("/dev/fuse");
-
     public void Dispose()
     {
         _shell.StandardInput.Close();

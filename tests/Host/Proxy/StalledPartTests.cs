@@ -123,7 +123,7 @@ public sealed class StalledPartTests : WorkerTest
     [SkippableFact]
     public async Task Hung_log_disk_fails_only_the_reopening()
     {
-        Skip.IfNot(HungMount.IsAvailable, "needs root and FUSE");
+        Needs.Fuse();
         var file = Files.Write("logs/access.log", "");
         Proxy.ConfigureLog(new AccessLog(file, null, 1));
         using var mount = new HungMount(Path.GetDirectoryName(file)!);
@@ -138,7 +138,7 @@ public sealed class StalledPartTests : WorkerTest
     [SkippableFact]
     public async Task Map_on_a_hung_disk_fails_only_the_settings_that_name_it()
     {
-        Skip.IfNot(HungMount.IsAvailable, "needs root and FUSE");
+        Needs.Fuse();
         var map = Files.Write("maps/notes.map", "a.example -noted");
         var backend = TestConfig.ReadValid(TestConfig.Node + $$"""
             ha.backends.app { servers = ["{{App.Endpoint}}"], rules = ["set-header X-Note %[host,map({{map}})]"] }

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Link;
 using HaActors.Net.Wire;
+using HaActors.Tests.Shared;
 using static HaActors.Net.Tests.Link.TestNetworkNamespace;
 
 namespace HaActors.Net.Tests.Link;
@@ -134,6 +135,7 @@ public sealed class PcapLinkPortTests
     {
         public Cable()
         {
+            Needs.Pcap();
             Ip("link set eth0 up");
             Ip("link set eth1 up");
             Near = new PcapLinkPort(InterfaceInfo.Find("eth1")!);

@@ -12,7 +12,7 @@ internal static partial class TestNetworkNamespace
     /// <summary>Runs a test with a veth pair, eth0 and eth1, both down. Skips the test if the namespace cannot be created.</summary>
     public static Task Run(Action test)
     {
-        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, for a network namespace");
+        Needs.NetworkNamespaces();
         return DedicatedThread.Run(() =>
         {
             using var home = File.OpenHandle("/proc/thread-self/ns/net");

@@ -79,9 +79,10 @@ public sealed class AdmissionTests : IDisposable
         client.Expect("HEADERS 1 :status=200 content-length=2", "DATA 1 end ok", "end");
     }
 
-    [Theory]
+    [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Tier", "Full")]
     public async Task Http3_connection_gets_the_new_rules_only_if_it_is_still_admitted(bool needsCertificate)
     {
         using var site = new Http3Site(isLocal: true);

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Model;
+using HaActors.Net.Native.Quic;
 using HaActors.Proxy.Tests.Tls;
 using HaActors.Tests.Shared;
 
@@ -19,6 +20,7 @@ internal sealed class Http3Site : IDisposable
     /// <param name="isLocal">True to respond with 200 instead of using the server.</param>
     public Http3Site(bool isLocal = false, long? memory = null)
     {
+        Require();
         var http = new HttpSettings { Rules = isLocal ? [new(null, new HttpAction.Return(200, "", ""))] : [] };
         var tls = TlsTestSite.Settings(Authority.ForBind("first.test"), Authority.ForBind("localhost"));
         Proxy = new ProxyFixture(loops: 1, http: http, tls: tls, logSampling: 1, memory: memory);
@@ -31,6 +33,14 @@ internal sealed class Http3Site : IDisposable
     public ProxyFixture Proxy { get; }
 
     public FrontendSettings Frontend => Proxy.Frontend with { Http3 = true };
+
+    /// <summary>Skips the calling test if the client or the libraries are missing.</summary>
+    public static void Require()
+    {
+        Needs.Program("gtlsclient", "ngtcp2-client");
+        var problem = QuicLibraries.FindProblem();
+        Skip.If(problem is not null, problem);
+    }
 
     public string PathOf(string file) => Path.Combine(Authority.Folder, file);
 

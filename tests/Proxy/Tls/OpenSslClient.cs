@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Tls;
 
@@ -7,6 +8,7 @@ internal static class OpenSslClient
 {
     public static Process Connect(ProxyFixture plane, string options)
     {
+        Needs.OpenSsl();
         var client = Process.Start(new ProcessStartInfo("openssl", $"s_client -connect {plane.Endpoint} {options}")
         {
             RedirectStandardInput = true,

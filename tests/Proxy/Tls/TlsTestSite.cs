@@ -36,6 +36,7 @@ internal sealed class TlsTestSite : IDisposable
     /// <summary>Sends one request and returns everything that the client prints, including the response and errors.</summary>
     public string Get(string options, string host = "localhost", string target = "/")
     {
+        Needs.OpenSsl();
         using var client = Process.Start(new ProcessStartInfo("openssl", $"s_client -connect {Plane.Endpoint} -ign_eof {options}")
         {
             RedirectStandardInput = true,
