@@ -6,11 +6,11 @@ using HaActors.Host.Cli.Syntax;
 
 namespace HaActors.Host.Tests.Manual;
 
-/// <summary>Parses the pbm and haactors commands of the how-to pages, including those that HowToTests cannot run on one node.</summary>
+/// <summary>Parses the pbm and haactors commands of the manual, including those that HowToTests cannot run on one node.</summary>
 public sealed partial class HowToSyntaxTests
 {
     private static readonly IEnumerable<string> Pages =
-        ManualPages.All.Where(page => page.StartsWith("docs/how-to/", StringComparison.Ordinal));
+        ManualPages.All.Where(page => !page.StartsWith("docs/reference/", StringComparison.Ordinal));
 
     [Fact]
     public void Commands_in_the_code_blocks_of_the_manual_are_valid_and_complete() =>
