@@ -41,7 +41,7 @@ internal static class UnconfirmedOwners
             if (claimed.Contains(vip.Name))
                 return true;
             if (observation.Wire.Owners.TryGetValue(vip.Name, out var advertised))
-                return observation.FindSendingNode(advertised.Address) is not { } sender || IsPresent(sender);
+                return observation.FindSendingNode(advertised.Address) is not { } sender || (IsPresent(sender) && !advertised.IsUnproven);
             return IsPresent(vip.Owner) && !late.Contains(vip.Owner) && IsReached(vip.Owner, vip.Name);
         }
     }

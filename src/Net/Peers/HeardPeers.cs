@@ -44,8 +44,19 @@ public sealed record HeardPeers(ImmutableArray<HeardPeer> All)
         All.FirstOrDefault(peer => peer.Node.Interface == interfaceName && peer.Node.Mac == mac);
 
     /// <summary>True if the change shows that a path has opened: the peer is new, or one of the nodes did not hear the other.</summary>
-    public bool IsReconnectedBy(NodeLiveness node) => node.Phase == PeerPhase.Unproven || node.HearsThisNodeAgain
-        || (node.Phase != PeerPhase.Dead && Find(node.Addresses[0])?.Node.Phase == PeerPhase.Dead);
+    public bool IsReconnectedBy(NodeLiveness node)
+    {
+        if (node.HearsThisNodeAgain)
+            return true;
+
+        // While no other peer hears this node, the path that has opened is the peer's own.
+        var known = Find(node.Addresses[0]);
+        var others = All.Where(peer => peer != known && peer.Node.Interface == node.Interface)
+            .Where(peer => peer.Heartbeats == HeartbeatEvidence.Arriving).ToList();
+        if (others.Count > 0 && others.TrueForAll(peer => peer.Node.MissesThisNode))
+            return false;
+        return node.Phase == PeerPhase.Unproven || (node.Phase != PeerPhase.Dead && known?.Node.Phase == PeerPhase.Dead);
+    }
 
     public bool IsHeardByOthers(string interfaceName, MacAddress mac) => All.Any(
         peer => peer.Node.Interface == interfaceName && peer.Heartbeats == HeartbeatEvidence.Arriving && peer.Node.Hears.Contains(mac));

@@ -48,7 +48,7 @@ public sealed class SegmentMonitor(TimeProvider time)
             Owners = view.Owners.ToImmutableDictionary(
                 pair => pair.Key,
                 pair => before.Owners.TryGetValue(pair.Key, out var old) && old.Address == pair.Value.Address
-                    ? old
+                    ? pair.Value with { Since = old.Since }
                     : pair.Value with { Since = now }),
         };
         Changed?.Invoke();

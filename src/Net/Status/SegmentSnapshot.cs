@@ -75,4 +75,7 @@ public sealed record ObservedOwner(string Address)
 {
     /// <summary><see cref="TimeProvider.GetTimestamp"/> when it was first observed as the owner.</summary>
     public long Since { get; init; }
+
+    /// <summary>True if its heartbeats have resumed since its last advert. It may have restarted without the VIP.</summary>
+    public bool IsUnproven { get; init; }
 }

@@ -109,7 +109,7 @@ internal sealed class SegmentObserver
                 }),
         ],
         facts.Where(fact => fact.Kind == SampleEntryKind.Owner)
-            .ToImmutableDictionary(fact => fact.Vip, fact => new ObservedOwner($"{fact.Address}")),
+            .ToImmutableDictionary(fact => fact.Vip, fact => new ObservedOwner($"{fact.Address}") { IsUnproven = fact.IsUnproven }),
         facts.Where(fact => fact.Kind == SampleEntryKind.ConflictingHost)
             .ToImmutableDictionary(fact => fact.Vip, fact => fact.Address.IsNone ? $"{fact.Mac}" : $"{fact.Address}"))
     {
@@ -166,7 +166,7 @@ internal sealed class SegmentObserver
             if (now < machine.IdClash.Until)
                 _sample.Add(new SampleEntry(SampleEntryKind.IdClash, machine.Vip.Name, machine.IdClash.Router));
             if (machine.State.State == VipState.Backup && !machine.State.Master.IsNone)
-                _sample.Add(new(SampleEntryKind.Owner, machine.Vip.Name, machine.State.Master, Takeover: _vips.DecideTakeover(machine)));
+                SampleOwner(machine);
             else if (machine.State.State == VipState.Master)
                 SampleConflict(machine, now);
             if (machine is { State.State: VipState.Master, Vip.ProbesGateway: true, Gateway.IsMisdirected: true })
@@ -174,6 +174,18 @@ internal sealed class SegmentObserver
             if (IsUnconfirmed(machine))
                 _sample.Add(new SampleEntry(SampleEntryKind.Unconfirmed, machine.Vip.Name, default));
         }
+    }
+
+    private void SampleOwner(VipMachine machine)
+    {
+        var owner = machine.State.Master;
+        var hasReturned = false;
+        foreach (var peer in machine.Link.Peers)
+            hasReturned |= peer.HeardSince > machine.LastAdvertAt / Ticks.PerMicrosecond && peer.HasAddress(owner);
+        _sample.Add(new(SampleEntryKind.Owner, machine.Vip.Name, owner, Takeover: _vips.DecideTakeover(machine))
+        {
+            IsUnproven = hasReturned,
+        });
     }
 
     // Without peers, only the gateway shows that the link works. A Backup counts too, because it may take over before the next sample.
