@@ -179,6 +179,9 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
     /// <summary>True if the server limits this node's connections, so that probes must be rare.</summary>
     public bool IsRateLimited { get; init; }
 
+    /// <summary>True if the server's role may change at any moment, so that probes must be frequent.</summary>
+    public bool IsChangeExpected { get; init; }
+
     /// <summary>The warning without the rest of the detail; empty if there is none.</summary>
     public string Warning =>
         Detail is not null && Detail.StartsWith(WarningPrefix, StringComparison.Ordinal)

@@ -17,6 +17,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     private readonly IHostNames _names = names ?? new HostNames();
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly PrimaryPositions _positions = new(time ?? TimeProvider.System);
+    private readonly ExpectedPromotions _promotions = new(time ?? TimeProvider.System);
     private readonly OwnLinks _links = new(time ?? TimeProvider.System);
 
     // The server's host name is passed to a check program unresolved, because the program decides where to connect.
@@ -28,7 +29,10 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     {
         SentinelSettings sentinel => new SentinelProbe(Create(backend, check, target), check, sentinel, target, _time),
         PatroniSettings patroni => new PatroniProbe(
-            patroni.LogsIn ? Create(backend, check, target) : null, RoleCheckOf(backend, check, target)!, check, patroni, target, _time),
+            patroni.LogsIn ? Create(backend, check, target) : null, RoleCheckOf(backend, check, target)!, check, patroni, target, _time)
+        {
+            ObserveCandidate = result => _promotions.Observe(backend, $"{target.Lookup}:{patroni.Port}", result),
+        },
         _ => Create(backend, check, target),
     };
 

@@ -47,7 +47,16 @@ internal sealed class PatroniProbe : IProbe
         _port = new PortProbe(query with { Timeout = _halfTimeout }, server, time);
     }
 
+    /// <summary>Compares a result for the primary role with those of the backend's other servers.</summary>
+    public required Func<ProbeResult, ProbeResult> ObserveCandidate { get; init; }
+
     public async Task<ProbeResult> RunAsync(CancellationToken cancel)
+    {
+        var result = await QueryAsync(cancel).ConfigureAwait(false);
+        return _settings.Required == DatabaseRole.Primary ? ObserveCandidate(result) : result;
+    }
+
+    private async Task<ProbeResult> QueryAsync(CancellationToken cancel)
     {
         var query = _api.RunAsync(cancel);
         var own = await (_login?.RunAsync(cancel) ?? ProbePortIfSilentAsync(query, cancel)).ConfigureAwait(false);

@@ -23,6 +23,9 @@ internal abstract class ScheduledCheck(
     // Postfix counts connections per minute. Four of them fit any limit that admits real clients.
     private const double RateLimitedIntervalMilliseconds = 15_000;
 
+    // About the time that Patroni takes from acquiring the leader key to promoting its server.
+    private const double ExpectedChangeIntervalMilliseconds = 50;
+
     private readonly Random _random = new();
     private HealthCounter _counter = start.Counter;
     private ProbeResult _last;
@@ -167,6 +170,8 @@ internal abstract class ScheduledCheck(
         var interval = _counter.NextInterval(check).TotalMilliseconds;
         if (_last.IsRateLimited && _counter.State == HealthState.Up)
             interval = Math.Max(interval, RateLimitedIntervalMilliseconds);
+        if (_last.IsChangeExpected)
+            interval = Math.Min(interval, ExpectedChangeIntervalMilliseconds);
         var part = check.SpreadPercent == 0 ? 1 : 1 + (check.SpreadPercent * ((2 * Random.Shared.NextDouble()) - 1) / 100);
         if (_phase > 0)
             part += _phase - 1;
