@@ -25,6 +25,16 @@ public sealed class ReleaseChangesTests
     }
 
     [Fact]
+    public void Each_VIP_with_a_slower_failover_is_named()
+    {
+        var slower = Enumerable.Range(1, 4)
+            .Select(number => $"ha.vips.v{number} {{ addresses = [\"10.9.0.{number}/24\"], notify-master = \"/bin/true\" }}\n");
+
+        Assert.Contains("VIP v1, VIP v2, VIP v3, VIP v4: failover is slower", Check(Plain + string.Concat(slower), "--since", "0.4"));
+        Assert.DoesNotContain("failover is slower", Check(Plain + Vip, "--since", "0.4"));
+    }
+
+    [Fact]
     public void Unaffected_file_gets_only_the_pointer_to_the_changelog() =>
         Assert.Contains("CHANGELOG.md", Assert.Single(Check(Plain, "--since", "0.4").Split('\n'), line => line.Contains("since 0.4")));
 
