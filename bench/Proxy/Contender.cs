@@ -58,7 +58,8 @@ internal sealed class Contender : IDisposable
     {
         var first = NextPeerEndpoint();
         var file = workspace.WriteFile("haproxy.cfg", new ContenderConfigs(workspace, first, cores).HaProxy);
-        return StartPeer(workspace, HaProxyName, first, cores, AllServicesBut(Service.Files), "haproxy", "-db", "-f", file);
+        var services = AllServicesBut(Service.Files, Service.Php, Service.PhpUnix);
+        return StartPeer(workspace, HaProxyName, first, cores, services, "haproxy", "-db", "-f", file);
     }
 
     public static Contender StartNginx(Workspace workspace)
@@ -89,7 +90,7 @@ internal sealed class Contender : IDisposable
 
     private static IPEndPoint NextPeerEndpoint() => new(BenchNetwork.PeerAddress, _nextPort += 100);
 
-    private static Service[] AllServicesBut(Service missing) => [.. Enum.GetValues<Service>().Where(service => service != missing)];
+    private static Service[] AllServicesBut(params Service[] missing) => [.. Enum.GetValues<Service>().Except(missing)];
 
     private static Contender StartPeer(
         Workspace workspace, string name, IPEndPoint first, int cores, Service[] services, params string[] command)

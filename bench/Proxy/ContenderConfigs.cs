@@ -35,6 +35,8 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
             }
             cache { bind = "{{AddressOf(Service.Cache)}}", {{NodeHttp}}, backend = cache }
             files { bind = "{{AddressOf(Service.Files)}}", {{NodeHttp}}, backend = files }
+            php { bind = "{{AddressOf(Service.Php)}}", {{NodeHttp}}, backend = php }
+            php-unix { bind = "{{AddressOf(Service.PhpUnix)}}", {{NodeHttp}}, backend = php-unix }
             limited {
               bind = "{{AddressOf(Service.Limited)}}", {{NodeHttp}}, backend = web
               limits.requests { over = "src http-req-rate {{UnreachableLimit}}/10s", then = "deny 429" }
@@ -62,6 +64,8 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
             secure { http-reuse = always, tls { enabled = true, verify = none }, servers.s0.address = "{{Endpoints.SecureWeb}}" }
             cache { cache.enabled = on, {{FormatNodeServers()}} }
             files { root = "{{workspace.Files}}" }
+            php { root = "{{workspace.Files}}", proto = fastcgi, servers = "{{PhpOrigin.TcpAddress}}" }
+            php-unix { root = "{{workspace.Files}}", proto = fastcgi, servers = "unix:{{PhpOrigin.SocketOf(workspace)}}" }
             close { http-server-close = true, {{FormatNodeServers()}} }
             site { http-reuse = always, cookie.name = server, {{FormatNodeServers(hasCookies: true)}} }
           }
@@ -196,6 +200,8 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
                 location / { proxy_buffering on; proxy_cache pages; proxy_pass http://web; }
             }
             server { listen {{AddressOf(Service.Files)}}; {{NginxFiles}} root {{workspace.Files}}; }
+            server { listen {{AddressOf(Service.Php)}}; {{FormatNginxPhp(PhpOrigin.TcpAddress)}} }
+            server { listen {{AddressOf(Service.PhpUnix)}}; {{FormatNginxPhp($"unix:{PhpOrigin.SocketOf(workspace)}")}} }
             server { listen {{AddressOf(Service.HttpClose)}}; location / { proxy_pass http://close; } }
             server {
                 listen {{AddressOf(Service.Site)}} ssl http2;
@@ -231,6 +237,9 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
 
     private static string FormatHaProxyServers(bool hasCookies = false) =>
         string.Join('\n', Endpoints.Web.Select((server, i) => $"    server s{i} {server}{(hasCookies ? $" cookie s{i}" : "")}"));
+
+    private string FormatNginxPhp(string server) => $"root {workspace.Files}; open_file_cache max=10; "
+        + $"location / {{ try_files $uri =404; include /etc/nginx/fastcgi.conf; fastcgi_pass {server}; }}";
 
     private string AddressOf(Service service) => $"{first.Address}:{first.Port + (int)service}";
 }

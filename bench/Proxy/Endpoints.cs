@@ -35,6 +35,12 @@ internal enum Service
 
     /// <summary>Serves a folder.</summary>
     Files,
+
+    /// <summary>FastCGI over TCP.</summary>
+    Php,
+
+    /// <summary>FastCGI over a Unix socket.</summary>
+    PhpUnix,
 }
 
 /// <summary>The benchmark's servers. The ports are fixed, because the benchmark has its own network.</summary>

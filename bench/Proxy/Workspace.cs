@@ -83,6 +83,7 @@ internal sealed class Workspace : IDisposable
         using var workspace = new Workspace(programs);
         using var network = new BenchNetwork(workspace.Cluster);
         using var origin = new Origin(workspace);
+        using var php = new PhpOrigin(workspace);
         NamespaceThread.Start(BenchNetwork.Client, () => measure(workspace)).Join();
     }
 

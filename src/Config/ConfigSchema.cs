@@ -94,20 +94,20 @@ internal static class ConfigSchema
     {
         [_, "admin", ..] => false,
         [.., "bind" or "addresses" or "users" or "names" or "name-servers" or "servers"] or [.., "acls", _] => true,
-        ["ha", "sites", _, .., "to" or "backup" or "aliases"] => true,
+        ["ha", "sites", _, .., "to" or "php" or "link-targets" or "backup" or "aliases"] => true,
         ["ha", "services", _, "to" or "backup" or "listen" or "certificate"] => true,
         _ => false,
     };
 
     /// <summary>True for a list in which an item means the same however often it occurs, unlike a rule or a program's argument.</summary>
     public static bool IsSet(string key) => key is "bind" or "to" or "servers" or "allow" or "names" or "server-names" or "alpn"
-        or "deny" or "backup" or "forward-auth-headers" or "trusted-proxies" or "listen"
+        or "deny" or "backup" or "forward-auth-headers" or "trusted-proxies" or "listen" or "php" or "link-targets"
         or "certificate" or "certificates" or "ciphers" or "ciphersuites" or "groups" or "track" or "requires" or "eligible"
         or "unicast-peers" or "retry-on" or "algo" or "type" or "expect-rcode" or "capture-request-headers" or "capture-response-headers";
 
     /// <summary>True if the key holds a secret although its name does not indicate one.</summary>
     public static bool IsSecret(string[] path) => path[^1] is "auth" or "viewers" or "body" or "agent-send"
-        || path is ["ha", "alerts", "smtp" or "webhook" or "ntfy" or "ping", ..]
+        || path is ["ha", "alerts", "smtp" or "webhook" or "ntfy" or "ping", ..] or [.., "php-env", _]
         || Array.Exists(Entries, kind => kind.OnlyPublicKey is { } shown && path[^1] != shown && kind.DepthIn([.. path, ""]) > 0);
 
     /// <summary>True if the key is the name of a header that a site sets.</summary>

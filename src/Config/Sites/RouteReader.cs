@@ -20,6 +20,7 @@ internal sealed partial class RouteReader(
     {
         ["to"] = RouteTarget.Servers,
         ["to-nodes"] = RouteTarget.Servers,
+        ["php"] = RouteTarget.Servers,
         ["root"] = RouteTarget.Folder,
         ["redirect"] = RouteTarget.Redirect,
         ["respond"] = RouteTarget.Response,
@@ -29,13 +30,13 @@ internal sealed partial class RouteReader(
     private static readonly (string Key, string Target)[] Options =
     [
         ("health", "to"), ("sticky", "to"), ("cache", "to"), ("timeout", "to"), ("request-headers", "to"), ("index", "root"),
-        ("fallback", "root"), ("buffer-requests", "to"),
+        ("fallback", "root"), ("buffer-requests", "to"), ("link-targets", "root"), ("php-root", "php"), ("php-env", "php"),
     ];
 
     private static readonly string[][] GuardKeys =
         [["allow"], ["deny"], ["password-file"], ["forward-auth"], ["respond"], ["rules"], ["backend", "rules"]];
 
-    private static readonly string[] PoolKeys = ["to", "to-nodes", "health", "sticky", "cache", "timeout"];
+    private static readonly string[] PoolKeys = ["to", "to-nodes", "php", "health", "sticky", "cache", "timeout"];
 
     // The keys of a backend that do not affect how its servers are used.
     private static readonly string[] RequestKeys =
@@ -67,12 +68,17 @@ internal sealed partial class RouteReader(
     /// <summary>The nearest level that sets a target.</summary>
     private RouteReader Owner => HasTarget(block) ? this : parent?.Owner ?? this;
 
-    private string? Target => TargetKey == "to-nodes" ? "to" : TargetKey;
+    private string? Target => TargetKey is "to-nodes" or "php" ? "to" : TargetKey;
 
     private string? TargetKey => Targets.Keys.FirstOrDefault(key => Owner.Block.Find(key) is not null);
 
     /// <summary>True for <c>root</c> alone, and also beside <c>to</c>, where the servers get what the folder lacks.</summary>
-    private bool HasFolder => Target is "to" or "root" && Owner.Block.Find("root") is not null;
+    private bool HasFolder => Target is "to" or "root" && FolderOwner.Block.Find("root") is not null;
+
+    private bool RunsPhp => TargetKey == "php";
+
+    /// <summary>A path with <c>php</c> but without <c>root</c> runs the scripts of the enclosing folder.</summary>
+    private RouteReader FolderOwner => (RunsPhp ? Levels.FirstOrDefault(level => level.Block.Find("root") is not null) : null) ?? Owner;
 
     private bool IsPlainPath => path is { Text.Length: > 0, Pattern: null };
 
@@ -93,7 +99,8 @@ internal sealed partial class RouteReader(
         };
 
     /// <summary>False for a key that needs another kind of target.</summary>
-    public bool Accepts(string key) => (key == "index" && HasFolder) || Options.All(option => option.Key != key || option.Target == Target);
+    public bool Accepts(string key) => RunsPhp || (key is "index" or "link-targets" && HasFolder)
+        || Options.All(option => option.Key != key || option.Target == Target);
 
     public SiteRoute Read(Section defaults, AccessReader access)
     {
@@ -104,9 +111,11 @@ internal sealed partial class RouteReader(
         if (Target == "to")
             AddServers(backend.Set("cache", ReferenceConf.IsDefault(cache) ? null : cache), overrides);
         if (HasFolder)
-            backend.Set("root", section.Find("root")).Set("index", section.Find("index"));
+            backend.Set("root", section.Find("root")).Set("index", section.Find("index")).Set("link-targets", section.Find("link-targets"));
         if (Target == "root")
             backend.Set("fallback", section.Find("fallback"));
+        if (RunsPhp)
+            AddPhp(backend);
         if (section.GetBool("compress"))
             backend.Set("compression", new BlockBuilder(block).SetList("algo", [Derive(block, "gzip"), Derive(block, "br")]));
         var rules = ListRules(defaults).ToList();
@@ -121,7 +130,8 @@ internal sealed partial class RouteReader(
             Response = Target == "respond" ? TargetReader.ReadResponse(section) : null,
             Users = passwordFile is null ? null : access.ReadUsers(passwordFile),
             SiteRuleCount = rules.Count,
-            StrippedPrefix = ReadStrippedPrefix(),
+            StrippedPrefix = (Owner.Block.Find("strip-prefix") is null ? FolderOwner : this).ReadStrippedPrefix(),
+            IsWithinPhpSite = Levels.Any(level => level.RunsPhp),
             Location = Target == "redirect" ? TargetReader.ReadLocation(section, mayBeRelative: Owner.IsPlainPath) : "",
             Headers = ReadHeaders(InheritBlock("headers", defaults)),
             Added = Role == PathRole.Addition ? ReadAddedKeys(defaults) : null,
@@ -195,14 +205,16 @@ internal sealed partial class RouteReader(
             section.Reading.Fail(block.Find(key)!, $"cannot be combined with {TargetKey}; move one into paths {{ \"/PATH\" {{ ... }} }}");
         foreach (var (key, target) in Options.Where(option => IsOwn(option.Key) && !Accepts(option.Key)))
             section.Reading.Fail(block.Find(key)!, $"needs the key \"{target}\" as the only target");
-        if (IsOwn("backup") && (block.Find("to") ?? block.Find("to-nodes")) is null)
+        if (IsOwn("backup") && (block.Find("to") ?? block.Find("to-nodes") ?? block.Find("php")) is null)
             section.Reading.Fail(block.Find("backup")!, "needs the key \"to\" beside it");
         if (IsOwn("strip-prefix") && (parent is null || Owner != this))
             section.Reading.Fail(block.Find("strip-prefix")!, "applies only to an entry of paths that has to, root or redirect");
         else if (IsOwn("strip-prefix") && path.Pattern is not null)
             section.Reading.Fail(block.Find("strip-prefix")!, "needs a path without a pattern; write a replace-path rule instead");
-        if (Target is not null && IsEmpty(block.Find(Target)))
-            section.Reading.Fail(block.Find(Target)!, "must not be empty");
+        if (Target is not null && block.Find(RunsPhp ? "php" : Target) is { } written && IsEmpty(written))
+            section.Reading.Fail(written, "must not be empty");
+        if (RunsPhp && !HasFolder && block.Find("php") is { } php)
+            section.Reading.Fail(php, "needs root, the folder with the scripts");
 
         bool IsOwn(string key) => section.Find(key) is not null && block.Find(key) is not null;
     }
@@ -228,13 +240,21 @@ internal sealed partial class RouteReader(
             .Set("indirect", "on").Set("nocache", "on").Set("httponly", "on").Set("secure", usesTls ? "on" : "off"));
     }
 
+    // PHP-FPM has few processes, so by default a slow upload occupies none.
+    private void AddPhp(BlockBuilder backend) => backend.Set("proto", "fastcgi")
+        .Set("index", section.Find("index") ?? Derive(block, "index.php"))
+        .Set("fallback", section.Find("fallback") ?? Derive(block, "index.php"))
+        .Set("buffer-requests", backend.Find("buffer-requests") ?? Derive(block, "on"))
+        .Set("php-root", Levels.Except(FolderOwner.Levels.Skip(1)).Select(level => level.Block.Find("php-root")).Reverse().Aggregate(Merge))
+        .Set("php-env", Levels.Select(level => level.Block.Find("php-env")).Reverse().Aggregate(Merge));
+
     private ConfigScalar? CheckHost() =>
         SiteSettings.WithoutPort(host) is not SiteSettings.AnyHost and var name ? Derive(block, name.Replace("*", "www")) : null;
 
     private string ReadStrippedPrefix()
     {
         // With its prefix, a relative redirect would lead to a path that nobody has meant.
-        var stripsByDefault = Target == "root" || TargetReader.IsRelative(Owner.Block.Find("redirect"));
+        var stripsByDefault = Target == "root" || RunsPhp || TargetReader.IsRelative(Owner.Block.Find("redirect"));
         var strips = Owner.Block.Find("strip-prefix") is null ? stripsByDefault : section.GetBool("strip-prefix");
         return strips && Owner.Path.Pattern is null ? Owner.Path.Text : "";
     }

@@ -14,7 +14,8 @@ internal static class TargetReader
     /// <param name="usesTls">True if the servers are written as https URLs.</param>
     public static ConfigValue ReadServers(Section route, ConfigObject owner, out bool usesTls)
     {
-        var to = owner.Find("to") ?? new ConfigList(owner.Path, owner.Source, []);
+        var key = owner.Find("php") is null ? "to" : "php";
+        var to = owner.Find(key) ?? new ConfigList(owner.Path, owner.Source, []);
         var hasBackups = owner.Find("backup") is not null;
         usesTls = false;
         if (to is ConfigObject)
@@ -24,7 +25,7 @@ internal static class TargetReader
             return to;
         }
 
-        var active = owner.Find("to") is null ? [] : route.GetList("to");
+        var active = owner.Find(key) is null ? [] : route.GetList(key);
         var backups = hasBackups ? route.GetList("backup") : [];
         List<ConfigScalar> servers = [.. active, .. backups.Select(server => server with { Text = $"{server.Text} backup" })];
         usesTls = servers.Exists(IsHttps);

@@ -39,6 +39,7 @@ internal static class ForeignKeys
         ("sites", "ha", "ha.sites.\"www.example.com\".to = \"10.0.0.21:8080\" (this block belongs inside ha { ... })"),
         ("frontends backends", "ha", "ha.backends.app.servers = [\"10.0.0.21:8080\"] (this block belongs inside ha { ... })"),
         ("file-server document-root static", "root", "root = \"/srv/www\""),
+        ("fastcgi fastcgi-pass php-fastcgi php-fpm fpm", "php", "php = \"unix:/run/php/php-fpm.sock\" (beside root)"),
         ("try-files spa", "fallback", "fallback = index.html"),
         ("auth auth-basic auth-basic-user-file basic-auth basicauth users", "password-file", "password-file = \"/etc/haactors/htpasswd\""),
         ("auth auth-basic auth-basic-user-file basic-auth basicauth", "rules", "rules = [\"basic-auth /etc/haactors/htpasswd\"]"),

@@ -29,7 +29,7 @@ internal static partial class CacheReader
             IgnoredCookies = cookies.IsEmpty ? [] : [.. cookies.Select(name => ReadCookieName(section, name))],
         };
         section.RejectUnknownKeys();
-        if (backend.GetText("root").Length == 0 || (StaticFolderReader.IsOfSite(backend) && backend.FindOwn("cache") is not null))
+        if (backend.GetText("root").Length == 0 || (StaticFolderReader.AllowsServers(backend) && backend.FindOwn("cache") is not null))
             return isEnabled ? settings : null;
         if (isEnabled && backend.FindOwn("cache") is { } unused)
             backend.Reading.Fail(unused, "cannot be combined with root: only the responses of servers are cached");

@@ -22,7 +22,7 @@ internal static class HttpReader
         "rules-see-changes", "path-matching", "host-matching", "timeout-http-request", "timeout-http-keep-alive", "request-id-header",
     ];
 
-    private static readonly Dictionary<string, bool> Protocols = new() { ["h1"] = false, ["h2"] = true };
+    private static readonly Dictionary<string, bool> Protocols = new() { ["h1"] = false, ["h2"] = true, ["fastcgi"] = false };
 
     private static readonly Dictionary<string, bool> Matchings = new() { ["normalized"] = true, ["raw"] = false };
 
@@ -78,6 +78,7 @@ internal static class HttpReader
     {
         HashHeader = BalanceReader.Algorithm(section).Header,
         Folder = StaticFolderReader.Read(section),
+        Php = PhpReader.Read(section),
         Cache = CacheReader.Read(section),
         Reuse = section.GetChoice("http-reuse", Reuses),
         UsesHttp2 = section.GetChoice("proto", Protocols),

@@ -16,26 +16,34 @@ internal static partial class StaticFolderReader
         var fallback = section.GetMatchingText("fallback", FileOrEmptyPattern(), fileRule);
         var user = ScriptUserReader.ReadAccount(section, "file-user") ?? "";
         var precompressed = section.GetBool("precompressed");
+        var links = section.GetList("link-targets");
+        foreach (var invalid in links.Where(link => link.Text is not ['/', ..] || link.Text.Any(char.IsControl)))
+            section.Reading.Fail(invalid, "must be the absolute path of a folder");
         if (section.GetScalar("root") is not { Text.Length: > 0 } root)
         {
-            if (section.Path != "ha.backend-defaults" && (section.FindOwn("index") ?? section.FindOwn("fallback")) is { } unused)
+            var unused = section.FindOwn("index") ?? section.FindOwn("fallback") ?? section.FindOwn("link-targets");
+            if (section.Path != "ha.backend-defaults" && unused is not null)
                 section.Reading.Fail(unused, "needs root, the folder to serve");
             return null;
         }
 
-        var folder = new StaticFolder(root.Text, index, fallback, user, precompressed);
+        var folder = new StaticFolder(
+            root.Text, index, fallback, user, precompressed, PhpReader.IsUsedBy(section),
+            string.Join('\n', links.Select(link => link.Text)));
+        var expectsPhp = folder.RunsPhp || RouteOf(section) is { IsWithinPhpSite: true };
         if (root.Text[0] != '/' || root.Text.Contains('\0'))
             section.Reading.Fail(root, "must be the absolute path of a folder");
-        else if ((section.FindOwn("servers") ?? section.FindOwn("discovery")) is not null && !IsOfSite(section))
+        else if ((section.FindOwn("servers") ?? section.FindOwn("discovery")) is not null && !AllowsServers(section))
             section.Reading.Fail(root, "cannot be combined with servers or discovery; use a second backend");
-        else if (!section.Reading.IsOffline && FolderProbe.FindFaultInTime(folder) is { } fault)
+        else if (!section.Reading.IsOffline && FolderProbe.FindFaultInTime(folder, reportsPhp: !expectsPhp) is { } fault)
             section.Reading.Warnings.Add($"{root.Path}: {fault}");
         return folder;
     }
 
-    /// <summary>True for the backend of a site with servers, which get what its folder lacks.</summary>
-    public static bool IsOfSite(Section backend) =>
-        backend.Reading.Routes.GetValueOrDefault(backend.Path.Split('.')[^1]) is { Target: RouteTarget.Servers };
+    /// <summary>True for FastCGI, and for the backend of a site with servers, which get what its folder lacks.</summary>
+    public static bool AllowsServers(Section backend) => PhpReader.IsUsedBy(backend) || RouteOf(backend) is { Target: RouteTarget.Servers };
+
+    private static RouteSettings? RouteOf(Section backend) => backend.Reading.Routes.GetValueOrDefault(backend.Path.Split('.')[^1]);
 
     [GeneratedRegex(@"^(/?[\w-][\w.-]*(/[\w-][\w.-]*)*)?\z")]
     private static partial Regex FileOrEmptyPattern();

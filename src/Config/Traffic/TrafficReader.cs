@@ -250,7 +250,7 @@ internal static class TrafficReader
             Tls = tls is { Protocols.IsEmpty: true } && http.UsesHttp2 ? tls with { Protocols = ["h2"] } : tls,
         };
         section.RejectUnknownKeys();
-        return backend;
+        return PhpReader.AdaptChecks(backend);
     }
 
     /// <summary>Reads a section's check, if any, and returns the defaults for checks nested in the section.</summary>

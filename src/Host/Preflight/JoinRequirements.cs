@@ -35,7 +35,7 @@ internal sealed record JoinRequirements(ImmutableArray<KnownMember> Members)
         .. Listeners.Select(each => StartCheck.FindBindError(IPEndPoint.Parse(each.Endpoint), each.Purpose, ignoreNonLocal: true))
             .OfType<string>(),
         .. MissingPrograms.FindWarnings(Programs),
-        .. Folders.Select(FolderProbe.FindFaultInTime).OfType<string>(),
+        .. Folders.Select(folder => FolderProbe.FindFaultInTime(folder)).OfType<string>(),
     ];
 
     private static IEnumerable<RequiredListener> ListListeners(HostSettings settings)

@@ -46,6 +46,9 @@ internal sealed class ReleaseChanges(ConfigResult read)
         new(
             Backends(backend => backend.Http.Route?.Target == RouteTarget.Servers),
             "servers no longer get a client's X-Forwarded-Prefix, and strip-prefix sets it"),
+        new(
+            Backends(backend => backend.Http.Folder is { RunsPhp: false }),
+            "a folder no longer serves PHP files; run them with php, or offer them in an archive"),
     ];
 
     private Change[] ListDisruptiveChanges() =>

@@ -79,14 +79,14 @@ internal sealed class ResourceBroker : IDisposable
         return [receiver, sender];
     }
 
-    private static void Reply(int socket, byte result, int descriptor)
+    private static void Reply(int socket, byte result, int descriptor, byte[]? text = null)
     {
-        _ = UnixSockets.Send(socket, [result], descriptor, waits: false);
+        _ = UnixSockets.Send(socket, [result, .. text ?? []], descriptor, waits: false);
         _ = FileDescriptor.Close(socket);
     }
 
-    private static void Reply(int socket, byte result, SafeHandle? handle) =>
-        Reply(socket, result, handle is null ? -1 : (int)handle.DangerousGetHandle());
+    private static void Reply(int socket, byte result, SafeHandle? handle, byte[]? text = null) =>
+        Reply(socket, result, handle is null ? -1 : (int)handle.DangerousGetHandle(), text);
 
     private static void ConnectServer(string path, int reply)
     {
@@ -158,9 +158,10 @@ internal sealed class ResourceBroker : IDisposable
 
     private void OpenFile(FileLookup lookup, bool knowsCodings, int reply)
     {
-        var (match, file, siblings) = lookup.Open();
+        var found = lookup.Open();
+        var (match, file, siblings) = found;
         using (file)
-            Reply(reply, (byte)((int)match | (knowsCodings ? (int)siblings : 0)), file);
+            Reply(reply, (byte)((int)match | (knowsCodings ? (int)siblings : 0)), file, found.ScriptRoot);
         Interlocked.Decrement(ref _openFiles);
     }
 }

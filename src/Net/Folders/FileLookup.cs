@@ -14,6 +14,12 @@ internal enum FileMatch : byte
     Fallback = 3,
     Forbidden = 4,
     Unreadable = 5,
+
+    /// <summary>A script whose name is followed by more of the path.</summary>
+    ScriptWithPath = 6,
+
+    /// <summary>The index.html of a folder that lacks the index script.</summary>
+    HtmlIndex = 7,
 }
 
 /// <summary>The precompressed siblings of a file. The broker adds these numbers to a <see cref="FileMatch"/>.</summary>
@@ -28,7 +34,11 @@ internal enum FileCodings : byte
 
 /// <param name="File">Null unless the match is a file. The receiver disposes of it.</param>
 /// <param name="Siblings">The codings in which the file also exists.</param>
-internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File = null, FileCodings Siblings = FileCodings.None);
+internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File = null, FileCodings Siblings = FileCodings.None)
+{
+    /// <summary>The real path of the root if the match is a script, which is never opened. Otherwise null.</summary>
+    public byte[]? ScriptRoot { get; init; }
+}
 
 /// <summary>
 /// Opens the file that a path selects in a static folder. Whatever the path, the result is a public file inside the folder that
@@ -44,10 +54,21 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     /// <summary>See <see cref="ThreadRights"/>.</summary>
     public bool MaySwitch { get; init; } = true;
 
+    /// <summary>The length of the path up to the first name of a script that a slash follows; 0 if there is none.</summary>
+    private int ScriptLength =>
+        (IsFolder ? $"{Relative}/" : Relative)?.IndexOf(".php/", StringComparison.Ordinal) is >= 0 and var at ? at + ".php".Length : 0;
+
     /// <param name="path">The path of a request, not decoded.</param>
     public static FileLookup ForPath(StaticFolder folder, string path)
     {
         var segments = path.Split('/', StringSplitOptions.RemoveEmptyEntries).Select(Uri.UnescapeDataString).ToArray();
+        // The path after a script's name belongs to the script, and may have hidden names.
+        if (folder.RunsPhp && !segments.All(IsPublic) && Array.FindIndex(segments, PhpFiles.IsScript) is >= 0 and var script
+            && segments[..(script + 1)].All(IsPublic))
+        {
+            return new FileLookup(folder, string.Join('/', segments[..(script + 1)]), IsFolder: true);
+        }
+
         return new FileLookup(folder, segments.All(IsPublic) ? string.Join('/', segments) : null, IsFolder: path.EndsWith('/'));
     }
 
@@ -58,11 +79,14 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         var fields = Encoding.UTF8.GetString(request).Split('\0');
         knowsCodings = fields.Length > 5;
         var all = knowsCodings ? fields : [.. fields, "", "on", "0"];
-        if (all is not [var root, var index, var fallback, var relative, var end, var user, var precompressed, var coding])
+        // A worker of release 0.4 sends eight.
+        if (all.Length == 8)
+            all = [.. all, "", ""];
+        if (all is not [var root, var index, var fallback, var relative, var end, var user, var siblings, var coding, var php, var links])
             return null;
         if (!byte.TryParse(coding, out var wanted) || (relative is not ("" or Hidden) && !relative.Split('/').All(IsPublic)))
             return null;
-        var folder = new StaticFolder(root, index, fallback, user, precompressed == "on");
+        var folder = new StaticFolder(root, index, fallback, user, siblings == "on", php == "on", links);
         return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted);
     }
 
@@ -70,7 +94,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         '\0',
         [
             Folder.Root, Folder.Index, Folder.Fallback, Relative ?? Hidden, IsFolder ? "/" : "", Folder.User,
-            Folder.Precompressed ? "on" : "", $"{(int)Coding}",
+            Folder.Precompressed ? "on" : "", $"{(int)Coding}", Folder.RunsPhp ? "on" : "", Folder.LinkTargets,
         ]));
 
     /// <summary>Returns the name of the file that a match stands for, relative to the root.</summary>
@@ -78,6 +102,8 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     {
         FileMatch.Index => Path.Join(Relative, Folder.Index),
         FileMatch.Fallback => Folder.Fallback.TrimStart('/'),
+        FileMatch.HtmlIndex => Path.Join(Relative, "index.html"),
+        FileMatch.ScriptWithPath => Relative![..ScriptLength],
         _ => Relative!,
     };
 
@@ -88,15 +114,26 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         using var walk = new PathWalk(account, MaySwitch && ThreadRights.CanSwitch);
         if (walk.FindRoot(Folder.Root) is not { } root)
             return new FoundFile(walk.Error == Errno.AccessDenied ? FileMatch.Forbidden : FileMatch.Unreadable);
-        var found = Relative is null ? default : OpenPath(walk, root, walk.Find(root, Relative));
-        return found.Match == FileMatch.None ? Open(walk, root, FileMatch.Fallback, walk.Find(root, NameOf(FileMatch.Fallback))) : found;
+        var found = Folder.RunsPhp && ScriptLength > 0 ? Open(walk, root, FileMatch.ScriptWithPath) : default;
+        if (found.Match == FileMatch.None && Relative is not null)
+            found = OpenPath(walk, root, walk.Find(root, Relative));
+        if (found.Match == FileMatch.None && Relative is not null && Folder.RunsPhp && PhpFiles.IsScript(Folder.Index))
+            found = Open(walk, root, FileMatch.HtmlIndex);
+        return found.Match == FileMatch.None ? Open(walk, root, FileMatch.Fallback) : found;
     }
 
     // An encoded slash is refused, because rules may not have read it as a separator.
     private static bool IsPublic(string segment) => segment is [not '.', ..] or ".well-known" && segment.AsSpan().IndexOfAny('/', '\0') < 0;
 
     // A link may lead through a hidden folder, as in a Kubernetes volume, but not to a hidden file.
-    private static bool IsServable(PathEntry root, PathEntry file) => file.Status.IsRegular && file.IsWithin(root) && IsPublic(file.Name);
+    private bool IsReachable(PathWalk walk, PathEntry root, PathEntry file) =>
+        file.Status.IsRegular && IsPublic(file.Name) && (file.IsWithin(root) || IsInLinkTarget(walk, file));
+
+    private bool IsInLinkTarget(PathWalk walk, PathEntry file) => Folder.LinkTargets.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        .Any(path => walk.Find(null, path) is { } target && file.IsWithin(target));
+
+    private bool IsServable(PathWalk walk, PathEntry root, PathEntry file) =>
+        !PhpFiles.IsSource(file.Name) && IsReachable(walk, root, file);
 
     private static FileMatch Classify(int error) => error switch
     {
@@ -112,10 +149,14 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         _ => Open(walk, root, FileMatch.File, entry),
     };
 
+    private FoundFile Open(PathWalk walk, PathEntry root, FileMatch match) => Open(walk, root, match, walk.Find(root, NameOf(match)));
+
     /// <param name="entry">Null if the walk has failed.</param>
     private FoundFile Open(PathWalk walk, PathEntry root, FileMatch match, PathEntry? entry)
     {
-        if (entry is not null && !IsServable(root, entry))
+        if (entry is not null && Folder.RunsPhp && PhpFiles.IsScript(NameOf(match)) && IsReachable(walk, root, entry))
+            return new FoundFile(match) { ScriptRoot = Encoding.UTF8.GetBytes(root.Path) };
+        if (entry is not null && (PhpFiles.IsSource(NameOf(match)) || !IsServable(walk, root, entry)))
             return new FoundFile(FileMatch.None);
         if (entry is null || walk.OpenRead(entry) is not { } file)
             return new FoundFile(Classify(walk.Error));
@@ -128,7 +169,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         // An older sibling was probably made from an earlier version of the file.
         FoundFile AddSibling(FoundFile known, FileCodings coding, string suffix)
         {
-            if (walk.Find(root, NameOf(match) + suffix) is not { } sibling || !IsServable(root, sibling)
+            if (walk.Find(root, NameOf(match) + suffix) is not { } sibling || !IsServable(walk, root, sibling)
                 || sibling.Status.ModifiedSeconds < entry.Status.ModifiedSeconds || walk.OpenRead(sibling) is not { } opened)
             {
                 return known;

@@ -12,11 +12,12 @@ public static class FolderProbe
     private static Task _overdue = Task.CompletedTask;
 
     /// <summary>Like <see cref="FindFault"/>, but waits only briefly. Probes nothing while an earlier probe still hangs.</summary>
-    public static string? FindFaultInTime(StaticFolder folder)
+    /// <param name="reportsPhp">True to report PHP files too.</param>
+    public static string? FindFaultInTime(StaticFolder folder, bool reportsPhp = false)
     {
         if (!Volatile.Read(ref _overdue).IsCompleted)
             return null;
-        var probe = Begin(folder);
+        var probe = DiskThreads.RunAsync(() => FindFault(folder) ?? (reportsPhp ? DescribePhp(folder) : null));
         if (probe.Wait(Timeout))
             return probe.Result;
         Volatile.Write(ref _overdue, probe);
@@ -37,7 +38,7 @@ public static class FolderProbe
             return Describe(folder, walk);
         foreach (var name in new[] { folder.Index, folder.Fallback })
         {
-            if (walk.Find(root, name.TrimStart('/')) is not { Status.IsRegular: true } entry)
+            if (PhpFiles.IsSource(name) || walk.Find(root, name.TrimStart('/')) is not { Status.IsRegular: true } entry)
                 continue;
             using var file = walk.OpenRead(entry);
             if (file is null && walk.Error != Errno.NoEntry)
@@ -46,6 +47,11 @@ public static class FolderProbe
 
         return null;
     }
+
+    private static string? DescribePhp(StaticFolder folder) => PhpFiles.FindAny(folder.Root) is { } file
+        ? $"the folder has PHP files, such as {PrintableText.From(file)}, which are never served as files. "
+            + "To run them, give the site php = \"unix:/run/php/php-fpm.sock\""
+        : null;
 
     // The names on the path come from the owner of the folder.
     private static string Describe(StaticFolder folder, PathWalk walk) => walk.Error switch

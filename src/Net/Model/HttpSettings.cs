@@ -105,6 +105,9 @@ public sealed record HttpPoolSettings : HttpRuleSettings
     /// <summary>Uses HTTP/2 to the servers (HAProxy <c>proto h2</c>).</summary>
     public bool UsesHttp2 { get; init; }
 
+    /// <summary>Null unless the servers run the scripts of <see cref="Folder"/> through FastCGI.</summary>
+    public PhpSettings? Php { get; init; }
+
     /// <summary>The bytes of a request body that are received before a server is selected, up to 1 GiB; 0 streams the body.</summary>
     public int RequestBufferSize { get; init; }
 
@@ -152,4 +155,15 @@ public enum HttpReuse
 /// <param name="Fallback">The file, relative to the root, that is served in place of a missing one; empty for none.</param>
 /// <param name="User">ACCOUNT or ACCOUNT:GROUP, with whose rights the files are read; empty for the default.</param>
 /// <param name="Precompressed">Whether NAME.br and NAME.gz are sent to clients that accept them.</param>
-public sealed record StaticFolder(string Root, string Index, string Fallback, string User = "", bool Precompressed = true);
+/// <param name="RunsPhp">Whether a path can select a script. PHP files are never served as files.</param>
+/// <param name="LinkTargets">The other folders into which links may lead, one on each line. A list would not compare by value.</param>
+public sealed record StaticFolder(
+    string Root, string Index, string Fallback, string User = "", bool Precompressed = true, bool RunsPhp = false, string LinkTargets = "");
+
+/// <summary>How a backend's FastCGI servers are called.</summary>
+/// <param name="Root">The folder as the servers see it; empty if that is the node's path.</param>
+/// <param name="MaxBufferedBody">The limit for a body without a length, in bytes.</param>
+public sealed record PhpSettings(string Root, ImmutableArray<PhpVariable> Variables, int MaxBufferedBody);
+
+/// <summary>An entry of <c>php-env</c>.</summary>
+public sealed record PhpVariable(string Name, string Value);

@@ -181,6 +181,9 @@ public sealed record RouteSettings(RouteTarget Target)
     /// </summary>
     public string? SlotsOf { get; init; }
 
+    /// <summary>True if this route or one that encloses it has <c>php</c>, so that PHP files in its folder are expected.</summary>
+    public bool IsWithinPhpSite { get; init; }
+
     /// <summary>The path to remove from the start of requests; empty for none.</summary>
     public string StrippedPrefix { get; init; } = "";
 

@@ -16,10 +16,16 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
     /// <summary>True if the request ended at the login service of the site that <see cref="Backend"/> belongs to.</summary>
     public bool IsLogin { get; init; }
 
+    /// <summary>True if PHP has written to its error stream. The request may have succeeded.</summary>
+    public bool IsPhpMessage { get; init; }
+
     /// <summary>Returns a stable keyword for scripts and an explanation for operators.</summary>
     public (string Cause, string Reason) Explain() => Outcome switch
     {
         _ when this == Other => ("other", "Too many different errors occurred within a second. The access log lists each of them."),
+        _ when IsPhpMessage => ("php-error", "PHP last reported:"),
+        _ when IsDenied && Status == 411 => ("length-required",
+            "PHP needs the length of a body. The client sent none, and the body exceeded request-buffer-size or the free memory."),
         _ when IsDenied => ("denied", "A rule or limit rejected the request."),
         _ when IsLogin => ("login-service", $"The login service failed. {(this with { IsLogin = false, Server = "-" }).Explain().Reason}"),
         SessionOutcome.NoServer when Backend.Length == 0 =>

@@ -3,6 +3,7 @@ using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.FastCgi;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
 
@@ -67,6 +68,9 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
 
     /// <summary>The server connection, or null if none is open or being opened.</summary>
     public ServerConnection? Connection { get; private set; }
+
+    /// <summary>The messages of a FastCGI server about the current request. Null until such a server is used.</summary>
+    public ErrorStream? Errors { get; private set; }
 
     /// <summary>The hash of the balancing key, if the backend's algorithm uses one.</summary>
     public ulong Hash { get; private set; }
@@ -144,6 +148,8 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         HasSlot = other.HasSlot;
         _isCounted = other._isCounted;
         Connection!.MoveTo(this);
+        if (Connection.Codec is not null)
+            Connection.UseFastCgi(Errors = new ErrorStream());
         other.Connection = null;
         other.HasSlot = other._isCounted = false;
     }
@@ -439,6 +445,8 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
             Connection!.PinToClient();
         if (reuse is not null && Server!.UsesHttp2 && !Connection!.IsStream)
             Connection = Connection.StartHttp2(this);
+        else if (Backend is { Settings.Http.Php: not null })
+            Connection!.UseFastCgi(Errors ??= new ErrorStream());
         State = ExchangeState.Open;
         Search.Connected = Connection!.LastActive = Loop.Now;
         Loop.Wheel.Cancel(this);

@@ -2,8 +2,10 @@ using System.Runtime.InteropServices;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Native.Tls;
+using HaActors.Net.Wire.FastCgi;
 using HaActors.Proxy.Broker;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.FastCgi;
 using HaActors.Proxy.Http2;
 using HaActors.Proxy.Tls;
 
@@ -46,6 +48,7 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     private bool _awaitsBroker;               // the socket only receives the broker's reply, and is then replaced
     private Http2ServerConnection? _http2;    // set if this connection carries HTTP/2 streams
     private Http2Stream? _ownStream;          // created the first time this object runs over a stream
+    private FastCgiProtocol? _fastCgi;        // created for the first FastCGI server
 
     public ServerConnection(EventLoop loop)
         : base(loop) => Target = new EventTarget(this);
@@ -68,7 +71,7 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     // A readable connection must be probed, because unexpected data or a close would be mistaken for the next response.
     public bool CanReuse =>
         !IsStream && !HungUp && _server is { InPool: true, Backend.IsRetired: false } && _generation == _server.Generation
-        && (_http2?.CanOpenStream ?? (!Readable || ProbeIdle()));
+        && Codec is null && (_http2?.CanOpenStream ?? (!Readable || ProbeIdle()));
 
     /// <summary>See <see cref="Http2Stream.IsWebSocketDenied"/>.</summary>
     public bool IsWebSocketDenied => IsStream && _ownStream!.IsWebSocketDenied;
@@ -133,6 +136,13 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
         else if (!IsPrivate)
             _server!.Http2Connections.Add(_http2);
         return OpenStream(user, uses: 0);
+    }
+
+    /// <summary>Switches this connection to FastCGI, or gives its error stream to another exchange.</summary>
+    public void UseFastCgi(ErrorStream errors)
+    {
+        Codec = _fastCgi ??= new FastCgiProtocol(this);
+        _fastCgi.Errors = errors;
     }
 
     /// <summary>Opens another stream.</summary>

@@ -17,7 +17,7 @@ internal enum BrokerRequest : byte
 
 /// <summary>
 /// Asks the node for the descriptors that the worker may not open itself. Each request carries a socket of its own for the reply, which is
-/// one byte and a descriptor. The node thus keeps no state for a request, and a lost request ends that socket. Thread-safe.
+/// one byte and a descriptor or text. The node thus keeps no state for a request, and a lost request ends that socket. Thread-safe.
 /// </summary>
 /// <param name="socket">The sending end of the node's request queue.</param>
 public sealed class BrokerClient(int socket)
@@ -48,6 +48,10 @@ public sealed class BrokerClient(int socket)
     /// <param name="descriptor">-1 if the reply has none.</param>
     /// <returns>The byte of the reply; null if the request failed.</returns>
     internal byte? Call(BrokerRequest kind, ReadOnlySpan<byte> argument, out int descriptor) =>
+        CallForBytes(kind, argument, out descriptor)?[0];
+
+    /// <summary>Like <see cref="Call"/>, but also returns the text after the first byte.</summary>
+    internal byte[]? CallForBytes(BrokerRequest kind, ReadOnlySpan<byte> argument, out int descriptor) =>
         Attempt(kind, argument, FirstAttemptNanoseconds, out descriptor) ?? Attempt(kind, argument, -1, out descriptor);
 
     /// <summary>Takes the descriptor from a reply socket that has become readable. Negative if the request failed.</summary>
@@ -58,7 +62,7 @@ public sealed class BrokerClient(int socket)
     }
 
     /// <param name="timeout">In nanoseconds; negative for none.</param>
-    private byte? Attempt(BrokerRequest kind, ReadOnlySpan<byte> argument, long timeout, out int descriptor)
+    private byte[]? Attempt(BrokerRequest kind, ReadOnlySpan<byte> argument, long timeout, out int descriptor)
     {
         descriptor = -1;
         var reply = Begin(kind, argument);
@@ -66,9 +70,9 @@ public sealed class BrokerClient(int socket)
             return null;
         if (timeout >= 0)
             new PollSet(reply).Wait(timeout);
-        byte result = 0;
-        var count = UnixSockets.Receive(reply, new Span<byte>(ref result), out descriptor, waits: timeout < 0);
+        Span<byte> result = stackalloc byte[MaxRequestLength];
+        var count = UnixSockets.Receive(reply, result, out descriptor, waits: timeout < 0);
         _ = FileDescriptor.Close(reply);
-        return count > 0 ? result : null;
+        return count > 0 ? result[..count].ToArray() : null;
     }
 }

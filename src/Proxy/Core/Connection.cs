@@ -189,12 +189,26 @@ internal class Connection(EventLoop loop)
     /// <summary>The stream that this connection represents; null if the connection has its own socket.</summary>
     public IStreamChannel? Channel => _stream;
 
+    /// <summary>Null if the payload is not wrapped in records.</summary>
+    public ISocketCodec? Codec { get; protected set; }
+
     /// <summary>OpenSSL's connection, which for a stream is that of the transport; 0 without TLS.</summary>
     public nint Tls => (_transport ?? this)._tls?.Handle ?? _datagrams?.Tls ?? 0;
 
     /// <summary>Reads payload. All payload that is not spliced passes through here.</summary>
     /// <returns>The bytes received, 0 at end of stream, or a negative value with errno set.</returns>
-    public int Receive(Span<byte> buffer)
+    public int Receive(Span<byte> buffer) => Codec is null ? ReceiveEncoded(buffer) : Codec.Receive(buffer);
+
+    /// <summary>Stops reading, and makes epoll report the unread data again.</summary>
+    public void DeferRead()
+    {
+        Readable = false;
+        _watchesWritable = true;
+        loop.Epoll.Modify(Fd, ReadEvents | EpollEvents.Out, _token);
+    }
+
+    /// <summary>Like <see cref="Receive"/>, but without the <see cref="Codec"/>.</summary>
+    public int ReceiveEncoded(Span<byte> buffer)
     {
         loop.Memory.FaultInjector?.Invoke();
         if (!IsPlain)
@@ -338,6 +352,8 @@ internal class Connection(EventLoop loop)
             return;
         }
 
+        Codec?.Release();
+        Codec = null;
         // A reset would drop the corked data. Omitting close_notify signals truncation to the peer.
         if (abort)
             Uncork();

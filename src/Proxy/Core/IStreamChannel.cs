@@ -21,6 +21,16 @@ internal interface IStreamChannel
     void Close(bool abort);
 }
 
+/// <summary>A protocol that wraps all payload of a connection's own socket in records, so that none can be moved in bulk.</summary>
+internal interface ISocketCodec
+{
+    /// <summary>See <see cref="Connection.Receive"/>.</summary>
+    int Receive(Span<byte> buffer);
+
+    /// <summary>Called when the connection closes.</summary>
+    void Release();
+}
+
 /// <summary>A multiplexed connection that has no socket of its own, and runs TLS by itself.</summary>
 internal interface IDatagramTransport
 {

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 
@@ -29,17 +30,23 @@ internal sealed class FailureRecorder
             or SessionOutcome.ClientTimeout);
 
     /// <param name="id">Empty in mode tcp.</param>
-    public void Record(in FailureKind kind, Guid id, in RequestExcerpt request)
+    /// <param name="message">From the server. Only the first of each kind is kept, with its request, because it needs a string.</param>
+    public void Record(in FailureKind kind, Guid id, in RequestExcerpt request, ReadOnlySpan<byte> message = default)
     {
         var key = _entries.Count < MaxKinds || _entries.ContainsKey(kind) ? kind : FailureKind.Other;
         ref var entry = ref CollectionsMarshal.GetValueRefOrAddDefault(_entries, key, out _);
-        entry = new Entry(entry.Count + 1, id, request);
+        if (entry.Message is null)
+            entry = new Entry(entry.Count, id, request, key.IsPhpMessage ? Encoding.UTF8.GetString(message) : null);
+        entry = entry with { Count = entry.Count + 1 };
     }
 
     public IEnumerable<FailureCount> Read() =>
         from pair in _entries
         let entry = pair.Value
-        select new FailureCount(pair.Key, entry.Count, entry.Id == Guid.Empty ? "" : $"{entry.Id}", entry.Request.ToString());
+        select new FailureCount(pair.Key, entry.Count, entry.Id == Guid.Empty ? "" : $"{entry.Id}", entry.Request.ToString())
+        {
+            Message = entry.Message,
+        };
 
-    private readonly record struct Entry(long Count, Guid Id, RequestExcerpt Request);
+    private readonly record struct Entry(long Count, Guid Id, RequestExcerpt Request, string? Message);
 }

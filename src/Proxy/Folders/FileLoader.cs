@@ -44,9 +44,9 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
                 return Prepare(key, lookup, found, known, now);
             if (found.Match != FileMatch.Unreadable)
             {
-                var missing = new StaticFile(lookup, found.Match, now);
-                cache.Store(key, missing);
-                return new LoadedFile(missing);
+                var withoutContent = new StaticFile(lookup, found.Match, now, found.ScriptRoot);
+                cache.Store(key, withoutContent);
+                return new LoadedFile(withoutContent);
             }
         }
         catch (Exception)
@@ -65,8 +65,11 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         var request = lookup.ToRequest();
         if (request.Length >= BrokerClient.MaxRequestLength)
             return new FoundFile(FileMatch.None);
-        var reply = broker.Call(BrokerRequest.StaticFile, request, out var descriptor) ?? (byte)FileMatch.Unreadable;
+        if (broker.CallForBytes(BrokerRequest.StaticFile, request, out var descriptor) is not [var reply, .. var scriptRoot])
+            return new FoundFile(FileMatch.Unreadable);
         var match = (FileMatch)(reply & ~(int)FileCodings.All);
+        if (scriptRoot.Length > 0)
+            return new FoundFile(match) { ScriptRoot = scriptRoot };
         if (descriptor < 0)
             return new FoundFile(match is FileMatch.None or FileMatch.Forbidden ? match : FileMatch.Unreadable);
         return new FoundFile(match, new SafeFileHandle(descriptor, ownsHandle: true), (FileCodings)reply & FileCodings.All);

@@ -40,9 +40,23 @@ internal sealed class FileResponder(EventLoop loop)
         null or FileMatch.Unreadable => Fail(request),
         FileMatch.None => SendErrorPage(request, 404),
         FileMatch.Forbidden => SendErrorPage(request, 403),
-        FileMatch.Index when request.Head.Path(request.Bytes) is not [.., (byte)'/'] => RedirectToFolder(request),
+        FileMatch.Index or FileMatch.HtmlIndex when IsRead(request) && request.Head.Path(request.Bytes) is not [.., (byte)'/'] =>
+            RedirectToFolder(request),
+        _ when file is { Script: { } script } => Run(request, script),
+        _ when !IsRead(request) => RejectMethod(request),
         _ => SendFile(request, file!, fetch),
     };
+
+    public static bool IsRead(RequestContext request) => request.Head.Method is RequestMethod.Get or RequestMethod.Head;
+
+    public static StageResult RejectMethod(RequestContext request) => request.Respond(
+        "HTTP/1.1 405 Method Not Allowed\r\nAllow: GET, HEAD\r\nContent-Length: 0\r\n\r\n"u8, reason: "a folder is read-only");
+
+    private static StageResult Run(RequestContext request, PhpScript script)
+    {
+        request.Script = script;
+        return StageResult.Continue;
+    }
 
     private static StageResult RedirectToFolder(RequestContext request)
     {

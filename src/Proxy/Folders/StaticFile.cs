@@ -3,12 +3,14 @@ using HaActors.Net.Folders;
 using HaActors.Net.Native;
 using HaActors.Proxy.Content;
 using HaActors.Proxy.Matching;
+using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Folders;
 
 /// <summary>The result of one lookup, prepared for responses. Shared by all loops; the next lookup replaces it.</summary>
 /// <param name="checkedAt">The loop time at which the lookup began.</param>
-internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checkedAt)
+/// <param name="scriptRoot">See <see cref="FoundFile.ScriptRoot"/>.</param>
+internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checkedAt, byte[]? scriptRoot = null)
 {
     // The objects, the strings and the table entry around the bytes.
     private const int Bookkeeping = 640;
@@ -24,15 +26,21 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
 
     /// <summary>
     /// The normalized path below the root of the content, if the request has named it differently: that of an index or fallback file, or
-    /// of the file that a compressed one was made from. Otherwise null.
+    /// of the file that a compressed one was made from. A script always has it. Otherwise null.
     /// </summary>
     public byte[]? OwnPath { get; } = match switch
     {
-        FileMatch.Index or FileMatch.Fallback => ToPath(lookup.NameOf(match)),
+        _ when scriptRoot is not null => ToPath(lookup.NameOf(match)),
+        FileMatch.Index or FileMatch.HtmlIndex or FileMatch.Fallback => ToPath(lookup.NameOf(match)),
         FileMatch.File when Path.GetExtension(lookup.Relative) is ".gz" or ".br" or ".zst" =>
             ToPath(Path.ChangeExtension(lookup.NameOf(match), null)),
         _ => null,
     };
+
+    /// <summary>Null unless the file is to be run.</summary>
+    public PhpScript? Script { get; } = scriptRoot is null
+        ? null
+        : new(scriptRoot, Encoding.UTF8.GetBytes($"/{lookup.NameOf(match).TrimStart('/')}"), match == FileMatch.ScriptWithPath);
 
     public long CheckedAt => checkedAt;
 
@@ -49,7 +57,8 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
     /// <summary>The loop time at which the next lookup began; 0 if none has.</summary>
     public long RefreshSince => Volatile.Read(ref _refreshSince);
 
-    public int SizeWithoutBody => Bookkeeping + Head.Length + (OwnPath?.Length ?? 0) + (2 * (lookup.Relative?.Length ?? 0));
+    public int SizeWithoutBody => Bookkeeping + Head.Length + (OwnPath?.Length ?? 0) + (2 * (lookup.Relative?.Length ?? 0))
+        + (Script is null ? 0 : Script.Root.Length + Script.Name.Length);
 
     public static byte[] CreateHead(FileLookup lookup, in FoundFile found, in FileStatus status)
     {

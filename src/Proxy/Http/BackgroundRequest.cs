@@ -22,12 +22,11 @@ internal sealed class BackgroundRequests(EventLoop loop) : IDisposable
     /// <summary>Sends a GET request to its backend for <see cref="RequestContext.BackgroundReceiver"/>, if there is room.</summary>
     public void Start(RequestContext request)
     {
-        var writer = new HeadWriter(loop.Memory.HeadBuffer);
         var record = default(HttpRecord);
-        var bound = ForwardedRequest.Write(ref writer, request, ref record);
-        if (writer.Overflowed || _running.Count == MaxCount)
+        var head = ForwardedRequest.Encode(request, ref record, length: null, out var bound);
+        if (head.IsEmpty || _running.Count == MaxCount)
             return;
-        var started = new BackgroundRequest(loop, writer.Written.ToArray(), request.BackgroundReceiver!, _running)
+        var started = new BackgroundRequest(loop, head.ToArray(), request.BackgroundReceiver!, _running)
         {
             Timeouts = request.Frontend.Settings.Timeouts,
         };
@@ -178,11 +177,13 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
         else if (result == ReceiveResult.Bytes)
             ReadBody(0, available);
         // A stream of unknown length ends like a connection.
-        else if (result == ReceiveResult.Closed && _hasHead && Server.IsStream && _body.ConsumeInput(0, 0).IsEmpty && _body.IsAllRead)
+        else if (result == ReceiveResult.Closed && _hasHead && HasFramedBodyEnded())
             ReadBody(0, 0);
         else
             OnServerClosed();
     }
+
+    private bool HasFramedBodyEnded() => !Server.Protocol.UsesChunkedCoding && _body.ConsumeInput(0, 0).IsEmpty && _body.IsAllRead;
 
     private void ReadHead(int available)
     {

@@ -47,6 +47,20 @@ internal static class ForwardedRequest
         return ConnectionAuth.HasCredentials(request.Head, request.Bytes);
     }
 
+    /// <summary>Returns the head in the protocol of the backend, in one of the loop's buffers; empty if it is too large.</summary>
+    /// <param name="cookieServer">See <see cref="Write"/>, also for the other parameters.</param>
+    public static ReadOnlySpan<byte> Encode(
+        RequestContext request, scoped ref HttpRecord record, long? length, out LoopServer? cookieServer)
+    {
+        if (request.Script is not null)
+            PhpRequestWriter.DropUnsafeHeaders(request.Head, request.Bytes);
+        var writer = new HeadWriter(request.Memory.HeadBuffer);
+        cookieServer = Write(ref writer, request, ref record, length);
+        if (writer.Overflowed)
+            return default;
+        return request.Script is { } script ? request.Backend!.Loop.Messages.Php.Write(request, script, writer.Written) : writer.Written;
+    }
+
     /// <param name="record">Receives the state of the persistence cookie, for the log.</param>
     /// <param name="length">The Content-Length to add, or null.</param>
     /// <returns>The server named by the client's persistence cookie, or null.</returns>

@@ -1,6 +1,7 @@
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.FastCgi;
 using HaActors.Proxy.Http2;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Messages;
@@ -137,13 +138,17 @@ internal sealed class HttpRequest(HttpSession session)
     public int Serialize(ref HttpRecord record)
     {
         var context = Context!;
-        var writer = new HeadWriter(Loop.Memory.HeadBuffer);
-        CookieServer = ForwardedRequest.Write(ref writer, context, ref record, IsBuffered ? ReframeBufferedBody() : null);
-        context.SetOutgoing(writer.Written);
+        var length = IsBuffered ? ReframeBufferedBody() : null;
+        context.SetOutgoing(ForwardedRequest.Encode(context, ref record, length, out var cookieServer));
+        context.BodyLength = length ?? context.Head.ContentLength;
+        CookieServer = cookieServer;
         AwaitsContinue = AwaitsContinue && context.Head.TryFind(FieldName.Expect, out _);
         if (context.MaxBodySize > 0)
             Body.Limit(context.MaxBodySize);
-        return writer.Overflowed ? 431 : StatusOf(Body.State);
+        // Without a length, PHP would run the script with an empty body.
+        if (context is { Script: not null, Head.Body: BodyKind.Chunked } && length is null && StatusOf(Body.State) == 0)
+            return 411;
+        return context.Outgoing.IsEmpty ? 431 : StatusOf(Body.State);
     }
 
     /// <summary>Makes <see cref="Upstream"/> send the subrequest of a stage instead of the client's request.</summary>
@@ -177,6 +182,7 @@ internal sealed class HttpRequest(HttpSession session)
             return;
         }
 
+        (server.Codec as FastCgiProtocol)?.Prepare(Context!.BodyLength, IsHead);
         if (!server.Protocol.SupportsRefusal)
             Body.Replay?.StopRecording();
         else if (Body.Replay is null && !Body.IsDrained)

@@ -12,9 +12,13 @@ namespace HaActors.Proxy.Http;
 /// </summary>
 internal sealed class HttpWorkspace(EventLoop loop, UrlHistory urls)
 {
+    private readonly EventLoop _loop = loop;
+
     public ResponseHead Response { get; } = new();
 
     public DateHeaderCache Date { get; } = new();
+
+    public PhpRequestWriter Php => field ??= new PhpRequestWriter(_loop);
 
     public UrlHistory Urls => urls;
 

@@ -1,5 +1,6 @@
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.FastCgi;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
@@ -132,6 +133,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var statusClass = ExchangeCounter.StatusClassOf(backendStatus);
         if (FailureRecorder.IsFailure(backendStatus, backendOutcome))
             RecordFailure(backendStatus, backendOutcome, isDenied);
+        if (exchange.Errors is { Text.IsEmpty: false } errors)
+            RecordPhpMessage(backendStatus, errors);
         if (_headAt >= 0)
         {
             RecordPathAndClient(outcome, isDenied);
@@ -194,6 +197,13 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
             _ => FrontendCounter.Http3Requests,
         };
         exchange.Reset();
+    }
+
+    private void RecordPhpMessage(int status, ErrorStream errors)
+    {
+        var kind = session.Frontend.DescribeFailure(exchange, Math.Max(status, 0), SessionOutcome.ServerClosed, isDenied: false);
+        Loop.Frontends.Failures.Record(kind with { IsPhpMessage = true }, _record.Id.GetOrCreate(), _excerpt, errors.Text);
+        errors.Clear();
     }
 
     private void RecordFailure(int status, SessionOutcome outcome, bool isDenied)

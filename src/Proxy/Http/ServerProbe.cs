@@ -2,6 +2,7 @@ using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
+using HaActors.Net.Wire.FastCgi;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Core;
@@ -28,8 +29,9 @@ internal sealed class ServerProbe : WheelTimer, IFaultScope
         Source = overdue.Client.Source;
         Destination = overdue.Client.Destination;
         Timeouts = overdue.Frontend.Settings.Timeouts;
-        Message =
-            [.. "HEAD / HTTP/1.1\r\nHost: "u8, .. HostOf(overdue), .. "\r\nUser-Agent: haactors-probe\r\nConnection: close\r\n\r\n"u8];
+        Message = server.Backend.Settings.Http.Php is not null
+            ? RecordWriter.Ping.ToArray()
+            : [.. "HEAD / HTTP/1.1\r\nHost: "u8, .. HostOf(overdue), .. "\r\nUser-Agent: haactors-probe\r\nConnection: close\r\n\r\n"u8];
     }
 
     public byte[] Message { get; }

@@ -62,6 +62,6 @@ internal static class MessageProtocolExtensions
 {
     extension(Connection connection)
     {
-        public MessageProtocol Protocol => (MessageProtocol?)connection.Channel ?? Http1Protocol.Instance;
+        public MessageProtocol Protocol => (MessageProtocol?)((object?)connection.Channel ?? connection.Codec) ?? Http1Protocol.Instance;
     }
 }

@@ -68,6 +68,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>The backend's rules when it was selected, or null if it has none.</summary>
     public HttpRules? BackendRules { get; private set; }
 
+    /// <summary>Null unless the request is for a FastCGI server.</summary>
+    public PhpScript? Script { get; set; }
+
     public string? BackendName => Backend?.Name;
 
     public string? ServerName { get; set; }
@@ -86,6 +89,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     /// <summary>The limit for a body of unknown length, in bytes; 0 for none.</summary>
     public long MaxBodySize { get; set; }
+
+    /// <summary>The length that the head for the server declares; 0 if it declares none.</summary>
+    public long BodyLength { get; set; }
 
     /// <summary>The argument of <see cref="AwaitBody"/>; 0 if the body is streamed.</summary>
     public int BodyBufferSize { get; private set; }
@@ -321,6 +327,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         MaxBodySize = 0;
         Site = null;
         SiteHeaders = null;
+        Script = null;
         Backend = SubrequestBackend = null;
         BackendRules = null;
         User = null;

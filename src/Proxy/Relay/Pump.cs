@@ -448,6 +448,8 @@ internal sealed class Pump
     {
         if (_fullReads < BulkAfterFullReads || _input.OpaqueBytes < MinSpliceLength || !IsVerbatim || Source.IsStream || Replay is not null)
             return false;
+        if (Source.Codec is not null || _sink?.Codec is not null)
+            return false;
         if (Source.IsPlain && _sink!.IsPlain)
         {
             if (!_backlog.TryRentPipe(Memory))

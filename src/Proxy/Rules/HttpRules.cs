@@ -1,6 +1,7 @@
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Proxy.Compressors;
+using HaActors.Proxy.FastCgi;
 using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Rules;
@@ -34,7 +35,11 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
         settings is HttpPoolSettings { Route: { } route } ? Encoding.ASCII.GetBytes(Patterns.PercentEncode(route.StrippedPrefix)) : null;
 
     /// <summary>True if the servers get the requests for which <see cref="Folder"/> has no file.</summary>
-    public bool FallsBackToServers { get; } = settings is HttpPoolSettings { Route.Target: RouteTarget.Servers };
+    public bool FallsBackToServers { get; } = settings is HttpPoolSettings { Route.Target: RouteTarget.Servers, Php: null };
+
+    /// <summary>Null unless the servers run the scripts of <see cref="Folder"/>.</summary>
+    public CompiledPhp? Php { get; } =
+        settings is HttpPoolSettings { Php: { } php, Route: var route } ? new CompiledPhp(php, route?.StrippedPrefix ?? "") : null;
 
     /// <summary>See <see cref="RouteSettings.SlotsOf"/>.</summary>
     public IRuleBackend? SlotsOf { get; } = settings is HttpPoolSettings { Route.SlotsOf: { } pool } ? environment.GetBackend(pool) : null;

@@ -26,17 +26,15 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
         // A request that has waited for the login of its file finishes that, and then looks the file up again.
         if (guards.OnRequest(request) is var result and not StageResult.Continue)
             return result;
-        var isRead = request.Head.Method is RequestMethod.Get or RequestMethod.Head;
+        if (folder.RunsPhp)
+            return SelectScriptOrFile(request, folder);
+        var isRead = FileResponder.IsRead(request);
         if (request.BackendRules.FallsBackToServers && (!isRead || request.Head.RequestsUpgrade))
             return StageResult.Continue;
         if (!isRead)
-        {
-            return request.Respond(
-                "HTTP/1.1 405 Method Not Allowed\r\nAllow: GET, HEAD\r\nContent-Length: 0\r\n\r\n"u8, reason: "a folder is read-only");
-        }
-
+            return FileResponder.RejectMethod(request);
         return request.Client.Trace is null
-            ? Serve(request, folder)
+            ? Serve(request, folder, request.View(request.ChangesIfAny).RawPath)
             : request.Respond("HTTP/1.1 200 OK\r\n\r\n"u8, reason: $"the backend serves {folder.Root}; the file was not looked up");
     }
 
@@ -59,10 +57,20 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
         return FileResponder.ReadConditions(request).HasRange ? FileCodings.None : accepted;
     }
 
-    private StageResult Serve(RequestContext request, StaticFolder settings)
+    private StageResult SelectScriptOrFile(RequestContext request, StaticFolder folder)
+    {
+        var path = request.View(request.ChangesIfAny).NormalizedPath;
+        if (path.IndexOf("%00"u8) >= 0)
+            return request.Fail(400, "the path contains a NUL character");
+        if (request.Client.Trace is not { } trace)
+            return Serve(request, folder, path);
+        trace.Add(Name, $"PHP gets the request unless it names a static file in {folder.Root}; the file was not looked up");
+        return StageResult.Continue;
+    }
+
+    private StageResult Serve(RequestContext request, StaticFolder settings, ReadOnlySpan<byte> path)
     {
         var folder = loader.Cache.GetFolder(settings);
-        var path = request.View(request.ChangesIfAny).RawPath;
         var key = folder.WriteKey(loop.Memory.HeadBuffer, path);
         if (key.IsEmpty)
             return request.BackendRules!.FallsBackToServers ? StageResult.Continue : _responder.SendErrorPage(request, 404);

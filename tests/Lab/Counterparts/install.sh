@@ -2,6 +2,10 @@
 need_debian "the counterpart tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables curl=curl python3=python3 \
     redis-server=redis-server patroni=patroni etcd=etcd-server /usr/lib/python3/dist-packages/etcd=python3-etcd \
     chromium=chromium jupyter-notebook=jupyter-notebook npm=npm \
+    '/usr/sbin/php-fpm*=php-fpm' '/usr/lib/php/*/mysqli.so=php-mysql' mariadbd=mariadb-server-core /usr/lib/dovecot/imap=dovecot-imapd \
+    /usr/share/wordpress/index.php=wordpress /usr/share/wordpress/wp-content/themes/twentytwentythree=wordpress-theme-twentytwentythree \
+    /usr/share/doc/dbconfig-no-thanks=dbconfig-no-thanks /usr/share/doc/roundcube-sqlite3=roundcube-sqlite3 \
+    /usr/share/roundcube/index.php=roundcube-core \
     || die "the counterpart tests need these packages"
 conda_packages=(mysql-server=8.4 mysql-client=8.4 consul oauth2-proxy)
 for program in mysqld mysql consul oauth2-proxy; do

@@ -17,7 +17,7 @@ internal sealed class FailureTable(string self, TimeProvider time)
     /// <summary>Adds failures of this node and returns their updated group.</summary>
     public FailureGroup Add(FailureCount failures)
     {
-        var (kind, (cause, reason)) = (failures.Kind, failures.Kind.Explain());
+        var (kind, (cause, reason)) = (failures.Kind, failures.Explain());
         var key = new FailureKey(kind.Frontend, kind.Backend, kind.Server, kind.Status, cause);
         var previous = _groups.GetValueOrDefault((self, key)) is { } known && IsCurrent(known) ? known : null;
         // Never let the timestamp decrease, even if the clock is set back, because peers use it to decide which version of a failure group

@@ -33,11 +33,15 @@ internal sealed class HttpProbe : Probe
             $"{http.Method} {http.Uri} HTTP/1.1", $"Host: {host}", .. defaultHeaders, .. http.Headers,
             .. body.Length > 0 ? [$"Content-Length: {body.Length}"] : Array.Empty<string>(), "Connection: close", "", "",
         ];
-        _request = [.. Encoding.UTF8.GetBytes(string.Join("\r\n", lines)), .. body];
+        _request = UsesFastCgi
+            ? FastCgiCheck.CreateRequest(http, host, lines[1..^2], body)
+            : [.. Encoding.UTF8.GetBytes(string.Join("\r\n", lines)), .. body];
     }
 
     /// <summary>Receives the status and the body of each response whose status is expected.</summary>
     public Action<int, string>? OnResponse { get; init; }
+
+    private bool UsesFastCgi => !_http.PhpVariables.IsEmpty;
 
     private bool ChecksBody =>
         OnResponse is not null || _http.ExpectedText.Length > 0 || _http.ExpectedPattern is not null || !_http.BodyTests.IsEmpty;
@@ -48,14 +52,16 @@ internal sealed class HttpProbe : Probe
             await connection.StartTlsAsync(_tls, cancel).ConfigureAwait(false);
         await connection.SendAsync(_request, cancel).ConfigureAwait(false);
 
-        var head = new byte[InitialBufferSize];
+        var head = UsesFastCgi ? await FastCgiCheck.ReceiveAsync(connection, cancel).ConfigureAwait(false) : new byte[InitialBufferSize];
         var length = 0;
         while (true)
         {
             // The connection's byte limit ends this loop.
             if (length == head.Length)
                 Array.Resize(ref head, head.Length * 2);
-            var received = await connection.ReceiveAsync(head.AsMemory(length), cancel).ConfigureAwait(false);
+            var received = UsesFastCgi && length == 0
+                ? head.Length
+                : await connection.ReceiveAsync(head.AsMemory(length), cancel).ConfigureAwait(false);
             if (received == 0)
                 return (ProbeCode.L7RSP, length == 0 ? "closed without a response" : "closed in the middle of the response headers");
             length += received;

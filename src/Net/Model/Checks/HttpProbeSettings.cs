@@ -36,6 +36,9 @@ public sealed record HttpProbeSettings(
     /// <summary>True if the check tolerates a malformed response head that the proxy would reject.</summary>
     public bool AcceptsInvalidResponse { get; init; }
 
+    /// <summary>The variables that select a script, if the request is sent through FastCGI. Otherwise empty.</summary>
+    public ImmutableArray<PhpVariable> PhpVariables { get; init; } = [];
+
     /// <summary>Omits the headers and body, which may contain passwords.</summary>
     public override string ToString() => $"{(Tls is null ? "http" : "https")} {Method} {Uri}";
 }

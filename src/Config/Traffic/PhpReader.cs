@@ -1,0 +1,78 @@
+using System.Text.RegularExpressions;
+using HaActors.Config.Syntax;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
+
+namespace HaActors.Config.Traffic;
+
+/// <summary>Reads the keys of a backend with <c>proto = fastcgi</c>.</summary>
+internal static partial class PhpReader
+{
+    private const int MaxValueLength = 8192;
+
+    public static bool IsUsedBy(Section backend) => backend.Find("proto") is ConfigScalar { Text: "fastcgi" };
+
+    /// <summary>Returns null for another protocol.</summary>
+    public static PhpSettings? Read(Section backend)
+    {
+        var root = backend.GetMatchingText("php-root", RootPattern(), "must be the absolute path of the folder as PHP sees it");
+        var variables = new List<PhpVariable>();
+        foreach (var (name, value) in (backend.Find("php-env") as ConfigObject ?? backend.GetBlock("php-env"))?.Fields ?? [])
+        {
+            if (NamePattern().IsMatch(name) && value is ConfigScalar { Text: { Length: <= MaxValueLength } text } && !text.Contains('\0'))
+                variables.Add(new PhpVariable(name, text));
+            else
+                backend.Reading.Fail(value, $"must be a name of letters, digits and _, with a text of at most {MaxValueLength} characters");
+        }
+
+        if (backend.Path == "ha.backend-defaults")
+            return null;
+        if (!IsUsedBy(backend))
+        {
+            if ((backend.FindOwn("php-root") ?? backend.FindOwn("php-env")) is { } unused)
+                backend.Reading.Fail(unused, "needs proto = fastcgi");
+            return null;
+        }
+
+        if (backend.GetText("root").Length == 0 || (backend.FindOwn("servers") ?? backend.FindOwn("discovery")) is null)
+            backend.Reading.Fail(backend.Find("proto")!, "needs servers and root, the folder with the scripts");
+        return new PhpSettings(root, [.. variables], (int)backend.GetSize("request-buffer-size", 1 << 10, 1 << 30));
+    }
+
+    /// <summary>Makes the HTTP checks of FastCGI servers run a script. A check with its own port stays HTTP.</summary>
+    public static BackendSettings AdaptChecks(BackendSettings backend)
+    {
+        if (backend.Http is not { Php: { } php, Folder: { } folder })
+            return backend;
+        return backend with
+        {
+            Check = Adapt(backend.Check),
+            Servers = [.. backend.Servers.Select(each => each with { Health = each.Health with { Check = Adapt(each.Health.Check) } })],
+        };
+
+        CheckSettings? Adapt(CheckSettings? check) => check is { Probe: HttpProbeSettings http, Port: 0 }
+            ? check with { Probe = http with { PhpVariables = [.. SelectScript(http.Uri, php, folder), .. php.Variables] } }
+            : check;
+    }
+
+    private static PhpVariable[] SelectScript(string uri, PhpSettings php, StaticFolder folder)
+    {
+        var path = Uri.UnescapeDataString(uri.Split('?')[0]);
+        var root = (php.Root.Length > 0 ? php.Root : folder.Root).TrimEnd('/');
+        var end = $"{path}/".IndexOf(".php/", StringComparison.Ordinal);
+        var unnamed = folder.Fallback.Length > 0 ? Path.Join("/", folder.Fallback.TrimStart('/')) : Path.Join(path, folder.Index);
+        var script = end < 0 ? unnamed : path[..(end + ".php".Length)];
+        return
+        [
+            new("DOCUMENT_ROOT", root), new("SCRIPT_FILENAME", root + script), new("PATH_INFO", end < 0 ? "" : path[script.Length..]),
+            // PHP-FPM compares its ping.path with this name.
+            new("SCRIPT_NAME", path == "/ping" ? path : script),
+        ];
+    }
+
+    [GeneratedRegex(@"^(/\P{Cc}{0,4095})?\z")]
+    private static partial Regex RootPattern();
+
+    [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9_]{0,255}\z")]
+    private static partial Regex NamePattern();
+}

@@ -1,0 +1,12 @@
+namespace HaActors.Proxy.Pipeline;
+
+/// <summary>An existing script that a path has selected.</summary>
+/// <param name="Root">The folder with its links resolved, so that PHP's opcode cache notices a new deployment.</param>
+/// <param name="Name">Its path below the root, decoded and with a leading slash.</param>
+/// <param name="HasPathInfo">True if the request's path continues after the name.</param>
+internal sealed record PhpScript(byte[] Root, byte[] Name, bool HasPathInfo)
+{
+    /// <param name="path">Normalized.</param>
+    public ReadOnlySpan<byte> FindPathInfo(ReadOnlySpan<byte> path) =>
+        HasPathInfo && path.IndexOf(".php/"u8) is >= 0 and var end ? path[(end + ".php".Length)..] : default;
+}

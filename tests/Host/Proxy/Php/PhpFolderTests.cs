@@ -1,0 +1,89 @@
+using System.Net.Sockets;
+using System.Text;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Proxy.Php;
+
+/// <summary>The cases that need no PHP-FPM.</summary>
+public sealed class PhpFolderTests : PhpTest
+{
+    [Theory]
+    [InlineData("php = FPM, backend { server-failover = off, retries = 0 }", 503)]
+    [InlineData("to = @A, index = index.php", 200)]
+    [InlineData("index = index.php, fallback = index.php, paths.\"*.php\".to = @A", 404)]
+    public async Task Source_is_never_served(string keys, int statusOfHomePage)
+    {
+        string[] names = ["index.php", "a.PHP", "index.php.gz", "index.php.br", "a.php.bak", "a.php~", "a.phtml", "a.php5"];
+        Write(PrintScript, names);
+        Write("file", "mode.php.js");
+        File.CreateSymbolicLink($"{Root}/link.txt", "index.php");
+        Configure($"\"a.test\" {{ root = \"{Root}\", {keys.Replace("FPM", $"\"{Fpm}\"")} }}");
+
+        foreach (var name in names.Concat(["", "x", "link.txt", "index.ph%70", "index%2Ephp", "index.php/", "index.php/.", "/index.php"]))
+            Assert.DoesNotContain("<?php", (await GetAsync($"a.test/{name}")).Body);
+        Assert.Equal(statusOfHomePage, await StatusAsync("a.test/", "Accept-Encoding: gzip"));
+        await ExpectAsync("/mode.php.js = file");
+    }
+
+    [Fact]
+    public void Folder_with_php_files_causes_a_warning_unless_the_site_runs_them()
+    {
+        Write(PrintScript, "lib/a.php");
+
+        Assert.Contains(TestConfig.Text(TextOf($"\"a.test\".root = \"{Root}\"")).Warnings, text => text.Contains("lib/a.php"));
+        Assert.DoesNotContain(TestConfig.Text(TextOf(Site($"paths.\"/b\".root = \"{Root}\""))).Warnings, text => text.Contains("PHP"));
+    }
+
+    [Fact]
+    public async Task Link_may_leave_the_root_only_for_a_listed_folder()
+    {
+        Write("file", "a", "../shared/a", "../shared-not/a");
+        File.CreateSymbolicLink($"{Root}/in", "../shared");
+        File.CreateSymbolicLink($"{Root}/out", "../shared-not");
+
+        Configure(Site($"fallback = \"\", link-targets = \"{Files.Folder}/shared\""));
+
+        await ExpectAsync("/in/a = file", "/out/a = 404");
+    }
+
+    [Theory]
+    [InlineData("php = @", "needs root")]
+    [InlineData("root = /srv, php = []", "must not be empty")]
+    [InlineData("root = /srv, php = @, to = @", "cannot be combined")]
+    [InlineData("root = /srv, php-env.A = 1", "needs the key \"php\"")]
+    [InlineData("root = /srv, php = @, php-root = www", "absolute path")]
+    [InlineData("root = /srv, php = @, php-env.A = [1]", "must be a name")]
+    [InlineData("root = /srv, link-targets = [share]", "absolute path")]
+    [InlineData("to = @, backend.proto = fastcgi", "needs servers and root")]
+    public void Invalid_keys_are_rejected(string keys, string rule) =>
+        Assert.Contains(rule, TestConfig.ReadSingleError($"ha.sites.\"a.test\" {{ https = off, {keys.Replace("@", "\"a:1\"")} }}").Rule);
+
+    [Theory]
+    [InlineData("A: b\n\ntext", 1, "text")]
+    [InlineData("Transfer-Encoding: chunked\r\n\r\ntext", 1, "text")]
+    [InlineData("Content-Length: 2\r\n\r\ntext", 1, "te")]
+    [InlineData("Location: /a\r\n\r\n", 1, "302 /a")]
+    [InlineData("A: b\r\nstatus: 404\r\n\r\n", 1, "404")]
+    [InlineData("Status: 101\r\n\r\n", 1, "502")]
+    [InlineData("Status: x\r\n\r\n", 1, "502")]
+    [InlineData("no head", 1, "502")]
+    [InlineData("", 1, "502")]
+    [InlineData("A: b", 10_000, "502")]
+    public async Task Output_of_a_script_becomes_a_response(string output, int repeats, string summary)
+    {
+        Write(PrintScript, "index.php");
+        using var listener = new TcpListener(Fpm);
+        listener.Start();
+        Configure(Site());
+        var records = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(output, repeats))).Chunk(3)
+            .SelectMany(part => (byte[])[1, 6, 0, 1, 0, (byte)part.Length, 0, 0, .. part]);
+
+        var reply = GetAsync("a.test/");
+        using var server = await listener.AcceptSocketAsync().WaitAsync(Timeout);
+        await server.ReceiveAsync(new byte[4096]);
+        // The proxy may close before it has read an oversized head.
+        await Record.ExceptionAsync(() => server.SendAsync((byte[])[.. records, 1, 3, 0, 1, 0, 8, 0, 0, .. new byte[8]]));
+
+        Assert.Equal(summary, (await reply).Summary);
+    }
+}

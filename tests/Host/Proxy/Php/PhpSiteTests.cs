@@ -1,0 +1,135 @@
+using System.Security.Cryptography;
+using HaActors.Net.Health;
+using HaActors.Net.Health.Factory;
+
+namespace HaActors.Host.Tests.Proxy.Php;
+
+[Trait("Tier", "Full")]
+public sealed class PhpSiteTests : PhpTest
+{
+    private const string Chunked = "-HTransfer-Encoding: chunked", Http2 = "--http2-prior-knowledge";
+
+    [SkippableFact]
+    public async Task Path_selects_a_script_then_a_file_then_an_index_then_the_fallback()
+    {
+        Write(PrintScript, "index.php", "a.php", "d/index.php", "lib.php/b.php", "İ ü.php");
+        Write("file", "a.css", "d/index.html", "docs/index.html", "lib.php/a.css");
+        await StartAsync($"paths.\"/app\" {{ root = \"{Root}/d\", php = \"{Fpm}\", fallback = \"\" }}");
+
+        await ExpectAsync(
+            "/ = ran /index.php|", "/a.php = ran /a.php|", "/a.php/ = ran /a.php|/", "//a.ph%70/x%20y/b.php = ran /a.php|/x y/b.php",
+            "/a.php/.git/%2541 = ran /a.php|/.git/%41", "/%C4%B0%20%C3%BC.php/x = ran /İ ü.php|/x", "/a.css = file", "/d?q = 301 ./d/?q",
+            "/d/ = ran /d/index.php|", "/docs/ = file", "/lib.php/a.css = file", "/lib.php/b.php = ran /lib.php/b.php|",
+            "/pretty/url = ran /index.php|", "/app/ = ran /app/index.php|", "/app/index.php/x = ran /app/index.php|/x", "/app/x = 404");
+        Assert.Equal("405", await CurlAsync("/a.css", "-da", "-w%{http_code}"));
+    }
+
+    [SkippableFact]
+    public async Task Only_an_existing_public_script_runs()
+    {
+        Write(PrintScript, "a.jpg", "b.PHP", "c.phtml", ".d/a.php", "../outside.php", "uploads/a.php");
+        File.CreateSymbolicLink($"{Root}/link.php", "../outside.php");
+        await StartAsync($"fallback = \"\", paths.\"/uploads\".root = \"{Root}/uploads\"");
+
+        await ExpectAsync(
+            "/a.jpg/x.php = 404", "/a.jpg%2Fx.php = 404", "/a.jpg/.php = 404", "/a.jpg%00.php = 400", "/b.PHP = 404", "/c.phtml = 404",
+            "/.d/a.php/x = 404", "/%2e%2e/outside.php = 404", "/link.php = 404", "/uploads/a.php = 404", "/x/..//uploads/a.php = 404");
+    }
+
+    [SkippableFact]
+    public async Task Guards_cover_the_selected_script()
+    {
+        Write(PrintScript, "index.php", "admin/index.php", "a.php");
+        await StartAsync("""paths { "/admin/index.php".password-file = "@USERS", "~^/a[.]php$".respond = 403 }""");
+        await ExpectAsync("/admin/ = 401", "/admin%2Findex.php/x = 401", "/a.php/x = 403", "/x = ran /index.php|");
+        Assert.Equal(200, await StatusAsync("a.test/admin/", Alice));
+
+        Configure(Site($$"""
+            password-file = "@USERS", paths { "*.css".password-file = "", "/hook" { password-file = "", php = "{{Fpm}}" } }
+            """));
+
+        await ExpectAsync("/x.css = 401", "/a.php/x.css = 401", "/hook/x = ran /index.php|", "/hook/../x = 401");
+    }
+
+    [SkippableTheory]
+    [InlineData("buffer-requests = off")]
+    [InlineData("")]
+    public async Task Large_bodies_arrive_whole_in_both_directions(string keys)
+    {
+        var text = RandomNumberGenerator.GetHexString(2_000_000);
+        var file = Files.Write("body", text);
+        Write("<?php if ($_GET) header(\"Content-Length: $_SERVER[CONTENT_LENGTH]\"); echo file_get_contents('php://input');", "dav.php");
+        await StartAsync(keys);
+
+        foreach (var options in new string[][] { [], [Chunked], [Http2], [Http2, Chunked], ["--compressed"] })
+        {
+            foreach (var target in new[] { "/dav.php/a", "/dav.php/a?length" })
+                Assert.Equal(text, await CurlAsync(target, ["-T", file, "--expect100-timeout", "600", .. options]));
+        }
+
+        Assert.Matches("^HTTP/2 200[^(]*$", await CurlAsync("/dav.php", "-I", Http2));
+    }
+
+    [SkippableFact]
+    public async Task Body_that_exceeds_the_buffer_is_streamed_with_a_length_and_refused_without()
+    {
+        var file = Files.Write("body", new string('x', 300_000));
+        Write("<?php echo strlen(file_get_contents('php://input'));", "index.php");
+        await StartAsync("backend.request-buffer-size = 64KiB");
+
+        Assert.Equal("300000", await CurlAsync("/a", "-T", file));
+        Assert.EndsWith("411", await CurlAsync("/a", "-T", file, Chunked, "-w%{http_code}"));
+        Assert.Contains(Plane.TakeFailures(), failure => failure.Explain().Cause == "length-required");
+    }
+
+    [SkippableFact]
+    public async Task Last_message_of_php_is_listed_among_the_failures()
+    {
+        Write("<?php for ($i = 0; $i < 2000; $i++) error_log(str_repeat('x', 500)); missing();", "index.php");
+        await StartAsync();
+
+        await ExpectAsync("/ = 500");
+
+        Assert.Contains("undefined function missing()", Plane.TakeFailures().Single(each => each.Kind.IsPhpMessage).Explain().Reason);
+    }
+
+    [SkippableFact]
+    public async Task Complete_response_is_cached_and_one_without_an_end_record_is_aborted()
+    {
+        Write(
+            "<?php header('Cache-Control: max-age=600'); echo hrtime(true); flush(); if ($_GET) exec('kill -9 ' . getmypid());",
+            "index.php");
+        await StartAsync("cache { }");
+
+        Assert.Equal(long.Parse(await CurlAsync("/")), long.Parse(await CurlAsync("/")));
+        Assert.Contains("curl: (", await CurlAsync("/?crash"));
+        Assert.Contains("curl: (", await CurlAsync("/?crash", Http2));
+    }
+
+    [SkippableFact]
+    public async Task Request_is_held_while_fpm_restarts()
+    {
+        Write(PrintScript, "index.php");
+        await StartAsync();
+        await ExpectAsync("/ = ran /index.php|");
+        StopPrograms();
+
+        await Task.WhenAll(ExpectAsync("/ = ran /index.php|"), StartFpmAsync());
+    }
+
+    [SkippableTheory]
+    [InlineData("/ping", "pong", ProbeCode.L7OK)]
+    [InlineData("/up", "ran /index.php", ProbeCode.L7OK)]
+    [InlineData("/up", "other", ProbeCode.L7RSP)]
+    [InlineData("/missing.php", "", ProbeCode.L7STS)]
+    public async Task Health_check_runs_a_script(string path, string text, ProbeCode expected)
+    {
+        Write($"{PrintScript} echo str_repeat('x', 200000);", "index.php");
+        await StartFpmAsync();
+        var backend = Read(Site($"health = \"{path}\", backend.check {{ expect-string = \"{text}\", timeout = 1m }}")).Backends[0];
+
+        var result = await new ProbeFactory().Create("a", backend.Check!, backend.Servers[0]).RunAsync(default);
+
+        Assert.True(result.Code == expected, $"{result.Code}: {result.Detail}");
+    }
+}
