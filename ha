@@ -7,6 +7,9 @@ artifacts=$root/artifacts
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en MSBUILDDISABLENODEREUSE=1
 # The analyzers take most of a build's time, so only ./ha format runs them.
 build_options=(-c Release -v minimal -tl:off -p:RunAnalyzers=false)
+# Runtime settings for compilers and test hosts, which run for minutes at most and would spend much of that in the JIT or spinning. The
+# numbers are hexadecimal.
+short_run=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableWriteXorExecute=0)
 # A rolling upgrade must work from this commit.
 previous_release=e4fff1e1
 
@@ -15,13 +18,14 @@ usage() {
 usage: ./ha COMMAND
 
   build                     builds artifacts/bin/haactors and artifacts/bin/pbm
-  test                      the quick tier: the in-process tests and, as root, a few in network namespaces
+  test                      the quick tier: the in-process tests that do not wait, and one failover; needs no root
   test full                 every functional test; installs real servers to test against
   test rest                 the full tier without the quick one
   test release              packages, the previous release, other kernels, heavy counterparts, the explorer and time limits
   test [TIER] NAME... [--filter EXPRESSION]
                             only these projects, named like the folders in tests; the filter is that of dotnet test
   test counterparts         the part of the release tier that runs real MySQL, Sentinel, Consul and oauth2-proxy
+  test install              only installs the Debian packages of the full tier
   test coverage [NAME...]   writes a coverage report to artifacts/coverage
   lab [SCENARIO] [--keep] [--strict]
                             runs and measures a scenario in network namespaces; ./ha lab --help lists the scenarios
@@ -77,6 +81,9 @@ patiently() {
     [ ! -t 2 ] || printf '\r\033[Kha: %s, %d s\n' "$what" $((SECONDS - start)) >&2
     return "$status"
 }
+
+# sdk ARGUMENT...: dotnet, for commands that compile. The compiler allocates much and does not mind pauses.
+sdk() { env "${short_run[@]}" DOTNET_gcConcurrent=0 DOTNET_GCgen0size=4000000 dotnet "$@"; }
 
 need_sdk() {
     command -v dotnet >/dev/null || die "the .NET 10 SDK is missing: see https://learn.microsoft.com/dotnet/core/install/linux"
@@ -148,7 +155,7 @@ publish() {
     rm -rf "$artifacts/app/$2.new"
     # Compile ahead of time if the compiler and runtime packages are available. Otherwise the program only starts more slowly.
     for ready in true false; do
-        patiently "building $2" "$log" dotnet publish "$1" "${build_options[@]}" -o "$artifacts/app/$2.new" -p:HaReadyToRun=$ready && break
+        patiently "building $2" "$log" sdk publish "$1" "${build_options[@]}" -o "$artifacts/app/$2.new" -p:HaReadyToRun=$ready && break
         [ $ready = true ] || { cat "$log" >&2; rm -f "$log"; die "building $2 failed"; }
     done
     rm -f "$log"
@@ -249,8 +256,9 @@ format)
     choose_packages
     if [ "${2:-}" = --check ]; then
         # The build enforces all other style rules, and the tests reuse its output.
-        dotnet format whitespace "$root" --folder --exclude artifacts --verify-no-changes && exec dotnet build HaActors.sln -c Release -v quiet -nologo
-        exit 1
+        sdk format whitespace "$root" --folder --exclude artifacts --verify-no-changes
+        sdk build HaActors.sln -c Release -v quiet -nologo
+        exit
     fi
     exec dotnet format HaActors.sln
     ;;

@@ -11,7 +11,7 @@ if [ "${2:-}" = tool ]; then
     log=$(mktemp)
     for project in src/Host src/Pbm; do
         # NuGet ignores everything after a +, so the commit time becomes a fourth version number.
-        patiently "packing $project" "$log" dotnet pack "$project" "${build_options[@]}" -p:HaTool=true -p:PackageVersion="$number.$SOURCE_DATE_EPOCH" -o "$folder" \
+        patiently "packing $project" "$log" sdk pack "$project" "${build_options[@]}" -p:HaTool=true -p:PackageVersion="$number.$SOURCE_DATE_EPOCH" -o "$folder" \
             || { cat "$log" >&2; die "packing $project failed"; }
     done
     rm -f "$log"
@@ -50,7 +50,7 @@ log=$work/log
 
 # publish_whole PROJECT SWITCH...: with the runtime.
 publish_whole() {
-    patiently "compiling $1 for $runtime" "$log" dotnet publish "$@" "${build_options[@]}" -r "$runtime" -o "$files" \
+    patiently "compiling $1 for $runtime" "$log" sdk publish "$@" "${build_options[@]}" -r "$runtime" -o "$files" \
         || { cat "$log" >&2; die "compiling $1 failed"; }
 }
 publish_whole src/Pbm --self-contained true -p:PublishReadyToRun=true

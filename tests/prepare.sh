@@ -2,8 +2,8 @@
 
 # None of these packages starts a service. A test whose program is missing skips itself and says why.
 install_quick() {
-    need_debian "the tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables conntrack=conntrack curl=curl openssl=openssl \
-        pebble=pebble /usr/lib/python3/dist-packages/hpack/__init__.py=python3-hpack || true
+    need_debian "the tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables conntrack=conntrack openssl=openssl \
+        /usr/lib/python3/dist-packages/hpack/__init__.py=python3-hpack || true
 }
 
 install_full() {
@@ -14,7 +14,7 @@ install_full() {
         '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' '/usr/lib/postgresql/*/bin/postgres=postgresql' \
         /usr/lib/python3/dist-packages/grpc/__init__.py=python3-grpcio hatop=hatop prometheus=prometheus \
         prometheus-haproxy-exporter=prometheus-haproxy-exporter script=bsdutils logrotate=logrotate systemd-analyze=systemd \
-        '/usr/sbin/php-fpm*=php-fpm' \
+        '/usr/sbin/php-fpm*=php-fpm' curl=curl pebble=pebble \
         caddy=caddy chromium=chromium /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
     "$root/tests/Lab/Platforms/quic-libraries.sh" </dev/null >&2 || say "the libraries for the HTTP/3 tests could not be installed"
     ! is_chosen Lab || "$root/tests/Lab/Platforms/oldest-nftables.sh" "$artifacts/oldest-nftables" </dev/null || true
@@ -33,6 +33,7 @@ build_package() {
 prepare_release() {
     export HA_TIME_LIMITS=on
     is_chosen Lab || return 0
+    build_programs
     ! is_wanted Counterparts || . "$root/tests/Lab/Counterparts/install.sh"
     # A shallow clone lacks the commit. The upgrade tests then skip themselves.
     if is_wanted PreviousRelease && git cat-file -e "$previous_release^{commit}" 2>/dev/null; then
@@ -51,35 +52,26 @@ prepare_release() {
     fi
 }
 
-# The quick tier runs the programs of its one build, which are not precompiled.
-link_plain_programs() {
-    export HA_PROGRAMS=$artifacts/plain
-    mkdir -p "$HA_PROGRAMS"
-    ln -sfn ../build/bin/HaActors.Host/release/haactors "$HA_PROGRAMS/haactors"
-    ln -sfn ../build/bin/pbm/release/pbm "$HA_PROGRAMS/pbm"
-    ln -sfn ../build/bin/HaActors.Lab/release/lab "$HA_PROGRAMS/lab"
+# need_debian exits if apt-get fails, as it does without a network. The tests then run without those packages.
+install_for_tier() {
+    (install_quick) || true
+    [ "$tier" = quick ] || [[ ! $chosen =~ Lab|Proxy|Host ]] || (install_full) || true
 }
 
 # prepare_tests PROJECT...
 prepare_tests() {
     local installation projects
     # The installation mostly waits for the network and the disk, so it runs during the build.
-    { install_quick; [ "$tier" = quick ] || [[ ! $chosen =~ Lab|Proxy|Host ]] || install_full; } &
+    install_for_tier &
     installation=$!
 
     # A solution filter builds the common references of the chosen projects once.
     projects=$(for name in "$@"; do echo "tests/$name/HaActors.$name.Tests.csproj"; done; ! is_chosen Lab || echo src/Pbm/pbm.csproj)
     projects=$(sed 's/.*/"&"/' <<<"$projects" | paste -sd,)
     echo "{ \"solution\": { \"path\": \"../../HaActors.sln\", \"projects\": [$projects] } }" >"$tests_log/chosen.slnf"
-    patiently "building the tests" "$tests_log/build.log" dotnet build "$tests_log/chosen.slnf" "${build_options[@]}" \
+    patiently "building the tests" "$tests_log/build.log" sdk build "$tests_log/chosen.slnf" "${build_options[@]}" \
         || { cat "$tests_log/build.log" >&2; die "building the tests failed"; }
 
-    if is_chosen Lab && [ "$tier" = quick ]; then
-        link_plain_programs
-    elif is_chosen Lab; then
-        build_programs
-        build_lab
-    fi
     wait "$installation"
     [ "$tier" != release ] || prepare_release
 }

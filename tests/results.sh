@@ -37,8 +37,7 @@ report_results() {
     [ "$total" -eq 0 ] || print_slowest_classes
     if [ "$skipped" -gt 0 ]; then
         echo "skipped:"
-        all_results | sed -n '/outcome="NotExecuted"/{s/.*testName="\([^"]*\)".*/  \1/p;}; s/.*<Message>\(.*\)<\/Message>.*/      \1/p' \
-            | sed -n 1,60p
+        all_results | sed -nE '/outcome="NotExecuted"/,/<\/UnitTestResult>/s/.*<Message>([^<]*).*/\1/p' | sort | uniq -c | sort -rn
     fi
     print_failures
     for marker in "$tests_log"/*.failed; do

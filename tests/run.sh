@@ -6,7 +6,8 @@ tests_log=$artifacts/test-results
 in_process=(Net Proxy Actors Config Import Host Architecture Embedded Engine Cluster Sim)
 tier= filter= coverage=
 priority=()
-test_options=(--blame-hang-timeout 30min --logger 'console;verbosity=minimal')
+is_chosen() { [[ $chosen == *" $1 "* ]]; }
+test_options=(--logger 'console;verbosity=minimal')
 if [ $# -ge 2 ] && [ "${*: -2:1}" = --filter ]; then
     filter=${*: -1}
     set -- "${@:1:$#-2}"
@@ -16,6 +17,12 @@ case "${1:-}" in
 quick | full | rest | release)
     tier=$1
     shift
+    ;;
+install)
+    no_more "$@"
+    tier=full chosen=" Lab "
+    install_for_tier
+    exit
     ;;
 counterparts)
     no_more "$@"
@@ -30,24 +37,37 @@ coverage)
     ;;
 *) tier=full ;;
 esac
+
+# has_tests NAME: false if the project has no test in this tier, so that building and starting it would only cost time.
+has_tests() {
+    case $tier:$1 in
+    quick:Cluster | quick:Engine | quick:Lab) grep -rq '"Tier", "Quick"' "tests/$1" ;;
+    quick:* | full:* | rest:Cluster | rest:Engine | rest:Lab) true ;;
+    rest:*) grep -rq '"Tier", "Full"' "tests/$1" ;;
+    release:*) grep -rqE '"Tier", "(Release|Timed)"' "tests/$1" ;;
+    esac
+}
+
 if [ $# -eq 0 ]; then
-    set -- "${in_process[@]}"
-    if [ "$(id -u)" -eq 0 ] || [ $tier != quick ]; then set -- "$@" Lab
-    else say "not root: leaving out the tests in network namespaces"; fi
+    for name in "${in_process[@]}" Lab; do
+        ! has_tests "$name" || set -- "$@" "$name"
+    done
 fi
 for name in "$@"; do
     [ -f "tests/$name/HaActors.$name.Tests.csproj" ] \
         || die "no such tier or test project: $name (quick full rest release; ${in_process[*]} Lab)"
 done
 chosen=" $* "
-is_chosen() { [[ $chosen == *" $1 "* ]]; }
+# Naming the test that hangs costs a process, and a message for each test. The quick tier only limits each project's time.
+if [ $tier = quick ]; then test_options+=(-- RunConfiguration.TestSessionTimeout=1800000)
+else test_options+=(--blame-hang-timeout 30min); fi
 
-# Without a trait, a Lab test belongs to the full tier and any other test to the quick one.
+# Without a trait, a test of Cluster, Engine or Lab belongs to the full tier, and any other test to the quick one.
 tier_filter() {
     case $tier:$1 in
-    quick:Lab) echo 'Tier=Quick' ;;
+    quick:Cluster | quick:Engine | quick:Lab) echo 'Tier=Quick' ;;
     quick:*) echo 'Tier!=Full&Tier!=Release' ;;
-    rest:Lab) echo 'Tier!=Quick&Tier!=Release' ;;
+    rest:Cluster | rest:Engine | rest:Lab) echo 'Tier!=Quick&Tier!=Release' ;;
     rest:*) echo 'Tier=Full&Tier!=Release' ;;
     full:*) echo 'Tier!=Release' ;;
     release:*) echo 'Tier=Release|Tier=Timed' ;;
@@ -62,32 +82,49 @@ isolated() {
     else "${@:2}"; fi
 }
 
+# The summary counts the skipped tests by reason.
+without_skips() { sed -uE '/ \[SKIP\]$|^  Skipped /d'; }
+
 # run NAME...: those of the projects that were chosen, one after the other.
 run() {
-    local name
+    local name target settings
     for name in "$@"; do
         is_chosen "$name" || continue
-        # Starting a project without a matching test would only cost time.
-        [[ $tier =~ quick|full ]] || [ "$name" = Lab ] || grep -rqE 'Trait\("Tier"' "tests/$name" || continue
         say "testing $name"
-        isolated "$name" "${priority[@]}" dotnet test "tests/$name/HaActors.$name.Tests.csproj" -c Release --no-build "${test_options[@]}" \
-            --results-directory "$tests_log" --logger "trx;LogFileName=$name.trx" --filter "${filter:+($filter)&}($(tier_filter "$name"))" \
-            </dev/null && [ -f "$tests_log/$name.trx" ] || touch "$tests_log/$name.failed"
+        # Naming the assembly saves a run of MSBuild. Only the project knows where the coverage collector is.
+        target=("$artifacts/build/bin/HaActors.$name.Tests/release/HaActors.$name.Tests.dll")
+        [ -z "$coverage" ] || target=("tests/$name" -c Release --no-build)
+        # The nodes that Lab starts would inherit these settings, and the release tier has time limits.
+        settings=()
+        [ "$name" = Lab ] || [ $tier = release ] || settings=("${short_run[@]}")
+        isolated "$name" env "${settings[@]}" "${priority[@]}" dotnet test "${target[@]}" --nologo --results-directory "$tests_log" \
+            --logger "trx;LogFileName=$name.trx" --filter "${filter:+($filter)&}($(tier_filter "$name"))" "${test_options[@]}" \
+            </dev/null | without_skips && [ -f "$tests_log/$name.trx" ] || touch "$tests_log/$name.failed"
     done
 }
 
-# run_in_spare_time NAME...: for projects that only compute, and so do not mind waiting while other tests need the processors.
-run_in_spare_time() {
+# For work that only computes, and so does not mind waiting while other tests need the processors. It closes its standard output when it
+# has precompiled the programs for Lab.
+work_in_spare_time() {
     priority=(env VSTEST_CONNECTION_TIMEOUT=1800 "$root/tests/spare-time")
-    run "$@"
+    # A compiler server would keep its normal priority. After a failure, run_tests_that_wait builds again and shows the error.
+    ! is_chosen Lab || UseSharedCompilation=false "${priority[@]}" "$root/ha" build >"$tests_log/programs.log" 2>&1 </dev/null || true
+    exec >"$tests_log/spare-time.log"
+    run Sim Import Embedded Config Architecture
 }
 
 run_tests_that_wait() {
     run Net Proxy
     # Cluster does not run beside Host, whose load would delay its nodes' heartbeats.
-    run ${beside_host:-} >"$tests_log/Actors.log" | run Host
+    run Actors >"$tests_log/Actors.log" | run Host
     cat "$tests_log/Actors.log"
-    run Cluster Engine Lab
+    run Cluster Engine
+    is_chosen Lab || return 0
+    say "waiting for the precompiled programs"
+    cat
+    build_programs
+    build_lab
+    run Lab
 }
 
 need_sdk
@@ -96,10 +133,8 @@ rm -rf "$tests_log"
 mkdir -p "$tests_log"
 prepare_tests "$@"
 
-# The tests of Actors that the quick tier leaves out only compute.
-if [ $tier = rest ]; then in_spare_time=Actors; else beside_host=Actors; fi
 # A pipeline, so that Ctrl-C ends both sides.
-run_in_spare_time Import Embedded Config Architecture Sim ${in_spare_time:-} >"$tests_log/spare-time.log" | run_tests_that_wait
+work_in_spare_time | run_tests_that_wait
 cat "$tests_log/spare-time.log"
 
 [ -z "$coverage" ] || report_coverage

@@ -8,6 +8,7 @@ public sealed class PairTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Tier", "Quick")]
     public async Task Surviving_node_takes_all_vips_and_the_restarted_node_takes_back_only_its_share(bool leaderDies)
     {
         await using var cluster = new TestCluster();

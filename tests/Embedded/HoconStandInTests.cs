@@ -69,6 +69,7 @@ public sealed class HoconStandInTests
     [InlineData("${x}${x}")]
     [InlineData("[${x}, ${x}]")]
     [InlineData("{ l = ${x}, r = ${x} }")]
+    [Trait("Tier", "Full")]
     public void Growth_by_substitution_is_rejected_before_memory_runs_out(string doubling)
     {
         var text = new StringBuilder("v0 = [0]\n");
@@ -97,6 +98,7 @@ public sealed class HoconStandInTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Random_text_parses_or_throws_only_HoconParserException()
     {
         var random = new Random(1);

@@ -2,10 +2,10 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests;
 
-/// <summary>The programs that <c>./ha build</c> produces; <c>./ha test</c> builds them first.</summary>
+/// <summary>The programs that <c>./ha build</c> produces; <c>./ha test Lab</c> builds them first.</summary>
 internal static class Programs
 {
-    /// <summary>artifacts/bin of this checkout, or the folder beside it with the plain build of the quick tier.</summary>
+    /// <summary>artifacts/bin of this checkout, or the folder beside it that HA_PROGRAMS names.</summary>
     public static string Folder { get; } =
         Environment.GetEnvironmentVariable("HA_PROGRAMS") ?? Path.Combine(Root(AppContext.BaseDirectory), "artifacts", "bin");
 

@@ -5,7 +5,6 @@ namespace HaActors.Lab.Tests;
 
 /// <summary>A running node reloads a changed configuration while clients use it.</summary>
 [RunsInPairs]
-[Trait("Tier", "Quick")]
 public sealed class ReloadTests
 {
     private const string Host = "a";

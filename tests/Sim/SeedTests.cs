@@ -15,6 +15,7 @@ public sealed class SeedTests
         Enumerable.Range(first, 100), seed => Assert.Null(ScheduleRun.Execute(RandomSchedule.Generate(seed)).Violation));
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Thirty_fixed_seeds_keep_every_invariant() => Assert.All(
         Enumerable.Range(300, 30), seed => Assert.Null(ScheduleRun.Execute(RandomSchedule.Generate(seed)).Violation));
 

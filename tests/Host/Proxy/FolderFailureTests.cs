@@ -4,6 +4,7 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;
 
+[Trait("Tier", "Full")]
 public sealed class FolderFailureTests : WorkerTest
 {
     private readonly NodeProblems _problems = new(TimeProvider.System);

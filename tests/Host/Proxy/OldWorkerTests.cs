@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace HaActors.Host.Tests.Proxy;
 
 /// <summary>A reload that needs a capability replaces the worker as an upgrade does.</summary>
+[Trait("Tier", "Full")]
 public sealed class OldWorkerTests : WorkerTest
 {
     private const string NewWorker = "\nha.backends.other { source-client = true, servers.s1.address = \"10.77.0.21:80\" }";

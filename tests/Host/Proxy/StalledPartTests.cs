@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Http;
 namespace HaActors.Host.Tests.Proxy;
 
 /// <summary>The node, the standby broker, the worker or the log's disk stops, and the other parts continue.</summary>
+[Trait("Tier", "Full")]
 public sealed class StalledPartTests : WorkerTest
 {
     [Fact]

@@ -8,6 +8,7 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;
 
+[Trait("Tier", "Full")]
 public sealed class WorkerReplacementTests : WorkerTest
 {
     [Fact]

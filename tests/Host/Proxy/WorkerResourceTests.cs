@@ -9,6 +9,7 @@ using Microsoft.AspNetCore.Http;
 namespace HaActors.Host.Tests.Proxy;
 
 /// <summary>The files are in a folder that only the node's account can enter.</summary>
+[Trait("Tier", "Full")]
 public sealed class WorkerResourceTests : WorkerTest
 {
     [Fact]

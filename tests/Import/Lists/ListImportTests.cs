@@ -60,6 +60,7 @@ public sealed class ListImportTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void List_that_is_larger_than_a_configuration_stays_a_file()
     {
         var file = _files.Write("list", string.Concat(Enumerable.Range(0, 5000).Select(i => $"/{i:D1000}\n")));

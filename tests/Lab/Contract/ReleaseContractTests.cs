@@ -24,12 +24,10 @@ public sealed class ReleaseContractTests
 
     [Theory]
     [MemberData(nameof(Releases))]
-    [Trait("Tier", "Quick")]
     public void Every_released_key_command_and_switch_still_exists(string release) =>
         AssertOffered(ReadContract(release).Where(line => !KindsOfARunningNode.Contains(KindOf(line))), ListDeclaredNames());
 
     [SkippableFact]
-    [Trait("Tier", "Quick")]
     public void Running_node_shows_every_route_JSON_key_metric_and_generated_name_of_the_latest_release() => CheckRunningNode("0.4");
 
     [SkippableTheory]

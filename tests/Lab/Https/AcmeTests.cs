@@ -47,7 +47,6 @@ public sealed class AcmeTests
     }
 
     [SkippableFact]
-    [Trait("Tier", "Quick")]
     public void Proxy_command_obtains_a_certificate_for_a_domain_and_redirects_http_to_https()
     {
         using var hosts = CreateHosts();

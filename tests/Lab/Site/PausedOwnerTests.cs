@@ -4,7 +4,6 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>A false takeover loses no connection, neither on the paused owner nor on its successor.</summary>
-[Trait("Tier", "Quick")]
 public sealed class PausedOwnerTests
 {
     [SkippableTheory]

@@ -8,7 +8,6 @@ namespace HaActors.Lab.Tests.Site;
 public sealed class PlannedMoveTests
 {
     [SkippableFact]
-    [Trait("Tier", "Quick")]
     public void Vip_move_keeps_existing_connections_and_leaves_no_kernel_state()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);

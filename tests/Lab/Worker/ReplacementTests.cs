@@ -23,7 +23,6 @@ public sealed partial class ReplacementTests
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     [SkippableFact]
-    [Trait("Tier", "Quick")]
     public void Clients_wait_while_a_killed_or_stopped_worker_is_replaced_and_no_worker_outlives_the_node()
     {
         using var cluster = LabCluster.Named(Programs.Folder, "a");

@@ -13,6 +13,7 @@ namespace HaActors.Proxy.Tests.Core;
 /// Drives concurrent sessions through one loop, with random splits, resets and exceptions. The seed determines the random choices, but not
 /// thread scheduling. HA_SESSION_SEEDS=N runs the first N seeds.
 /// </summary>
+[Trait("Tier", "Full")]
 public sealed class WholeSessionTests
 {
     private const int Clients = 4;

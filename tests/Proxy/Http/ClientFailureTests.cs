@@ -22,8 +22,10 @@ public sealed class ClientFailureTests
     public void Request_header_that_is_incomplete_at_the_request_timeout_gets_408()
     {
         using var plane = new HttpProxyFixture(new HttpSettings { RequestTimeout = Short });
+        var clock = new LoopClock(plane.Plane);
         var client = plane.Connect();
         client.SendText("GET / HTTP/1.1\r\nHos");
+        clock.Advance(2 * Short);
 
         Assert.StartsWith("HTTP/1.1 408 ", client.ReceiveToEnd());
         client.Dispose();
@@ -36,7 +38,9 @@ public sealed class ClientFailureTests
     public void Silent_client_is_closed_without_a_response()
     {
         using var plane = new HttpProxyFixture(new HttpSettings { RequestTimeout = Short });
+        var clock = new LoopClock(plane.Plane);
         var client = plane.Connect();
+        clock.Advance(2 * Short);
 
         Assert.Equal("", client.ReceiveToEnd());
         plane.AssertOutcome(SessionOutcome.RequestTimeout);
@@ -48,8 +52,10 @@ public sealed class ClientFailureTests
     public void Idle_client_is_closed_after_the_keep_alive_timeout()
     {
         using var plane = new HttpProxyFixture(new HttpSettings { KeepAliveTimeout = Short });
+        var clock = new LoopClock(plane.Plane);
         (var client, var server) = plane.StartRequest();
         server.SendText(Ok);
+        clock.Advance(2 * Short);
 
         Assert.Equal(Ok, client.ReceiveToEnd());
         plane.AssertOutcome(SessionOutcome.ClientClosed, "--");
