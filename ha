@@ -28,9 +28,10 @@ usage: ./ha COMMAND
   test install              only installs the Debian packages of the full tier
   test coverage [NAME...]   writes a coverage report to artifacts/coverage
   lab [SCENARIO] [--keep] [--strict]
-                            runs and measures a scenario in network namespaces; ./ha lab --help lists the scenarios
+                            breaks a real cluster and measures it; needs no root; ./ha lab --help lists the scenarios
   lab explore [--seed N] [--minutes M]
                             injects random faults into a cluster and checks its invariants (docs/simulator.md)
+  lab exec HOST COMMAND...  runs a command on a host of a kept lab
   lab down                  removes every trace of a lab
   sim [--seed N] [--minutes M]
                             runs the nodes in virtual time under random faults; needs no root (docs/simulator.md)
@@ -197,7 +198,7 @@ with_earlier() {
     arguments=("$name" --from "$earlier" "$@")
 }
 
-# curl and tcpdump are for inspecting a lab that was started with --keep (README.md).
+# For the tests and benchmarks that run in network namespaces.
 lab_needs() { need_debian "the lab" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables curl=curl tcpdump=tcpdump; }
 
 # no_more COMMAND [ARGUMENT...]: exits with a usage error if there is an argument.
@@ -211,26 +212,7 @@ build)
     say "built artifacts/bin/haactors and artifacts/bin/pbm"
     ;;
 test) shift; . "$root/tests/run.sh" ;;
-lab)
-    shift
-    # Check before building, so that the programs of a running lab are not replaced.
-    case "${1:-}" in down | -h | --help) ;; *) [ ! -d "/run/${HA_LAB:-halab}" ] || die "a lab already exists: remove it with ./ha lab down" ;; esac
-    lab_needs || exit 1
-    [ "${1:-}" != migration ] || need_debian "migration" keepalived=keepalived ucarp=ucarp || true
-    [ "${1:-}" != bgp ] || need_debian "bgp" bird=bird2 || exit 1
-    [ "${1:-}" != mail ] || need_debian "mail" postfix=postfix /usr/lib/dovecot/imap=dovecot-imapd \
-        /usr/lib/dovecot/pop3=dovecot-pop3d || exit 1
-    [ "${1:-}" != https ] || need_debian "https" pebble=pebble || true
-    [ "${1:-}" != explore ] || need_debian "explore" '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' || true
-    [ "${1:-}" != chaos ] || need_debian "chaos" keepalived=keepalived '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' || true
-    if [ "${1:-}" = upgrade ]; then
-        with_earlier "$@"
-        set -- "${arguments[@]}"
-    fi
-    if [ "${1:-}" != down ]; then build_programs; else need_sdk; choose_packages; fi
-    build_lab
-    exec "$artifacts/bin/lab" "$@"
-    ;;
+lab) shift; . "$root/lab/run.sh" ;;
 sim)
     shift
     need_sdk

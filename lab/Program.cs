@@ -2,6 +2,7 @@ using System.CommandLine;
 using HaActors.Lab.Cache;
 using HaActors.Lab.Explore;
 using HaActors.Lab.Https;
+using HaActors.Lab.Loopback;
 using HaActors.Lab.Mail;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
@@ -11,50 +12,37 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Lab;
 
-/// <summary>The lab: <c>./ha lab [SCENARIO] [--keep] [--strict]</c>, <c>./ha lab explore</c>, <c>./ha lab down</c>.</summary>
+/// <summary>The lab. lab/run.sh starts it, and accepts only the scenarios and options that lab/usage.txt lists.</summary>
 internal static class Program
 {
     private static readonly Dictionary<string, Scenario> Scenarios = new()
     {
-        ["three-nodes"] =
-            new("VIP distribution, requests, a cut cable, SIGKILL, SIGTERM, a frozen server (the default)", 3, 6, false, ThreeNodes.Run),
-        ["two-nodes"] = new("each node of a pair fails and returns, then the cluster port is blocked", TwoNodes.Nodes, TwoNodes.Addresses,
-            false, TwoNodes.Run),
-        ["host-loss"] = new("a cut cable, ten times", 3, 6, false, HostLoss.Run),
-        ["five-nodes"] = new("chained moves, three crashes, a restart of every node, under 200 connections", FiveNodes.Nodes,
-            FiveNodes.Addresses, false, FiveNodes.Run),
-        ["rolling-restart"] =
-            new("every node restarted, by drain and by SIGTERM, twice", FiveNodes.Nodes, FiveNodes.Addresses, false, RollingRestart.Run),
-        ["upgrade"] = new("a rolling upgrade from an earlier version", Upgrade.Nodes, Upgrade.Addresses, false, Upgrade.Run),
-        ["apply"] = new("configuration changes: good, rejected, rolled back, and with a coordinator that is killed",
-            ConfigApply.Nodes, ConfigApply.Addresses, false, ConfigApply.Run),
-        ["migration"] = new("a keepalived or ucarp pair is replaced machine by machine, then rolled back", Migration.Nodes,
-            Migration.Addresses, false, Migration.Run),
-        ["deaths"] = new("the old or the new owner is killed in the middle of a planned move, twenty times", CrashDuringMove.Nodes,
-            CrashDuringMove.Addresses, false, CrashDuringMove.Run),
-        ["https"] =
-            new("one certificate by ACME, renewed through faults", HttpsScenario.Nodes, HttpsScenario.Addresses, false, HttpsScenario.Run),
-        ["cache"] = new("cached pages outlast their servers; simultaneous misses; purges, also of a node that is away",
-            CacheScenario.Nodes, CacheScenario.Addresses, false, CacheScenario.Run),
-        ["mail"] = new("Postfix and Dovecot on three nodes, through stopped services, a host loss, a join and a drain", MailScenario.Nodes,
-            MailScenario.Addresses, false, MailScenario.Run),
-        ["partitions"] =
-            new("three kinds of network partition, and recovery from each", Partitions.Nodes, Partitions.Addresses, true, Partitions.Run),
-        ["cold-start"] = new("starts all nodes together ten times, then random subsets, then two isolated halves", ColdStart.Nodes,
-            ColdStart.Addresses, false, ColdStart.Run),
-        ["pool"] = new("one address that all nodes serve, under 300 connections: crashes, a cut cable, drains, restarts", Pool.Nodes,
-            Pool.Addresses, false, Pool.Run),
-        ["flood"] =
-            new("one client floods a node with connections while 50 others send requests", Flood.Nodes, Flood.Addresses, false, Flood.Run),
-        ["chaos"] = new("packet loss, jitter, one-way cuts, partitions and clock steps; measures how long an address has two owners",
-            Chaos.Nodes, Chaos.Addresses, false, Chaos.Run),
+        ["three-nodes"] = new(3, 6, false, ThreeNodes.Run),
+        ["two-nodes"] = new(TwoNodes.Nodes, TwoNodes.Addresses, false, TwoNodes.Run),
+        ["host-loss"] = new(3, 6, false, HostLoss.Run),
+        ["five-nodes"] = new(FiveNodes.Nodes, FiveNodes.Addresses, false, FiveNodes.Run),
+        ["rolling-restart"] = new(FiveNodes.Nodes, FiveNodes.Addresses, false, RollingRestart.Run),
+        ["upgrade"] = new(Upgrade.Nodes, Upgrade.Addresses, false, Upgrade.Run),
+        ["apply"] = new(ConfigApply.Nodes, ConfigApply.Addresses, false, ConfigApply.Run),
+        ["migration"] = new(Migration.Nodes, Migration.Addresses, false, Migration.Run),
+        ["deaths"] = new(CrashDuringMove.Nodes, CrashDuringMove.Addresses, false, CrashDuringMove.Run),
+        ["https"] = new(HttpsScenario.Nodes, HttpsScenario.Addresses, false, HttpsScenario.Run),
+        ["cache"] = new(CacheScenario.Nodes, CacheScenario.Addresses, false, CacheScenario.Run),
+        ["mail"] = new(MailScenario.Nodes, MailScenario.Addresses, false, MailScenario.Run),
+        ["partitions"] = new(Partitions.Nodes, Partitions.Addresses, true, Partitions.Run),
+        ["cold-start"] = new(ColdStart.Nodes, ColdStart.Addresses, false, ColdStart.Run),
+        ["pool"] = new(Pool.Nodes, Pool.Addresses, false, Pool.Run),
+        ["flood"] = new(Flood.Nodes, Flood.Addresses, false, Flood.Run),
+        ["chaos"] = new(Chaos.Nodes, Chaos.Addresses, false, Chaos.Run),
     };
 
-    private static int Main(string[] args)
+    private static int Main(string[] args) => CreateCommand().Parse(args).Invoke();
+
+    internal static RootCommand CreateCommand()
     {
         var scenario = new Argument<string>("scenario")
         {
-            Description = string.Join("; ", Scenarios.Select(pair => $"{pair.Key}: {pair.Value.Summary}")),
+            Description = "./ha lab --help describes the scenarios",
             DefaultValueFactory = _ => "three-nodes",
         };
         scenario.AcceptOnlyFromAmong([.. Scenarios.Keys]);
@@ -65,13 +53,14 @@ internal static class Program
             DefaultValueFactory = _ => "",
         };
         var strict = new Option<bool>("--strict") { Description = "also fail if a step exceeds its time limit", Recursive = true };
+        var noRelay = new Option<bool>("--no-relay") { Description = "the kernel does not let nftables rewrite packets here" };
         var root = new RootCommand("Runs and measures a scenario with nodes and a client in network namespaces.")
         {
-            scenario, keep, from, strict,
+            scenario, keep, from, strict, noRelay,
         };
         ScenarioReporter CreateReporter(ParseResult parsed) => new() { IsStrict = parsed.GetValue(strict) };
-        root.SetAction(parsed => ReportErrors(() =>
-            RunScenario(parsed.GetValue(scenario)!, CreateReporter(parsed), parsed.GetValue(keep), parsed.GetValue(from)!)));
+        root.SetAction(parsed => ReportErrors(() => RunScenario(
+            parsed.GetValue(scenario)!, CreateReporter(parsed), parsed.GetValue(keep), parsed.GetValue(from)!, parsed.GetValue(noRelay))));
 
         var down = new Command("down", "removes every trace of a lab, also of one that crashed");
         down.SetAction(_ => ReportErrors(() =>
@@ -80,6 +69,10 @@ internal static class Program
             return 0;
         }));
         root.Add(down);
+
+        var loopback = new LoopbackCommand();
+        loopback.SetAction(parsed => ReportErrors(() => loopback.Run(parsed, CreateReporter(parsed), FindArtifactsFolder())));
+        root.Add(loopback);
 
         var explore = new ExploreCommand();
         explore.SetAction(parsed => ReportErrors(() => explore.Run(parsed, FindArtifactsFolder())));
@@ -97,10 +90,10 @@ internal static class Program
         serve.Hidden = true;
         serve.SetAction(parsed => WebServer.Run(parsed.GetValue(host)!, parsed.GetValue(endpoints)!));
         root.Add(serve);
-        return root.Parse(args).Invoke();
+        return root;
     }
 
-    private static int RunScenario(string scenario, ScenarioReporter reporter, bool keep, string earlier)
+    private static int RunScenario(string scenario, ScenarioReporter reporter, bool keep, string earlier, bool noRelay)
     {
         LabNetwork.EnsureRoot();
         var programs = Path.Combine(FindArtifactsFolder(), "bin");
@@ -121,6 +114,8 @@ internal static class Program
         using var site = LabSite.Create(
             programs, Scenarios[scenario].Nodes, Scenarios[scenario].Addresses, Scenarios[scenario].TwoNetworks);
         site.EarlierPrograms = Path.GetFullPath(Path.Combine(programs, "..", "earlier", earlier, "bin"));
+        if (noRelay)
+            site.RunWithoutRelay();
         try
         {
             Scenarios[scenario].Run(reporter, site);
@@ -135,6 +130,16 @@ internal static class Program
         var passed = reporter.PrintSummary(
             CpuSchedulingStats.Read(site.Nodes.SelectMany(node => LabNetwork.ListProcesses(node.Name)).Append(Environment.ProcessId)),
             ScenarioLog.Save(FindArtifactsFolder(), scenario, site.Nodes));
+        if (noRelay)
+        {
+            Console.WriteLine("""
+
+                Connections that survive a VIP move were not shown: this kernel lets no user namespace rewrite packets, which that needs.
+                The lab therefore set fast-takeover = on; by default, such nodes replace a lost host after 3 to 4 s.
+                To see everything with default settings, run ./ha lab as the machine's root.
+                """);
+        }
+
         Remove();
         return passed ? 0 : 1;
     }
@@ -164,18 +169,17 @@ internal static class Program
 
     private static void PrintGuide(LabSite site)
     {
-        var host = LabNetwork.NamespaceOf(site.Nodes[0].Name);
+        var host = site.Nodes[0].Name;
         Console.WriteLine($"""
 
             The lab is still running. To look around:
-              ip netns exec {host} artifacts/bin/pbm 127.0.0.1:9110 vip show
-              ip -n {host} addr show dev eth0
-              ip netns exec {LabNetwork.NamespaceOf("client")} curl http://{site.Addresses[0]}/
-              ip netns exec {host} tcpdump -vni eth0 'vrrp or arp'
-              tail -f {site.Nodes[0].Log}
+              ./ha lab exec {host} artifacts/bin/haactors 127.0.0.1:9110 vip show
+              ./ha lab exec {host} ip addr show dev eth0
+              ./ha lab exec {LabSite.Client} curl http://{site.Addresses[0]}/
+              ./ha lab exec {host} tail -f {site.Nodes[0].Log}
             ./ha lab down removes it.
             """);
     }
 
-    private sealed record Scenario(string Summary, int Nodes, int Addresses, bool TwoNetworks, Action<ScenarioReporter, LabSite> Run);
+    private sealed record Scenario(int Nodes, int Addresses, bool TwoNetworks, Action<ScenarioReporter, LabSite> Run);
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json;
 
 namespace HaActors.Lab.Network;
 
@@ -14,7 +13,7 @@ public sealed class LabNode(string name, string address, string programs, string
     public const int PagesPort = 9000;
 
     /// <summary>The environment that systemd gives a node, as NAME=VALUE.</summary>
-    private static readonly string[] UnitEnvironment = ReadUnit("Environment=");
+    internal static readonly string[] UnitEnvironment = ReadUnit("Environment=");
 
     private Process? _process;
 
@@ -145,17 +144,8 @@ public sealed class LabNode(string name, string address, string programs, string
     /// Returns the rows that <c>pbm … show -o json</c> would print; empty while the node does not respond. Uses the status pages, because
     /// callers poll and each pbm run costs as much CPU time as a node uses in several seconds.
     /// </summary>
-    public IReadOnlyList<IReadOnlyDictionary<string, string>> ShowTable(string palette)
-    {
-        if (PageReader.Read(name, PagesPort, $"/{palette}.json", Login) is not { } page)
-            return [];
-
-        using var json = JsonDocument.Parse(page);
-        return json.RootElement.EnumerateArray()
-            .Select(row => (IReadOnlyDictionary<string, string>)row.EnumerateObject()
-                .ToDictionary(field => field.Name, field => field.Value.ToString()))
-            .ToList();
-    }
+    public IReadOnlyList<IReadOnlyDictionary<string, string>> ShowTable(string palette) =>
+        PageReader.ParseTable(PageReader.Read(name, PagesPort, $"/{palette}.json", Login));
 
     /// <summary>Runs the management client in the node's namespace.</summary>
     public (int Status, string Output, string Error) Pbm(params string[] arguments) =>

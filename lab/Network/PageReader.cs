@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Json;
 
 namespace HaActors.Lab.Network;
 
@@ -14,11 +15,22 @@ internal static class PageReader
     public static string? Read(string host, int port, string path, string? login = null)
     {
         string? page = null;
-        NamespaceThread.Start(host, () => page = RequestPage(port, path, login)).Join();
+        NamespaceThread.Start(host, () => page = ReadLocal(port, path, login)).Join();
         return page;
     }
 
-    private static string? RequestPage(int port, string path, string? login)
+    /// <summary>Returns the rows of a status page in JSON; empty for null.</summary>
+    public static IReadOnlyList<IReadOnlyDictionary<string, string>> ParseTable(string? page)
+    {
+        using var json = JsonDocument.Parse(page ?? "[]");
+        return json.RootElement.EnumerateArray()
+            .Select(row => (IReadOnlyDictionary<string, string>)row.EnumerateObject()
+                .ToDictionary(field => field.Name, field => field.Value.ToString()))
+            .ToList();
+    }
+
+    /// <summary>Like <see cref="Read"/>, in the calling thread's network namespace.</summary>
+    public static string? ReadLocal(int port, string path, string? login = null)
     {
         try
         {

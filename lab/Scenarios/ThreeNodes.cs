@@ -35,7 +35,8 @@ internal static class ThreeNodes
         CutLink(reporter, site, site.GetNode("h2"));
         KillProcess(reporter, site, site.GetNode("h3"));
         StopGracefully(reporter, site, site.GetNode("h1"));
-        PauseMachine(reporter, site, site.GetNode("h2"));
+        if (site.HasRelay)
+            PauseMachine(reporter, site, site.GetNode("h2"));
         FrozenServer.Run(reporter, site, site.GetNode("h3"));
     }
 
@@ -81,6 +82,9 @@ internal static class ThreeNodes
     /// <summary>Just after a start, the backups have not tested the relay yet.</summary>
     private static void AwaitFastTakeover(ScenarioReporter reporter, LabSite site, LabNode owner)
     {
+        if (!site.HasRelay)
+            return;
+
         var vip = $"v{site.Addresses.ToList().FindIndex(site.VipsOn(owner).Contains) + 1}";
         reporter.Await(
             StartTimeout,
@@ -90,6 +94,9 @@ internal static class ThreeNodes
 
     private static bool PlanExcludesNode(LabNode node, LabNode lost) =>
         node.ShowTable("vip") is { Count: > 0 } rows && rows.All(row => !row["ranking"].Split(' ').Contains(lost.Name));
+
+    private static bool Succeeds(LabNode node, LabNode owner) =>
+        node.ShowTable("vip").Count(row => row["ranking"].Split(' ').Take(2).SequenceEqual([owner.Name, node.Name])) == 1;
 
     private static void CheckRequests(ScenarioReporter reporter, LabSite site)
     {
@@ -171,6 +178,9 @@ internal static class ThreeNodes
 
     private static void CheckFailover(ScenarioReporter reporter, LabSite site, List<LabNode> others, LabNode lost, Action loss)
     {
+        // On a busy machine, a node can miss enough heartbeats at its start to count as flapping. It is then nobody's successor for a time.
+        reporter.Await(
+            RejoinTimeout, $"each other node is ready to take one address of {lost.Name}", () => others.All(node => Succeeds(node, lost)));
         var before = site.ReadHolders();
         var observation = site.Observe(() =>
         {

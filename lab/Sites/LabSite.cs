@@ -63,7 +63,7 @@ public sealed class LabSite : IDisposable
         foreach (var node in site.Nodes)
         {
             // As on a Docker host. A node then routes the packets that it does not accept, instead of dropping them.
-            Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "sysctl", "-qw", "net.ipv4.ip_forward=1");
+            Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward");
             Shell.Start(
                 Path.Combine(LabNetwork.StateFolder, $"{node.Name}-web.log"),
                 "ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), Path.Combine(programs, "lab"), "serve", node.Name,
@@ -122,6 +122,16 @@ public sealed class LabSite : IDisposable
 
     /// <summary>Folder with the programs of an earlier version.</summary>
     public string EarlierPrograms { get; set; } = "";
+
+    /// <summary>False if the kernel refuses the rules with which nodes relay connections after a VIP has moved.</summary>
+    public bool HasRelay { get; private set; } = true;
+
+    /// <summary>Configures the fast takeover that nodes choose on their own only if the relay works.</summary>
+    public void RunWithoutRelay()
+    {
+        HasRelay = false;
+        AppendSharedConfig("ha.vip-defaults.fast-takeover = on");
+    }
 
     public LabNode GetNode(string name) => Cluster.GetNode(name);
 

@@ -6,7 +6,10 @@ namespace HaActors.Lab.Sites;
 internal static class ScenarioLog
 {
     /// <summary>Writes artifacts/lab/SCENARIO.log, and returns its path from the current folder.</summary>
-    public static string Save(string artifacts, string scenario, IEnumerable<LabNode> nodes)
+    public static string Save(string artifacts, string scenario, IEnumerable<LabNode> nodes) =>
+        Save(artifacts, scenario, nodes.Select(node => (node.Name, node.Log)));
+
+    public static string Save(string artifacts, string scenario, IEnumerable<(string Name, string Log)> nodes)
     {
         var file = Path.Combine(Directory.CreateDirectory(Path.Combine(artifacts, "lab")).FullName, $"{scenario}.log");
         var started = nodes.Where(node => File.Exists(node.Log));

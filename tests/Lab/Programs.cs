@@ -49,7 +49,7 @@ internal static class Programs
         endpoint)
             .Dispose();
 
-    private static string Root(string folder) =>
+    public static string Root(string folder) =>
         File.Exists(Path.Combine(folder, "HaActors.sln"))
             ? folder
             : Root(Path.GetDirectoryName(folder) ?? throw new InvalidOperationException("HaActors.sln is in no parent folder"));
