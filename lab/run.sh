@@ -227,6 +227,9 @@ esac
 declare -A options=()
 read_arguments "$@"
 need_sdk
+for path in "$artifacts" "$artifacts"/{app,build,lab,explore} "$artifacts"/lab/*.log; do
+    [ ! -e "$path" ] || [ -w "$path" ] || die "cannot write to $path; after a run as root, use: sudo chown -R $EUID $artifacts"
+done
 # The build must not replace the programs of a running lab.
 refuse_second_lab
 choose_namespaces
