@@ -199,6 +199,9 @@ run_lab() {
     trap 'exit 143' TERM
     [ $namespaces != user ] || create_user_namespace
     find_user_namespace
+    # These nodes share the machine's network, and must not be able to change it.
+    local drop=(setpriv --bounding-set=-net_admin --inh-caps=-net_admin)
+    if [ "$scenario" = loopback ] && "${drop[@]}" true 2>/dev/null; then enter=("${drop[@]}"); fi
     # In the background, because bash delays traps until a foreground command ends.
     sh -c 'cat /proc/$$/stat >"$0"; exec "$@"' "$lab_folder/lab.stat" "${enter[@]}" "$artifacts/bin/lab" "$@" &
     wait $! || status=$?

@@ -82,17 +82,43 @@ public sealed class LabScriptTests : IDisposable
     [SkippableFact]
     public void Default_run_without_namespaces_shows_a_cluster_on_loopback_ports()
     {
-        Programs.Find("haactors");
+        using var lab = LabFixture.Hosts(("h1", "10.77.0.11/24"));
         Write("artifacts/bin/lab", $"#!/bin/sh\nexec '{Programs.Find("lab")}' \"$@\"");
         var log = Path.Combine(_checkout, "output");
 
         // Not Run: on a busy machine, this takes longer than Shell.Try waits.
-        using var run = Shell.Start(log, "timeout", ["300", "env", .. BuildCommand([])]);
+        using var run = Shell.Start(log, "ip", ["netns", "exec", LabNetwork.NamespaceOf("h1"), "timeout", "300", "env", .. BuildCommand([])]);
         run.WaitForExit();
 
         var text = File.ReadAllText(log);
         Assert.True(run.ExitCode == 0, text);
         Assert.Contains("were not shown, because this account cannot create namespaces (refused)", text, StringComparison.Ordinal);
+    }
+
+    [SkippableFact]
+    public void Ordinary_user_keeps_enters_and_removes_a_lab_in_a_user_namespace()
+    {
+        LabFixture.Require();
+        string[] nobody = ["--reuid=65534", "--regid=65534", "--clear-groups"];
+        Skip.If(Shell.Try("setpriv", [.. nobody, "unshare", "-Urnm", "mount", "-t", "sysfs", "sysfs", "/sys"]).Status != 0,
+            "needs user namespaces for ordinary users");
+        File.Delete(Path.Combine(_checkout, "tools/unshare"));
+        Write("artifacts/bin/lab", "#!/bin/sh\necho $1; ip netns add $HA_LAB-h1");
+        Shell.Run("chown", "-R", "65534:65534", _checkout);
+        string RunAsNobody(params string[] arguments) => Shell.Run("setpriv", [.. nobody, "env", .. BuildCommand(arguments)]);
+
+        try
+        {
+            Assert.Equal("three-nodes\n", RunAsNobody("--keep"));
+            Assert.Equal($"{_name}-h1\n", RunAsNobody("exec", "h1", "ip", "netns", "identify"));
+            Assert.False(File.Exists($"/run/netns/{_name}-h1"));
+        }
+        finally
+        {
+            RunAsNobody("down");
+        }
+
+        Assert.Throws<LabException>(() => RunAsNobody("exec", "h1", "true"));
     }
 
     public void Dispose()
