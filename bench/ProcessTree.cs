@@ -25,6 +25,11 @@ internal sealed class ProcessTree(int root)
     public long ReadResidentBytes() => ListProcesses()
         .Sum(process => ReadWords($"/proc/{process}/statm") is [_, var pages, ..] ? ParseNumber(pages) * Environment.SystemPageSize : 0);
 
+    /// <summary>The memory that the processes have written to. It excludes program files.</summary>
+    public long ReadOwnBytes() => ListProcesses().Select(process => ReadWords($"/proc/{process}/smaps_rollup"))
+        .SelectMany(words => words.Zip(words.Skip(1)))
+        .Where(pair => pair.First is "Pss_Anon:" or "Pss_Shmem:").Sum(pair => ParseNumber(pair.Second) << 10);
+
     /// <summary>The CPU time since the processes started.</summary>
     public TimeSpan ReadCpuTime() => new(ListProcesses().Sum(process => CpuTime.ReadForProcess(process).Ticks));
 

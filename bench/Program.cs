@@ -72,8 +72,8 @@ try
                   servers                            the requests that fail while servers freeze, fail or restart, vs. HAProxy and nginx,
                                                      default and tuned; status 1 if the target is missed
                   capacity                           the takeover of 250 VIPs at once; status 1 if a median misses its target
-                  idle [--from COMMIT]               CPU time and memory of an idle node with each protocol, vs. the released version or COMMIT;
-                                                     status 1 if the CPU time has grown by more than 0.3 % of a core
+                  idle [--from COMMIT]               start, status, idle CPU time and memory of a pair, vs. the released version or COMMIT,
+                                                     and vs. HAProxy with keepalived
                   site                               three nodes with 250 addresses and 5,000 servers: start, idle CPU, a reload, planned moves;
                                                      status 1 if a target is missed
                   growth [SUBJECT...]                CPU time at a usual size and at ten times that size; SUBJECT is connections, rules,

@@ -1,70 +1,89 @@
 using System.Diagnostics;
-using HaActors.Lab.Sites;
+using HaActors.Lab.Network;
 
 namespace HaActors.Bench.Idle;
 
 /// <summary>
-/// Compares the cost of an idle node with that of an earlier version, for each protocol. Both run concurrently, because a machine's speed
-/// varies from minute to minute.
+/// Compares the start and the idle cost of a pair with an earlier version, and with HAProxy and keepalived. The starts take turns. The idle
+/// pairs run concurrently, because a machine's speed varies from minute to minute.
 /// </summary>
 /// <param name="programs">The folder that contains haactors and pbm.</param>
 /// <param name="commit">The commit of the earlier version, which <c>./ha</c> has built.</param>
 internal sealed class IdleBench(string programs, string commit)
 {
-    private const double MaxGrowth = 0.3;      // percent of a core
+    private const int FewSites = 10, ManySites = 1000, Starts = 3, StatusRuns = 5;
 
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
+    // After it starts, a node recompiles its hot code and then releases the compiler's memory.
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan MeasureTime = TimeSpan.FromSeconds(30);
 
-    // The time to wait before measuring. After it starts, a node recompiles its code and then releases the compiler's memory.
-    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(100);
-    private static readonly TimeSpan MeasureTime = TimeSpan.FromSeconds(60);
+    private static string FirstAddress => LabCluster.AddressOf("h1");
 
-    private readonly ScenarioReporter _reporter = new();
-
-    /// <returns>The exit status: 1 if a target was missed.</returns>
     public int Run()
     {
         if (!Environment.IsPrivilegedProcess)
             throw new BenchException("this benchmark creates network namespaces and must run as root");
-        Compare("vrrp3", "");
-        Compare("vrrp2", "protocol = vrrp2");
-        Compare("carp", "protocol = carp, password = bench");
-        return _reporter.PrintSummary(share: default) ? 0 : 1;
+        Tools.EnsureInstalled("haproxy", "haproxy");
+        Tools.EnsureInstalled("keepalived", "keepalived");
+        using var current = new HaActorsSite("habenchidle", programs);
+        using var earlier = new HaActorsSite("habenchearlier", Path.Combine(programs, "..", "earlier", commit, "bin"));
+        using var haproxy = new HaproxySite("habenchpeer");
+        IdleSite[] sites = [current, earlier, haproxy];
+
+        Console.WriteLine($"| | this build | {commit} | HAProxy with keepalived | share of {commit} |\n|---|---|---|---|---|");
+        Print("start to the first request, s", Median(sites, Starts, site => MeasureStart(site, FewSites).Seconds));
+        var large = Array.ConvertAll(sites, site => MeasureStart(site, ManySites));
+        Print("the same with 1,000 sites, s", [.. large.Select(start => start.Seconds)]);
+        Print("its CPU time, s", [.. large.Select(start => start.Cpu)]);
+        Print("start of the first host to the first request at the VIP, s", Array.ConvertAll(sites, StartPair));
+        MeasureIdle(sites);
+        Print("status, s", Median(sites, StatusRuns, site => site.MeasureStatusSeconds()));
+        return 0;
     }
 
-    private void Compare(string protocol, string defaults)
+    private static (double Seconds, double Cpu) MeasureStart(IdleSite site, int count)
     {
-        _reporter.Step(protocol);
-        using var current = new IdleSite("habenchidle", programs, isEarlier: false);
-        using var earlier = new IdleSite("habenchearlier", Path.Combine(programs, "..", "earlier", commit, "bin"), isEarlier: true);
-        current.Start(defaults);
-        earlier.Start(defaults);
-        _reporter.Require(WaitTimeout, "both versions serve their addresses", () => current.IsServing() && earlier.IsServing());
-        _reporter.Log($"{SettleTime.TotalSeconds} s to settle, {MeasureTime.TotalSeconds} s to measure");
+        site.Reset();
+        var watch = site.Start("h1", count);
+        site.AwaitResponse(FirstAddress);
+        var result = (watch.Elapsed.TotalSeconds, site.Cpu.TotalSeconds);
+        site.Dispose();
+        return result;
+    }
+
+    private static double StartPair(IdleSite site)
+    {
+        site.Reset();
+        var watch = site.Start("h1", FewSites);
+        site.AwaitResponse(IdleSite.Vip);
+        watch.Stop();
+        site.Start("h2", FewSites);
+        site.AwaitResponse(LabCluster.AddressOf("h2"));
+        return watch.Elapsed.TotalSeconds;
+    }
+
+    private static void MeasureIdle(IdleSite[] sites)
+    {
         Thread.Sleep(SettleTime);
-
-        var (ours, theirs) = (new UsageMeter(current), new UsageMeter(earlier));
+        var before = Array.ConvertAll(sites, site => site.Cpu);
+        var watch = Stopwatch.StartNew();
         Thread.Sleep(MeasureTime);
-        var growth = ours.Percent - theirs.Percent;
-        _reporter.RecordMeasurement($"this version  {ours}");
-        _reporter.RecordMeasurement($"{commit,-12}  {theirs}");
-        _reporter.Check(growth <= MaxGrowth, $"a node uses {growth:+0.00;-0.00} % of a core compared with {commit}, at most +{MaxGrowth}");
-        _reporter.Check(current.IsServing() && earlier.IsServing(), "both still serve");
+        double[] cpu = [.. sites.Zip(before, (site, start) => (site.Cpu - start).TotalMilliseconds / watch.Elapsed.TotalSeconds)];
+        Print("idle member: CPU, ms per second", cpu);
+        Print("idle member: own memory, MB", Array.ConvertAll(sites, site => site.OwnMegabytes));
+        if (!sites.All(site => site.IsPair()))
+            throw new BenchException("a pair lacks a member or one owner of its VIP, so the idle figures are not valid");
     }
 
-    /// <summary>Measures the resources that a node of a site has used since the meter was created.</summary>
-    private sealed class UsageMeter(IdleSite site)
+    private static double[] Median(IdleSite[] sites, int runs, Converter<IdleSite, double> measure)
     {
-        private readonly long _start = Stopwatch.GetTimestamp();
-        private readonly TimeSpan _cpu = site.Cpu;
-        private readonly TimeSpan _wire = site.RedundancyCpu;
+        var rounds = Enumerable.Range(0, runs).Select(_ => Array.ConvertAll(sites, measure)).ToList();
+        return [.. sites.Select((_, index) => rounds.Select(round => round[index]).Order().ElementAt(runs / 2))];
+    }
 
-        /// <summary>The CPU use as a percentage of one core.</summary>
-        public double Percent => PercentOf(site.Cpu - _cpu);
-
-        public override string ToString() =>
-            $"{Percent:0.00} % of a core, {PercentOf(site.RedundancyCpu - _wire):0.00} % for adverts and heartbeats, {site.Megabytes:0} MB";
-
-        private double PercentOf(TimeSpan used) => used / Stopwatch.GetElapsedTime(_start) * 100;
+    private static void Print(string row, double[] values)
+    {
+        var cells = values.Append(values[0] / values[1]).Select(value => double.IsNaN(value) ? "" : $"{value:0.00}");
+        Console.WriteLine($"| {row} | {string.Join(" | ", cells)} |");
     }
 }

@@ -1,58 +1,125 @@
-using HaActors.Lab.Measure;
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 using HaActors.Lab.Network;
-using HaActors.Lab.Sites;
 
 namespace HaActors.Bench.Idle;
 
-/// <summary>Three idle nodes with one address each, in their own lab.</summary>
+/// <summary>A pair of load balancers in its own lab, with one VIP and HTTP sites that share one checked server.</summary>
 /// <param name="lab">The lab's name.</param>
-/// <param name="programs">The folder that contains haactors and pbm.</param>
-/// <param name="isEarlier">See <see cref="LabNode.IsEarlierVersion"/>.</param>
-internal sealed class IdleSite(string lab, string programs, bool isEarlier) : IDisposable
+internal abstract class IdleSite(string lab) : IDisposable
 {
-    private readonly LabCluster _cluster = LabCluster.Numbered(programs, 3);
+    public const string Vip = "10.77.0.100";
 
-    /// <summary>The mean CPU time per node since startup.</summary>
-    public TimeSpan Cpu => TimeSpan.FromSeconds(Nodes.Average(node => node.Resources().CpuSeconds));
+    protected const string Server = "10.77.0.50:8080";
 
-    /// <summary>The part of the CPU time used by the advert and heartbeat threads.</summary>
-    public TimeSpan RedundancyCpu =>
-        CpuSchedulingStats.Read(Nodes.Select(node => node.ProcessId), "redundancy", "capture eth0").Ran / Nodes.Length;
+    private const string Client = "c";
 
-    /// <summary>The mean resident memory per node.</summary>
-    public double Megabytes => Nodes.Average(node => node.Resources().ResidentMegabytes);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
-    private LabNode[] Nodes => _cluster.Nodes;
+    private readonly List<Process> _processes = [];
 
-    /// <param name="defaults">Keys for <c>vip-defaults</c>.</param>
-    public void Start(string defaults)
+    public static IReadOnlyList<string> Hosts { get; } = ["h1", "h2"];
+
+    /// <summary>The mean per host, since the start.</summary>
+    public TimeSpan Cpu => new(_processes.Sum(process => new ProcessTree(process.Id).ReadCpuTime().Ticks) / RunningHosts);
+
+    /// <summary>The mean per host.</summary>
+    public double OwnMegabytes => _processes.Sum(process => new ProcessTree(process.Id).ReadOwnBytes()) / 1048576.0 / RunningHosts;
+
+    private int RunningHosts { get; set; }
+
+    /// <summary>Ends all programs, and creates the network and the server again.</summary>
+    public void Reset()
     {
-        LabNetwork.Name = lab;
-        LabNetwork.Remove();
-        _cluster.CreateNetwork(16);
-        foreach (var node in Nodes)
-            node.IsEarlierVersion = isEarlier;
-        var vips = Enumerable.Range(1, Nodes.Length).Select(i => $"ha.vips.v{i} {{ id = {i}, addresses = [\"10.77.1.{i}/16\"] }}\n");
-        _cluster.Start($"ha.cluster.seeds = {_cluster.Seeds}\nha.vip-defaults {{ {defaults} }}\n{string.Concat(vips)}");
+        Dispose();
+        var addresses = Hosts.ToDictionary(host => host, host => $"{LabCluster.AddressOf(host)}/24");
+        addresses[Client] = "10.77.0.50/24";
+        LabNetwork.Create(addresses);
+        var file = Write("server.cfg", $"frontend s\n mode http\n timeout client 9s\n bind {Server}\n http-request return status 200");
+        Shell.Run("ip", [.. On(Client), "haproxy", "-D", "-n", "2000", "-f", file]);
     }
 
-    /// <summary>
-    /// True if the nodes form one cluster and have one address each. Nodes in any other state would use less CPU, which would distort the
-    /// measurement.
-    /// </summary>
-    public bool IsServing()
+    /// <summary>Returns a stopwatch that has run since the start.</summary>
+    public Stopwatch Start(string host, int sites)
     {
         LabNetwork.Name = lab;
-        return LabSite.IsOneCluster(Nodes)
-            && Nodes.All(node =>
-                LabSite.InterfaceAddresses(node).Count(address => address.StartsWith("10.77.1.", StringComparison.Ordinal)) == 1);
+        var commands = Configure(host, sites);
+        var watch = Stopwatch.StartNew();
+        _processes.AddRange(commands.Select(command => Shell.Start(PathOf($"{host}.log"), "ip", [.. On(host), .. command])));
+        RunningHosts++;
+        return watch;
     }
+
+    public void AwaitResponse(string address)
+    {
+        LabNetwork.Name = lab;
+        var isServed = false;
+        NamespaceThread.Start(Client, () =>
+        {
+            for (var watch = Stopwatch.StartNew(); watch.Elapsed < StartTimeout && !(isServed = TryRequest(address));)
+                Thread.Sleep(PollInterval);
+        }).Join();
+        if (!isServed)
+            throw new BenchException($"{address} does not serve:\n{File.ReadAllText(PathOf("h1.log"))}");
+    }
+
+    /// <summary>True if the hosts work as a pair. In any other state their CPU time is not comparable.</summary>
+    public virtual bool IsPair()
+    {
+        LabNetwork.Name = lab;
+        return Hosts.Count(host => LabNetwork.ReadAddresses(host).Contains(Vip)) == 1;
+    }
+
+    /// <summary>Runs the status command. Returns its duration, or NaN if there is no such command.</summary>
+    public virtual double MeasureStatusSeconds() => double.NaN;
 
     public void Dispose()
     {
         LabNetwork.Name = lab;
-        NodeLogs.Save(isEarlier ? "idle-earlier" : "idle");
         LabNetwork.Remove();
-        _cluster.Dispose();
+        _processes.ForEach(process => process.Dispose());
+        _processes.Clear();
+        RunningHosts = 0;
+    }
+
+    protected static string PathOf(string file) => Path.Combine(LabNetwork.StateFolder, file);
+
+    protected static string Write(string file, string text)
+    {
+        File.WriteAllText(PathOf(file), $"{text}\n");
+        return PathOf(file);
+    }
+
+    protected static string ForEachSite(int sites, Func<string, string> line) =>
+        string.Join('\n', Enumerable.Range(0, sites).Select(number => line($"s{number}.test")));
+
+    /// <summary>Writes a host's files and returns its commands.</summary>
+    protected abstract string[][] Configure(string host, int sites);
+
+    /// <summary>The arguments of ip(8) that precede a command.</summary>
+    protected string[] On(string host)
+    {
+        LabNetwork.Name = lab;
+        return ["netns", "exec", LabNetwork.NamespaceOf(host)];
+    }
+
+    private static bool TryRequest(string address)
+    {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        try
+        {
+            // The send timeout also limits the connect, whose SYN would be repeated only after a second.
+            (socket.SendTimeout, socket.ReceiveTimeout) = (50, 5000);
+            socket.Connect(IPAddress.Parse(address), 80);
+            socket.Send("GET / HTTP/1.1\r\nHost: s0.test\r\n\r\n"u8);
+            Span<byte> response = stackalloc byte[1024];
+            return response[..socket.Receive(response)].StartsWith("HTTP/1.1 200"u8);
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
     }
 }
