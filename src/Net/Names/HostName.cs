@@ -70,6 +70,13 @@ internal sealed class HostName(string name, Func<string, IPAddress[]> lookUp, Ti
         }
     }
 
+    /// <summary>True if the name has no watcher, and no lookup has run for this long.</summary>
+    public bool IsUnusedFor(TimeSpan duration)
+    {
+        lock (_gate)
+            return Changed is null && _pending is null && (_endedAt is not { } endedAt || time.GetElapsedTime(endedAt) >= duration);
+    }
+
     public void NotifyWatchers() => Changed?.Invoke();
 
     private bool IsDue(TimeSpan maxAge) =>

@@ -13,10 +13,14 @@ namespace HaActors.Net.Names;
 /// <param name="time">Null for the system clock.</param>
 public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProvider? time = null) : IHostNames
 {
+    private static readonly TimeSpan UnusedLifetime = TimeSpan.FromDays(1);
+
+    private readonly Lock _watching = new();
     private readonly Func<string, IPAddress[]> _lookUp = lookUp ?? LookUpReachable;
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly ConcurrentDictionary<string, HostName> _names = new(StringComparer.OrdinalIgnoreCase);
     private readonly ConcurrentDictionary<string, IPAddress> _chosen = new(StringComparer.OrdinalIgnoreCase);
+    private long? _sweptAt;
 
     /// <summary>Records which of its host name's addresses is assigned to each server of a server template.</summary>
     public TemplateRegistry Templates { get; } = new(time ?? TimeProvider.System);
@@ -57,8 +61,16 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
     public Task PrefetchAsync(IEnumerable<string> hosts, TimeSpan timeout) => Task.WhenAny(
         Task.WhenAll(GetOrAddNames(hosts).Select(name => name.RenewAsync(BackendSettings.MaxResolveInterval))), Task.Delay(timeout, _time));
 
-    public IDisposable Watch(IEnumerable<string> hosts, TimeSpan interval, Action changed) =>
-        new Subscription(GetOrAddNames(hosts), interval, changed, Templates, _time);
+    public IDisposable Watch(IEnumerable<string> hosts, TimeSpan interval, Action changed)
+    {
+        lock (_watching)
+        {
+            var subscription = new Subscription(GetOrAddNames(hosts), interval, changed, Templates, _time);
+            if (_time.GetElapsedTime(_sweptAt ??= _time.GetTimestamp()) >= UnusedLifetime)
+                ForgetUnusedNames();
+            return subscription;
+        }
+    }
 
     /// <summary>Returns the resolved names for the next program.</summary>
     public ResolvedName[] Export() => [.. _names.Values.Select(name => name.Export()).OfType<ResolvedName>()];
@@ -68,6 +80,16 @@ public sealed class HostNames(Func<string, IPAddress[]>? lookUp = null, TimeProv
     {
         foreach (var resolved in names)
             GetOrAddName(resolved.Name).Import(resolved);
+    }
+
+    // Reloads and discovery can bring new names without end.
+    private void ForgetUnusedNames()
+    {
+        _sweptAt = _time.GetTimestamp();
+        foreach (var name in _names.Values.Where(name => name.IsUnusedFor(UnusedLifetime)))
+            _names.TryRemove(name.Name, out _);
+        foreach (var host in _chosen.Keys.Where(host => !_names.ContainsKey(host.Split('/')[0])))
+            _chosen.TryRemove(host, out _);
     }
 
     private HostName[] GetOrAddNames(IEnumerable<string> hosts) =>

@@ -25,6 +25,20 @@ public sealed class HostNamesTests
         _clock);
 
     [Fact]
+    public async Task Name_that_has_not_been_used_for_a_day_is_forgotten()
+    {
+        using var kept = _names.Watch(["watched"], Refresh, () => { });
+        await _names.FindAsync("watched");
+        await _names.FindAsync("former");
+        _clock.Elapsed += TimeSpan.FromHours(25);
+        await _names.FindAsync("recent");
+
+        _names.Watch([], Refresh, () => { }).Dispose();
+
+        Assert.Equal(["recent", "watched"], _names.Export().Select(each => each.Name).Order());
+    }
+
+    [Fact]
     public async Task Address_literal_is_not_looked_up()
     {
         Assert.Equal(IPAddress.IPv6Loopback, (await _names.FindAsync("::1")).Address);
