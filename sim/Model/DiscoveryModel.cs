@@ -54,7 +54,7 @@ internal sealed class DiscoveryModel(ActorHost self, bool wasRemoved)
     {
         var own = self.Member.UpMembers;
         var other = probe.Members;
-        // A member without a majority reaches a quarantined seed through a temporary actor system.
+        // A member without a majority reaches a quarantined seed through a separate connection.
         if (own.Length * 2 <= Seeds.Length && probe.Listens && MachineAt(probe.Seed).Process is { Scope.IsRunning: true } process)
             other ??= process.Actors.Member.UpMembers;
         return JoinPolicy.ShouldMergeInto(own, other ?? []);

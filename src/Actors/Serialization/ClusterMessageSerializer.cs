@@ -22,7 +22,8 @@ namespace HaActors.Actors.Serialization;
 /// An optional field can be added within a version: older readers skip it, and newer ones tolerate its absence. For any other change, ship
 /// the reader of the new version one release before the writer.
 /// </remarks>
-public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+/// <param name="system">Null outside an actor system; unreadable messages are then not reported.</param>
+public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : SerializerWithStringManifest(system)
 {
     /// <summary>
     /// The maximum body size in bytes, also after decompression. A plan of 1000 VIPs with long names on 64 nodes has 300 kB.
@@ -208,10 +209,10 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem system) : Seria
     private object Reject(string manifest, string reason)
     {
         if (_logged.Count < MaxLoggedManifests && _logged.TryAdd(manifest, true))
-            system.Log.Warning("Ignoring cluster messages with manifest {0}: {1}", manifest, reason);
+            system?.Log.Warning("Ignoring cluster messages with manifest {0}: {1}", manifest, reason);
 
         var unreadable = new ClusterMessages.UnreadableMessage(manifest);
-        system.EventStream.Publish(unreadable);
+        system?.EventStream.Publish(unreadable);
         return unreadable;
     }
 

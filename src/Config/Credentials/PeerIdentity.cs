@@ -24,8 +24,9 @@ internal sealed class PeerIdentity(X509Certificate2 certificate, Func<X509Certif
     // RFC 8446 section 5.1: the type of the record that begins a handshake.
     private const byte HandshakeRecordType = 22;
 
-    private readonly SslStreamCertificateContext _certificateContext =
-        SslStreamCertificateContext.Create(certificate, additionalCertificates: null, offline: true);
+    // Created at the first handshake, because that loads all of the system's root certificates.
+    private readonly Lazy<SslStreamCertificateContext> _certificateContext =
+        new(() => SslStreamCertificateContext.Create(certificate, null, offline: true), LazyThreadSafetyMode.PublicationOnly);
 
     public X509Certificate2 Certificate => certificate;
 
@@ -39,7 +40,7 @@ internal sealed class PeerIdentity(X509Certificate2 certificate, Func<X509Certif
             new SslClientAuthenticationOptions
             {
                 TargetHost = $"{address}",
-                ClientCertificateContext = _certificateContext,
+                ClientCertificateContext = _certificateContext.Value,
                 RemoteCertificateValidationCallback = accepts,
                 CertificateChainPolicy = ChainPolicy.Create(roots: []),
                 AllowTlsResume = false,
@@ -71,7 +72,7 @@ internal sealed class PeerIdentity(X509Certificate2 certificate, Func<X509Certif
             isJoining |= serveJoin is not null && hello.ServerName == JoinServerName;
             return new SslServerAuthenticationOptions
             {
-                ServerCertificateContext = _certificateContext,
+                ServerCertificateContext = _certificateContext.Value,
                 ClientCertificateRequired = !isJoining,
                 RemoteCertificateValidationCallback = isJoining ? null : accepts,
                 CertificateChainPolicy = ChainPolicy.Create(roots: []),

@@ -49,9 +49,8 @@ internal static class HandOverCommand
     {
         var node = settings.Services.Node;
         using var warnings = new ProcessLog(errors, journal: false, TimeProvider.System) { Level = LogLevel.Warning };
-        using var akkaErrors = ProcessLog.CreateForConsole(LogLevel.Error, settings.LogFormat);
         using var network = new HandoverNetwork(node.Interface, node.Address, warnings.CreateLogger("handover"));
-        await using var client = new ClusterQueryClient(settings, akkaErrors);
+        await using var client = new ClusterQueryClient(settings);
         var members = await QueryMembersAsync(settings, client);
         if (members.IsEmpty)
             return Fail("no other seed belongs to a cluster that is compatible with this version", errors);
@@ -81,8 +80,10 @@ internal static class HandOverCommand
         }
         finally
         {
-            foreach (var (vip, member) in vips.SelectMany(_ => members, (vip, member) => (vip, member)))
-                client.Tell(member, new OutsideOwnerMessages.EndForwarding(vip.Name, node.Name));
+            await Task.WhenAll(
+                from vip in vips
+                from member in members
+                select client.EndForwardingAsync(member, new OutsideOwnerMessages.EndForwarding(vip.Name, node.Name), ReplyTimeout));
         }
     }
 

@@ -24,7 +24,6 @@ using HaActors.Net.Health.Programs;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Link;
 using HaActors.Net.Names;
-using HaActors.Net.Native;
 using HaActors.Net.Providers;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Redundancy.Runtime;
@@ -49,13 +48,10 @@ internal static partial class NodeCommand
 
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(3);
 
-    // The delay until free native memory is returned to the system. By then the JIT has compiled the hot paths and freed more than 10 MB,
-    // which malloc would otherwise keep forever.
-    private static readonly TimeSpan TrimAfter = TimeSpan.FromSeconds(90);
-
     public static int Run(ConfigSource source, TextWriter errors)
     {
         var takeover = Takeover.Begin(errors);
+        ProxySupervisor.PrepareProtocol();
         if (takeover?.Handoff is { Failure: not null, Founding: { } founding })
             source = founding.Undo(source);
         var status = LoadAndRun(source, takeover, takeover?.Errors ?? errors);
@@ -132,7 +128,7 @@ internal static partial class NodeCommand
         LogStarting(logger, VersionInfo.Product, VersionInfo.Commit);
         CrashReport.Install(logger, errors);
         using var signals = new StopSignals(logger);
-        using var trim = new Timer(_ => NativeHeap.Trim(), null, TrimAfter, Timeout.InfiniteTimeSpan);
+        using var trim = MemoryTrimmer.Start();
         using var supervisor = new ProxySupervisor(logs.CreateLogger("proxy"));
         IRedundancyEngine? redundancy = null;
         IDataPlane? dataPlane = null;
@@ -162,9 +158,15 @@ internal static partial class NodeCommand
                 driftEvents, logs.CreateLogger("forward"), problems: problems, inherited: inherited?.Forwarding);
             dataPlane = new CompositeDataPlane(proxy, forwarding);
             reloader.ListQuicPorts = () => proxy.Guard.QuicPorts;
-            supervisor.Watch(proxy, reloader.Current.Services.Node, problems);
-            if (!TryOpenLog(proxy, reloader, signals, logger, errors))
-                return ExitStatus.StartFailed;
+            void AwaitWorker()
+            {
+                supervisor.Watch(proxy, reloader.Current.Services.Node, problems);
+                OpenLog(proxy, reloader, signals, logger);
+            }
+
+            // An upgrade takes nothing over before its worker runs. Other starts continue meanwhile, until the actors need the worker.
+            if (takeover is not null)
+                AwaitWorker();
             bans = new KernelBans(dataPlane.Guard, driftEvents, logs.CreateLogger("bans"), inherited?.BanTable ?? -1);
             handover = StartHandover(reloader.Current, arp, driftEvents, proxy.Quic, inherited, logs.CreateLogger("handover"));
             var engine = redundancy = StartRedundancy(
@@ -223,11 +225,12 @@ internal static partial class NodeCommand
             var rejectedPeers = new RejectedPeerLog(logs.CreateLogger("cluster"), TimeProvider.System);
             rejectedPeers.Rejected += cause => services.Tally.Increment("connections", "refused", CountersActor.KindOf(cause));
             Task.WaitAny(firstLookups, signals.StopRequested);
-            var running = new NodeRunner(reloader, services, signals, rejectedPeers, parts, takeover).RunAsync(errors);
+            var running = new NodeRunner(reloader, services, signals, rejectedPeers, parts, takeover)
+                .RunAsync(takeover is null ? AwaitWorker : null, errors);
             takeover?.UnblockSignalsWhenComplete(running);
             return running.GetAwaiter().GetResult();
         }
-        catch (Exception e) when (e is LinkException or WorkerStartException)
+        catch (Exception e) when (e is LinkException or WorkerStartException or StartFailedException)
         {
             errors.WriteLine($"haactors: {e.Message}");
             return ExitStatus.StartFailed;
@@ -252,7 +255,7 @@ internal static partial class NodeCommand
             problems.Raise("kernel", feature.Name, feature.Describe(error));
     }
 
-    private static bool TryOpenLog(WorkerProxy proxy, Reloader reloader, StopSignals signals, ILogger logger, TextWriter errors)
+    private static void OpenLog(WorkerProxy proxy, Reloader reloader, StopSignals signals, ILogger logger)
     {
         try
         {
@@ -260,13 +263,11 @@ internal static partial class NodeCommand
         }
         catch (IOException e)
         {
-            errors.WriteLine($"haactors: ha.log.sessions.to: {e.Message}");
-            return false;
+            throw new StartFailedException($"ha.log.sessions.to: {e.Message}");
         }
 
         reloader.Reloaded += SessionLogs.CreateReloadHandler(proxy.ConfigureLog, reloader.Current, logger);
         signals.ReopenRequested += () => SessionLogs.Reopen(proxy, logger);
-        return true;
     }
 
     /// <summary>

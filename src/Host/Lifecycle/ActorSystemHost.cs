@@ -1,21 +1,16 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Akka.Actor.Setup;
 using Akka.Cluster;
-using Akka.Configuration;
 using HaActors.Actors;
 using HaActors.Actors.Common;
-using HaActors.Actors.Logging;
 using HaActors.Actors.Messages;
 using HaActors.Config;
-using HaActors.Config.Credentials;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.Petabridge;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Peers;
 using HaActors.Net.Model;
-using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
 
@@ -67,9 +62,10 @@ internal sealed class ActorSystemHost
     public bool IsTerminating => Terminated.IsCompleted || Cluster.Get(_system).IsTerminated;
 
     /// <summary>Starts an actor system, which does not join a cluster yet.</summary>
+    /// <param name="beforeActors">Runs between the starts of Akka and of the node's actors.</param>
     public static ActorSystemHost Start(
         Reloader reloader, NodeServices services, GuardianLink link, ClusterPort port, RejectedPeerLog rejectedPeers,
-        RolloutService rollouts)
+        RolloutService rollouts, Action? beforeActors = null)
     {
         var settings = reloader.Current;
         var identity = settings.Cluster.CreateIdentity();
@@ -77,9 +73,10 @@ internal sealed class ActorSystemHost
         if (identity is not null && settings.Cluster.Tls is { } tls)
             services = services with { ClusterCertificate = tls.ExpiryOf(identity.Certificate, settings.Services.Node.Name) };
 
-        var system = CreateSystem(
-            settings, identity, services.Logs, "{}", new PeerLossNotifier(services.Redundancy.SuspectNode), port, rejectedPeers,
+        var system = ActorSystemFactory.Create(
+            settings, identity, services.Logs, new PeerLossNotifier(services.Redundancy.SuspectNode), port, rejectedPeers,
             new JoinSetup(rollouts.Joins.ServeAsync));
+        beforeActors?.Invoke();
         rollouts.Attach(system);
         var guardian = system.ActorOf(NodeGuardian.Props(reloader.Active, services, new NodeTimings()), GuardianName);
         link.Attach(guardian, Task.WhenAny(guardian.WatchAsync(), system.WhenTerminated));
@@ -153,38 +150,10 @@ internal sealed class ActorSystemHost
     public ImmutableArray<string> Members => NodeGuardian.MembersOf(_system);
 
     /// <summary>Queries another node for the members of its cluster. Returns empty if it has not joined one, and null on timeout.</summary>
-    public Task<ImmutableArray<string>?> QueryMembersAsync(HostPort node, CancellationToken cancellation) =>
-        AskMembersAsync(_system, node, JoinPolicy.ReplyTimeout, cancellation);
-
-    /// <summary>Like <see cref="QueryMembersAsync"/>, but uses a temporary actor system for this one query.</summary>
-    public async Task<ImmutableArray<string>?> QueryMembersWithTemporarySystemAsync(
-        HostSettings settings, HostPort node, MemberContacts contacts, CancellationToken cancellation)
+    public async Task<ImmutableArray<string>?> QueryMembersAsync(HostPort node, CancellationToken cancellation)
     {
-        await using var client = new ClusterQueryClient(settings, LoggingSetup.GetLoggerFactory(_system));
-        var members = await AskMembersAsync(client.System, node, JoinPolicy.ReplyTimeout, cancellation);
-        return members is not null && await contacts.MayJoinAsync(node, new AkkaRolloutNetwork(() => client.System)) ? members : null;
-    }
-
-    /// <param name="overrides">HOCON that overrides all other settings.</param>
-    /// <param name="observers">Receive the events of the transport.</param>
-    public static ActorSystem CreateSystem(
-        HostSettings settings, PeerIdentity? identity, ILoggerFactory logs, string overrides, params Akka.Actor.Setup.Setup[] observers)
-    {
-        var all = ConfigurationFactory.ParseString(AkkaConfigBuilder.Build(settings));
-        if (settings.Akka.Length > 0)
-            all = ConfigurationFactory.ParseString(settings.Akka).WithFallback(all);
-
-        var setup = ActorSystemSetup.Create([new LoggingSetup(logs), .. observers]);
-        setup = setup.And(BootstrapSetup.Create().WithConfig(ConfigurationFactory.ParseString(overrides).WithFallback(all)));
-        return ActorSystem.Create(settings.Cluster.Name, identity is null ? setup : setup.And(new PeerIdentitySetup(identity)));
-    }
-
-    /// <summary>Like <see cref="QueryMembersAsync"/>, but uses the given actor system.</summary>
-    public static async Task<ImmutableArray<string>?> AskMembersAsync(
-        ActorSystem system, HostPort node, TimeSpan timeout, CancellationToken cancellation = default)
-    {
-        var self = Cluster.Get(system).SelfAddress;
-        var guardian = system.ActorSelection(
+        var self = Cluster.Get(_system).SelfAddress;
+        var guardian = _system.ActorSelection(
             new RootActorPath(new Address(self.Protocol, self.System, node.UriHost, node.Port)) / "user" / GuardianName);
         var query = new ClusterMessages.AskCluster($"{self.Host}:{self.Port}");
         IActorRef replyTo = ActorRefs.Nobody;
@@ -194,7 +163,7 @@ internal sealed class ActorSystemHost
             return query;
         }
 
-        var reply = guardian.Ask<ClusterMessages.ClusterHere>(Ask, timeout, cancellation);
+        var reply = guardian.Ask<ClusterMessages.ClusterHere>(Ask, JoinPolicy.ReplyTimeout, cancellation);
         try
         {
             // Resend, because a starting node listens before its guardian can reply.
@@ -234,11 +203,7 @@ internal sealed class ActorSystemHost
     }
 
     /// <summary>Leaves the cluster, so that peers need not wait for failure detection, and terminates the actor system.</summary>
-    public Task LeaveAsync() => ShutdownAsync(_system);
-
-    /// <summary>Like <see cref="LeaveAsync"/>, for any actor system.</summary>
-    public static Task ShutdownAsync(ActorSystem system) =>
-        CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
+    public Task LeaveAsync() => CoordinatedShutdown.Get(_system).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
 
     private static string DescribeStall(TimeSpan timeout) =>
         $"the listeners were not open after {timeout.TotalSeconds:0} s without progress";

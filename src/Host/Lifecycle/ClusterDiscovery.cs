@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using HaActors.Actors.Cluster;
 using HaActors.Config;
 using HaActors.Host.State;
+using HaActors.Net.Common;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
@@ -26,11 +27,7 @@ internal sealed partial class ClusterDiscovery(
     private readonly HostPort _own = new(settings.Services.Node.Address.ToString(), settings.Cluster.Port);
     private readonly HashSet<string> _known = [];
 
-    private SeedQueries Queries => field ??= new(
-        incarnation.QueryMembersAsync,
-        (seed, cancellation) => incarnation.QueryMembersWithTemporarySystemAsync(settings, seed, Contacts, cancellation),
-        TimeProvider.System,
-        logger);
+    private SeedQueries Queries => field ??= new(incarnation.QueryMembersAsync, QueryOnNewConnectionAsync, TimeProvider.System, logger);
 
     public required MemberRoster Roster { private get; init; }
 
@@ -43,6 +40,7 @@ internal sealed partial class ClusterDiscovery(
     public async Task<bool> RunAsync()
     {
         using var queries = Queries;
+        var ended = Task.WhenAny(stop, incarnation.Terminated);
         var start = Stopwatch.GetTimestamp();
         while (!IsStopped)
         {
@@ -64,7 +62,7 @@ internal sealed partial class ClusterDiscovery(
                 LogSearchFailed(logger, e.GetBaseException().Message);
             }
 
-            await Task.WhenAny(stop, incarnation.Terminated, Task.Delay(incarnation.Members.IsEmpty ? JoinInterval : MergeInterval));
+            await TimerGrid.WaitAsync(incarnation.Members.IsEmpty ? JoinInterval : MergeInterval, ended);
         }
 
         return false;
@@ -121,6 +119,13 @@ internal sealed partial class ClusterDiscovery(
 
     private async Task<ImmutableArray<string>> QuerySeparatelyAsync(HostPort seed) =>
         await Queries.QuerySeparatelyAsync(seed, wasMember: _known.Contains(seed.ToString())) ?? [];
+
+    private async Task<ImmutableArray<string>?> QueryOnNewConnectionAsync(HostPort seed, CancellationToken cancellation)
+    {
+        await using var client = new ClusterQueryClient(settings);
+        var members = await client.QueryMembersAsync(seed, JoinPolicy.ReplyTimeout, cancellation);
+        return members is not null && await Contacts.MayJoinAsync(seed, client) ? members : null;
+    }
 
     /// <param name="members">Known members, which are skipped.</param>
     private async Task<SeedProbeResult[]> ProbeAsync(ImmutableArray<string> members)

@@ -1,3 +1,4 @@
+using HaActors.Net.Common;
 using HaActors.Net.Folders;
 using HaActors.Net.Status;
 
@@ -63,9 +64,7 @@ internal sealed class DiskMonitor(
 
     public async Task RunAsync(Task stop)
     {
-        using var timer = new PeriodicTimer(Interval);
-        _ = stop.ContinueWith(_ => timer.Dispose(), TaskScheduler.Default);
-        while (await timer.WaitForNextTickAsync())
+        while (await TimerGrid.WaitAsync(Interval, stop))
             Check();
     }
 

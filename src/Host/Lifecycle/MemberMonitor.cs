@@ -4,6 +4,7 @@ using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.State;
+using HaActors.Net.Common;
 
 namespace HaActors.Host.Lifecycle;
 
@@ -18,6 +19,8 @@ internal sealed class MemberMonitor
     private readonly IRolloutNetwork _network;
     private readonly NodeServices _services;
     private ConfigResult? _examined;
+    private object?[] _observed = [];
+    private MemberList? _observedList;
 
     /// <summary>Create it before the actors.</summary>
     public MemberMonitor(Reloader reloader, IRolloutNetwork network, NodeServices services)
@@ -38,7 +41,7 @@ internal sealed class MemberMonitor
         {
             await ObserveConfigurationAsync();
             ObserveCluster();
-            await Task.Delay(Interval);
+            await TimerGrid.WaitAsync(Interval, stop);
         }
     }
 
@@ -47,6 +50,11 @@ internal sealed class MemberMonitor
     private void ObserveCluster()
     {
         var intent = _services.Intent.Current;
+        object?[] inputs = [intent, _services.Memory.Absent, _network.Members, _examined];
+        if (inputs.SequenceEqual(_observed, ReferenceEqualityComparer.Instance) && _observedList?.IsSameAs(Roster.Current) == true)
+            return;
+
+        (_observed, _observedList) = (inputs, Roster.Current);
         var marks = intent.Forgotten;
         // A mark without a name is that of a seed. Another machine may have taken the address of a forgotten node.
         var forgotten = marks.Where(mark => mark.Node == mark.Address || Roster.NameOf(mark.Address) is null).Select(mark => mark.Address)

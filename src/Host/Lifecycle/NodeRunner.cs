@@ -10,6 +10,7 @@ using HaActors.Host.Peers;
 using HaActors.Host.Preflight;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
+using HaActors.Host.Worker;
 using HaActors.Net.Common;
 using Microsoft.Extensions.Logging;
 
@@ -65,8 +66,9 @@ internal sealed partial class NodeRunner(
     private RolloutService Rollouts => field ??= new(reloader, _link, services);
 
     /// <summary>Runs until a stop is requested and returns the exit status.</summary>
+    /// <param name="awaitWorker">Blocks until the worker runs. Null if it does already.</param>
     /// <param name="errors">Receives the error message if the start fails.</param>
-    public async Task<int> RunAsync(TextWriter errors)
+    public async Task<int> RunAsync(Action? awaitWorker, TextWriter errors)
     {
         // Bind the admin listeners first, so that a node that fails to bind them exits before it ever contacts the cluster.
         await using var admin = new AdminEndpoints(reloader, services.Intent, services.Tally, services.Logs);
@@ -86,9 +88,9 @@ internal sealed partial class NodeRunner(
         ActorSystemHost incarnation;
         try
         {
-            incarnation = ActorSystemHost.Start(reloader, services, _link, _port, rejectedPeers, Rollouts);
+            incarnation = ActorSystemHost.Start(reloader, services, _link, _port, rejectedPeers, Rollouts, awaitWorker);
         }
-        catch (Exception e) when (Settings.Akka.Length > 0)
+        catch (Exception e) when (Settings.Akka.Length > 0 && e is not (WorkerStartException or StartFailedException))
         {
             // Errors in the akka block surface only here at startup, because only Akka can validate the values of its own keys.
             errors.WriteLine($"haactors: cannot start with these akka settings: {PrintableText.From(e.GetBaseException().Message)}");

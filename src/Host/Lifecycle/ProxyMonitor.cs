@@ -27,9 +27,8 @@ internal sealed partial class ProxyMonitor(NodeProblems problems, Func<ProxyHeal
 
     public async Task RunAsync(CancellationToken stop)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
-        using var registration = stop.Register(timer.Dispose);
-        while (await timer.WaitForNextTickAsync(CancellationToken.None))
+        var stopped = Task.Delay(Timeout.Infinite, stop);
+        while (await TimerGrid.WaitAsync(TimeSpan.FromSeconds(1), stopped))
             Check();
     }
 

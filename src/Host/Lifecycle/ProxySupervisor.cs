@@ -23,6 +23,14 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
     /// <summary>The command that runs this program as a worker, whether it was started directly or through dotnet.</summary>
     public static ImmutableArray<string> WorkerCommand => [.. OwnProgram.Command, WorkerProgram.Subcommand];
 
+    /// <summary>Builds the JSON metadata of the worker's requests on another thread, while the configuration is being read.</summary>
+    public static void PrepareProtocol() => _ = Task.Run(() =>
+    {
+        var options = WorkerJson.Trusted;
+        options.MakeReadOnly();
+        options.GetTypeInfo(typeof(WorkerRequest));
+    });
+
     /// <summary>Begins to start the worker. <see cref="Watch"/> waits for it.</summary>
     public WorkerProxy CreateProxy(ServiceSettings settings, NodeHandoff? inherited = null)
     {

@@ -13,7 +13,7 @@ internal delegate Task<ImmutableArray<string>?> MemberQuery(HostPort node, Cance
 /// reply of a slow seed. Calls for the same seed must not overlap.
 /// </summary>
 /// <param name="direct">Uses the node's actor system.</param>
-/// <param name="separate">Uses a temporary actor system, which costs as much CPU time as an idle node uses in a minute.</param>
+/// <param name="separate">Uses a new connection.</param>
 internal sealed partial class SeedQueries(MemberQuery direct, MemberQuery separate, TimeProvider time, ILogger logger) : IDisposable
 {
     private static readonly TimeSpan DirectWait = TimeSpan.FromMilliseconds(500);
@@ -51,7 +51,7 @@ internal sealed partial class SeedQueries(MemberQuery direct, MemberQuery separa
     }
 
     /// <summary>
-    /// Queries a silent seed from a temporary actor system. Two running actor systems ignore each other permanently after a quarantine.
+    /// Queries a silent seed over a new connection. Two running actor systems ignore each other permanently after a quarantine.
     /// They also do if they connect to each other at the same time, and Akka stops reading the connection on which the peer sends.
     /// </summary>
     /// <returns>Null if no query is due, or the seed has not replied yet.</returns>

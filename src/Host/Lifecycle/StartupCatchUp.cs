@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>
-/// Runs <see cref="StartupRevision"/> over a temporary actor system. The node's own actor system cannot be used, because starting it would
+/// Runs <see cref="StartupRevision"/> over separate connections. The node's own actor system cannot be used, because starting it would
 /// also start the VIPs before the configuration is up to date.
 /// </summary>
 internal static partial class StartupCatchUp
@@ -24,7 +24,7 @@ internal static partial class StartupCatchUp
             return ConfigResult.WithoutRevision(stored.Own!, $"needs a state folder; set {StateFolder.Variable}, as systemd does");
         try
         {
-            await ContactSeedsAsync(machine, logs, async (network, seeds) =>
+            await ContactSeedsAsync(machine, async (network, seeds) =>
             {
                 var introduced = Task.WhenAll(seeds.Select(seed => network.IntroduceAsync(members, seed)));
                 await Task.WhenAny(introduced, Task.Delay(Introductions.Wait));
@@ -57,7 +57,7 @@ internal static partial class StartupCatchUp
         var report = new RolloutRequest.StartFailed(machine.Services.Node.Name, reason);
         try
         {
-            await ContactSeedsAsync(machine, logs, (network, seeds) => Task.WhenAll(seeds.Select(seed => network.SendAsync(seed, report))));
+            await ContactSeedsAsync(machine, (network, seeds) => Task.WhenAll(seeds.Select(seed => network.SendAsync(seed, report))));
         }
         catch (Exception e)
         {
@@ -66,15 +66,15 @@ internal static partial class StartupCatchUp
         }
     }
 
-    private static async Task ContactSeedsAsync(HostSettings machine, ILoggerFactory logs, Func<IRolloutNetwork, SiteNode[], Task> exchange)
+    private static async Task ContactSeedsAsync(HostSettings machine, Func<IRolloutNetwork, SiteNode[], Task> exchange)
     {
         var seeds = machine.Cluster.Seeds.Remove(new HostPort($"{machine.Services.Node.Address}", machine.Cluster.Port));
         var probes = await Task.WhenAll(seeds.Select(ClusterDiscovery.ProbePortAsync));
         SiteNode[] running = [.. seeds.Where((_, index) => probes[index].Listens).Select(seed => new SiteNode($"{seed}", $"{seed}"))];
         if (running.Length == 0)
             return;
-        await using var client = new ClusterQueryClient(machine, logs);
-        await exchange(new AkkaRolloutNetwork(() => client.System), running);
+        await using var client = new ClusterQueryClient(machine);
+        await exchange(client, running);
     }
 
     [LoggerMessage(LogLevel.Warning, "cannot report the failed start to the other nodes: {Reason}")]

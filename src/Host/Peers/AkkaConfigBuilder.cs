@@ -23,8 +23,7 @@ internal static class AkkaConfigBuilder
               loggers = ["HaActors.Host.Logging.AkkaLogger, haactors"]
               log-dead-letters = off
               log-dead-letters-during-shutdown = off
-              # A timer fires up to two ticks late, and the shortest ones (reports during a handover) last 50 ms. Each tick wakes two threads.
-              scheduler.tick-duration = 25ms
+              scheduler.implementation = "HaActors.Host.Peers.TicklessScheduler, haactors"
               actor {
                 provider = cluster
                 serializers { ha = "HaActors.Actors.Serialization.ClusterMessageSerializer, HaActors.Actors" }

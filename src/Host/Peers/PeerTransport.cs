@@ -64,7 +64,7 @@ public sealed class PeerTransport : Transport
         _rejectedPeers = system.Settings.Setup.Get<RejectedPeerLog>() is { HasValue: true } rejected ? rejected.Value : null;
         _port = system.Settings.Setup.Get<ClusterPort>() is { HasValue: true } port ? port.Value : null;
         _join = system.Settings.Setup.Get<JoinSetup>() is { HasValue: true } join ? join.Value : null;
-        SchemeIdentifier = _identity is null ? "tcp" : "ssl.tcp";
+        SchemeIdentifier = SchemeOf(_identity);
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size")!.Value;
         _endpoint = new IPEndPoint(IPAddress.Parse(config.GetString("hostname")), config.GetInt("port"));
         _listener = new Socket(_endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
@@ -138,6 +138,8 @@ public sealed class PeerTransport : Transport
         _hangUps?.Dispose();
         return true;
     }
+
+    internal static string SchemeOf(PeerIdentity? identity) => identity is null ? "tcp" : "ssl.tcp";
 
     private void Bind()
     {

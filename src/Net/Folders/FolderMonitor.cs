@@ -1,3 +1,4 @@
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
@@ -27,11 +28,9 @@ public sealed partial class FolderMonitor(NodeProblems problems, Func<IEnumerabl
 
     public async Task RunAsync(Task stop)
     {
-        using var timer = new PeriodicTimer(TickInterval);
-        _ = stop.ContinueWith(_ => timer.Dispose(), TaskScheduler.Default);
         do
             Tick();
-        while (await timer.WaitForNextTickAsync().ConfigureAwait(false));
+        while (await TimerGrid.WaitAsync(TickInterval, stop).ConfigureAwait(false));
     }
 
     internal void Tick()

@@ -33,6 +33,8 @@ internal static class WorkerLauncher
         ["DOTNET_TieredPGO"] = "1",
         // 4 MB. The default is the size of the processor's cache, all of which stays resident once it has been used.
         ["DOTNET_GCgen0size"] = "400000",
+        // Lifts the node's limit.
+        ["DOTNET_GCgen0MaxBudget"] = "0",
     };
 
     // The standby broker should take little memory, and runs no code that is worth optimizing again.

@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using HaActors.Actors.Cluster;
-using HaActors.Actors.Common;
 using HaActors.Host.Peers;
 using HaActors.Tests.Shared;
 
@@ -38,11 +37,6 @@ public sealed class AkkaConfigBuilderTests
         Assert.Equal(TimeSpan.FromSeconds(7), config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after"));
         Assert.Equal(typeof(Downing), Type.GetType(config.GetString("akka.cluster.downing-provider-class")));
     }
-
-    [Fact]
-    public void Scheduler_ticks_at_least_twice_within_the_shortest_timer() =>
-        Assert.InRange(
-            Built("").GetTimeSpan("akka.scheduler.tick-duration"), TimeSpan.FromMilliseconds(10), new NodeTimings().ReportDelay / 2);
 
     [Fact]
     public void Types_named_in_the_Akka_configuration_exist()

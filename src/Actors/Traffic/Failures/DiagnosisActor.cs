@@ -15,12 +15,17 @@ namespace HaActors.Actors.Traffic.Failures;
 /// </summary>
 internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
 {
+    // Without traffic, a query only expires old entries.
+    private const int IdlePollsPerQuery = 10;
+
     private readonly FailureTable _table;
     private readonly TopTables _top;
     private readonly IDataPlane _plane;
     private readonly ReplicationContext _context;
     private Task _poll = Task.CompletedTask;
     private ClusterSnapshot? _snapshot;
+    private long _activity;
+    private int _idlePolls;
 
     public DiagnosisActor(ReplicationContext context, IDataPlane plane, ActiveSettings settings)
         : base("failed requests", context)
@@ -76,6 +81,13 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
     private void OnPoll()
     {
         if (!_poll.IsCompleted)
+            return;
+
+        var frontends = _plane.Counters.Frontends;
+        var activity = frontends.Sum(each => each.Total + each.Refused + each.BytesIn + each.BytesOut);
+        var isIdle = activity == _activity && frontends.All(each => each.Sessions == 0);
+        _activity = activity;
+        if (isIdle && ++_idlePolls % IdlePollsPerQuery != 0)
             return;
         _poll = CollectFailuresAsync();
         Replies.Add(_plane.TakeTopSampleAsync(), _top.Add);

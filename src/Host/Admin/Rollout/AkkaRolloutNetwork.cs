@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Cluster;
 using HaActors.Actors.Cluster;
@@ -12,9 +13,9 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
     /// The name of the actor that receives rollout requests. It is a top-level actor, because it must respond even while a reload replaces
     /// the guardian's children.
     /// </summary>
-    private const string ActorName = "rollout";
+    public const string ActorName = "rollout";
 
-    private static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// The timeout is long enough for a node to download a configuration bundle, or to run a reload that first has to wait for another
@@ -24,18 +25,23 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
+    private readonly ConditionalWeakTable<ClusterEvent.CurrentClusterState, SiteNode[]> _members = [];
+
+    /// <summary>The same instance until the state of the cluster changes.</summary>
     public IReadOnlyList<SiteNode> Members
     {
         get
         {
             var cluster = Cluster.Get(currentSystem());
-            var nodes = cluster.IsTerminated ? [] : Membership.From(cluster.State, cluster.SelfAddress).Nodes.Values;
-            return [.. nodes.Where(node => node.IsUp && node.Reachable).Select(node => new SiteNode(node.Name, node.Endpoint))];
+            return cluster.IsTerminated ? [] : _members.GetValue(cluster.State, state => ListMembers(state, cluster.SelfAddress));
         }
     }
 
     /// <summary>Passes the requests that an actor system receives to the agent.</summary>
     public static void Listen(ActorSystem system, RolloutAgent agent) => system.ActorOf(Props.Create<RequestReceiver>(agent), ActorName);
+
+    public static string DescribeTimeout(TimeSpan timeout) =>
+        $"no response within {timeout.TotalSeconds:0} s; the node may be down or run an earlier release";
 
     public async Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request)
     {
@@ -78,13 +84,19 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
             {
                 Error = e switch
                 {
-                    AskTimeoutException => $"no response within {timeout.TotalSeconds:0} s; the node may be down or run an earlier release",
+                    AskTimeoutException => DescribeTimeout(timeout),
                     OperationCanceledException => "the node has become unreachable",
                     _ => e.Message,
                 },
             };
         }
     }
+
+    private static SiteNode[] ListMembers(ClusterEvent.CurrentClusterState state, Address self) =>
+    [
+        .. Membership.From(state, self).Nodes.Values.Where(node => node.IsUp && node.Reachable)
+            .Select(node => new SiteNode(node.Name, node.Endpoint)),
+    ];
 
     private sealed class RequestReceiver : ReceiveActor
     {
