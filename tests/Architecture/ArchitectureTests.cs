@@ -66,6 +66,13 @@ public sealed partial class ArchitectureTests
     public void Nothing_uses_the_internals_of_Akka() => AssertNone(Files(""), """\bAkka(\.\w+)*\.Internal\b|\bActorSystemImpl\b""");
 
     [Fact]
+    public void Only_known_files_use_private_members_or_name_the_types_of_Akka_in_strings() => Assert.Equal(
+        ["AkkaLogFilter.cs", "AkkaLogger.cs", "ActorSystemFactory.cs", "GossipThrottle.cs"],
+        from file in Files("Host").Concat(Files("Actors"))
+        where Regex.IsMatch(File.ReadAllText(file), """\bBindingFlags\.NonPublic\b|(?<!cref=)"Akka\.[A-Z][a-z]""")
+        select Path.GetFileName(file));
+
+    [Fact]
     public void Only_the_network_actor_holds_the_redundancy_engine() => AssertNone(
         Files("Actors").Where(file => !file.Contains("/Vip/Network/") && !file.EndsWith("/NodeServices.cs")),
         """\bIRedundancyEngine\b|ervices\.Redundancy\.|\.Network\.Engine\b""");
