@@ -25,7 +25,7 @@ internal static class TrafficCommandValidator
             return $"{kind} {command.Backend} has no server {command.Server}; available: {List(servers)}";
         }
 
-        return command.State is null && command.Weight is null ? "specify -state ready|drain|maint or -weight 0-256" : null;
+        return command.State is null && command.Weight is null ? "specify --state ready|drain|maint or --weight 0-256" : null;
     }
 
     /// <summary>Returns the error, or null if the command is valid.</summary>

@@ -1,6 +1,9 @@
 namespace HaActors.Host.Cli;
 
-/// <summary>The scripts of <c>haactors completion</c>. They contain no commands, and pass the line to the program.</summary>
+/// <summary>
+/// The scripts of <c>haactors completion</c>. They contain no commands, and pass the line to the program. Its input is redirected, because
+/// .NET would otherwise change the terminal's keypad mode.
+/// </summary>
 internal static class ShellScripts
 {
     /// <summary>The hidden command that prints the completions of a line.</summary>
@@ -25,7 +28,7 @@ internal static class ShellScripts
                     printf -v word %q "${word#"$kept"}"
                     COMPREPLY+=("$word")
                 fi
-            done < <("$1" "$query" "$line" 2>/dev/null)
+            done < <("$1" "$query" "$line" </dev/null 2>/dev/null)
         }
         complete -F _haactors haactors pbm
         """;
@@ -34,7 +37,7 @@ internal static class ShellScripts
         #compdef haactors
         _haactors() {
             local -a found
-            found=(${(f)"$($words[1] {{Subcommand}} "${words[1,CURRENT-1]} $PREFIX" 2>/dev/null)"})
+            found=(${(f)"$($words[1] {{Subcommand}} "${words[1,CURRENT-1]} $PREFIX" </dev/null 2>/dev/null)"})
             if [[ $found[1] == '{{Files}}' ]]; then
                 compset -P '--*='
                 _files
@@ -49,7 +52,7 @@ internal static class ShellScripts
         function __haactors_complete
             set -l words (commandline -opc)
             set -l last (commandline -ct)
-            set -l found ($words[1] {{Subcommand}} "$words $last" 2>/dev/null)
+            set -l found ($words[1] {{Subcommand}} "$words $last" </dev/null 2>/dev/null)
             if test "$found" = '{{Files}}'
                 __fish_complete_path "$last"
             else

@@ -76,7 +76,7 @@ internal sealed class ServerConsole(NodeConsole console)
                 return refused;
             var removal = new ServerMessages.RemoveServer(backend, server) { IfDrainedAt = status.Version };
             return await WaitUntilIdleAsync($"{backend}/{server}", [(backend, server)], IsDrainedAsync, maxWait, progress, stop) is { } busy
-                ? new CommandResult(false, $"{backend}/{server} {busy} after {timeout} and stays drained. Use -wait no to remove it now.")
+                ? new CommandResult(false, $"{backend}/{server} {busy} after {timeout} and stays drained. Use --wait no to remove it now.")
                 : await console.ApplyChangeAsync($"{backend}/{server}", removal);
 
             async Task<bool> IsDrainedAsync() => (await GetStatusAsync(backend, server)).IsStillDrained(status.Version);

@@ -260,7 +260,7 @@ internal sealed class RolloutCoordinator(
         if (!options.AllowsMinority && !quorum.IsReachedBy(run.Saved))
         {
             throw new RevisionException(
-                $"A revision must be stored by {quorum.Requirement}. Repair the state folders (see status), or add -allow-minority yes.");
+                $"A revision must be stored by {quorum.Requirement}. Repair the state folders (see status), or add --allow-minority.");
         }
 
         var changes = ConfigChanges.Between(reloader.Loaded.Written, read.Written);
@@ -278,11 +278,11 @@ internal sealed class RolloutCoordinator(
     /// <summary>Returns why the change needs <c>-allow-removal</c>, or null.</summary>
     private static string? FindRefusal(RemovedServices removed, Change change)
     {
-        const string Consent = "If that is intended, add -allow-removal yes.";
+        const string Consent = "If that is intended, add --allow-removal.";
         if (change.Options.AllowsRemoval)
             return null;
         if (change.StaleFile is { } stale && (stale.IsCertain || change.Options.IsInteractive))
-            return $"{stale.Description}\nUse haactors edit, or start from config export. To undo the change, add -allow-removal yes.";
+            return $"{stale.Description}\nUse haactors edit, or start from config export. To undo the change, add --allow-removal.";
         if (removed.Guarded.Count > 0)
             return $"The change removes addresses or frontends. {Consent}";
         return removed.Noted.Count > 0 && change.Options.IsInteractive ? $"The change removes ports or sites. {Consent}" : null;
@@ -337,7 +337,7 @@ internal sealed class RolloutCoordinator(
         {
             throw new RevisionException(
                 $"a change needs {quorum.Requirement}; stopped or not reachable: {NamesOf(missing)}. "
-                + "Use node forget for nodes that will not return, or add -allow-minority yes if no change is made on the missing nodes");
+                + "Use node forget for nodes that will not return, or add --allow-minority if no change is made on the missing nodes");
         }
 
         Report("These nodes are not reachable and will catch up later", missing.Intersect(roster.Expected), change.Options);

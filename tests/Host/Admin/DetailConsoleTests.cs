@@ -1,0 +1,78 @@
+using System.Text.Json;
+using Akka.Actor;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Config;
+using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Details;
+using HaActors.Host.Tests.Admin.Commands;
+using HaActors.Net.Model;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Admin;
+
+public sealed class DetailConsoleTests : IDisposable
+{
+    private readonly ActorSystem _system = ActorSystem.Create("detail-test");
+    private readonly DetailConsole _console;
+
+    public DetailConsoleTests()
+    {
+        var read = TestConfig.Text(TestConfig.Node + """
+            ha.sites { "shop.test" { aliases = [www.shop.test], to = ["a:80", "b:80"] }, "blog.test" { to = ["a:80", "a:81"] } }
+            """);
+        var reloader = new Reloader(ConfigSource.FromFile("node.conf"), read, () => TestConfig.Machine);
+        var guardian = _system.ActorOf(Props.Create(() => new Guardian(reloader.Current.Services)));
+        _console = new DetailConsole(new NodeConsole(guardian, TimeSpan.FromSeconds(20), reloader));
+    }
+
+    public void Dispose() => _system.Dispose();
+
+    [Theory]
+    [InlineData("", "blog.test shop.test")]
+    [InlineData("WWW.shop.test", "shop.test")]
+    public async Task Name_or_alias_selects_a_site(string name, string expected) =>
+        Assert.Equal(expected, ReadColumn(await _console.ShowSiteAsync(name, "json"), "site"));
+
+    [Theory]
+    [InlineData("", "a:80 a:81 b:80")]
+    [InlineData("a", "a:80 a:81")]
+    [InlineData("a:81", "a:81")]
+    public async Task Address_or_host_selects_servers(string address, string expected) =>
+        Assert.Equal(expected, ReadColumn(await _console.ShowServerAsync(address, "json"), "address"));
+
+    [Fact]
+    public async Task Text_lists_only_the_related_servers()
+    {
+        Assert.Matches(@"\n\nbackend .*\nshop.test +a:80 .*\n.*b:80 .*$", (await _console.ShowSiteAsync("shop.test", "table")).Text);
+        Assert.Matches(@"\n\nbackend .*\nblog.test +a:81 .*$", (await _console.ShowServerAsync("a:81", "table")).Text);
+    }
+
+    [Fact]
+    public async Task Unknown_name_fails_with_advice()
+    {
+        Assert.Equal(new(false, "shp.test: no such site; did you mean shop.test?"), await _console.ShowSiteAsync("shp.test", "json"));
+        Assert.Equal(new(false, "db: no such server; haactors server show lists them"), await _console.ShowServerAsync("db", "table"));
+    }
+
+    private static string ReadColumn(CommandResult result, string key) =>
+        string.Join(' ', JsonElement.Parse(result.Text).EnumerateArray().Select(row => $"{row.GetProperty(key)}").Order());
+
+    private sealed class Guardian : ReceiveActor
+    {
+        public Guardian(ServiceSettings settings)
+        {
+            var backends = from backend in settings.Backends
+                           let servers = backend.Servers.Select(server => Views.Server(server.Name, server.Address))
+                           select new BackendView(backend.Name, backend.Title, [.. servers]);
+            var sites = settings.Sites.Select(site => new SiteView(site.Name, SiteState.Up, [], []));
+            var rows = from backend in backends
+                       from server in backend.Servers
+                       select new AdminMessages.ServerRow(backend.Name, server.Name, server.Address, "up", "ready", "", 1, 0, 0);
+            Receive<StatusMessages.GetService>(_ => Sender.Tell(Views.Of([.. backends]) with { Sites = [.. sites] }));
+            Receive<AdminMessages.GetServers>(_ => Sender.Tell(new AdminMessages.ServerTable([.. rows])));
+            Receive<AdminMessages.GetTraffic>(_ => Sender.Tell(new AdminMessages.TrafficTable([])));
+            Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(new AdminMessages.CertificateTable([])));
+        }
+    }
+}
