@@ -13,7 +13,7 @@ internal static class BareNodeCommand
             return true;
         if (Environment.GetEnvironmentVariable(ProgramSwitch.Variable) is not null)
             return true;
-        return File.Exists(CommonOptions.DefaultConfig) && !IsForegroundJob(File.ReadAllText("/proc/self/stat"));
+        return File.Exists(CommonOptions.DefaultConfig) && !(IsNamedByShell() && IsForegroundJob(File.ReadAllText("/proc/self/stat")));
     }
 
     /// <summary>
@@ -30,4 +30,9 @@ internal static class BareNodeCommand
             // A container's init process also puts its command in the foreground.
             && parent != "1";
     }
+
+    // A wrapper script that ends with exec is a foreground job too. Bash, zsh and sudo pass on which program the operator has named.
+    private static bool IsNamedByShell() =>
+        Path.GetFileName(Environment.GetEnvironmentVariable("_")) == "haactors"
+        || Path.GetFileName(Environment.GetEnvironmentVariable("SUDO_COMMAND")) == "haactors node";
 }

@@ -22,8 +22,8 @@ public sealed class ReferencePageTests
 
         - `haactors --help` lists the everyday commands, and `haactors COMMAND --help` describes one. Neither needs a running node.
         - Write an option as `--name value` or `--name=value`.
-        - A group alone, such as `haactors vip`, runs its `show` command or its only command. The exception is `haactors node` in a unit,
-          a script or a pipe, which [runs a node](#run).
+        - A group alone, such as `haactors vip`, runs its `show` command or its only command. The exception is `haactors node`: unless you
+          type it in bash or zsh, without a pipe, it [runs a node](#run).
 
         A command with an [access level](../admin.md) runs on a node:
 
