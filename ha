@@ -223,7 +223,7 @@ bench)
     shift
     need_sdk
     choose_packages
-    if [ "${1:-}" = idle ]; then
+    if [ "${1:-}" = idle ] || [ "${1:-} ${2:-}" = "proxy --from" ]; then
         with_earlier "$@"
         set -- "${arguments[@]}"
     fi

@@ -60,11 +60,11 @@ try
         default:
             Console.Error.WriteLine("""
                 usage: bench NAME [OPTION...]
-                  proxy [SCENARIO...] [--rounds N] [--seconds N] [--latency]
+                  proxy [--from COMMIT] [SCENARIO...] [--rounds N] [--seconds N] [--latency]
                                                      a VIP of two nodes vs. HAProxy, nginx and a bare relay: CPU time, packets, system
                                                      calls, memory; SCENARIO filters by a part of the name (tcp, http, h2, tls, bbr, site,
                                                      cache, file, first, idle) or adds one ("2 cores", limit, steady); --latency adds runs
-                                                     at a fixed rate
+                                                     at a fixed rate; --from adds the version of that commit
                   http3                              CPU time per request over HTTP/3, vs. Caddy and HAProxy; needs gtlsclient
                   first-minute                       CPU time and latency of a node under load, from the moment that it serves
                   failover [--trials N] [--only TEXT]  the outage when an owner fails or returns, vs. keepalived and ucarp: ten

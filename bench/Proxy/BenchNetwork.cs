@@ -10,7 +10,7 @@ namespace HaActors.Bench.Proxy;
 /// </summary>
 internal sealed class BenchNetwork : IDisposable
 {
-    public const string Owner = "h1", Peer = "peer", Client = "client", Origin = "origin";
+    public const string Peer = "peer", Client = "client", Origin = "origin";
 
     /// <summary>The default of Linux. The machine's own default does not affect the benchmark.</summary>
     public const string DefaultCongestionControl = "cubic";
@@ -21,14 +21,17 @@ internal sealed class BenchNetwork : IDisposable
 
     private readonly InterruptCleanup _cleanup;
 
-    public BenchNetwork(LabCluster cluster)
+    public BenchNetwork(LabCluster cluster, LabCluster? earlier)
     {
         LabNetwork.EnsureRoot();
-        var hosts = cluster.CreateNetwork(
-            PrefixLength,
+        (string Name, string Address)[] others =
+        [
+            .. earlier?.ListHosts(PrefixLength) ?? [],
             (Peer, $"{PeerAddress}/{PrefixLength}"),
             (Client, $"{ClientAddress}/{PrefixLength}"),
-            (Origin, $"{Endpoints.Web[0].Address}/{PrefixLength}"));
+            (Origin, $"{Endpoints.Web[0].Address}/{PrefixLength}"),
+        ];
+        var hosts = cluster.CreateNetwork(PrefixLength, others);
         _cleanup = new InterruptCleanup();
         foreach (var server in Endpoints.Web[1..])
             RunIp(Origin, "addr", "add", $"{server.Address}/{PrefixLength}", "dev", "eth0");
@@ -38,6 +41,8 @@ internal sealed class BenchNetwork : IDisposable
     }
 
     public static IPAddress Vip { get; } = IPAddress.Parse("10.77.0.100");
+
+    public static IPAddress EarlierVip { get; } = IPAddress.Parse("10.77.0.101");
 
     public static IPAddress PeerAddress { get; } = IPAddress.Parse("10.77.0.3");
 

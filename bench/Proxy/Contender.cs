@@ -9,7 +9,7 @@ namespace HaActors.Bench.Proxy;
 /// <summary>A running proxy, pinned to the first processors. The clients and servers use the others.</summary>
 internal sealed class Contender : IDisposable
 {
-    public const string Ours = "haactors", HaProxyName = "haproxy", NginxName = "nginx", RelayName = "relay";
+    public const string Ours = "haactors", EarlierName = "earlier", HaProxyName = "haproxy", NginxName = "nginx", RelayName = "relay";
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
 
@@ -37,22 +37,16 @@ internal sealed class Contender : IDisposable
     public ProcessTree Processes { get; }
 
     /// <summary>The name of the proxy's host in the <see cref="BenchNetwork"/>.</summary>
-    public string Host => Name == Ours ? BenchNetwork.Owner : BenchNetwork.Peer;
+    public string Host { get; private init; } = BenchNetwork.Peer;
 
     /// <summary>Starts two nodes with a VIP. The owner has one event loop for each of its cores.</summary>
-    public static Contender StartHaActors(Workspace workspace, int cores = 1)
-    {
-        var first = new IPEndPoint(BenchNetwork.Vip, _nextPort += 100);
-        var cluster = workspace.Cluster;
-        var owner = cluster.GetNode(BenchNetwork.Owner);
-        cluster.Configure(new ContenderConfigs(workspace, first, cores).HaActors);
-        foreach (var node in cluster.Nodes)
-            node.Start("taskset", "-c", node == owner ? $"0-{cores - 1}" : Origin.OtherCpus);
-        cluster.Await(
-            $"{owner.Name} owns the VIP of the cluster",
-            () => LabSite.IsOneCluster(cluster.Nodes) && LabNetwork.ReadAddresses(owner.Name).Contains($"{BenchNetwork.Vip}"));
-        return new Contender(Ours, first, Enum.GetValues<Service>(), owner.ProcessId, () => StopNodes(cluster)).AwaitService(owner.Log);
-    }
+    public static Contender StartHaActors(Workspace workspace, int cores = 1) =>
+        StartNodes(workspace, workspace.Cluster, BenchNetwork.Vip, cores, Enum.GetValues<Service>());
+
+    /// <summary>Like <see cref="StartHaActors"/>, for the earlier version. Returns null if none takes part.</summary>
+    public static Contender? StartEarlier(Workspace workspace, int cores) => workspace.EarlierCluster is { } cluster
+        ? StartNodes(workspace, cluster, BenchNetwork.EarlierVip, cores, Enum.GetValues<Service>())
+        : null;
 
     public static Contender StartHaProxy(Workspace workspace, int cores = 1)
     {
@@ -91,6 +85,20 @@ internal sealed class Contender : IDisposable
     private static IPEndPoint NextPeerEndpoint() => new(BenchNetwork.PeerAddress, _nextPort += 100);
 
     private static Service[] AllServicesBut(params Service[] missing) => [.. Enum.GetValues<Service>().Except(missing)];
+
+    private static Contender StartNodes(Workspace workspace, LabCluster cluster, IPAddress vip, int cores, Service[] services)
+    {
+        var first = new IPEndPoint(vip, _nextPort += 100);
+        var owner = cluster.Nodes[0];
+        cluster.Configure(new ContenderConfigs(workspace, first, cores).FormatHaActors(cluster));
+        foreach (var node in cluster.Nodes)
+            node.Start("taskset", "-c", node == owner ? $"0-{cores - 1}" : Origin.OtherCpus);
+        cluster.Await(
+            $"{owner.Name} owns the VIP of the cluster",
+            () => LabSite.IsOneCluster(cluster.Nodes) && LabNetwork.ReadAddresses(owner.Name).Contains($"{vip}"));
+        var proxy = new Contender(cluster.Name ?? Ours, first, services, owner.ProcessId, () => StopNodes(cluster)) { Host = owner.Name };
+        return proxy.AwaitService(owner.Log);
+    }
 
     private static Contender StartPeer(
         Workspace workspace, string name, IPEndPoint first, int cores, Service[] services, params string[] command)

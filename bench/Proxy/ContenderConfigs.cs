@@ -1,4 +1,5 @@
 using System.Net;
+using HaActors.Lab.Network;
 
 namespace HaActors.Bench.Proxy;
 
@@ -13,11 +14,12 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
     // A rate limit, in requests per ten seconds, that is too high for any benchmark to reach.
     private const int UnreachableLimit = 1_000_000_000;
 
-    public string HaActors => $$"""
+    public string FormatHaActors(LabCluster cluster) => $$"""
         ha {
-          cluster.seeds = {{workspace.Cluster.Seeds}}
+          cluster { name = {{cluster.Name ?? "ha"}}, seeds = {{cluster.Seeds}} }
           placement.return-home = true
-          vips.web { id = 51, addresses = ["{{first.Address}}/{{BenchNetwork.PrefixLength}}"], home = {{BenchNetwork.Owner}} }
+          vips.web { id = {{first.Address.GetAddressBytes()[^1]}}, addresses = ["{{first.Address}}/{{BenchNetwork.PrefixLength}}"] }
+          vips.web.home = {{cluster.Nodes[0].Name}}
           log { level = warning, sessions.to = "{{workspace.Folder}}/haactors.log" }
           frontend-defaults {
             mode = http, log = false, maxconn = {{Tools.MaxConnections() / 2}}

@@ -20,7 +20,7 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
         var report = new ProxyReport();
         try
         {
-            Workspace.Run(programs, workspace => Measure(workspace, report));
+            Workspace.Run(programs, workspace => Measure(workspace, report), options.From);
         }
         finally
         {
@@ -35,6 +35,8 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
     {
         var load = new LoadGenerator(workspace);
         report.Notes.Add($"{workspace.Versions}; load average at the start: {ProxyReport.LoadAverage}");
+        if (options.From is { } commit)
+            report.Notes.Add($"{Contender.EarlierName} is commit {commit}");
         var selected = Scenario.All.Where(each => options.IsSelected(each.Name, each.IsOptional));
         foreach (var group in selected.GroupBy(each => each.Cores).Where(group => group.Key <= Environment.ProcessorCount))
         {
@@ -42,13 +44,18 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
             using var nginx = group.Key == 1 ? Contender.StartNginx(workspace) : null;
             using var relay = Contender.StartRelay(workspace);
             using var ours = Contender.StartHaActors(workspace, group.Key);
-            // Run every scenario once before warming up, so that the runtime recompiles all hot methods together.
-            foreach (var scenario in group)
-                load.Saturate(scenario, ours, 1);
-            WarmUp(load, group.First(), ours);
+            using var earlier = Contender.StartEarlier(workspace, group.Key);
+            foreach (var node in new[] { ours, earlier }.OfType<Contender>().Where(each => group.Any(each.CanRun)))
+            {
+                // Run every scenario once before warming up, so that the runtime recompiles all hot methods together.
+                foreach (var scenario in group.Where(node.CanRun))
+                    load.Saturate(scenario, node, 1);
+                WarmUp(load, group.First(node.CanRun), node);
+            }
+
             foreach (var scenario in group)
             {
-                Contender?[] contenders = [haproxy, nginx, ours, relay];
+                Contender?[] contenders = [haproxy, nginx, ours, earlier, relay];
                 report.Comparisons.AddRange(
                     Compare(load, scenario, [.. contenders.OfType<Contender>().Where(each => each.CanRun(scenario))]));
             }

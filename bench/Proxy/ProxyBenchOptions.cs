@@ -13,6 +13,9 @@ internal sealed record ProxyBenchOptions(int Rounds = 5, int Seconds = 1)
     /// <summary>True to repeat some scenarios at a fixed rate, which shows their latencies.</summary>
     public bool MeasuresLatency { get; private init; }
 
+    /// <summary>The commit of an earlier version that takes part, which <c>./ha</c> has built; null for none.</summary>
+    public string? From { get; private init; }
+
     /// <summary>Substrings of the scenario names to run; empty to run every scenario that is not optional.</summary>
     private string[] Only { get; init; } = [];
 
@@ -30,6 +33,11 @@ internal sealed record ProxyBenchOptions(int Rounds = 5, int Seconds = 1)
                 case "--seconds":
                     parsed = parsed with { Seconds = ParseNumber(options[i++], value, 60) };
                     break;
+                case "--from" when i == 0 && value != "":
+                    parsed = parsed with { From = options[++i] };
+                    break;
+                case "--from":
+                    throw new BenchException("proxy: --from COMMIT must be the first option");
                 case "--latency":
                     parsed = parsed with { MeasuresLatency = true };
                     break;

@@ -13,13 +13,13 @@ internal static class ProxyChart
     private static readonly (string Contender, string Label, string Colour)[] Series =
     [
         (Contender.Ours, "HaActors", "#0072b2"), (Contender.HaProxyName, "HAProxy", "#e69f00"), (Contender.NginxName, "nginx", "#009e73"),
-        (Contender.RelayName, "bare relay", "#999999"),
+        (Contender.RelayName, "bare relay", "#999999"), (Contender.EarlierName, "earlier version", "#56b4e9"),
     ];
 
     public static string Draw(IReadOnlyList<Comparison> rows)
     {
         List<string> parts = [DrawText(10, 22, "CPU time per request in µs; bars are relative to the cheaper of HAProxy and nginx", 14)];
-        foreach (var (i, series) in Series.Index())
+        foreach (var (i, series) in Series.Where(each => rows.Any(row => row.Runs.ContainsKey(each.Contender))).Index())
         {
             parts.AddRange(
                 [DrawBar(Left + (i * 110), 36, BarHeight, series.Colour), DrawText(Left + (i * 110) + 15, 45, series.Label, 12)]);

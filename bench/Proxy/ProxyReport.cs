@@ -5,7 +5,8 @@ internal sealed class ProxyReport
 {
     private const double LatencyTarget = 1.0;
 
-    private static readonly string[] Columns = [Contender.HaProxyName, Contender.NginxName, Contender.RelayName, Contender.Ours];
+    private static readonly string[] Columns =
+        [Contender.HaProxyName, Contender.NginxName, Contender.RelayName, Contender.EarlierName, Contender.Ours];
 
     /// <summary>The machine's load average of the last minute, to which the benchmark itself adds about 2.</summary>
     public static string LoadAverage => File.ReadAllText("/proc/loadavg").Split(' ')[0];
@@ -24,16 +25,16 @@ internal sealed class ProxyReport
     /// <summary>One row of the table of CPU times.</summary>
     public static string FormatCostRow(Comparison row)
     {
-        var toRelay = row.Runs.ContainsKey(Contender.RelayName)
-            ? $"{Comparison.GeometricMean(row.RatiosTo(Contender.RelayName, run => run.Cost)):0.00}"
-            : "-";
-        return $"{FormatRow(row, run => run.Cost, row.Scenario.Target)}{toRelay,10}"
-            + $"{row.Mean(Contender.Ours, run => run.Cost * run.Rate / 10_000),8:0}";
+        return $"{FormatRow(row, run => run.Cost, row.Scenario.Target)}{RatioTo(Contender.RelayName),10}"
+            + $"{RatioTo(Contender.EarlierName),12}{row.Mean(Contender.Ours, run => run.Cost * run.Rate / 10_000),8:0}";
+
+        string RatioTo(string other) =>
+            row.Runs.ContainsKey(other) ? $"{Comparison.GeometricMean(row.RatiosTo(other, run => run.Cost)):0.00}" : "-";
     }
 
     public void Print()
     {
-        PrintTable("µs CPU per request", Comparisons, FormatCostRow, $"{"to relay",10}{"CPU %",8}");
+        PrintTable("µs CPU per request", Comparisons, FormatCostRow, $"{"to relay",10}{"to earlier",12}{"CPU %",8}");
         var saturated = Comparisons.FindAll(row => row.FixedRate == 0);
         PrintCounts("packets sent per request", saturated, (row, name) => row.Mean(name, run => run.Packets));
         PrintCounts("system calls per request", saturated, (row, name) => row.SystemCalls.TryGetValue(name, out var calls) ? calls : null);

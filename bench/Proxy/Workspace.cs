@@ -32,11 +32,18 @@ internal sealed class Workspace : IDisposable
         ("/usr/include/stdio.h", "libc6-dev"), ("/usr/include/openssl/ssl.h", "libssl-dev"), ("perf", "linux-perf"),
     ];
 
-    private Workspace(string programs)
+    private Workspace(string programs, string? earlierCommit)
     {
         foreach (var (file, package) in Requirements)
             Tools.EnsureInstalled(file, package);
         Cluster = LabCluster.Numbered(programs, 2);
+        if (earlierCommit is not null)
+        {
+            var earlier = Path.Combine(programs, "..", "earlier", earlierCommit, "bin");
+            var nodes = LabCluster.NodeNames(4).Skip(2).Select(name => new LabNode(name, LabCluster.AddressOf(name), earlier));
+            EarlierCluster = new LabCluster(nodes) { Name = Contender.EarlierName };
+        }
+
         // A node's worker may run as another user.
         File.SetUnixFileMode(Folder, File.GetUnixFileMode(Folder) | UnixFileMode.OtherExecute);
         Files = Directory.CreateDirectory(Path.Combine(Folder, "files")).FullName;
@@ -59,6 +66,9 @@ internal sealed class Workspace : IDisposable
 
     public LabCluster Cluster { get; }
 
+    /// <summary>Two more nodes, which run an earlier version; null if none takes part.</summary>
+    public LabCluster? EarlierCluster { get; }
+
     /// <summary>One file with an ECDSA P-256 certificate, its issuer and its key.</summary>
     public string Certificate { get; }
 
@@ -78,10 +88,10 @@ internal sealed class Workspace : IDisposable
 
     /// <summary>Starts the servers, and runs a benchmark on the clients' host. Programs that it starts run there too.</summary>
     /// <param name="programs">The folder of the built <c>haactors</c>.</param>
-    public static void Run(string programs, Action<Workspace> measure)
+    public static void Run(string programs, Action<Workspace> measure, string? earlierCommit = null)
     {
-        using var workspace = new Workspace(programs);
-        using var network = new BenchNetwork(workspace.Cluster);
+        using var workspace = new Workspace(programs, earlierCommit);
+        using var network = new BenchNetwork(workspace.Cluster, workspace.EarlierCluster);
         using var origin = new Origin(workspace);
         using var php = new PhpOrigin(workspace);
         NamespaceThread.Start(BenchNetwork.Client, () => measure(workspace)).Join();
@@ -98,6 +108,7 @@ internal sealed class Workspace : IDisposable
     public void Dispose()
     {
         Cluster.Dispose();
+        EarlierCluster?.Dispose();
         Directory.Delete(Folder, recursive: true);
     }
 
