@@ -170,7 +170,7 @@ internal sealed class LoopFrontend
         Began = session.Accepted,
         Waited = SessionRecord.Elapsed(session.Accepted, exchange.Search.Assigned),
         Connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected),
-        Total = SessionRecord.Elapsed(session.Accepted, now),
+        Total = now - session.Accepted,
         Bytes = session.BytesOut,
         Outcome = outcome,
         Phase = phase,
@@ -220,6 +220,6 @@ internal sealed class LoopFrontend
         var waited = SessionRecord.Elapsed(accepted, exchange.Search.Assigned);
         var connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected);
         ExchangeCounter.CountOutcome(cell, first, outcome);
-        ExchangeCounter.AddTimes(cell, first, waited, connect, 0, SessionRecord.Elapsed(accepted, now));
+        ExchangeCounter.AddTimes(cell, first, waited, connect, 0, now - accepted);
     }
 }

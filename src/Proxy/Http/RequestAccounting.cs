@@ -113,7 +113,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _isOpen = false;
         StartedAt = session.Accepted;
         if (session.Frontend.IsLogging)
-            Log(SessionOutcome.HandshakeFailed, SessionPhase.Request, -1, -1, -1, (int)(Loop.Now - StartedAt));
+            Log(SessionOutcome.HandshakeFailed, SessionPhase.Request, -1, -1, -1, Loop.Now - StartedAt);
     }
 
     /// <summary>Counts and logs the current request, if there is one.</summary>
@@ -124,7 +124,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var wait = SessionRecord.Elapsed(_headAt, exchange.Search.Assigned);
         var connect = SessionRecord.Elapsed(exchange.Search.Assigned, exchange.Search.Connected);
         var response = SessionRecord.Elapsed(exchange.Search.Connected, _responseAt);
-        var total = (int)(Loop.Now - StartedAt);
+        var total = Loop.Now - StartedAt;
         var isDenied = outcome == SessionOutcome.BadRequest && _headAt >= 0;
         session.Frontend.CountRequest(ExchangeCounter.StatusClassOf(_record.Status), outcome, _record.IsLocal, isDenied);
         session.Frontend.Counters.Add(_versionCounter, 1);
@@ -264,7 +264,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         Loop.Messages.Top.Record(_path, session.Source.AddressBytes, counts);
     }
 
-    private void Log(SessionOutcome outcome, SessionPhase phase, int wait, int connect, int response, int total)
+    private void Log(SessionOutcome outcome, SessionPhase phase, int wait, int connect, int response, long total)
     {
         var succeeded = outcome is SessionOutcome.ClientClosed or SessionOutcome.ServerClosed && _record.Status < 500;
         // Skip a request whose log text was not captured, because a reload enabled the log after the request began.

@@ -31,7 +31,7 @@ internal struct SessionRecord
     public int Connect;
 
     /// <summary>The total time (Tt; Ta in mode http).</summary>
-    public int Total;
+    public long Total;
 
     /// <summary>The bytes sent from the server to the client.</summary>
     public long Bytes;
@@ -68,6 +68,6 @@ internal struct SessionRecord
     /// <summary>The fields of a request in mode http.</summary>
     public HttpRecord Http;
 
-    /// <summary>The milliseconds between two loop times, or -1 if either was not reached.</summary>
-    public static int Elapsed(long from, long to) => from < 0 || to < 0 ? -1 : (int)(to - from);
+    /// <summary>The milliseconds between two loop times, or -1 if either was not reached. For steps with a timeout.</summary>
+    public static int Elapsed(long from, long to) => from < 0 || to < 0 ? -1 : int.CreateSaturating(to - from);
 }

@@ -29,6 +29,33 @@ public sealed class SessionLogTests
             plane.NextLogLine());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Session_of_25_days_logs_and_counts_its_true_duration(bool isHttp)
+    {
+        const long Duration = 25 * TimeSpan.MillisecondsPerDay;
+        var month = TimeSpan.FromDays(30);
+        using var plane = new ProxyFixture(loops: 1, timeouts: new(month, month, month), http: isHttp ? new() : null, logSampling: 1);
+        using var listener = plane.Listen();
+        plane.UseServers(listener);
+        var now = Environment.TickCount64;
+        plane.Plane.RunOnEveryLoop((loop, _) => loop.Clock = () => Volatile.Read(ref now));
+        using var client = plane.Connect();
+        client.SendText("GET / HTTP/1.0\r\n\r\n");
+        using var server = Accept(listener);
+        server.SendText("HTTP/1.0 200 OK\r\n\r\n");
+        client.Expect("HTTP/1.");
+
+        plane.Plane.RunOnEveryLoop((_, _) => now += Duration);
+        server.Shutdown(SocketShutdown.Send);
+        client.ReceiveToEnd();
+        client.Dispose();
+
+        Assert.Contains($"/{Duration} ", plane.NextLogLine());
+        Assert.Equal(Duration, plane.Server("s1").Exchanges.Times[^1].Longest);
+    }
+
     [Fact]
     public void Sampling_omits_only_successful_sessions()
     {

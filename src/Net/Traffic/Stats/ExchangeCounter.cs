@@ -77,7 +77,7 @@ internal static class ExchangeCounter
     }
 
     /// <summary>Adds the times of one session or request. A step that was not reached (-1) counts as zero.</summary>
-    public static void AddTimes(CounterCell cell, int first, int wait, int connect, int response, int total)
+    public static void AddTimes(CounterCell cell, int first, int wait, int connect, int response, long total)
     {
         var samples = cell.Read(first + Samples);
         AddTime(cell, first + Times, samples, wait);
@@ -107,7 +107,7 @@ internal static class ExchangeCounter
     }
 
     // Updates a moving average. Once the sum holds enough samples, the current average is subtracted before each new sample is added.
-    private static void AddTime(CounterCell cell, int at, long samples, int milliseconds)
+    private static void AddTime(CounterCell cell, int at, long samples, long milliseconds)
     {
         var time = Math.Max(milliseconds, 0);
         var sum = cell.Read(at);
