@@ -39,7 +39,7 @@ public sealed partial class DataPlane : IDisposable
     private static readonly TimeSpan RateInterval = TimeSpan.FromSeconds(1);
 
     // Kernel statistics are read less often than the rates, because reading one statistics file takes as long as sampling all rates.
-    private static readonly TimeSpan KernelInterval = TimeSpan.FromSeconds(5);
+    private const int SecondsPerKernelReading = 5;
 
     private readonly Lock _lock = new();
     private readonly LoopGroup _loops;
@@ -50,11 +50,12 @@ public sealed partial class DataPlane : IDisposable
     private readonly CacheRegistry _caches;
     private readonly FileCache _files;
     private readonly ViolationLog _violations = new();
-    private readonly Timer _rateTimer;
-    private readonly Timer _kernelPollTimer;
     private readonly ListenQueueCounters _kernelBaseline = ListenQueueCounters.Read();
     private volatile ListenQueueCounters _kernel = ListenQueueCounters.None;
+    private volatile ProcessUsage _process = ProcessUsage.Read();
     private readonly SessionLog? _log;
+    private PeriodicThread? _upkeep;
+    private long _seconds;
     private LoopWatchdog? _watchdog;
     private Compilation? _compiling;
     private long _readings;
@@ -102,10 +103,6 @@ public sealed partial class DataPlane : IDisposable
             loop.Backends.Get = name => _compiling?.Resolve(name, loop) ?? _pools.Find(name)?.Loops[loop.Index] ?? loop.Backends.None;
             loop.Start();
         }
-
-        _rateTimer = new Timer(_ => OnSecond());
-        _kernelPollTimer =
-            new Timer(_ => _kernel = ListenQueueCounters.Read().Since(_kernelBaseline), null, KernelInterval, KernelInterval);
     }
 
     /// <summary>One loop per processor, at most 64.</summary>
@@ -182,9 +179,8 @@ public sealed partial class DataPlane : IDisposable
             }
 
             var binds = takeBinds(_frontends.Binds);
-            // There are no rates to sample before the first frontend.
-            if (_frontends.Settings.IsEmpty)
-                _rateTimer.Change(RateInterval, RateInterval);
+            // There are no rates to sample before the first configuration.
+            _upkeep ??= new PeriodicThread("ha-upkeep", RateInterval, OnSecond);
             List<Action<EventLoop>> changes = [];
             _pools.Activate(configuration.Pools, next, changes);
             next.Commits.ForEach(commit => commit());
@@ -345,6 +341,7 @@ public sealed partial class DataPlane : IDisposable
                 Places = _frontends.MaxSessions,
                 Descriptors = _budget.Descriptors,
                 Kernel = _kernel,
+                Process = _process,
                 Memory = MemoryLoad.Read(),
                 Resources = ReadResources(),
                 Http2Violations = _violations.Read(),
@@ -377,8 +374,7 @@ public sealed partial class DataPlane : IDisposable
                 return;
             _disposed = true;
             _watchdog?.Dispose();
-            _rateTimer.Dispose();
-            _kernelPollTimer.Dispose();
+            _upkeep?.Dispose();
             foreach (var loop in Loops)
                 loop.Stop();
         }
@@ -398,6 +394,10 @@ public sealed partial class DataPlane : IDisposable
         SampleRates();
         _caches.Shrink();
         _files.Sweep(Environment.TickCount64);
+        if (++_seconds % SecondsPerKernelReading != 0)
+            return;
+        _kernel = ListenQueueCounters.Read().Since(_kernelBaseline);
+        _process = ProcessUsage.Read();
     }
 
     private void SampleRates()

@@ -70,6 +70,9 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
         else
             ReportChanges(read);
 
+        // Also without a change, because a throttle may have held a warning back.
+        foreach (var server in read.Servers)
+            LogFaults(server, read.Timestamp);
         _last = read;
         if (_drainRequester is not null && OpenSessions == 0)
             EndDrain(0);
@@ -82,8 +85,6 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
             _backend.Name, [.. _backend.Servers.Select(server => TrafficOf(server.Name, now.GetValueOrDefault(server.Name)))]);
         Context.Parent.Tell(_lastSent);
         ReportErrors(now);
-        foreach (var server in read.Servers)
-            LogFaults(server, read.Timestamp);
     }
 
     private void LogFaults(ServerCounters server, long timestamp)

@@ -12,7 +12,7 @@ internal sealed class ReportReceiver(WorkerProcess worker, Func<WorkerReport, bo
     // Keeps a compromised worker from flooding the actors.
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(200);
 
-    private readonly CounterChanges _changes = new();
+    private readonly ReportChanges _changes = new();
 
     /// <exception cref="LinuxException">The node is out of descriptors.</exception>
     /// <exception cref="WorkerEndedException">The worker has not replied.</exception>
@@ -60,6 +60,6 @@ internal sealed class ReportReceiver(WorkerProcess worker, Func<WorkerReport, bo
         var report = JsonSerializer.Deserialize<WorkerReport>(channel.Receive(WorkerProcess.MaxReplyLength), WorkerJson.Untrusted)
             ?? throw new InvalidDataException("it is null");
         ReplyChecks.CheckCounters(report.Counters);
-        return report with { Counters = _changes.Restore(report.Counters) };
+        return new WorkerReport(_changes.Restore(report), report.Faults);
     }
 }

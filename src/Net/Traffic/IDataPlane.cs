@@ -143,6 +143,9 @@ public sealed record DataPlaneCounters(
 
     public ResourceUsage Resources { get; init; }
 
+    /// <summary>Up to 5 s old. Null from release 0.4 and earlier.</summary>
+    public ProcessUsage? Process { get; init; }
+
     /// <summary>The HTTP/2 connections that the proxy has closed for protocol violations since startup, grouped by reason.</summary>
     public ImmutableArray<ViolationReport> Http2Violations { get; init; } = [];
 }

@@ -23,9 +23,10 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     private readonly Dictionary<string, SharedServer> _servers = [];
     private readonly StrongBox<bool> _wasUsed = new();      // true once any server has been used
     private SharedServer[] _sortedServers = [];                     // sorted by name
-    private ImmutableArray<ServerCounters> _cachedCounters = [];    // reused until a server is first used
+    private ImmutableArray<ServerCounters> _cachedCounters = [];    // reused until a counter changes
     private readonly RateMeter _rate = new();
     private readonly RateMeter _requestRate = new();
+    private ExchangeReader _exchanges;
     private long _plans;
     private (string Server, long Sessions)[] _oldSessions = [];
     private FailoverPolicy? _failover;      // created for the first pool with server-failover
@@ -121,14 +122,17 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
         Rate = _rate.Current,
         RequestRate = _requestRate.Current,
         PeakRate = _rate.Peak,
-        Exchanges = ExchangeCounters.FromCells(_cells, 0),
+        Exchanges = _exchanges.Read(_cells, 0),
     };
 
     private ImmutableArray<ServerCounters> ReadServers()
     {
         if (!Volatile.Read(ref _wasUsed.Value) && _cachedCounters.Length == _sortedServers.Length)
             return _cachedCounters;
-        return _cachedCounters = [.. _sortedServers.Select(server => server.ReadCounters())];
+        ImmutableArray<ServerCounters> servers = [.. _sortedServers.Select(server => server.ReadCounters())];
+        if (!servers.SequenceEqual(_cachedCounters))
+            _cachedCounters = servers;
+        return _cachedCounters;
     }
 
     private static MaglevTable CreateHashTable(IEnumerable<PoolServer> servers) =>

@@ -11,6 +11,7 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
 {
     private readonly RateMeter _rate = new();
     private ServerCounters? _unused;
+    private ExchangeReader _exchanges;
 
     public ServerLoad Load { get; } = new(loops, isBackendUsed);
 
@@ -75,7 +76,7 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
             Cells.Sum(ServerCounter.BytesIn),
             Cells.Sum(ServerCounter.BytesOut))
         {
-            Exchanges = ExchangeCounters.FromCells(Cells, ServerCounter.Exchange),
+            Exchanges = _exchanges.Read(Cells, ServerCounter.Exchange),
             PeakWaiting = Load.Waiting.Peak,
             Rate = _rate.Current,
             PeakRate = _rate.Peak,

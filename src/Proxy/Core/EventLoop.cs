@@ -36,6 +36,8 @@ internal sealed class EventLoop
     private bool _isStopped;
     private bool _stopping;
     private bool _hasFaulted;           // in this iteration
+    private volatile bool _isWaiting;
+    private int _eventCount;            // in this iteration
     private long _steps;
     private int _eventsSinceFlush;      // events since output was first held back
 
@@ -70,6 +72,12 @@ internal sealed class EventLoop
 
     /// <summary>The events, timers and changes that the loop has finished. Any thread may read it.</summary>
     public long Steps => Volatile.Read(ref _steps);
+
+    /// <summary>True while the loop waits for events. Any thread may read it.</summary>
+    public bool IsWaiting => _isWaiting;
+
+    /// <summary>True if the current event is the loop's only work, so that it polls again right afterwards.</summary>
+    public bool HasSingleEvent => _eventCount == 1 && _yielded.Count == 0;
 
     /// <summary>The folder of the loop's thread in /proc; null until the thread runs.</summary>
     public string? ThreadFolder { get; private set; }
@@ -153,7 +161,9 @@ internal sealed class EventLoop
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void RunIteration()
     {
-        var count = WaitForEvents();
+        _isWaiting = true;
+        var count = _eventCount = WaitForEvents();
+        _isWaiting = false;
         Now = Clock();
         for (var i = 0; i < count; i++)
             Dispatch(Epoll.TokenAt(i), Epoll.EventsAt(i));

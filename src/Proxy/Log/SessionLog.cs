@@ -46,6 +46,7 @@ public sealed class SessionLog : IDisposable
     private ILogSink? _inUse;                 // the sink that the thread has adopted and must dispose of
     private Thread? _thread;
     private volatile bool _isDisposed;
+    private bool _isAsleep;
     private long _lost;
     private long _taken;
 
@@ -96,7 +97,7 @@ public sealed class SessionLog : IDisposable
     /// <summary>Registers the ring buffer of a loop. It exists whenever <see cref="IsEnabled"/> is true.</summary>
     internal Lazy<SessionRing> CreateRing()
     {
-        var ring = new Lazy<SessionRing>(() => new SessionRing(Capacity, TextCapacity));
+        var ring = new Lazy<SessionRing>(() => new SessionRing(Capacity, TextCapacity) { OnAdded = WakeIfAsleep });
         lock (_lock)
         {
             _ringsOfLoops.Add(ring);
@@ -125,7 +126,10 @@ public sealed class SessionLog : IDisposable
     {
         for (var (lines, isLast) = (0, false); !isLast;)
         {
-            _wake.WaitOne(_inUse is null ? Timeout.InfiniteTimeSpan : lines < BusyLines ? Interval : BusyInterval);
+            if (lines == 0)
+                SleepUntilNeeded();
+            else
+                _wake.WaitOne(lines < BusyLines ? Interval : BusyInterval);
             isLast = _isDisposed;
             var former = _inUse;
             lock (_lock)
@@ -137,6 +141,22 @@ public sealed class SessionLog : IDisposable
         }
 
         _inUse?.Dispose();
+    }
+
+    private void SleepUntilNeeded()
+    {
+        // A full barrier: either this thread sees a new record, or its loop sees the flag.
+        Interlocked.Exchange(ref _isAsleep, true);
+        if (_inUse is null || Array.TrueForAll(_rings, ring => ring.IsEmpty))
+            _wake.WaitOne();
+        Volatile.Write(ref _isAsleep, false);
+    }
+
+    // The thread sleeps only after an interval without lines, so a busy loop never has to wake it.
+    private void WakeIfAsleep()
+    {
+        if (Volatile.Read(ref _isAsleep) && Interlocked.Exchange(ref _isAsleep, false))
+            _wake.Set();
     }
 
     /// <summary>Writes all queued records and returns their number.</summary>

@@ -17,6 +17,11 @@ internal sealed class SessionRing(int capacity, int textCapacity = 1)
     /// <summary>Records dropped because the ring was full.</summary>
     public long Dropped => Volatile.Read(ref _dropped);
 
+    public bool IsEmpty => Volatile.Read(ref _read) == Volatile.Read(ref _written);
+
+    /// <summary>Called on the writer's thread after each record, and after a full memory barrier.</summary>
+    public Action? OnAdded { get; init; }
+
     /// <param name="text">Must have the length that the record specifies.</param>
     public void Add(in SessionRecord record, ReadOnlySpan<byte> text = default)
     {
@@ -28,7 +33,8 @@ internal sealed class SessionRing(int capacity, int textCapacity = 1)
 
         _text.Add(text);
         _records[_written % _records.Length] = record;
-        Volatile.Write(ref _written, _written + 1);
+        Interlocked.Increment(ref _written);
+        OnAdded?.Invoke();
     }
 
     /// <param name="text">Gets the text of the record.</param>

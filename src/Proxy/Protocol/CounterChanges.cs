@@ -5,8 +5,8 @@ using HaActors.Net.Traffic.Stats;
 namespace HaActors.Proxy.Protocol;
 
 /// <summary>
-/// Keeps the counters of unused servers out of the replies and of the reports of every second. Each side of a channel has an instance that
-/// remembers the previous reply. A backend without changes gets the same array again, so that the node's actors can skip it.
+/// Keeps the counters of idle servers out of the replies. Each side of a channel has an instance that remembers the previous reply.
+/// A backend without changes gets the same array again, so that the node's actors can skip it.
 /// </summary>
 internal sealed class CounterChanges
 {

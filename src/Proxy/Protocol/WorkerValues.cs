@@ -28,8 +28,8 @@ public sealed record WorkerStarted(string Sandbox, MemoryLimitInfo MemoryLimit, 
 public sealed record MemoryLimitInfo(string Source, long Bytes, long Budget);
 
 /// <summary>What a worker pushes to the node. The node acknowledges each report with an empty message.</summary>
-/// <param name="Counters">Without unchanged servers; see <see cref="CounterChanges"/>.</param>
-internal sealed record WorkerReport(DataPlaneCounters Counters, ImmutableArray<ProxyFault> Faults);
+/// <param name="IsPartial">True if the counters lack the unchanged backends; see <see cref="ReportChanges"/>.</param>
+internal sealed record WorkerReport(DataPlaneCounters Counters, ImmutableArray<ProxyFault> Faults, bool IsPartial = false);
 
 /// <summary>The state of the budget, and examples of the internal errors since the previous report.</summary>
 public sealed record ProxyHealth(ResourceUsage Resources, ImmutableArray<ProxyFault> Faults);

@@ -22,20 +22,30 @@ internal sealed class LoopWatchdog(EventLoop[] loops, IWatchdogListener listener
     /// <summary>A step normally takes microseconds, and the largest reload takes a fraction of a second.</summary>
     public static readonly TimeSpan MaxStall = TimeSpan.FromSeconds(8);
 
+    // A loop that waits for events is woken only every 5 s. It can be stuck there only if its thread has been stopped.
+    public const int ChecksPerWakeUp = 10;
+
     private const int StackSize = 512 * 1024;
 
     private readonly StallDetector[] _detectors = [.. loops.Select(loop => new StallDetector(() => ReadActivity(loop)))];
+    private readonly long[] _awaitedSteps = new long[loops.Length];
+    private long _checks;
     private volatile bool _isStopped;
 
     public void Start() => NamedThread.Create("ha-watchdog", Run, StackSize).Start();
 
-    /// <summary>Observes every loop once, and gives it work for the next observation.</summary>
+    /// <summary>Observes every loop that is not idle, and gives it work for the next observation.</summary>
     public void Check()
     {
+        var wakesIdleLoops = _checks++ % ChecksPerWakeUp == 0;
         for (var i = 0; i < loops.Length && !_isStopped; i++)
         {
+            var steps = loops[i].Steps;
+            if (!wakesIdleLoops && loops[i].IsWaiting && steps >= _awaitedSteps[i])
+                continue;
             var detector = _detectors[i];
-            detector.Observe(loops[i].Steps, Interval);
+            detector.Observe(steps, Interval);
+            _awaitedSteps[i] = steps + 1;
             loops[i].PostUnlessStopped(static _ => { });
             if (detector.Stalled < MaxStall)
                 continue;

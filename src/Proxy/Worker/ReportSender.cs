@@ -18,12 +18,12 @@ internal static class ReportSender
     private static void Run(DataPlane plane, int socket)
     {
         var channel = new ControlChannel(socket);
-        var changes = new CounterChanges();
+        var changes = new ReportChanges();
         try
         {
             while (true)
             {
-                var report = new WorkerReport(changes.Omit(plane.ReadCounters()), [.. plane.Faults.Take().Select(ProxyFault.From)]);
+                var report = changes.Omit(new WorkerReport(plane.ReadCounters(), [.. plane.Faults.Take().Select(ProxyFault.From)]));
                 channel.Send(JsonSerializer.SerializeToUtf8Bytes(report, WorkerJson.Trusted));
                 Thread.Sleep(Interval);
                 // Awaits the acknowledgement, so that old reports do not pile up while the node is paused.

@@ -31,7 +31,7 @@ internal sealed class RequestHandler : IDisposable
     private readonly BrokerClient _broker;
     private readonly DataPlane _plane;
     private readonly string _sandbox;
-    private readonly Timer? _socketBuffers;
+    private readonly PeriodicThread? _socketBuffers;
     private readonly Timer _trim = new(_ => NativeHeap.Trim(), null, TrimAfter, Timeout.InfiniteTimeSpan);
     private CounterChanges _counters = new();
     private Timer? _collect;
@@ -45,8 +45,10 @@ internal sealed class RequestHandler : IDisposable
         _broker = new BrokerClient(broker);
         _plane = new DataPlane(start.Loops, _log, limits.BufferSize, descriptors, limits.Http2MemoryMegabytes, memory, _broker);
         _plane.StartWatchdog(watchdog);
-        if (_memory.SocketStatistics is not null)
-            _socketBuffers = new Timer(_ => MeasureSocketBuffers(), null, TimeSpan.Zero, SocketBufferInterval);
+        if (_memory.SocketStatistics is null)
+            return;
+        MeasureSocketBuffers();
+        _socketBuffers = new PeriodicThread("ha-buffers", SocketBufferInterval, MeasureSocketBuffers);
     }
 
     /// <param name="descriptors">Those of the request. The ones that are kept are removed from the list.</param>

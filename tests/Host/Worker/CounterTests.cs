@@ -24,6 +24,15 @@ public sealed class CounterTests
     }
 
     [Fact]
+    public void Ended_worker_adds_its_cpu_time_but_not_its_memory()
+    {
+        var worker = Counters(total: 1) with { Process = new() { CpuMilliseconds = 5, OwnBytes = 3 } };
+
+        Assert.Equal(new() { CpuMilliseconds = 10, OwnBytes = 3 }, CounterSum.Add(worker, CounterSum.End(worker)).Process);
+        Assert.Equal(worker.Process, CounterSum.Add(worker, Counters(total: 1)).Process);
+    }
+
+    [Fact]
     public void Ended_worker_adds_its_totals_but_not_its_sessions()
     {
         var sum = CounterSum.Add(Counters(total: 2), CounterSum.End(Counters(total: 5)));
@@ -41,6 +50,7 @@ public sealed class CounterTests
     [InlineData(typeof(ExchangeCounters))]
     [InlineData(typeof(CacheCounters))]
     [InlineData(typeof(ResourceUsage))]
+    [InlineData(typeof(ProcessUsage))]
     public void Every_number_declares_how_workers_are_combined(Type record) => Assert.All(
         record.GetProperties().Where(property => Numbers.Contains(property.PropertyType)),
         property => Assert.True(property.IsDefined(typeof(CounterAttribute), inherit: false)));

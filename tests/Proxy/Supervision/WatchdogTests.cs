@@ -46,13 +46,15 @@ public sealed class WatchdogTests : IWatchdogListener
         using var proxy = new ProxyFixture(loops: 1);
         var loop = proxy.Plane.Loops[0];
         using var watchdog = new LoopWatchdog([loop], this);
+        ProxyFixture.WaitUntil(() => loop.IsWaiting, "the loop is idle");
+        var steps = loop.Steps;
         for (var i = 0; i < 30; i++)
         {
-            var steps = loop.Steps;
             watchdog.Check();
-            ProxyFixture.WaitUntil(() => loop.Steps > steps, "the watchdog has woken the loop");
+            ProxyFixture.WaitUntil(() => loop.Steps > steps + (i / LoopWatchdog.ChecksPerWakeUp) && loop.IsWaiting, "the loop has woken");
         }
 
+        Assert.InRange(loop.Steps - steps, 3, 10);
         Assert.Equal((30, 0), (_feeds, _hung.Count));
 
         loop.Post(_ => release.Wait(ProxyFixture.TestTimeout));

@@ -266,7 +266,16 @@ internal sealed partial class StatusPages : IAsyncDisposable
 
     private async Task ServeMetricsAsync(HttpContext context)
     {
-        var text = new PrometheusText();
+        var set = context.Request.Query["set"].ToString();
+        if (set is not ("" or "full" or "small"))
+        {
+            context.Response.StatusCode = StatusCodes.Status400BadRequest;
+            context.Response.ContentType = "text/plain; charset=utf-8";
+            await context.Response.WriteAsync($"set = {set}: must be full or small\n");
+            return;
+        }
+
+        var text = new PrometheusText { IsSmall = set == "small" };
         var result = _console is { } console ? await console.CollectMetricsAsync(text) : NotInService;
         if (!result.Ok)
         {

@@ -15,6 +15,7 @@ internal static class CounterSum
         Frontends = Merge(newer.Frontends, older.Frontends, frontend => frontend.Frontend, Add),
         Backends = Merge(newer.Backends, older.Backends, backend => backend.Backend, Add),
         Resources = AddDeclared(older.Resources, newer.Resources),
+        Process = older.Process is null ? newer.Process : AddDeclared(older.Process, (newer.Process ?? new()) with { }),
     });
 
     /// <summary>Returns what remains of a worker's counters when it has ended: the totals and peaks.</summary>
@@ -45,6 +46,7 @@ internal static class CounterSum
             Frontends = [.. counters.Frontends.Select(frontend => Clear(frontend with { }))],
             Backends = [.. counters.Backends.Select(ClearBackend)],
             Resources = Clear(counters.Resources),
+            Process = counters.Process is { } process ? Clear(process with { }) : null,
         });
 
         BackendCounters ClearBackend(BackendCounters backend) => Clear(backend with

@@ -63,8 +63,16 @@ public sealed record ExchangeCounters
     [Counter(CounterKind.Total, Cell = ExchangeCounter.OutageVisits)]
     public long OutageVisits { get; init; }
 
-    /// <summary>The time since the last session or request, or null if there was none.</summary>
-    public TimeSpan? SinceLast { get; init; }
+    /// <summary>The <see cref="Environment.TickCount64"/> of the last session or request; 0 if none is known.</summary>
+    [Counter(CounterKind.Setting)]
+    public long LastAt { get; init; }
+
+    /// <summary>The time since the last session or request, or null if there was none. Release 0.4 reports only this value.</summary>
+    public TimeSpan? SinceLast
+    {
+        get => LastAt == 0 ? field : TimeSpan.FromMilliseconds(Math.Max(0, Environment.TickCount64 - Math.Max(LastAt, 0)));
+        init;
+    }
 
     /// <summary>The recent average and the maximum, in milliseconds, of the queue, connect, response head and total time.</summary>
     public ImmutableArray<(long Average, long Longest)> Times { get; init; } = [default, default, default, default];
@@ -82,16 +90,13 @@ public sealed record ExchangeCounters
 
     internal static ExchangeCounters FromCells(ImmutableArray<CounterCell> cells, int first)
     {
-        if (cells.AreZero(first, ExchangeCounter.Count))
-            return None;
         long Sum(int counter) => cells.Sum(first + counter);
         long Max(int counter) => cells.Peak(first + counter);
         var samples = Sum(ExchangeCounter.Samples);
-        var last = Max(ExchangeCounter.LastSession);
         var counters = new ExchangeCounters
         {
             Answers = [.. Enumerable.Range(0, ExchangeCounter.StatusClasses).Select(each => Sum(ExchangeCounter.Responses + each))],
-            SinceLast = last == 0 ? null : TimeSpan.FromMilliseconds(Math.Max(0, Environment.TickCount64 - last)),
+            LastAt = Max(ExchangeCounter.LastSession),
             Latencies = [.. Enumerable.Range(ExchangeCounter.Latency, ExchangeCounter.LatencyBuckets).Select(Sum)],
             Times =
             [

@@ -27,6 +27,8 @@ public sealed partial class MetricsTests : IDisposable
         InternalErrors = 1,
     };
 
+    private static readonly ProcessUsage Workers = new() { CpuMilliseconds = 1500, ResidentBytes = 90, OwnBytes = 30 };
+
     private readonly ActorSystem _system = ActorSystem.Create("metrics-test");
 
     public void Dispose() => _system.Terminate().Wait(TestTimeout);
@@ -38,6 +40,7 @@ public sealed partial class MetricsTests : IDisposable
         var lines = (await RenderAsync()).Split('\n').Where(line => !line.StartsWith('#')).ToList();
         // The labels of this metric differ from build to build.
         Assert.Equal(1, lines.RemoveAll(line => line.StartsWith("haactors_build_info{version=", StringComparison.Ordinal)));
+        Assert.Equal(3, lines.RemoveAll(NodeUsage().IsMatch));
         Assert.Equal(
             """
             haactors_status 2
@@ -137,9 +140,34 @@ public sealed partial class MetricsTests : IDisposable
             haactors_proxy_refused_streams_total 3
             haactors_proxy_accept_pauses_total 2
             haactors_proxy_internal_errors_total 1
+            haactors_process_cpu_seconds_total{process="worker"} 1.5
+            haactors_process_resident_memory_bytes{process="worker"} 90
+            haactors_process_own_memory_bytes{process="worker"} 30
 
             """,
             string.Join('\n', lines));
+    }
+
+    [Fact]
+    public void Small_set_keeps_the_server_errors_and_the_mean_latency_of_a_backend()
+    {
+        var row = new AdminMessages.TrafficRow("backend", "app", "app", "h1", "up", 2, 1, 0, 5, 9, 100, 200)
+        {
+            Answers5xx = 1,
+            Latencies = "4 5",
+            LatencyTotal = 7,
+        };
+
+        var text = TrafficMetrics.AddMetrics(new PrometheusText { IsSmall = true }, [row]).ToString();
+
+        Assert.Equal(
+            """
+            haactors_backend_answers_total{backend="app",node="h1",code="5xx"} 1
+            haactors_backend_latency_seconds_bucket{backend="app",node="h1",le="+Inf"} 9
+            haactors_backend_latency_seconds_sum{backend="app",node="h1"} 0.007
+            haactors_backend_latency_seconds_count{backend="app",node="h1"} 9
+            """.Split('\n'),
+            text.TrimEnd().Split('\n').Where(line => !line.StartsWith('#')));
     }
 
     [Fact]
@@ -183,7 +211,9 @@ public sealed partial class MetricsTests : IDisposable
     {
         var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian("h1"))), TestTimeout, TestReloader.Create());
 
-        Assert.Equal((await RenderAsync()).TrimEnd(), (await console.ShowAsync("metrics", "table")).Text);
+        Assert.Equal(
+            NodeUsage().Replace((await RenderAsync()).TrimEnd(), ""),
+            NodeUsage().Replace((await console.ShowAsync("metrics", "table")).Text, ""));
         Assert.Contains("""{"series":"haactors_vip_gap_seconds_sum","value":12.025}""", (await console.ShowAsync("metrics", "json")).Text);
     }
 
@@ -234,6 +264,10 @@ public sealed partial class MetricsTests : IDisposable
         return text.ToString();
     }
 
+    // These values are those of the test's process. None is 0.
+    [GeneratedRegex("""{process="node"} [0.]*[1-9].*""")]
+    private static partial Regex NodeUsage();
+
     [GeneratedRegex(@"^([a-z_]+?)(?:_bucket|_sum|_count)?[{ ]", RegexOptions.Multiline)]
     private static partial Regex Sample();
 
@@ -272,7 +306,7 @@ public sealed partial class MetricsTests : IDisposable
                 new("frontend", "", "www", trafficNode, "open", 2, 1, 0, 5, 9, 100, 200) { Requests = 12, Answers2xx = 11, Answers5xx = 1 },
             ])));
             Receive<AdminMessages.GetTrafficCsv>(
-                _ => Sender.Tell(new AdminMessages.TrafficCsv([], new DataPlaneCounters([], []) { Resources = Usage })));
+                _ => Sender.Tell(new AdminMessages.TrafficCsv([], new DataPlaneCounters([], []) { Resources = Usage, Process = Workers })));
             Receive<AdminMessages.GetTracks>(_ => Sender.Tell(new AdminMessages.TrackTable(
                 [
                     new("uplink", "interface", "eth1", "passed", 0, "", "web", ""),

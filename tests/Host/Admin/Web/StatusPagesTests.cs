@@ -68,6 +68,18 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Query_selects_the_set_of_metrics()
+    {
+        _pages.Console = Console();
+        Assert.Contains("haactors_server_sessions", await _client.GetStringAsync("/metrics?set=full"));
+        var small = await _client.GetStringAsync("/metrics?set=small");
+        Assert.Contains("haactors_server_up", small);
+        Assert.DoesNotContain("haactors_server_sessions", small);
+        using var unknown = await _client.GetAsync("/metrics?set=tiny");
+        Assert.Equal(HttpStatusCode.BadRequest, unknown.StatusCode);
+    }
+
+    [Fact]
     public async Task Configured_stats_uri_alias_serves_the_html_tables_and_the_csv()
     {
         await using var pages = new StatusPages(AnyPort with { Aliases = ["/lb?stats"] }, "h1") { Console = Console() };

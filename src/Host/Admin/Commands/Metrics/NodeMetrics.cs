@@ -3,6 +3,7 @@ using System.Globalization;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Host.Common;
+using HaActors.Net.Traffic.Stats;
 using Sample = HaActors.Host.Admin.Commands.Metrics.PrometheusText.Sample;
 
 namespace HaActors.Host.Admin.Commands.Metrics;
@@ -49,6 +50,7 @@ internal static class NodeMetrics
         TrafficMetrics.AddMetrics(text, [.. StatusSummary.WithoutStaleStates(traffic, nodes)]);
         var statistics = await node.Ask<AdminMessages.TrafficCsv>(AdminMessages.GetTrafficCsv.Instance);
         DeclaredMetrics.AddMetrics(text, statistics.Counters);
+        ProcessMetrics.AddMetrics(text, ProcessUsage.Read(), statistics.Counters.Process);
         CacheMetrics.AddMetrics(text, statistics.Counters.Backends);
         HaproxyMetrics.AddMetrics(text, statistics.Lines);
     }

@@ -21,6 +21,9 @@ internal sealed class PrometheusText
 
     private readonly List<Metric> _metrics = [];
 
+    /// <summary>True to keep only the series of the <see cref="SmallMetricSet"/>.</summary>
+    public bool IsSmall { get; init; }
+
     /// <summary>Adds a gauge, which is a value that can go up and down.</summary>
     /// <param name="help">One sentence that describes the metric and its unit.</param>
     public PrometheusText AddGauge(string name, string help, IEnumerable<Sample> samples) => AddMetric(name, "gauge", help, samples);
@@ -117,7 +120,7 @@ internal sealed class PrometheusText
 
     private PrometheusText AddMetric(string name, string type, string help, IEnumerable<Sample> samples)
     {
-        _metrics.Add(new Metric(name, type, help, samples));
+        _metrics.Add(new Metric(name, type, help, IsSmall ? SmallMetricSet.Select(name, samples) : samples));
         return this;
     }
 
