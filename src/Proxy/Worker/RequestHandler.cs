@@ -32,9 +32,11 @@ internal sealed class RequestHandler : IDisposable
     private readonly DataPlane _plane;
     private readonly string _sandbox;
     private readonly PeriodicThread? _socketBuffers;
-    private readonly Timer _trim = new(_ => NativeHeap.Trim(), null, TrimAfter, Timeout.InfiniteTimeSpan);
+    private readonly Timer _trim = new(_ => HeapTrimmer.Trim(), null, TrimAfter, Timeout.InfiniteTimeSpan);
+    private readonly HeapTrimmer _trimmer = new(TimeProvider.System, HeapTrimmer.Trim);
     private CounterChanges _counters = new();
     private Timer? _collect;
+    private bool _isConfigured;
 
     public RequestHandler(Start start, int broker, string sandbox, IWatchdogListener watchdog)
     {
@@ -57,6 +59,9 @@ internal sealed class RequestHandler : IDisposable
     {
         if (request is not Command command)
             return Query(request);
+        if (_isConfigured && command is Apply or SetCertificates)
+            _trimmer.OnChange();
+        _isConfigured |= command is Apply;
         Execute(command, descriptors);
         return true;
     }
@@ -64,6 +69,7 @@ internal sealed class RequestHandler : IDisposable
     public void Dispose()
     {
         _trim.Dispose();
+        _trimmer.Dispose();
         _collect?.Dispose();
         _socketBuffers?.Dispose();
         _plane.Dispose();

@@ -13,7 +13,7 @@ namespace HaActors.Actors.Traffic.Stats;
 /// </summary>
 internal sealed class TrafficEntries
 {
-    private readonly Dictionary<string, IdleBackend> _idleBackends = [];
+    private readonly Dictionary<string, CachedEntries> _cached = [];
 
     /// <param name="backends">The sessions of the configured servers.</param>
     /// <returns>The entries by backend. The empty name holds the frontends.</returns>
@@ -25,27 +25,18 @@ internal sealed class TrafficEntries
         foreach (var backend in backends)
         {
             var read = byName.GetValueOrDefault(backend.Backend);
-            var isQuiet = read is { Rate: 0, Waiting: 0, Cache: null } && ReferenceEquals(read.Exchanges, ExchangeCounters.None);
-            if (isQuiet
-                && _idleBackends.TryGetValue(backend.Backend, out var known)
-                && ReferenceEquals(known.Source, backend)
-                && known.Servers == read!.Servers)
+            if (!_cached.TryGetValue(backend.Backend, out var known) || !ReferenceEquals(known.Source, backend) || known.Counters != read)
             {
-                yield return (backend.Backend, known.Entries);
-                continue;
+                var used = read?.Servers.Where(IsUsed).ToDictionary(server => server.Server) ?? [];
+                _cached[backend.Backend] = known = new CachedEntries(backend, read, EntriesOf(backend, read, used));
             }
 
-            var used = read?.Servers.Where(IsUsed).ToDictionary(server => server.Server) ?? [];
-            var entries = EntriesOf(backend, read, used);
-            _idleBackends.Remove(backend.Backend);
-            if (isQuiet && used.Count == 0)
-                _idleBackends[backend.Backend] = new IdleBackend(backend, read!.Servers, entries);
-            yield return (backend.Backend, entries);
+            yield return (backend.Backend, known.Entries);
         }
     }
 
     /// <summary>Forgets all other backends.</summary>
-    public void Retain(IEnumerable<string> backends) => _idleBackends.Retain(backends);
+    public void Retain(IEnumerable<string> backends) => _cached.Retain(backends);
 
     /// <summary>Removes the servers that have had no traffic.</summary>
     public static ImmutableArray<ClusterMessages.ServerSessions> WithoutUnusedServers(
@@ -97,6 +88,6 @@ internal sealed class TrafficEntries
     private static long LatencyOf(ExchangeCounters read) =>
         read.Times.Take(ExchangeCounters.None.Times.Length - 1).Sum(time => time.Average);
 
-    private sealed record IdleBackend(
-        TrafficMessages.BackendTraffic Source, ImmutableArray<ServerCounters> Servers, ClusterMessages.ServerSessions[] Entries);
+    private sealed record CachedEntries(
+        TrafficMessages.BackendTraffic Source, BackendCounters? Counters, ClusterMessages.ServerSessions[] Entries);
 }
