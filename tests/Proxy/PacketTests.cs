@@ -36,6 +36,34 @@ public sealed class PacketTests
     }
 
     [Fact]
+    public void Server_that_closes_with_its_response_gets_no_separate_ACK()
+    {
+        using var plane = new ProxyFixture(loops: 1);
+        using var listener = plane.Listen();
+        plane.UseServers(listener);
+
+        var min = int.MaxValue;
+        for (var i = 0; i < Attempts; i++)
+        {
+            using var client = plane.Connect();
+            client.SendText("question");
+            using var server = Accept(listener);
+            server.Expect("question");
+            var before = PacketsIn(server);
+            // The loop then sees both packets at once, as it does under load.
+            plane.Plane.RunOnEveryLoop((_, _) =>
+            {
+                server.SendText("answer");
+                server.Shutdown(SocketShutdown.Send);
+            });
+            Assert.Equal("answer", client.ReceiveToEnd());
+            min = Math.Min(min, PacketsIn(server) - before);
+        }
+
+        Assert.Equal(0, min);
+    }
+
+    [Fact]
     public void Response_and_FIN_reach_the_client_in_one_packet()
     {
         using var plane = new HttpProxyFixture();

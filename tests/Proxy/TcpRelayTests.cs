@@ -30,6 +30,25 @@ public sealed class TcpRelayTests
     }
 
     [Fact]
+    public void Bytes_between_urgent_data_and_the_FIN_are_forwarded()
+    {
+        using var plane = new ProxyFixture(loops: 1);
+        using var listener = plane.Listen();
+        plane.UseServers(listener);
+        using var client = plane.Connect();
+        using var server = Accept(listener);
+
+        plane.Plane.RunOnEveryLoop((_, _) =>
+        {
+            server.Send("before !"u8, SocketFlags.OutOfBand);
+            server.SendText("after");
+            server.Shutdown(SocketShutdown.Send);
+        });
+
+        Assert.Equal("before after", client.ReceiveToEnd());
+    }
+
+    [Fact]
     public void Server_can_send_data_before_the_client_does()
     {
         using var plane = new ProxyFixture();

@@ -24,7 +24,7 @@ public sealed class ConnectionReplication : IDisposable
     // Bounds the CPU share of polling: 100,000 connections are read every 5 s.
     private static readonly TimeSpan PausePerConnection = TimeSpan.FromMicroseconds(50);
 
-    // Many short connections leave 100,000 closed sockets and more. Skipping them every 500 ms would cost 4% of a core.
+    // Many short connections leave 100,000 closed sockets and more. Skipping them every 500 ms would cost 2% of a core.
     private static readonly TimeSpan PausePerClosedSocket = TimeSpan.FromMicroseconds(30);
     private static readonly TimeSpan MaxPauseForClosedSockets = TimeSpan.FromSeconds(5);
 
@@ -43,6 +43,7 @@ public sealed class ConnectionReplication : IDisposable
     private volatile ReplicationScope _scope;
     private IReadOnlyList<ClientConnection> _translated = [];
     private IReadOnlyList<ClientConnection> _sockets = [];
+    private (ReplicationScope?, IReadOnlyList<ClientConnection>?, IReadOnlyList<ClientConnection>?) _published;
     private TimeSpan _nextPoll;
     private TimeSpan _nextSocketPoll;
     private TimeSpan _nextConntrackPoll;
@@ -68,7 +69,7 @@ public sealed class ConnectionReplication : IDisposable
     /// <summary>Raised on a timer thread with this node's changed buckets.</summary>
     public event Action<IReadOnlyList<ConnectionBucket>>? Changed;
 
-    /// <summary>Raised with the limit at each poll that finds more connections.</summary>
+    /// <summary>Raised with the limit repeatedly while there are more connections.</summary>
     public event Action<int>? LimitReached;
 
     /// <summary>All buckets of this node.</summary>
@@ -103,14 +104,20 @@ public sealed class ConnectionReplication : IDisposable
     private void Poll()
     {
         var scope = _scope;
-        var open = scope.Vips.Count > 0 ? ReadOpenConnections(scope) : [];
+        if (scope.Vips.Count > 0)
+            ReadKernel(scope);
+        // Replicas also depend on the peers and on the time.
+        if (_published == (scope, _sockets, _translated) && scope.MirroredBinds.Count == 0)
+            return;
+        _published = (scope, _sockets, _translated);
+        var open = scope.Vips.Count > 0 ? SelectOpenConnections(scope) : [];
         if (open.Count > scope.MaxConnections)
             LimitReached?.Invoke(scope.MaxConnections);
         if (_own.Update(scope.Node, open, scope.MaxConnections) is { Count: > 0 } changed)
             Changed?.Invoke(changed);
     }
 
-    private List<ClientConnection> ReadOpenConnections(ReplicationScope scope)
+    private void ReadKernel(ReplicationScope scope)
     {
         var now = _time.GetElapsedTime(_start);
         if (scope.HasKernelFrontend || now >= _nextConntrackPoll)
@@ -119,14 +126,18 @@ public sealed class ConnectionReplication : IDisposable
             _nextConntrackPoll = now + SlowConntrackInterval;
         }
 
-        if (now >= _nextSocketPoll)
+        if (now >= _nextSocketPoll && _kernel.ListSockets() is var sockets && !ReferenceEquals(sockets, _sockets))
         {
-            _sockets = _kernel.ListSockets();
+            _sockets = sockets;
             var pause = PausePerClosedSocket * _kernel.CountClosedSockets();
             _nextSocketPoll = now + (pause < MaxPauseForClosedSockets ? pause : MaxPauseForClosedSockets);
         }
 
         _nextPoll = now + (PausePerConnection * (_sockets.Count + _translated.Count));
+    }
+
+    private List<ClientConnection> SelectOpenConnections(ReplicationScope scope)
+    {
         var open = _sockets.Concat(_translated)
             .Where(connection => scope.Vips.Contains(connection.Vip.Address) && !scope.Mirrors(connection))
             .Select(connection => connection.WithoutTranslation)

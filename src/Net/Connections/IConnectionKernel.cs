@@ -8,7 +8,7 @@ internal interface IConnectionKernel
     /// <summary>The addresses of all interfaces but the loopback interface. A VIP is among them only on its owner.</summary>
     IReadOnlySet<WireAddress> ReadOwnedAddresses();
 
-    /// <summary>The open connections that end at a local socket.</summary>
+    /// <summary>The open connections that end at a local socket. Returns the same list if it did not have to ask the kernel.</summary>
     IReadOnlyList<ClientConnection> ListSockets();
 
     /// <summary>The sockets in the state TIME_WAIT. <see cref="ListSockets"/> has to visit them too.</summary>

@@ -21,7 +21,8 @@ internal sealed class DiskQueue(int maxBacklog)
 
     public bool IsIdle => Volatile.Read(ref _running) == 0;
 
-    private bool HasFreeThread => _running == 0 || (_running < MaxRunning && DiskThreads.Busy < SharedThreads);
+    /// <summary>True if an operation would start immediately. Without the lock, it is only a hint.</summary>
+    public bool HasFreeThread => _running == 0 || (_running < MaxRunning && DiskThreads.Busy < SharedThreads);
 
     /// <summary>Like <see cref="Run"/>, but returns false if the backlog is full, or has not moved within the deadline.</summary>
     public bool TryRun(Action operation)

@@ -8,6 +8,9 @@ internal enum EpollEvents : uint
 {
     None = 0,
     In = 0x001,
+
+    /// <summary>TCP urgent data has arrived.</summary>
+    Urgent = 0x002,
     Out = 0x004,
     Error = 0x008,
     HangUp = 0x010,

@@ -5,7 +5,7 @@ namespace HaActors.Net.Native;
 
 /// <summary>
 /// A kernel pipe that carries payload from one socket to another without a copy through this process, splice(2). Owned by one
-/// thread.
+/// thread at a time.
 /// </summary>
 internal sealed unsafe partial class Pipe : IDisposable
 {
@@ -43,6 +43,13 @@ internal sealed unsafe partial class Pipe : IDisposable
             Length += moved;
         return moved;
     }
+
+    /// <summary>
+    /// Puts pages of a file into the empty pipe, or nothing if that fails. May wait for the disk. The pipe keeps the pages in memory, so
+    /// <see cref="Drain"/> does not wait.
+    /// </summary>
+    public void FillFromFile(int file, long offset, int maxBytes) =>
+        Length += (int)Math.Max(splice(file, &offset, _writeFd, null, (nuint)maxBytes, 0), 0);
 
     /// <summary>Moves the pipe's data into a socket. The return value is that of send(2).</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]     // see the remarks in OpenSsl.cs

@@ -109,10 +109,17 @@ internal sealed class ContentResponder
     {
         private StoredBody? _body;
         private int _position, _end;
+        private bool _holdsCopy;
 
         public bool IsComplete => _position == _end;
 
         public bool HasFailed => false;
+
+        public (int File, long Offset)? FindMemoryFile()
+        {
+            _holdsCopy = _holdsCopy || _body!.Copy.TryRetain(_body);
+            return _holdsCopy ? (_body!.Copy.File, _position) : null;
+        }
 
         public BodyReader Begin(StoredBody body, int start, int end)
         {
@@ -132,6 +139,9 @@ internal sealed class ContentResponder
 
         public void Release()
         {
+            if (_holdsCopy)
+                _body!.Copy.Release(_body);
+            _holdsCopy = false;
             _body!.Release();
             _body = null;
             pool.Return(this);

@@ -17,10 +17,13 @@ internal sealed class StoredBody(IMemoryRoom room, int expectedLength)
     private readonly List<byte[]> _segments = [];       // all but the last have the full size
     private int _holders = 1;
     private int _capacity;
+    private SendableCopy _copy;
 
     public int Length { get; private set; }
 
-    private ResourceBudget Budget => room.Budget;
+    public ResourceBudget Budget => room.Budget;
+
+    public ref SendableCopy Copy => ref _copy;
 
     /// <summary>Returns false if there is no room in the budget.</summary>
     public bool TryAppend(ReadOnlySpan<byte> data)
@@ -62,8 +65,10 @@ internal sealed class StoredBody(IMemoryRoom room, int expectedLength)
 
     public void Release()
     {
-        if (Interlocked.Decrement(ref _holders) == 0)
-            Budget.AddMemory(-_capacity);
+        if (Interlocked.Decrement(ref _holders) != 0)
+            return;
+        Budget.AddMemory(-_capacity);
+        _copy.OnBodyReleased(this);
     }
 
     private bool TryGrow(int needed)

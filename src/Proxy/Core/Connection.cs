@@ -11,10 +11,15 @@ namespace HaActors.Proxy.Core;
 /// </summary>
 internal class Connection(EventLoop loop)
 {
-    private const EpollEvents ReadEvents = EpollEvents.In | EpollEvents.ReadHangUp | EpollEvents.EdgeTriggered;
+    private const EpollEvents ReadEvents = EpollEvents.In | EpollEvents.Urgent | EpollEvents.ReadHangUp | EpollEvents.EdgeTriggered;
 
     private const int MaxDiscardReads = 8;
 
+    // To stop watching for writability costs a system call, which a short session would not recover.
+    private const int MaxNeedlessEvents = 3;
+
+    private EpollEvents _seenEvents;
+    private byte _needlessEvents;
     private bool _watchesWritable;
     private bool _isCorked;        // without TLS: the kernel is holding bytes back to send them with more data or the FIN
     private TlsLayer? _tls;        // null without TLS
@@ -49,6 +54,10 @@ internal class Connection(EventLoop loop)
     /// True if end of stream or an error follows the unread data. The caller must then keep reading even after a short read.
     /// </summary>
     public bool HungUp { get; set; }
+
+    /// <summary>True if a short read has reached an orderly end of stream. A read also stops short before urgent data.</summary>
+    public bool EndsAfterShortRead => IsPlain
+        && (_seenEvents & (EpollEvents.ReadHangUp | EpollEvents.HangUp | EpollEvents.Error | EpollEvents.Urgent)) == EpollEvents.ReadHangUp;
 
     /// <summary>True if an event reported an error. Data that arrived before it may still be read.</summary>
     public bool IsBroken { get; private set; }
@@ -144,6 +153,10 @@ internal class Connection(EventLoop loop)
     public void OnEvents(EpollEvents events)
     {
         const EpollEvents end = EpollEvents.ReadHangUp | EpollEvents.HangUp | EpollEvents.Error;
+        _seenEvents |= events;
+        // A segment that arrives just before a read leaves an event behind, which epoll discards unless it watches for writability.
+        if (events == EpollEvents.Out && Writable && _watchesWritable && ++_needlessEvents == MaxNeedlessEvents)
+            StopWatchingWritable();
         if ((events & (EpollEvents.In | end)) != 0)
             Readable = true;
         if ((events & (EpollEvents.Out | EpollEvents.HangUp | EpollEvents.Error)) != 0)
@@ -252,6 +265,22 @@ internal class Connection(EventLoop loop)
         if (sent > 0)
             LastActive = loop.Now;
         return sent;
+    }
+
+    /// <summary>Like <see cref="SendBoth"/>, for content in a file that no disk holds. The kernel sends it without a copy.</summary>
+    public int SendFile(ReadOnlySpan<byte> head, int file, long offset, int count)
+    {
+        var sentOfHead = head.IsEmpty ? 0 : Send(head, more: true);
+        if (sentOfHead < head.Length)
+            return sentOfHead;
+        return sentOfHead + Math.Max(OnSpliced(MemoryFile.Send(file, Fd, offset, count), count), 0);
+    }
+
+    /// <summary>Like <see cref="Send"/>, for the content of a pipe. Requires <see cref="IsPlain"/>.</summary>
+    public int SendPipe(Pipe pipe)
+    {
+        var count = pipe.Length;
+        return OnSpliced(pipe.Drain(Fd), count);
     }
 
     /// <summary>
@@ -380,13 +409,30 @@ internal class Connection(EventLoop loop)
             Sockets.SetQuickAck(Fd);
     }
 
+    private int OnSpliced(int sent, int requested)
+    {
+        if (sent == requested)
+            _isCorked = false;
+        if (sent > 0)
+            LastActive = loop.Now;
+        return sent;
+    }
+
+    private void StopWatchingWritable()
+    {
+        _needlessEvents = 0;
+        _watchesWritable = false;
+        loop.Epoll.Modify(Fd, ReadEvents, _token);
+    }
+
     private void Reset(int fd, bool connected)
     {
         Fd = fd;
         Readable = Writable = connected;
         HungUp = IsBroken = IsRegistered = _watchesWritable = _isCorked = false;
         LastActive = loop.Now;
-        Undelivered = 0;
+        Undelivered = _needlessEvents = 0;
+        _seenEvents = EpollEvents.None;
     }
 
     private int ReceiveStream(IStreamChannel stream, Span<byte> buffer)

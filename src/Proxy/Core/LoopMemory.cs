@@ -147,12 +147,18 @@ internal sealed class LoopMemory : IDisposable
     /// <summary>Returns a pipe to the pool. A pipe that still holds bytes of an aborted session is closed.</summary>
     public void Return(Pipe pipe)
     {
-        HeldPipes--;
-        Release(PipeSize);
+        ForgetPipe();
         if (pipe.Length == 0 && _pipes.Count < MaxPooledPipes)
             _pipes.Push(pipe);
         else
             pipe.Dispose();
+    }
+
+    /// <summary>Ends the charge of a rented pipe that its holder will dispose of.</summary>
+    public void ForgetPipe()
+    {
+        HeldPipes--;
+        Release(PipeSize);
     }
 
     public void Dispose()

@@ -19,12 +19,16 @@ internal sealed class ResourceBudget(int descriptors, int loops, long memory = 1
     private long _socketBuffers = -1;
     private long _oldWorkers;
     private int _sockets;
+    private int _memoryFiles;
     private volatile MemoryPressure _pressure;
 
     // Reserve is the number of descriptors kept free for health checks, operators and other nodes. Spare is the number for pipes and for
     // idle server connections.
     private int Reserve => descriptors / 10;
     private int Spare => descriptors / 16;
+
+    // Files in memory have at most a megabyte each. They get a sixteenth of the memory, and their descriptors come from the reserve.
+    private long MaxMemoryFiles => Math.Min(64, Math.Min(Reserve / 8, (memory / 16) >> 20));
 
     public int Descriptors => descriptors;
 
@@ -80,6 +84,25 @@ internal sealed class ResourceBudget(int descriptors, int loops, long memory = 1
     {
         Interlocked.Add(ref _charged, bytes);
         UpdatePressure();
+    }
+
+    /// <summary>Charges the descriptor and the bytes of a file in memory. Returns false if they cannot be spared.</summary>
+    public bool TryAddMemoryFile(int bytes)
+    {
+        if (Interlocked.Increment(ref _memoryFiles) > MaxMemoryFiles || UsedMemory + bytes >= memory / 4)
+        {
+            Interlocked.Decrement(ref _memoryFiles);
+            return false;
+        }
+
+        AddMemory(bytes);
+        return true;
+    }
+
+    public void ReleaseMemoryFile(int bytes)
+    {
+        Interlocked.Decrement(ref _memoryFiles);
+        AddMemory(-bytes);
     }
 
     /// <summary>Counts an opened socket (1) or a closed one (-1).</summary>

@@ -10,11 +10,15 @@ namespace HaActors.Proxy.Folders;
 
 /// <summary>
 /// Reads a part of a file, one buffer at a time: on the loop if the page cache has it, and otherwise on a disk thread. The buffer is not
-/// from the loop's pool, because a read may outlast the request and the loop.
+/// from the loop's pool, because a read may outlast the request and the loop. For a plain socket, a disk thread fills a pipe instead,
+/// which spares both copies. The loop cannot call sendfile(2) itself, because that waits for the disk.
 /// </summary>
 internal sealed class FileTransfer : IContentSource
 {
     private const int BufferSize = 64 * 1024;
+
+    // Below this length, the copies cost less than the two changes of thread.
+    private const int MinPipeLength = 256 * 1024;
 
     private readonly EventLoop _loop;
     private readonly RequestContext _request;
@@ -22,6 +26,8 @@ internal sealed class FileTransfer : IContentSource
     private readonly SafeFileHandle _file;
     private readonly long _end;
     private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
+    private Pipe? _pipe;
+    private bool _canSplice = true;
     private long _position;
     private int _available;
     private bool _isReading;
@@ -62,12 +68,42 @@ internal sealed class FileTransfer : IContentSource
         return _buffer.AsMemory(0, count);
     }
 
+    public Pipe? TakePipe()
+    {
+        if (_isReading || HasFailed || _available > 0)
+            return null;
+        if (_pipe is { } filled)
+        {
+            _pipe = null;
+            _position += filled.Length;
+            // The user's pipes may have reached their limit, or the file system may not support splice. A read reports any real error.
+            _canSplice = filled.Length >= MinPipeLength;
+            return filled;
+        }
+
+        // Cached pages must not wait behind other requests' reads from a slow disk.
+        if (_canSplice && _end - _position >= MinPipeLength && _queue.HasFreeThread)
+            _pipe = _loop.Memory.RentPipe();
+        _isReading = _pipe is not null;
+        if (_isReading)
+            _queue.Run(FillPipe);
+        return null;
+    }
+
     public void Release()
     {
         _isReleased = true;
         _loop.Memory.Release(BufferSize);
+        if (_pipe is not null)
+            _loop.Memory.ForgetPipe();
         if (!_isReading)
             Close();
+    }
+
+    private void FillPipe()
+    {
+        _pipe!.FillFromFile((int)_file.DangerousGetHandle(), _position, (int)Math.Min(LoopMemory.PipeSize, _end - _position));
+        _loop.PostUnlessStopped(_ => EndRead());
     }
 
     private void Read()
@@ -89,9 +125,14 @@ internal sealed class FileTransfer : IContentSource
     /// <param name="count">0 if the disk has failed, or the file has become shorter.</param>
     private void OnRead(int count)
     {
-        _isReading = false;
         _available = count;
         HasFailed = count == 0;
+        EndRead();
+    }
+
+    private void EndRead()
+    {
+        _isReading = false;
         if (_isReleased)
             Close();
         else
@@ -101,6 +142,7 @@ internal sealed class FileTransfer : IContentSource
     private void Close()
     {
         ArrayPool<byte>.Shared.Return(_buffer);
+        _pipe?.Dispose();
         _queue.Run(_file.Dispose);
     }
 }

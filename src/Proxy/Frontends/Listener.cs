@@ -41,7 +41,8 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
         Register();
     }
 
-    public void OnEvent(EpollEvents events) => Accept();
+    // An accept on an empty queue creates and frees a socket. A loop without other work learns of more clients from its next poll instead.
+    public void OnEvent(EpollEvents events) => Accept(loop.HasSingleEvent ? 1 : AcceptsPerTurn);
 
     public void OnFault() => PauseForResources(FrontendCounter.AcceptPauses);
 

@@ -27,6 +27,9 @@ internal struct Backlog
     /// <summary>Returns false if the loop has no pipe to spare.</summary>
     public bool TryRentPipe(LoopMemory memory) => (_pipe ??= memory.RentPipe()) is not null;
 
+    /// <summary>Puts a rented pipe with content into the released backlog.</summary>
+    public void Adopt(Pipe pipe) => _pipe = pipe;
+
     /// <summary>Splices from a socket into the empty pipe. Returns the result of the read.</summary>
     public readonly int FillPipe(Connection source, long maxLength) =>
         _pipe!.Fill(source.Fd, (int)Math.Min(maxLength, LoopMemory.PipeSize));
@@ -43,7 +46,7 @@ internal struct Backlog
     public int SendTo(Connection sink, bool more)
     {
         if (IsInPipe)
-            return _pipe!.Drain(sink.Fd);
+            return sink.SendPipe(_pipe!);
         var sent = sink.Send(_buffer.Span[_start.._end], more: more);
         if (sent > 0 && (_start += sent) == _end)
             ReleaseBuffer();

@@ -237,7 +237,10 @@ internal sealed class Pump
         if (_content.Length > Memory.BufferSize && IsVerbatim && _sink is { IsPlain: true, Writable: true })
         {
             _promisedMore = _moreContent is { IsComplete: false };
-            var sent = Math.Max(_sink.SendBoth(head, _content.Span, _promisedMore), 0);
+            var result = _moreContent?.FindMemoryFile() is var (file, end)
+                ? _sink.SendFile(head, file, end - _content.Length, _content.Length)
+                : _sink.SendBoth(head, _content.Span, _promisedMore);
+            var sent = Math.Max(result, 0);
             var sentOfHead = Math.Min(sent, head.Length);
             head = head[sentOfHead..];
             ConsumeContent(sent - sentOfHead);
@@ -330,6 +333,8 @@ internal sealed class Pump
                 return State = PumpState.Waiting;
             if (turn >= TurnsBeforeYield)
                 return State = PumpState.Yielded;
+            if (AwaitsContent && TryTakePipe())
+                continue;
             if (AwaitsContent && !TryTakeContent())
                 break;
             if (_input.Framing == BodyFraming.Content)
@@ -369,6 +374,18 @@ internal sealed class Pump
             return _input.End == MessageEnd.Pending ? PumpState.Waiting : PumpState.SourceBroken;
         _sink!.Protocol.WriteEnd(_input.Trailers);
         return PumpState.Finished;
+    }
+
+    private bool TryTakePipe()
+    {
+        _backlog.Release(Source);
+        if (!IsVerbatim || !_sink!.IsPlain || _moreContent!.TakePipe() is not { } pipe)
+            return false;
+        _backlog.Adopt(pipe);
+        _sink.LastActive = Source.Loop.Now;
+        _moved += pipe.Length;
+        _input.IsAllRead = IsContentComplete;
+        return true;
     }
 
     private bool TryTakeContent()
@@ -419,11 +436,16 @@ internal sealed class Pump
         // kB instead of 16 kB.
         if (!data.IsEmpty)
             _promisedMore = _fullReads > 0 && !_input.IsAllRead && _filters is null;
-        // After the source has hung up, only end of stream can follow a short read, so the FIN is sent together with these bytes.
-        if (_input.Framing == BodyFraming.UntilClose && IsVerbatim)
-            Write(data, IsLast && Source.HungUp && received < max && Source.IsPlain);
-        else
+        if (_input.Framing != BodyFraming.UntilClose || !IsVerbatim)
+        {
             Deliver(data);
+            return;
+        }
+
+        // After the source has hung up, only end of stream can follow a short read, so the FIN is sent together with these bytes.
+        Write(data, IsLast && Source.HungUp && received < max && Source.IsPlain);
+        if (received < max && Source.EndsAfterShortRead && !IsBlocked && !IsDone)
+            OnEmptyRead(0);
     }
 
     /// <summary>Reads once while the sink is full, if a filter wants that. A failure of the source shows again at the next read.</summary>

@@ -53,7 +53,7 @@ internal static class AllowedCalls
         new("dup2", 33, null), new("dup3", 292, 24), new("pipe2", 293, 59), new("splice", 275, 76), new("eventfd2", 290, 19),
         new("epoll_create1", 291, 20), new("epoll_ctl", 233, 21), new("epoll_wait", 232, null), new("epoll_pwait", 281, 22),
         new("epoll_pwait2", 441, 441), new("poll", 7, null), new("ppoll", 271, 73),
-        new("timerfd_create", 283, 85), new("timerfd_settime", 286, 86),
+        new("timerfd_create", 283, 85), new("timerfd_settime", 286, 86), new("memfd_create", 319, 279), new("sendfile", 40, 71),
         // Sockets.
         new("accept4", 288, 242), new("bind", 49, 200), new("connect", 42, 203), new("shutdown", 48, 210), new("getsockname", 51, 204),
         new("getpeername", 52, 205), new("getsockopt", 55, 209), new("setsockopt", 54, 208), new("sendto", 44, 206),

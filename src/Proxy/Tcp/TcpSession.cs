@@ -86,6 +86,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
         _ => SessionWait.Head,
     };
 
+    private bool HasExchanged => BytesIn > 0 && BytesOut > 0;
+
     private ConnectionRules? DeferredRules => Frontend.Rules is { HasDeferredRules: true } rules ? rules : null;
 
     public override void Start(LoopFrontend frontend, int client, in SocketName source)
@@ -185,16 +187,17 @@ internal sealed class TcpSession : Session, IExchangeOwner
 
     private void Forward()
     {
-        var hadSent = BytesIn > 0;
+        var hadExchanged = HasExchanged;
         if (_tunnel.Process() is { } outcome)
         {
             End(outcome);
             return;
         }
 
-        // Data that is sent soon after the handshake's delayed ACK makes the kernel delay the next ACK too. The server may wait for that.
-        if (!hadSent && BytesIn > 0)
-            _exchange.Connection?.QuickAck();
+        // Data that is sent soon after the handshake's delayed ACK makes the kernel delay the next ACK too. The server may wait for that,
+        // unless it has closed.
+        if (!hadExchanged && HasExchanged && _exchange.Connection is { HungUp: false } server)
+            server.QuickAck();
     }
 
     /// <summary>Peeks at the client's first bytes. Only a PROXY header is consumed.</summary>

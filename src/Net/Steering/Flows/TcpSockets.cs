@@ -16,6 +16,7 @@ namespace HaActors.Net.Steering.Flows;
 internal static class TcpSockets
 {
     private const ushort ByFamily = 20;         // SOCK_DIAG_BY_FAMILY, linux/sock_diag.h
+    private const ushort AllFamilies = 18;      // TCPDIAG_GETSOCK, linux/inet_diag.h
     private const ushort Destroy = 21;          // SOCK_DESTROY
     private const ushort ByteCode = 1;          // INET_DIAG_REQ_BYTECODE
     private const byte SourceCondition = 7;     // INET_DIAG_BC_S_COND
@@ -55,10 +56,8 @@ internal static class TcpSockets
     /// <exception cref="LinuxException">The kernel does not support the query.</exception>
     public static Dictionary<WireAddress, int> CountByLocalAddress()
     {
-        using var socket = new NetlinkSocket(protocol: NetlinkSocket.SocketDiagnosis);
         var counts = new Dictionary<WireAddress, int>();
-        DumpSockets(socket, NetlinkMessage.Inet, null, body => Count(body, WireAddress.V4Size));
-        DumpSockets(socket, NetlinkMessage.Inet6, null, body => Count(body, WireAddress.V6Size));
+        DumpAllSockets(OpenStates, Count);
         ForwardedFlows.CountInto(counts);
         DirectFlows.VisitOpen(flow => counts[flow.Local] = counts.GetValueOrDefault(flow.Local) + 1);
         return counts;
@@ -74,15 +73,11 @@ internal static class TcpSockets
     /// <exception cref="LinuxException">The kernel does not support the query.</exception>
     public static void VisitEstablished(Action<WireAddress, int, WireAddress, int> visitor)
     {
-        using var socket = new NetlinkSocket(protocol: NetlinkSocket.SocketDiagnosis);
-        DumpSockets(socket, NetlinkMessage.Inet, null, body => Visit(body, WireAddress.V4Size));
-        DumpSockets(socket, NetlinkMessage.Inet6, null, body => Visit(body, WireAddress.V6Size));
+        // A client that has closed its side may still wait for the response.
+        DumpAllSockets((1u << Established) | (1u << CloseWait), Visit);
 
         void Visit(ReadOnlySpan<byte> body, int size)
         {
-            // A client that has closed its side may still wait for the response.
-            if (body[1] is not (Established or CloseWait))
-                return;
             visitor(
                 WireAddress.Read(body.Slice(24, size)),
                 BinaryPrimitives.ReadUInt16BigEndian(body[6..]),
@@ -115,14 +110,28 @@ internal static class TcpSockets
         _ = socket.Send(buffer.AsSpan(0, end));
     }
 
-    // A null address selects all local addresses.
-    private static void DumpSockets(NetlinkSocket socket, byte family, IPAddress? local, Action<ReadOnlySpan<byte>> onSocket)
+    /// <summary>Uses the older request, which scans the kernel's table once for both families.</summary>
+    /// <param name="onSocket">Receives each reply and the size of its addresses.</param>
+    private static void DumpAllSockets(uint states, Action<ReadOnlySpan<byte>, int> onSocket)
+    {
+        const int Size = 60, StatesOffset = 4 + IdSize;     // struct inet_diag_req
+        using var socket = new NetlinkSocket(protocol: NetlinkSocket.SocketDiagnosis);
+        var buffer = new byte[64 * 1024];
+        var end = NetlinkMessage.Begin(buffer, AllFamilies, NetlinkMessage.Request | NetlinkMessage.Dump, Size);
+        MemoryMarshal.Write(buffer.AsSpan(NetlinkMessage.HeaderSize + StatesOffset), states);
+        NetlinkDump.Read(socket, buffer, end, AllFamilies, "TCPDIAG_GETSOCK", body =>
+        {
+            if (body.Length >= ReplySize && IsOpen(body))
+                onSocket(body, body[0] == NetlinkMessage.Inet ? WireAddress.V4Size : WireAddress.V6Size);
+        });
+    }
+
+    private static void DumpSockets(NetlinkSocket socket, byte family, IPAddress local, Action<ReadOnlySpan<byte>> onSocket)
     {
         var buffer = new byte[64 * 1024];
         var end = NetlinkMessage.Begin(buffer, ByFamily, NetlinkMessage.Request | NetlinkMessage.Dump, RequestSize);
         WriteRequest(buffer, family);
-        if (local is not null)
-            end = NetlinkMessage.Append(buffer, end, ByteCode, BuildAddressFilter(local));
+        end = NetlinkMessage.Append(buffer, end, ByteCode, BuildAddressFilter(local));
         NetlinkDump.Read(socket, buffer, end, ByFamily, "SOCK_DIAG_BY_FAMILY", body =>
         {
             if (body.Length >= ReplySize && IsOpen(body))
