@@ -45,7 +45,7 @@ internal sealed class Contender : IDisposable
 
     /// <summary>Like <see cref="StartHaActors"/>, for the earlier version. Returns null if none takes part.</summary>
     public static Contender? StartEarlier(Workspace workspace, int cores) => workspace.EarlierCluster is { } cluster
-        ? StartNodes(workspace, cluster, BenchNetwork.EarlierVip, cores, Enum.GetValues<Service>())
+        ? StartNodes(workspace, cluster, BenchNetwork.EarlierVip, cores, AllServicesBut(Service.Php, Service.PhpUnix))
         : null;
 
     public static Contender StartHaProxy(Workspace workspace, int cores = 1)

@@ -37,8 +37,6 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
             }
             cache { bind = "{{AddressOf(Service.Cache)}}", {{NodeHttp}}, backend = cache }
             files { bind = "{{AddressOf(Service.Files)}}", {{NodeHttp}}, backend = files }
-            php { bind = "{{AddressOf(Service.Php)}}", {{NodeHttp}}, backend = php }
-            php-unix { bind = "{{AddressOf(Service.PhpUnix)}}", {{NodeHttp}}, backend = php-unix }
             limited {
               bind = "{{AddressOf(Service.Limited)}}", {{NodeHttp}}, backend = web
               limits.requests { over = "src http-req-rate {{UnreachableLimit}}/10s", then = "deny 429" }
@@ -66,12 +64,11 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
             secure { http-reuse = always, tls { enabled = true, verify = none }, servers.s0.address = "{{Endpoints.SecureWeb}}" }
             cache { cache.enabled = on, {{FormatNodeServers()}} }
             files { root = "{{workspace.Files}}" }
-            php { root = "{{workspace.Files}}", proto = fastcgi, servers = "{{PhpOrigin.TcpAddress}}" }
-            php-unix { root = "{{workspace.Files}}", proto = fastcgi, servers = "unix:{{PhpOrigin.SocketOf(workspace)}}" }
             close { http-server-close = true, {{FormatNodeServers()}} }
             site { http-reuse = always, cookie.name = server, {{FormatNodeServers(hasCookies: true)}} }
           }
         }
+        {{(cluster == workspace.EarlierCluster ? "" : NodePhp)}}
 
         """;
 
@@ -223,6 +220,18 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
             server { listen {{AddressOf(Service.Site)}}; server_name api.bench.test; location / { proxy_pass http://web; } }
         }
 
+        """;
+
+    /// <summary>Release 0.4 has no FastCGI.</summary>
+    private string NodePhp => $$"""
+        ha.frontends {
+          php { bind = "{{AddressOf(Service.Php)}}", {{NodeHttp}}, backend = php }
+          php-unix { bind = "{{AddressOf(Service.PhpUnix)}}", {{NodeHttp}}, backend = php-unix }
+        }
+        ha.backends {
+          php { root = "{{workspace.Files}}", proto = fastcgi, servers = "{{PhpOrigin.TcpAddress}}" }
+          php-unix { root = "{{workspace.Files}}", proto = fastcgi, servers = "unix:{{PhpOrigin.SocketOf(workspace)}}" }
+        }
         """;
 
     private static string NodeHttp => "forwarded-for = true, forwarded-proto = false, timeout-http-keep-alive = 120s";

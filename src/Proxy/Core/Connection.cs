@@ -56,7 +56,7 @@ internal class Connection(EventLoop loop)
     public bool HungUp { get; set; }
 
     /// <summary>True if a short read has reached an orderly end of stream. A read also stops short before urgent data.</summary>
-    public bool EndsAfterShortRead => IsPlain
+    public bool EndsAfterShortRead => IsPlain && Codec is null
         && (_seenEvents & (EpollEvents.ReadHangUp | EpollEvents.HangUp | EpollEvents.Error | EpollEvents.Urgent)) == EpollEvents.ReadHangUp;
 
     /// <summary>True if an event reported an error. Data that arrived before it may still be read.</summary>
