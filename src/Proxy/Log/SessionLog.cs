@@ -1,4 +1,5 @@
 using HaActors.Net.Folders;
+using HaActors.Net.Native;
 using HaActors.Net.Native.Processes;
 
 namespace HaActors.Proxy.Log;
@@ -36,7 +37,7 @@ public sealed class SessionLog : IDisposable
     private const int MaxLineLength = 16 * 1024;
 
     private readonly Lock _lock = new();      // never held while writing
-    private readonly AutoResetEvent _wake = new(false);
+    private readonly EventFd _wake = new();   // unlike a wait handle, it takes no lock on a loop's thread
     private readonly List<Lazy<SessionRing>> _ringsOfLoops = [];
     private readonly LogClock _clock = new();
     private readonly byte[] _line = new byte[MaxLineLength];
@@ -89,9 +90,8 @@ public sealed class SessionLog : IDisposable
             if (_configured != _inUse && _configured is { } unused)
                 DiskThreads.Run(unused.Dispose);
             (Sample, _configured) = (sample, sink);
+            _wake.Signal();
         }
-
-        _wake.Set();
     }
 
     /// <summary>Registers the ring buffer of a loop. It exists whenever <see cref="IsEnabled"/> is true.</summary>
@@ -112,8 +112,16 @@ public sealed class SessionLog : IDisposable
     public void Dispose()
     {
         lock (_lock)
+        {
+            if (_isDisposed)
+                return;
             _isDisposed = true;
-        _wake.Set();
+            if (_thread is null)
+                _wake.Dispose();
+            else
+                _wake.Signal();
+        }
+
         for (var before = -1L; _thread is not null && before != Volatile.Read(ref _taken);)
         {
             before = Volatile.Read(ref _taken);
@@ -124,12 +132,15 @@ public sealed class SessionLog : IDisposable
 
     private void Run()
     {
+        var poll = new PollSet(_wake.Fd);
         for (var (lines, isLast) = (0, false); !isLast;)
         {
             if (lines == 0)
-                SleepUntilNeeded();
+                SleepUntilNeeded(poll);
             else
-                _wake.WaitOne(lines < BusyLines ? Interval : BusyInterval);
+                poll.Wait((long)(lines < BusyLines ? Interval : BusyInterval).TotalNanoseconds);
+            if (poll.IsReady(0))
+                _wake.Drain();
             isLast = _isDisposed;
             var former = _inUse;
             lock (_lock)
@@ -140,15 +151,16 @@ public sealed class SessionLog : IDisposable
                 former?.Dispose();
         }
 
+        _wake.Dispose();
         _inUse?.Dispose();
     }
 
-    private void SleepUntilNeeded()
+    private void SleepUntilNeeded(PollSet poll)
     {
         // A full barrier: either this thread sees a new record, or its loop sees the flag.
         Interlocked.Exchange(ref _isAsleep, true);
-        if (_inUse is null || Array.TrueForAll(_rings, ring => ring.IsEmpty))
-            _wake.WaitOne();
+        var isIdle = _inUse is null || Array.TrueForAll(_rings, ring => ring.IsEmpty);
+        poll.Wait(isIdle ? -1 : 0);
         Volatile.Write(ref _isAsleep, false);
     }
 
@@ -156,7 +168,7 @@ public sealed class SessionLog : IDisposable
     private void WakeIfAsleep()
     {
         if (Volatile.Read(ref _isAsleep) && Interlocked.Exchange(ref _isAsleep, false))
-            _wake.Set();
+            _wake.Signal();
     }
 
     /// <summary>Writes all queued records and returns their number.</summary>
