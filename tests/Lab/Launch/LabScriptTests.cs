@@ -87,7 +87,8 @@ public sealed class LabScriptTests : IDisposable
         var log = Path.Combine(_checkout, "output");
 
         // Not Run: on a busy machine, this takes longer than Shell.Try waits.
-        using var run = Shell.Start(log, "ip", ["netns", "exec", LabNetwork.NamespaceOf("h1"), "timeout", "300", "env", .. BuildCommand([])]);
+        using var run = Shell.Start(
+            log, "ip", ["netns", "exec", LabNetwork.NamespaceOf("h1"), "timeout", "300", "env", .. BuildCommand([])]);
         run.WaitForExit();
 
         var text = File.ReadAllText(log);
