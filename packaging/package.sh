@@ -68,6 +68,7 @@ place() { install -D -m "$1" "$2" "$work/deb/$3"; }
 sed 's#/usr/local/bin/#/usr/bin/#g' systemd/haactors.service >"$work/unit"
 place 644 "$work/unit" lib/systemd/system/haactors.service
 place 644 systemd/strict.conf usr/share/haactors/strict.conf
+for program in packaging/dns/*; do place 755 "$program" "usr/share/haactors/dns/${program##*/}"; done
 place 644 packaging/logrotate etc/logrotate.d/haactors
 place 644 packaging/example.conf etc/haactors/example.conf
 place 644 packaging/completion usr/share/bash-completion/completions/haactors
@@ -106,7 +107,7 @@ patiently "packing" "$log" dpkg-deb --root-owner-group -Z"${DPKG_DEB_COMPRESSOR_
 whole=haactors-$version-$architecture tarball=$artifacts/package/$whole.tar.gz
 mkdir "$work/$whole"
 cp -al "$files" "$work/$whole/haactors"
-cp -r hocon systemd "$work/$whole/"
+cp -r hocon systemd packaging/dns "$work/$whole/"
 tar --owner=0 --group=0 --mtime="@$SOURCE_DATE_EPOCH" --sort=name -C "$work" -czf "$tarball" "$whole"
 rm -rf "$work"
 for made in "$deb" "$tarball"; do say "made ${made#"$root"/}, $(($(stat -c %s "$made") / 1000000)) MB"; done
