@@ -16,7 +16,8 @@ internal sealed class Pebble
     private readonly string _folder = LabNetwork.StateFolder;
 
     /// <param name="target">The address that every name resolves to.</param>
-    public Pebble(string host, string address, string target, TimeSpan lifetime, bool requiresEab = false)
+    /// <param name="dnsPort">Another port makes the CA query a name server that the caller runs on its host.</param>
+    public Pebble(string host, string address, string target, TimeSpan lifetime, bool requiresEab = false, int dnsPort = 8053)
     {
         (_host, _address) = (host, address);
         WriteServerCertificate();
@@ -40,7 +41,7 @@ internal sealed class Pebble
             $"-defaultIPv4={target}", "-defaultIPv6=")).Dispose();
         Shell.Start(Log, "ip", BuildNetnsArguments(
             "env", "PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=10", "PEBBLE_AUTHZREUSE=0",
-            "pebble", "-config", PathOf("json"), "-dnsserver", "127.0.0.1:8053")).Dispose();
+            "pebble", "-config", PathOf("json"), "-dnsserver", $"127.0.0.1:{dnsPort}")).Dispose();
         foreach (var url in new[] { DnsUrl, DirectoryUrl, $"https://{address}:15000/roots/0" })
         {
             Shell.Run("ip", BuildNetnsArguments(

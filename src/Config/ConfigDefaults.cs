@@ -25,7 +25,8 @@ internal static class ConfigDefaults
         from level in ConfigSchema.Sites.FindEntries(root).Concat(ConfigSchema.Paths.FindEntries(root))
         let key = level.Length > 3 ? ParsePath(level[^1]) : PathKey.WholeSite
         let written = root.Find([.. level, "backend-name"]) as ConfigScalar
-        select (level, written?.Text ?? key.ToBackendName(level[2].ToLowerInvariant().TrimEnd('.')));
+        let name = (root.Find([.. level[..3], "name"]) as ConfigScalar)?.Text ?? level[2]
+        select (level, written?.Text ?? key.ToBackendName(name.ToLowerInvariant().TrimEnd('.')));
 
     private static string[]? FindNextLevel(ConfigObject root, string[] path)
     {

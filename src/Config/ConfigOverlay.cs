@@ -1,3 +1,4 @@
+using HaActors.Config.Credentials;
 using HaActors.Config.Nodes;
 using HaActors.Config.Syntax;
 
@@ -35,6 +36,8 @@ internal delegate ConfigOverlay? FindOverlay(string cluster, out string? error);
 internal sealed record ConfigOverlay(string Id, ConfigObject Written, ConfigObject Effective)
 {
     public IReadOnlyList<CopiedFile> Files { get; init; } = [];
+
+    public RootCopy? InternalRoot { get; init; }
 
     /// <summary>Takes the local keys from <paramref name="own"/> and all others from <paramref name="shared"/>.</summary>
     public static ConfigObject Merge(ConfigObject shared, ConfigObject own) =>

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using HaActors.Config.Routing;
 using HaActors.Config.Services;
 using HaActors.Config.Syntax;
+using HaActors.Config.Tls;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
 
@@ -47,6 +48,9 @@ internal sealed class ConfigReadContext
     /// <summary>The PEM text of each <c>acme.ca-file</c>. All sites may inherit one value, and parsing it takes a millisecond.</summary>
     public Dictionary<ConfigScalar, string> AcmeRoots { get; } = [];
 
+    /// <summary>Set before the frontends are read.</summary>
+    public InternalCaReader? InternalCa { get; set; }
+
     /// <summary>The paths of the limits that stand for the <c>rate-limit</c> of a site.</summary>
     public HashSet<string> SiteLimits { get; } = [];
 
@@ -73,6 +77,9 @@ internal sealed class ConfigReadContext
         _fileFingerprints.Add(new WrittenValue($"{path}[{name ?? Path.GetFileName(file)}]", fingerprint, file));
         _files.Add((path, file));
     }
+
+    /// <summary>Records the fingerprint of content that need not be in a file on this node.</summary>
+    public void RecordValue(WrittenValue fingerprint) => _fileFingerprints.Add(fingerprint);
 
     /// <summary>Records a file's fingerprint so that a reload detects changes. The caller reports unreadable files.</summary>
     /// <param name="path">As for <see cref="RecordFingerprint"/>.</param>

@@ -6,6 +6,7 @@ using HaActors.Config.Routing;
 using HaActors.Config.Services;
 using HaActors.Config.Sites;
 using HaActors.Config.Syntax;
+using HaActors.Config.Tls;
 using HaActors.Config.Traffic;
 using HaActors.Config.Validation;
 using HaActors.Config.Values;
@@ -29,6 +30,9 @@ public sealed record ConfigResult(
 
     /// <summary>The configuration from <c>config apply</c> that has replaced the cluster-wide keys of <see cref="Own"/>, or null.</summary>
     internal ConfigOverlay? Overlay { get; init; }
+
+    /// <summary>The source of the internal root. Null after a syntax error, or if the revision is unavailable.</summary>
+    internal InternalCaReader? InternalCa { get; init; }
 
     /// <inheritdoc cref="ConfigReadContext.Files"/>
     internal ImmutableArray<(string Key, string File)> Files { get; init; } = [];
@@ -160,6 +164,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
         var nodeSection = ha.GetSection("node");
         reading.ScriptUser = ScriptUserReader.Read(nodeSection);
+        reading.InternalCa = InternalCaReader.Read(ha, overlay?.InternalRoot);
         var localKeys = LocalKeys.Read(nodeSection);
         var vips = VipReader.Read(
             ha, nodeSection.Find("interface") is ConfigScalar i ? i.Text : "", nodeSection.Find("name") is ConfigScalar n ? n.Text : "");
@@ -195,6 +200,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         {
             LogFormat = log.Format,
             SessionLog = log.Sessions,
+            InternalRoot = reading.InternalCa.Root,
         };
         // Already read, with the sites and services.
         ha.Find("userlists");
@@ -227,6 +233,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Own = own,
             Expanded = new(() => ServiceEntries.AddRuleText(new SiteRuleText(sites).AddRules(root), tcpServices)),
             Overlay = overlay,
+            InternalCa = reading.InternalCa,
             Files = [.. reading.Files],
             SkippedFiles = [.. reading.SkippedFiles],
             Warnings = [.. reading.Warnings],

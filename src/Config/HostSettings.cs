@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Config.Credentials;
 using HaActors.Config.Nodes;
+using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using Microsoft.Extensions.Logging;
@@ -20,6 +21,9 @@ public sealed record HostSettings(
     TimeSpan ShutdownTimeout,
     string Akka)
 {
+    /// <summary>Null if the configuration uses none. It is not in <see cref="Services"/>, parts of which go to the worker.</summary>
+    public InternalRoot? InternalRoot { get; init; }
+
     /// <summary>The format of the process log.</summary>
     public ProcessLogFormat LogFormat { get; init; }
 

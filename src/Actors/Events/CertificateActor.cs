@@ -85,6 +85,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
     private AdminMessages.CertificateRow RowOf(CertificateExpiry certificate, DateTime now)
     {
         var status = certificate.Acme is { } acme ? _live.Status.GetValueOrDefault(acme.Id) : null;
+        var renewal = certificate.IsInternal ? InternalRoot.GetRenewalTime(certificate.NotBefore) : status?.Next;
         var isPlaceholder = certificate.Time == DateTime.MaxValue;
         return new(certificate.Subject, certificate.Key, certificate.ChainFile, isPlaceholder ? "" : Format(certificate.Time))
         {
@@ -95,7 +96,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
                 _ when isPlaceholder => "pending",
                 _ => now < certificate.WarnsFrom ? "valid" : "expiring",
             },
-            Renews = status?.Next is { } next ? DisplayText.Format(next) : "",
+            Renews = renewal is { } next ? DisplayText.Format(next) : "",
             Warns = isPlaceholder ? "" : Format(certificate.WarnsFrom),
             Names = NamesOf(certificate),
             Failures = status?.Failures,

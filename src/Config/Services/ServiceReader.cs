@@ -124,7 +124,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         var tls = new BlockBuilder(block).SetList("certificates", SiteEntries.ItemsOf(block.Find("certificate")))
             .Set("key", block.Find("key") ?? Derive(block, ""))
             .Set("acme", block.Find("acme") ?? new BlockBuilder(block).SetList("names", []).Build())
-            .Set("acme-certificates", new BlockBuilder(block));
+            .Set("acme-certificates", new BlockBuilder(block)).SetList("internal-names", []);
         var frontend = new BlockBuilder(block).Set("mode", "tcp").SetList("bind", listen.Select(ToBind))
             .Set("backend", ReadBackendName(name)).Set("tls", tls);
         SetDefault(frontend, "frontend-defaults", "timeout-tunnel", protocol.IdleTime);

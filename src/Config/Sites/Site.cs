@@ -13,6 +13,9 @@ internal sealed record Site(ImmutableArray<ConfigScalar> Hosts, bool UsesTls, Im
 
     public ImmutableArray<ConfigScalar> Certificates { get; init; } = [];
 
+    /// <summary>With <c>certificate = internal</c>: its host names without the port.</summary>
+    public ImmutableArray<ConfigScalar> InternalNames { get; init; } = [];
+
     /// <summary>A <c>tls.acme</c> block; null if the site needs no certificate from a CA.</summary>
     public ConfigObject? Acme { get; init; }
 

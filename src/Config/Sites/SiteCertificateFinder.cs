@@ -27,8 +27,7 @@ internal sealed class SiteCertificateFinder(ImmutableArray<TlsCertificate> certi
         var namesOf = _byName.Select(name => name.Key).ToLookup(name => index.Find(name)?.Id);
         foreach (var site in sites.Where(site => site.UsesTls))
         {
-            List<HashSet<int>> own =
-                site.Acme is null ? [.. site.Certificates.Select(FindFiles)] : [[.. _bySource[$"acme-certificates.{site.Id}"]]];
+            var own = FindOwn(site);
             foreach (var name in site.Settings.HostNames.Union(namesOf[site.Id]))
             {
                 if (FindCovering(name).Where(each => own.Exists(file => file.Contains(each))).ToList() is [_, ..] covering)
@@ -49,6 +48,14 @@ internal sealed class SiteCertificateFinder(ImmutableArray<TlsCertificate> certi
         }
 
         return found.ToImmutable();
+    }
+
+    private List<HashSet<int>> FindOwn(Site site)
+    {
+        if (site.Acme is not null)
+            return [[.. _bySource[$"acme-certificates.{site.Id}"]]];
+        var signed = site.InternalNames.Select(name => _byName[name.Text].Where(i => certificates[i].InternalId is not null).ToHashSet());
+        return [.. site.Certificates.Select(FindFiles), .. signed];
     }
 
     private IEnumerable<int> FindCovering(string name) => _byName[name].Union(_byName[$"*.{name.Split('.', 2)[^1]}"]);

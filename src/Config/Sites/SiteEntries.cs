@@ -94,18 +94,19 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
         foreach (var (name, value) in generated.Build().Fields.Where(field => all.Find(field.Key) is null or ConfigObject))
         {
             var entry = Customize((ConfigObject)value, (ConfigObject?)all.Find(name), ha.Find($"{kind}-defaults") as ConfigObject);
-            all.Set(name, AddCertificates(entry, (ConfigObject)value) with { Path = $"{block.Path}.{name}" });
+            entry = AddCertificates(entry, (ConfigObject)value, "certificates");
+            all.Set(name, AddCertificates(entry, (ConfigObject)value, "internal-names") with { Path = $"{block.Path}.{name}" });
         }
 
         return all.Build();
     }
 
-    /// <summary>Keeps the sites' certificate files if the operator has given the frontend others.</summary>
-    private static ConfigObject AddCertificates(ConfigObject entry, ConfigObject generated)
+    /// <summary>Keeps the sites' certificates if the operator has given the frontend others.</summary>
+    private static ConfigObject AddCertificates(ConfigObject entry, ConfigObject generated, string key)
     {
-        if (generated.Find(["tls", "certificates"]) is not ConfigList files || entry.Find("tls") is not ConfigObject tls)
+        if (generated.Find(["tls", key]) is not ConfigList files || entry.Find("tls") is not ConfigObject tls)
             return entry;
-        return From(entry).Set("tls", From(tls).SetList("certificates", ItemsOf(tls.Find("certificates")).Union(files.Items))).Build();
+        return From(entry).Set("tls", From(tls).SetList(key, ItemsOf(tls.Find(key)).Union(files.Items))).Build();
     }
 
     private BlockBuilder CreateFrontend(string name, int port, IEnumerable<Site> served)
@@ -136,6 +137,7 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
             .SetList("rules", [])
             .Set("limits", Merge(ha.Find(["frontend-defaults", "limits"]), limits.Build()))
             .Set("tls", new BlockBuilder(_origin with { Path = $"ha.frontends.{name}.tls" })
-                .SetList("certificates", files).Set("acme-certificates", orders));
+                .SetList("certificates", files).Set("acme-certificates", orders)
+                .SetList("internal-names", served.SelectMany(site => site.InternalNames)));
     }
 }

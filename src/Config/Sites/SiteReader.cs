@@ -21,7 +21,7 @@ internal static class SiteReader
         var access = new AccessReader(ha.Reading);
         foreach (var (name, value) in ha.GetBlock("sites")?.Fields ?? [])
         {
-            if (value is ConfigObject block && (name.Contains('.') || RouteReader.HasTarget(block) || block.Find("paths") is not null))
+            if (value is ConfigObject block && IsSite(name, block))
                 sites.Add(ReadSite(name, block, defaults, access));
             else
                 ha.Reading.Fail(value, "must be a host name in quotes with a block: \"www.example.com\" { to = \"10.0.0.21:8080\" }");
@@ -40,22 +40,32 @@ internal static class SiteReader
         return sites;
     }
 
+    // A name without quotes is parsed as nested blocks, and a label of it may be "name".
+    private static bool IsSite(string key, ConfigObject block) => key.Contains('.') || RouteReader.HasTarget(block)
+        || block.Find("paths") is not null || block.Find("name") is ConfigScalar;
+
     private static Site ReadSite(string name, ConfigObject block, Section defaults, AccessReader access)
     {
         var section = defaults.DefaultsFor(block);
-        var address = SiteName.Read(BlockBuilder.Derive(block, name), section.Reading);
+        var ownName = section.Find("name") is null ? null : section.GetScalar("name");
+        var address = SiteName.Read(ownName ?? BlockBuilder.Derive(block, name), section.Reading);
         var aliases = section.Find("aliases") is null ? [] : section.GetList("aliases");
         ConfigScalar[] names = [address.Host, .. aliases.Select(alias => SiteName.ReadHost(alias, section.Reading))];
         var certificates = section.GetList("certificate");
+        var isInternal = certificates is [var only] && InternalCaReader.IsKeyword(only);
+        if (isInternal)
+            certificates = [];
         var lacksCertificate = address.IsForAnyHost && certificates.IsEmpty;
         var usesTls = section.GetBool("https") && (block.Find("https") is not null || !(lacksCertificate || address.Port == 80));
         if (usesTls && lacksCertificate)
             section.Reading.Fail(block.Find("https")!, "needs certificate, because a CA issues none for any host");
         ReadKey(section, [.. certificates]);
         ConfigScalar[] hosts = [.. names.Select(host => address.WithPort(host, usesTls))];
-        var usesAcme = usesTls && certificates.IsEmpty;
+        var usesAcme = usesTls && certificates.IsEmpty && !isInternal;
         var acme = (ConfigObject?)BlockBuilder.Merge(defaults.GetBlock("acme"), section.GetBlock("acme"));
-        if (!usesTls && block.Find("certificate") is { } unusedFile)
+        if (isInternal && address.IsForAnyHost && block.Find("certificate") is { } nameless)
+            section.Reading.Fail(nameless, "needs a site with a name or an address, such as \"localhost:8443\"");
+        else if (!usesTls && block.Find("certificate") is { } unusedFile)
             section.Reading.Fail(unusedFile, "needs https = on");
         var wantsHttp3 = section.GetBool("http3");
         if (wantsHttp3 && !usesTls && block.Find("http3") is { } unusedHttp3)
@@ -66,9 +76,12 @@ internal static class SiteReader
             section.Reading.Fail(ownNames, "is set by the site; add names with aliases = [\"www.example.com\"]");
         var whole = new RouteReader(hosts[0].Text, PathKey.WholeSite, block, section, usesTls, parent: null);
         var frontend = TargetReader.ReadName(section, "frontend-name");
-        var site = new Site([.. hosts], usesTls, [.. ReadPaths(section, whole).Select(route => route.Read(defaults, access))], frontend)
+        // A wildcard may exist only for its certificate.
+        var routes = ReadPaths(section, whole, needsTarget: !usesTls || address.Host.Text is not ['*', '.', ..]);
+        var site = new Site([.. hosts], usesTls, [.. routes.Select(route => route.Read(defaults, access))], frontend)
         {
             Certificates = certificates,
+            InternalNames = isInternal && usesTls ? [.. names] : [],
             Acme = usesAcme ? BlockBuilder.From(block with { Fields = acme?.Fields ?? [] }).SetList("names", names).Build() : null,
             Http3 = section.Find("http3") is { } http3 && !ReferenceConf.IsDefault(http3) ? http3 : null,
             WantsHttp3 = wantsHttp3 && usesTls,
@@ -87,7 +100,7 @@ internal static class SiteReader
     }
 
     /// <summary>Returns the routes in the order in which they are matched.</summary>
-    private static List<RouteReader> ReadPaths(Section site, RouteReader whole)
+    private static List<RouteReader> ReadPaths(Section site, RouteReader whole, bool needsTarget)
     {
         var entries = new List<(PathKey Key, ConfigObject Block)>();
         foreach (var (text, value) in site.GetBlock("paths")?.Fields ?? [])
@@ -101,7 +114,7 @@ internal static class SiteReader
         List<RouteReader> prefixes = [whole];
         foreach (var (key, block) in entries.Where(entry => entry.Key.Pattern is null).OrderBy(entry => entry.Key.Text.Length))
             prefixes.Insert(0, Create(key, block));
-        if (entries.Count == 0 && !whole.Responds)
+        if (entries.Count == 0 && !whole.Responds && needsTarget)
             site.Reading.Fail(site.Path, null, "needs to = [\"HOST:PORT\"], root = \"/FOLDER\", redirect or respond", site.Source);
         var patterns = entries.Where(entry => entry.Key.Pattern is not null).Select(entry => Create(entry.Key, entry.Block)).ToList();
         return [.. patterns, .. RouteCombiner.Combine(patterns, prefixes), .. prefixes];

@@ -89,11 +89,13 @@ internal static partial class AcmeReader
             if (!IsDnsName(name))
             {
                 section.Reading.Fail(value,
-                    "must be a DNS name or \"*.DOMAIN\", not an IP address; write international names in Punycode (xn--...)");
+                    "must be a DNS name or \"*.DOMAIN\", not an IP address; write international names in Punycode (xn--...)"
+                    + (Endpoints.TryParseIPv4(name, out _) ? ". A site with an address can use certificate = internal" : ""));
             }
             else if (name[0] == '*' && !allowsWildcards)
             {
-                section.Reading.Fail(value, "needs dns-program, because a CA validates a wildcard only through DNS");
+                section.Reading.Fail(value, "needs dns-program, because a CA validates a wildcard only through DNS"
+                    + (LetsEncrypt.RefusesName(name) ? "; a site with a private name can use certificate = internal" : ""));
             }
             else if (names.Contains(name))
             {
@@ -110,7 +112,7 @@ internal static partial class AcmeReader
         return [.. names];
     }
 
-    private static bool IsDnsName(string name) => name.Length <= 253 && DnsNamePattern().IsMatch(name);
+    public static bool IsDnsName(string name) => name.Length <= 253 && DnsNamePattern().IsMatch(name);
 
     private static string ReadRootCertificates(Section section)
     {

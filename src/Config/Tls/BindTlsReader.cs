@@ -21,6 +21,7 @@ internal static class BindTlsReader
         var files = section.GetList("certificates").SelectMany(file => CertificateFiles.Expand(section.Reading, file)).ToArray();
         var key = CertificateFiles.ReadKey(section, files.Length);
         var acme = AcmeReader.ReadAll(section);
+        var internalNames = section.GetList("internal-names");
         // The default ALPN list applies only in mode http. In mode tcp, the operator must list the protocols that the servers support.
         var protocols = ReadAlpnProtocols(section, usesBuiltInDefaults: http);
         var minimum = section.GetChoice("min-version", Versions);
@@ -35,7 +36,7 @@ internal static class BindTlsReader
             UsesTickets = section.GetBool("tickets"),
         };
         section.RejectUnknownKeys();
-        if (files.Length == 0 && acme.Count == 0)
+        if (files.Length == 0 && acme.Count == 0 && internalNames.IsEmpty)
         {
             const string rule = "needs certificates: without them the frontend does not use TLS";
             if (section.GetScalar("client-ca") is { Text.Length: > 0 } ca)
@@ -49,7 +50,8 @@ internal static class BindTlsReader
             .OfType<TlsCertificate>().ToImmutableArray();
         if (certificates.Length < files.Length && !section.Reading.IsOffline)
             return null;
-        return settings with { Certificates = [.. certificates, .. acme.Select(CertificateFactory.CreatePlaceholder)] };
+        var others = certificates.Concat(acme.Select(CertificateFactory.CreatePlaceholder));
+        return settings with { Certificates = [.. section.Reading.InternalCa?.AddTo(others, internalNames) ?? others] };
 
         ConfigScalar? FindSiteKey(ConfigScalar file) => section.Reading.SiteKeyFiles.GetValueOrDefault(file.Text);
     }

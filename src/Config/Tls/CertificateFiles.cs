@@ -44,6 +44,8 @@ internal static class CertificateFiles
     /// <param name="isPartOfConfiguration">Whether a reload treats a renewed file as a configuration change.</param>
     public static TlsCertificate? Load(ConfigReadContext reading, ConfigScalar file, ConfigScalar? key, bool isPartOfConfiguration = true)
     {
+        if (InternalCaReader.IsKeyword(file))
+            return Fail(file, "applies only to a site, as its only certificate; in a frontend, write tls.internal-names = [NAME]");
         if (PemFile.ReadCertificates(reading, file) is not { } chain || PemFile.ReadText(reading, file) is not { } text)
             return null;
         key ??= text.Contains("PRIVATE KEY-----", StringComparison.Ordinal) ? file : FindAdjacentKeyFile(file);

@@ -1,12 +1,12 @@
 using System.Threading.Channels;
 using HaActors.Actors;
+using HaActors.Config;
 using HaActors.Host.Acme;
-using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 
 namespace HaActors.Host.Certificates;
 
-/// <summary>Keeps certificates current without reloads: watches their files and runs the ACME client. One per process.</summary>
+/// <summary>Keeps certificates current without reloads: those in files, from ACME and from the internal root. One per process.</summary>
 internal sealed class CertificateService : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
@@ -16,11 +16,12 @@ internal sealed class CertificateService : IDisposable
 
     private readonly Channel<bool> _wakeUps = Channel.CreateBounded<bool>(1);
     private readonly CancellationTokenSource _stop = new();
-    private readonly Func<ServiceSettings> _settings;
+    private readonly Func<HostSettings> _settings;
     private readonly AcmeContext _acme;
     private readonly AcmeInstaller _installer;
     private readonly Renewer _renewer;
     private readonly CertificateWatcher _watcher;
+    private readonly InternalRenewer _internal;
     private readonly ITimer _timer;
     private bool _usesAcme;
 
@@ -28,16 +29,17 @@ internal sealed class CertificateService : IDisposable
     /// Installs the stored certificates before returning. Create this service before the frontends open, so that they start with their
     /// certificates.
     /// </summary>
-    public CertificateService(Func<ServiceSettings> settings, NodeServices services)
+    public CertificateService(Func<HostSettings> settings, NodeServices services)
     {
         _settings = settings;
         var logger = services.Logs.CreateLogger("acme");
         var file = new AcmeStore(AcmeStore.DefaultPath, services.Acme, services.Problems, services.Time, logger);
-        _acme = new AcmeContext(settings().Node.Name, services.Acme, file, services.Problems, services.Time, logger);
+        _acme = new AcmeContext(settings().Services.Node.Name, services.Acme, file, services.Problems, services.Time, logger);
         _installer = new AcmeInstaller(_acme, services.Certificates);
         _renewer = new Renewer(_acme, WakeUp);
         RetryFailedOrders();
         _watcher = new CertificateWatcher(services.Certificates, services.Problems, services.Time, services.Logs.CreateLogger("tls"));
+        _internal = new InternalRenewer(services.Certificates, services.Problems, services.Logs.CreateLogger("tls"));
         _acme.Table.Applying += _installer.InstallChallenges;
         _acme.Table.WhenApplied = services.DataPlane.PingAsync;
         _acme.Table.Changed += _ => WakeUp();
@@ -71,17 +73,19 @@ internal sealed class CertificateService : IDisposable
         {
             Update(_settings());
             if (_usesAcme)
-                _ = ReportIfFailsAsync(() => _renewer.RunAsync(_settings(), _stop.Token));
+                _ = ReportIfFailsAsync(() => _renewer.RunAsync(_settings().Services, _stop.Token));
             if (_usesAcme && exporting.IsCompleted)
-                exporting = ReportIfFailsAsync(() => exporter.RunAsync(_settings(), _stop.Token));
+                exporting = ReportIfFailsAsync(() => exporter.RunAsync(_settings().Services, _stop.Token));
             await Task.Delay(PausePerCertificate * _acme.Table.Wanted.Length, _acme.Time);
         }
     }
 
-    private void Update(ServiceSettings settings, bool isStarting = false)
+    private void Update(HostSettings host, bool isStarting = false)
     {
+        var settings = host.Services;
         try
         {
+            _internal.Poll(host, _acme.Time.GetUtcNow().UtcDateTime);
             _usesAcme = _usesAcme || !_acme.Table.IsEmpty || AcmeSettings.ListAll(settings).Any();
             if (_usesAcme)
             {

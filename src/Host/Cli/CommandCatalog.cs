@@ -76,7 +76,7 @@ internal sealed class CommandCatalog(TextWriter output, TextWriter errors, strin
                 "server drain ADDRESS: Sends no new clients to a server, until undrain"),
             Group("node", "node show: Shows the nodes of the cluster", "node drain NODE: Moves all VIPs off a node, until undrain"),
             Group("vip", "vip show: Shows the owner of each VIP"),
-            Group("certificate"),
+            new("certificate", CreateCertificateGroup),
             Group("cache"),
             Group("ban"),
             Group("limit"),
@@ -128,6 +128,20 @@ internal sealed class CommandCatalog(TextWriter output, TextWriter errors, strin
         }
 
         return root;
+    }
+
+    private Command CreateCertificateGroup()
+    {
+        var group = _node.CreateGroup("certificate");
+        // These two read this machine's files, so they cannot apply to another node.
+        if (address is null)
+        {
+            var roots = new RootCertificateCommands(output, errors);
+            group.Add(roots.CreatePrint());
+            group.Add(roots.CreateNew());
+        }
+
+        return group;
     }
 
     private CatalogEntry Group(string word, params string[] everyday) => new(word, () => _node.CreateGroup(word), everyday);

@@ -19,7 +19,7 @@ internal static class AcmeWarnings
         from name in certificate.Settings.Names
         where LetsEncrypt.RefusesName(name)
         select $"Let's Encrypt issues no certificate for {name}, because it is not a public DNS name. "
-            + "Use a certificate file, set acme.directory to your own CA, or set https = off for the site.";
+            + "For a site, set certificate = internal. Or use a certificate file, your own CA in acme.directory, or https = off.";
 
     private static IEnumerable<string> FindLargeDomains(List<ConfiguredCertificate> certificates) =>
         from domain in certificates.SelectMany(each => each.RegisteredDomains).CountBy(domain => domain)

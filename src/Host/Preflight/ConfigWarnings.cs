@@ -49,7 +49,7 @@ internal static class ConfigWarnings
         from frontend in settings.Frontends
         where frontend.Tls is not null
         from certificate in new CertificateSelection(frontend.Tls!.Certificates, frontend.Tls.OwnCertificates).Unused
-        where certificate.Acme is null
+        where certificate.IsFromFiles
         select $"ha.frontends.{frontend.Name}.tls.certificates: {certificate.ChainFile} is never used, because earlier certificates "
             + "with the same key type already cover all of its host names. Remove it or list it first.";
 

@@ -1,4 +1,5 @@
 using HaActors.Config;
+using HaActors.Config.Tls;
 
 namespace HaActors.Host.Preflight;
 
@@ -9,7 +10,9 @@ internal static class ExposedFiles
     /// <param name="written">The configured values, with their source files.</param>
     public static IEnumerable<string> FindWarnings(HostSettings settings, IReadOnlyCollection<WrittenValue> written)
     {
-        foreach (var (key, file) in Keys(settings).DistinctBy(each => each.File).Where(each => FilePermissions.IsWorldReadable(each.File)))
+        var roots = written.Where(value => value.Path == InternalCaReader.RootPath).Select(value => (InternalCaReader.Key, value.Source));
+        List<(string Key, string File)> keys = [.. Keys(settings), .. roots];
+        foreach (var (key, file) in keys.DistinctBy(each => each.File).Where(each => FilePermissions.IsWorldReadable(each.File)))
             yield return $"{key}: every user on this machine can read the private key in {file}";
 
         var secrets = from pair in written.Zip(Secrets.Hide(written, onlyKnownSecrets: true))
@@ -28,7 +31,7 @@ internal static class ExposedFiles
     [
         .. from frontend in settings.Services.Frontends
            from certificate in frontend.Tls?.Certificates ?? []
-           where certificate.Acme is null
+           where certificate.IsFromFiles
            select ($"ha.frontends.{frontend.Name}.tls.certificates", certificate.KeyFile),
         .. from backend in settings.Services.Backends
            where backend.Tls?.Certificate is not null

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using HaActors.Config;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
+using HaActors.Config.Tls;
 
 namespace HaActors.Host.Revisions;
 
@@ -12,15 +13,17 @@ namespace HaActors.Host.Revisions;
 /// </summary>
 internal static class BundleBuilder
 {
-    /// <param name="own">This node's own file, which supplies the local keys (those that may differ between nodes).</param>
+    /// <param name="running">Supplies the local keys (those that may differ between nodes) and the internal root.</param>
     /// <exception cref="RevisionException">The configuration is invalid, or it changes a local key.</exception>
-    public static ConfigBundle Build(ConfigText text, ConfigDocument own, HaConfigReader reader, KeptFiles kept)
+    public static ConfigBundle Build(ConfigText text, ConfigResult running, HaConfigReader reader, KeptFiles kept)
     {
+        var own = running.Own!;
         var errors = new List<ConfigError>(text.Errors);
         var root = errors.Count == 0 ? ConfigTree.Parse(text, errors) : null;
         RevisionException.ThrowIfAny(errors);
 
-        var read = reader.ReadDocument(own, new ConfigOverlay("", root!, (ConfigObject)kept.Relocate(root!)), revision: 1);
+        var overlay = new ConfigOverlay("", root!, (ConfigObject)kept.Relocate(root!)) { InternalRoot = running.InternalCa?.Copy };
+        var read = reader.ReadDocument(own, overlay, revision: 1);
         var written = WrittenValue.FromTree(root!);
         var isLocal = LocalKeys.Of(own.Root).ForPathsIn(root!);
         RevisionException.ThrowIfAny(
@@ -29,8 +32,12 @@ internal static class BundleBuilder
             .. FindOverriddenLocalKeys(written.Where(value => isLocal(value.Path)), read),
         ]);
 
-        var bundle = new ConfigBundle(ConfigBundle.CurrentFormat, ToJson(root!), [], []) { Text = ExportedText.WriteShared(root!, text) };
-        var files = read.Files.ToLookup(file => file.Key, file => file.File);
+        var bundle = new ConfigBundle(ConfigBundle.CurrentFormat, ToJson(root!), [], [])
+        {
+            Text = ExportedText.WriteShared(root!, text),
+            InternalRoot = isLocal(InternalCaReader.Key) ? null : read.InternalCa?.Copy,
+        };
+        var files = read.Files.Where(file => file.Key != InternalCaReader.Key).ToLookup(file => file.Key, file => file.File);
         foreach (var value in written.Where(value => files.Contains(value.Path) && !isLocal(value.Path)))
             AddFiles(bundle, value, [.. files[value.Path].OrderBy(kept.OriginalOf, StringComparer.Ordinal)], kept);
         return bundle;

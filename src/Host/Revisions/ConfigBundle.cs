@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using HaActors.Config;
+using HaActors.Config.Credentials;
 using HaActors.Config.Syntax;
 
 namespace HaActors.Host.Revisions;
@@ -31,6 +32,10 @@ internal sealed record ConfigBundle(
     /// <summary>The operator's text for <see cref="Settings"/>, with its comments. Null before release 0.4.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Text { get; init; }
+
+    /// <summary>Null until a revision needs it. Unlike the files, it is never replaced by a reload.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RootCopy? InternalRoot { get; init; }
 
     /// <summary>True if the bundles differ at most in their <see cref="Text"/>.</summary>
     public bool HasSameContent(ConfigBundle other) =>
@@ -94,6 +99,7 @@ internal sealed record ConfigBundle(
         return new ConfigOverlay(id, (ConfigObject)ToTree(Settings, "", (_, text) => text), (ConfigObject)ToTree(Settings, "", Relocate))
         {
             Files = [.. from set in FileSets from file in set.Value select new CopiedFile(file.Path, folderOf(set.Key) + file.Path)],
+            InternalRoot = InternalRoot,
         };
 
         string Relocate(string path, string text) => References.TryGetValue(path, out var reference)

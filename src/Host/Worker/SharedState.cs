@@ -14,7 +14,7 @@ internal sealed class SharedState
 {
     private readonly ConcurrentDictionary<IPNetwork, long> _changedBans = [];
     private readonly ConfigurationState _configuration;
-    private CertificateReplacements _accepted = new([], []);
+    private CertificateReplacements _accepted = new([], [], []);
     private int _isBanUpdateQueued;
 
     /// <param name="current">Returns the worker, on the control thread.</param>

@@ -4,13 +4,14 @@ using HaActors.Net.Model.Tls;
 namespace HaActors.Net.Certificates;
 
 /// <summary>
-/// Holds the certificates that have replaced configured ones without a reload, because their files were renewed or an ACME CA issued them.
+/// Holds the certificates that have replaced configured ones without a reload, because their files were renewed or a CA issued them.
 /// Each data plane has one instance. Thread-safe.
 /// </summary>
 public sealed class LiveCertificates
 {
     private volatile ImmutableDictionary<(string, string), TlsCertificate> _renewedFiles = [];
     private volatile ImmutableDictionary<string, TlsCertificate> _issued = [];
+    private volatile ImmutableDictionary<string, TlsCertificate> _internal = [];
     private volatile Lazy<ILookup<string, TlsCertificate>> _byDomain = IndexByDomain([]);
     private volatile IReadOnlyDictionary<string, RenewalStatus> _status = ImmutableDictionary<string, RenewalStatus>.Empty;
     private volatile ChallengeResponses? _challenges;
@@ -58,19 +59,29 @@ public sealed class LiveCertificates
         Changed?.Invoke();
     }
 
+    /// <param name="certificates">Keyed by <see cref="TlsCertificate.InternalId"/>.</param>
+    public void SetInternal(ImmutableDictionary<string, TlsCertificate> certificates)
+    {
+        _internal = certificates;
+        Changed?.Invoke();
+    }
+
     /// <summary>Returns all certificates, for the instance of another process.</summary>
     internal CertificateReplacements Export() =>
-        new([.. _renewedFiles.Select(each => new RenewedFile(each.Key.Item1, each.Key.Item2, each.Value))], _issued);
+        new([.. _renewedFiles.Select(each => new RenewedFile(each.Key.Item1, each.Key.Item2, each.Value))], _issued, _internal);
 
     internal void Import(CertificateReplacements replacements)
     {
         _renewedFiles = replacements.Renewed.ToImmutableDictionary(each => (each.ChainFile, each.Fingerprint), each => each.Certificate);
+        _internal = replacements.Internal;
         SetIssued(replacements.Issued);
     }
 
     /// <summary>Returns the current replacement for a configured certificate, or the configured certificate if there is none.</summary>
     public TlsCertificate Resolve(TlsCertificate configured)
     {
+        if (configured.InternalId is { } id)
+            return _internal.GetValueOrDefault(id, configured);
         if (configured.Acme is not { } acme)
             return _renewedFiles.GetValueOrDefault((configured.ChainFile, configured.Fingerprint), configured);
 
@@ -114,7 +125,10 @@ public sealed class LiveCertificates
 }
 
 /// <summary>The certificates of a <see cref="LiveCertificates"/>.</summary>
-internal sealed record CertificateReplacements(ImmutableArray<RenewedFile> Renewed, ImmutableDictionary<string, TlsCertificate> Issued);
+internal sealed record CertificateReplacements(
+    ImmutableArray<RenewedFile> Renewed,
+    ImmutableDictionary<string, TlsCertificate> Issued,
+    ImmutableDictionary<string, TlsCertificate> Internal);
 
 /// <summary>The chain file and fingerprint of a configured certificate, and its replacement.</summary>
 internal sealed record RenewedFile(string ChainFile, string Fingerprint, TlsCertificate Certificate);

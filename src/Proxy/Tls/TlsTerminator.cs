@@ -136,7 +136,7 @@ internal sealed class TlsTerminator : ITlsContext, IClientHelloHandler
     private static Lazy<CertificateContext> Load(
         string frontend, ImmutableArray<TlsCertificate> certificates, TlsBindSettings settings, TicketKeyRing keys, LiveCertificates live)
     {
-        if (settings.Certificates.Length <= MaxPreloaded || certificates.Any(certificate => certificate.Acme is null))
+        if (settings.Certificates.Length <= MaxPreloaded || certificates.Any(certificate => certificate.IsFromFiles))
             return new(new CertificateContext(frontend, certificates, settings, keys, live));
         var options = settings with { Certificates = [], OwnCertificates = [] };
         return new(() => new CertificateContext(frontend, certificates, options, keys, live), LazyThreadSafetyMode.PublicationOnly);

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using HaActors.Config.Values;
 using HaActors.Host.Cli;
+using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Tests.Shared;
 
@@ -66,6 +67,7 @@ public sealed partial class ExampleConfigurationTests : IDisposable
     private bool Check(string example, out string errors)
     {
         var certificate = _ca.Issue("example.com", "10.77.0.11");
+        File.WriteAllText(Path.Combine(_ca.Folder, "internal-ca.key"), InternalRoot.Generate(DateTime.UtcNow));
         Write("prelude.conf", PreludeOf(example));
         var file = Write("example.conf", "include \"prelude.conf\"\n" + (RootKey().IsMatch(example) ? example : $"ha {{\n{example}\n}}"));
         using var output = new StringWriter();

@@ -11,6 +11,7 @@ public sealed class AcmeWarningsTests
     [InlineData("localhost", 1, "", "no certificate for localhost")]
     [InlineData("nas.local", 1, "", "no certificate for nas.local")]
     [InlineData("app.internal", 1, "", "no certificate for app.internal")]
+    [InlineData("nas.home.arpa", 1, "", "certificate = internal")]
     [InlineData("s#.shop.co.uk", 51, "", "51 certificates are for names in shop.co.uk")]
     [InlineData("s#.shop.com", 51, "", "acme.ca-limits = none")]
     [InlineData("s#.com", 301, "", "301 certificates use one account")]

@@ -33,6 +33,9 @@ internal sealed class FilePublisher(
             return own;
 
         var files = await PublishAsync(options);
+        // Only a reload that changes something lists the warnings of the configuration.
+        if (own.Changed == false && reloader.Loaded.InternalCa?.UnusedFileWarning is { } unused)
+            files = files with { Warning = $"{files.Warning}\nnote: {unused}".TrimStart() };
         if (files is { Ok: true, Changed: false })
             return own with { Warning = files.Warning };
         reloader.Log(files);

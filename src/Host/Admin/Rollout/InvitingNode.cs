@@ -44,7 +44,7 @@ internal sealed class InvitingNode(
         }
         else
         {
-            bundle = RevisionJson.Encode(BundleBuilder.Build(Export(), reloader.Loaded.Own!, reloader.CreateReader(), KeptFiles.None));
+            bundle = RevisionJson.Encode(BundleBuilder.Build(Export(), reloader.Loaded, reloader.CreateReader(), KeptFiles.None));
             history = history with { Revisions = [Revision.OwnFiles with { Number = 1, Bundle = ConfigBundle.IdOf(bundle) }] };
         }
 

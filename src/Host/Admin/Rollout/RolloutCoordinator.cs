@@ -165,7 +165,7 @@ internal sealed class RolloutCoordinator(
             kept = KeptFiles.Of(Store, changes.Publishable);
         }
 
-        var bundle = BundleBuilder.Build(text, reloader.Loaded.Own!, reloader.CreateReader(), kept);
+        var bundle = BundleBuilder.Build(text, reloader.Loaded, reloader.CreateReader(), kept);
         // A script that applies the same values again changes nothing, even if a generated comment differs.
         return !isExported && ReadHead() is { } current && current.HasSameContent(bundle) ? current : bundle;
     }

@@ -30,6 +30,9 @@ public sealed record CertificateExpiry(string Key, string Subject, string ChainF
     /// <summary>The ACME settings of the certificate; null if it was loaded from a file.</summary>
     public AcmeSettings? Acme { get; init; }
 
+    /// <summary>True if the internal root has signed it.</summary>
+    public bool IsInternal { get; init; }
+
     /// <summary>
     /// The time at which expiry warnings start. It is at most a sixth of the certificate's lifetime before expiry, so a regular renewal
     /// happens before any warning.
@@ -44,7 +47,10 @@ public sealed record CertificateExpiry(string Key, string Subject, string ChainF
         {
             var block = $"ha.frontends.{frontend.Name}.tls";
             foreach (var each in frontend.Tls?.Certificates ?? [])
-                yield return Describe($"{block}.{each.Acme?.ConfigKey ?? "certificates"}", frontend.Name, each);
+            {
+                var key = each.InternalId is null ? each.Acme?.ConfigKey ?? "certificates" : "internal-names";
+                yield return Describe($"{block}.{key}", frontend.Name, each);
+            }
         }
 
         foreach (var backend in settings.Backends.Where(backend => backend.Tls?.Certificate is not null))
@@ -53,12 +59,18 @@ public sealed record CertificateExpiry(string Key, string Subject, string ChainF
         CertificateExpiry Describe(string key, string subject, TlsCertificate configured)
         {
             var used = resolve?.Invoke(configured) ?? configured;
-            var hint = used.Acme is null ? ReloadHint : "run haactors certificate show to see the reason why it has not been renewed";
+            var hint = used switch
+            {
+                { Acme: not null } => "run haactors certificate show to see the reason why it has not been renewed",
+                { InternalId: not null } => "check the clock, and the dates that haactors certificate root prints",
+                _ => ReloadHint,
+            };
             return new(key, subject, used.ChainFile, used.NotAfter, hint)
             {
                 NotBefore = used.NotBefore,
                 Names = used.Acme?.Names ?? used.Names,
                 Acme = used.Acme,
+                IsInternal = used.InternalId is not null,
             };
         }
     }

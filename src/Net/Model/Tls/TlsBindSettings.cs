@@ -66,6 +66,11 @@ public sealed record TlsCertificate(string ChainFile, string KeyFile, ImmutableA
     /// <summary>Set if the certificate is obtained by ACME. Its file names are then only a label.</summary>
     public AcmeSettings? Acme { get; init; }
 
+    /// <summary>Set if the internal root has signed it, and the same for its renewals. Its file names are then only a label.</summary>
+    public string? InternalId { get; init; }
+
+    public bool IsFromFiles => Acme is null && InternalId is null;
+
     /// <summary>The start of its validity, UTC.</summary>
     public DateTime NotBefore { get; init; }
 
@@ -84,7 +89,7 @@ public sealed record TlsCertificate(string ChainFile, string KeyFile, ImmutableA
 
     /// <summary>The certificates of frontends and backends that come from files.</summary>
     public static IEnumerable<TlsCertificate> ListFileBased(ServiceSettings settings) =>
-        settings.Frontends.SelectMany(frontend => frontend.Tls?.Certificates ?? []).Where(certificate => certificate.Acme is null)
+        settings.Frontends.SelectMany(frontend => frontend.Tls?.Certificates ?? []).Where(certificate => certificate.IsFromFiles)
             .Concat(settings.Backends.Select(backend => backend.Tls?.Certificate).OfType<TlsCertificate>());
 }
 
