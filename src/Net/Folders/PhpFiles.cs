@@ -8,6 +8,10 @@ internal static partial class PhpFiles
 {
     private const int MaxSearchedEntries = 1000;
 
+    // A word precedes those that it starts with, because the pattern does not backtrack.
+    private const string CopyWords =
+        "gz|br|zst|bz2|xz|backup|back|bak|bkp|bk|copy|disabled|dist|new|old|original|orig|rej|saved|save|swp|swo|tmp|dpkg-[a-z]+|ucf|rpm";
+
     /// <summary>Only this exact spelling runs, because an application's upload filter may know no other.</summary>
     public static bool IsScript(string name) => name.EndsWith(".php", StringComparison.Ordinal);
 
@@ -33,7 +37,7 @@ internal static partial class PhpFiles
     }
 
     [GeneratedRegex(
-        @"\.(php[0-9]?|phtml)(\.(gz|br|zst|bak|old|orig|save|swp|dpkg-[a-z]+)|[~#. ])*\z",
+        $@"\.(php|phtml)(?>{CopyWords}|[-0-9_~#@.:() ])*\z",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex SourcePattern();
 }

@@ -91,6 +91,8 @@ public sealed partial class ExampleConfigurationTests : IDisposable
     /// <summary>Creates a file in the test's folder whose content suits its name, and returns the path to use instead.</summary>
     private string Supply(string path, IssuedCertificate certificate)
     {
+        if (Directory.Exists(_ca.Folder + path))
+            return _ca.Folder + path;
         var key = File.ReadAllText(certificate.Key);
         var file = _ca.Folder + (path.EndsWith("/certs", StringComparison.Ordinal) ? $"{path}/site.pem" : path);
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);

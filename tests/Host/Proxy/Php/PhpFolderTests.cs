@@ -13,7 +13,12 @@ public sealed class PhpFolderTests : PhpTest
     [InlineData("index = index.php, fallback = index.php, paths.\"*.php\".to = @A", 404)]
     public async Task Source_is_never_served(string keys, int statusOfHomePage)
     {
-        string[] names = ["index.php", "a.PHP", "index.php.gz", "index.php.br", "a.php.bak", "a.php~", "a.phtml", "a.php5"];
+        string[] names =
+        [
+            "index.php", "a.PHP", "index.php.gz", "index.php.br", "a.php.bak", "a.php~", "a.phtml", "a.php5", "a.php.save.1", "a.php_old",
+            "a.php.backup", "a.php.bak2", "a.php-2026-01-31", "a.php.dpkg-dist", "a.php.ucf-old", "a.php.rpmsave",
+            "a.php.812.2026-01-31@10:00:00~",
+        ];
         Write(PrintScript, names);
         Write("file", "mode.php.js");
         File.CreateSymbolicLink($"{Root}/link.txt", "index.php");
