@@ -110,13 +110,13 @@ work_in_spare_time() {
     # A compiler server would keep its normal priority. After a failure, run_tests_that_wait builds again and shows the error.
     ! is_chosen Lab || UseSharedCompilation=false "${priority[@]}" "$root/ha" build >"$tests_log/programs.log" 2>&1 </dev/null || true
     exec >"$tests_log/spare-time.log"
-    run Sim Import Embedded Config Architecture
+    run Sim Import Embedded Config Architecture ${in_spare_time:-}
 }
 
 run_tests_that_wait() {
     run Net Proxy
     # Cluster does not run beside Host, whose load would delay its nodes' heartbeats.
-    run Actors >"$tests_log/Actors.log" | run Host
+    run ${beside_host:-} >"$tests_log/Actors.log" | run Host
     cat "$tests_log/Actors.log"
     run Cluster Engine
     is_chosen Lab || return 0
@@ -133,6 +133,8 @@ rm -rf "$tests_log"
 mkdir -p "$tests_log"
 prepare_tests "$@"
 
+# The tests of Actors that the quick tier leaves out only compute.
+if [ $tier = rest ]; then in_spare_time=Actors; else beside_host=Actors; fi
 # A pipeline, so that Ctrl-C ends both sides.
 work_in_spare_time | run_tests_that_wait
 cat "$tests_log/spare-time.log"
