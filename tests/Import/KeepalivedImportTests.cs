@@ -54,6 +54,7 @@ public sealed class KeepalivedImportTests
     [InlineData("~SEQ(A,1,200000) ~SEQ(B,1,200000) $X=1\n")]
     [InlineData("~SEQ(A,1,100000) a line that is written anew in each round\n")]
     [InlineData("$N=\n~SEQ(A,1,20000) ~SEQ(B,1,2) $N a line that stands around a short definition\n")]
+    [Trait("Tier", "Full")]
     public void Runaway_definition_expansion_is_stopped(string text)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();

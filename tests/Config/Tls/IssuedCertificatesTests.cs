@@ -6,6 +6,7 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Config.Tests.Tls;
 
+[Trait("Tier", "Full")]
 public sealed class IssuedCertificatesTests
 {
     [Theory]

@@ -109,6 +109,7 @@ public sealed class ImportedTextTests
     [Theory]
     [InlineData("", "listen l#\nbind :#\nserver a 10.0.10.21:80 check\n")]
     [InlineData("mode http\noption forwardfor", "frontend f#\nbind :#\ndefault_backend b#\nbackend b#\nserver a 10.0.10.21\n")]
+    [Trait("Tier", "Full")]
     public void Work_grows_linearly_with_the_sections(string defaults, string section)
     {
         Measure(1);

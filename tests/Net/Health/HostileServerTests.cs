@@ -9,6 +9,7 @@ using HaActors.Net.Wire.Http2;
 namespace HaActors.Net.Tests.Health;
 
 /// <summary>Whatever a server sends, a probe returns a result, within its timeout and after reading at most 64 kB.</summary>
+[Trait("Tier", "Full")]
 public sealed class HostileServerTests
 {
     private static readonly HttpProbeSettings Get = new("GET", "/", null, [new(200, 399)]);

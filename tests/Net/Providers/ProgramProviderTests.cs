@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text;
 using HaActors.Net.Health.Programs;
 using HaActors.Net.Providers;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Providers;
 
@@ -51,9 +52,11 @@ public sealed class ProgramProviderTests : IDisposable
         Assert.EndsWith("An error occurred", error.Message);
     }
 
-    [Fact]
+    [SkippableFact]
+    [Trait("Tier", "Full")]
     public async Task Example_script_for_OVH_signs_with_the_time_of_the_API_and_reports_its_errors()
     {
+        Needs.Program("curl", "curl");
         using var api = new TcpListener(IPAddress.Loopback, 0);
         api.Start();
         File.WriteAllText($"{_folder}/keys", "application\r\nsecret\r\nconsumer\r\n");

@@ -33,6 +33,7 @@ public sealed class AddressRangesTests
         Assert.Equal(isIn, new AddressRanges([IPNetwork.Parse(network)]).Contains(IPAddress.Parse(address).GetAddressBytes()));
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Long_list_matches_the_same_addresses_as_a_linear_search()
     {
         var random = new Random(1);

@@ -50,6 +50,7 @@ public sealed class AddressClaimTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Parsing_random_frames_never_throws_and_truncated_frames_yield_no_address_claim()
     {
         foreach (var good in new[]

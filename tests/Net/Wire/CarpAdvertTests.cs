@@ -103,6 +103,7 @@ public sealed class CarpAdvertTests
         CodecAssert.RejectsTruncation(CarpFrames.Good(), frame => CarpFrames.Read(frame, out _));
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Random_bytes_never_crash_the_parser_and_are_accepted_only_if_the_checksum_happens_to_match() =>
         CodecAssert.SurvivesRandomBytes(CarpFrames.Good(), frame => CarpFrames.Read(frame, out _));
 

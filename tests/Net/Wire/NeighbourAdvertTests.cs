@@ -44,6 +44,7 @@ public sealed class NeighbourAdvertTests
         Assert.False(NeighbourAdvert.TryRead(With(Keepalived(), offset, value), out _));
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Truncated_and_random_frames_are_refused_without_an_exception()
     {
         for (var length = 0; length < Keepalived().Length; length++)

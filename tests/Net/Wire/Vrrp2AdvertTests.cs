@@ -74,6 +74,7 @@ public sealed class Vrrp2AdvertTests
         CodecAssert.RejectsTruncation(Frame(), frame => Read(frame, out _));
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Random_bytes_never_crash_the_parser_and_are_accepted_only_if_the_checksum_happens_to_match() =>
         CodecAssert.SurvivesRandomBytes(Frame(), frame => Read(frame, out _));
 

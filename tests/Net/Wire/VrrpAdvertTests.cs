@@ -100,6 +100,7 @@ public sealed class VrrpAdvertTests
         CodecAssert.RejectsTruncation(Good(), frame => VrrpAdvert.TryRead(frame, out _));
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Random_bytes_never_crash_the_parser_and_are_accepted_only_if_the_checksum_happens_to_match() =>
         CodecAssert.SurvivesRandomBytes(Good(), frame => VrrpAdvert.TryRead(frame, out _));
 

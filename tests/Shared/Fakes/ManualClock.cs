@@ -31,10 +31,13 @@ public sealed class ManualClock(DelayMode delays = DelayMode.Manual) : TimeProvi
 
     public bool HasTimers => FindDue(TimeSpan.MaxValue) is not null;
 
-    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+    /// <summary>Timestamps per second, a multiple of the default.</summary>
+    public long Frequency { private get; init; } = TimeSpan.TicksPerSecond;
+
+    public override long TimestampFrequency => Frequency;
 
     // The product uses the timestamp 0 for "never".
-    public override long GetTimestamp() => Elapsed.Ticks + 1;
+    public override long GetTimestamp() => (Elapsed.Ticks + 1) * (Frequency / TimeSpan.TicksPerSecond);
 
     public override DateTimeOffset GetUtcNow() => Start + Elapsed;
 

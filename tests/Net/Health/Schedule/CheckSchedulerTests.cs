@@ -12,6 +12,7 @@ using static HaActors.Net.Health.HealthState;
 
 namespace HaActors.Net.Tests.Health.Schedule;
 
+[Trait("Tier", "Full")]
 public sealed class CheckSchedulerTests : IDisposable
 {
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using HaActors.Net.Redundancy;
 using HaActors.Net.Tests.Wire;
 using HaActors.Net.Wire;
@@ -124,9 +123,5 @@ public sealed class ClaimLoopTests : IDisposable
         _test.Link.EnqueueFrame(frame[..length]);
     }
 
-    private void Wait(int milliseconds)
-    {
-        var since = Stopwatch.StartNew();
-        _test.RunUntil(() => since.ElapsedMilliseconds > milliseconds);
-    }
+    private void Wait(int milliseconds) => _test.RunFor(milliseconds);
 }

@@ -15,7 +15,7 @@ public sealed class LatenessTests : IDisposable
     public void Stall_of_the_backup_process_is_reported_once_and_extends_the_master_down_timer()
     {
         _test.Vips.Open(Slow(), 100, _test.Link);
-        Thread.Sleep(800);      // the stall: longer than the master-down interval (361 ms) and the periodic wake-up (250 ms)
+        _test.Stall(800);      // the stall: longer than the master-down interval (361 ms) and the periodic wake-up (250 ms)
         _test.Loop.ProcessPending();
         Assert.Equal((VipState.Backup, true), (_test.StateOf(51), _test.Link.ByVrid[51]!.State.IsTimerExtended));
         Assert.Equal(1L, _test.Loop.Stalls.Count);
@@ -28,7 +28,7 @@ public sealed class LatenessTests : IDisposable
     public void Master_down_timer_that_expires_right_after_a_process_stall_is_extended()
     {
         _test.Vips.Open(Slow(), 100, _test.Link);
-        Thread.Sleep(340);      // the timer will fire on time, but adverts may have queued up meanwhile
+        _test.Stall(340);      // the timer will fire on time, but adverts may have queued up meanwhile
         _test.RunUntil(() => _test.Link.ByVrid[51]!.State.IsTimerExtended);
         Assert.Equal(VipState.Backup, _test.StateOf(51));
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
@@ -38,7 +38,7 @@ public sealed class LatenessTests : IDisposable
     public void Backup_wakes_periodically_to_detect_stalls()
     {
         _test.Vips.Open(Slow() with { AdvertInterval = TimeSpan.FromSeconds(1) }, 100, _test.Link);
-        Thread.Sleep(900);
+        _test.Stall(900);
         _test.Loop.ProcessPending();
         Assert.Equal((VipState.Backup, 1L), (_test.StateOf(51), _test.Loop.Stalls.Count));
     }

@@ -12,40 +12,46 @@ using HaActors.Net.Redundancy.Runtime;
 using HaActors.Net.Redundancy.Runtime.Adverts;
 using HaActors.Net.Status;
 using HaActors.Net.Wire;
+using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Redundancy.Runtime;
 
-/// <summary>Runs the redundancy loop on the test's thread, with a fake port and address table that record calls.</summary>
+/// <summary>Runs the redundancy loop on the test's thread in virtual time, with a fake port and address table that record calls.</summary>
 internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork, IHeartbeatSocket, IDisposable
 {
     public const uint Peer = 0x0a4d000c;
 
-    private readonly NotifierThread _notifier;
+    private readonly Notifier _notifier;
     private readonly byte[] _advert = new byte[PcapLinkPort.MaxFrameLength];
     private readonly byte[] _announcement = new byte[NeighbourAdvert.FrameSize];
     private int _advertLength;
 
     public LoopUnderTest()
     {
-        _notifier = new NotifierThread(new TestLogger(
+        var logger = new TestLogger(
             text => (text.StartsWith("The redundancy thread woke ", StringComparison.Ordinal) ? Stalls : Notices).Enqueue(text),
-            Decisions.Enqueue));
-        Loop = new RedundancyLoop(this, _notifier.Notifier, Drops, this, new LoopEnvironment
+            Decisions.Enqueue);
+        _notifier = new Notifier(logger, Clock, () => { });
+        Wire = new SegmentMonitor(Clock);
+        Loop = new RedundancyLoop(this, _notifier, Drops, this, new LoopEnvironment
         {
             Cluster = "test",
             FindInterface = _ => InterfaceLookupFailures-- > 0 ? throw new LinuxException("socket", 24) : Interface,
             NodeEnded = node => Ended.Add(node[0]),
             Wire = Wire,
+            Time = Clock,
         });
-        Link = new EngineLink(Interface, 0x0a4d000b, this) { Heartbeats = this };
+        Link = new EngineLink(Interface, 0x0a4d000b, this) { Heartbeats = this, Time = Clock };
         Loop.AddLink(Link);
         Vips.Subscribe(new Subscription(Transitions.Enqueue));
     }
 
     public RedundancyLoop Loop { get; }
 
-    public SegmentMonitor Wire { get; } = new(TimeProvider.System);
+    public SegmentMonitor Wire { get; }
+
+    public ManualClock Clock { get; } = new() { Frequency = Stopwatch.Frequency, Elapsed = TimeSpan.FromHours(1) };
 
     /// <summary>Nodes whose process was reported as ended.</summary>
     public List<IPAddress> Ended { get; } = [];
@@ -102,7 +108,7 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
     /// <summary>The decision trace.</summary>
     public ConcurrentQueue<string> Decisions { get; } = new();
 
-    /// <summary>Stall warnings, kept separate because any test can cause them on a busy machine.</summary>
+    /// <summary>Stall warnings.</summary>
     public ConcurrentQueue<string> Stalls { get; } = new();
 
     /// <summary>The addresses currently on the interface.</summary>
@@ -165,24 +171,41 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
         Loop.ProcessPending();
     }
 
+    /// <summary>Lets time pass without running the loop.</summary>
+    public void Stall(int milliseconds) => Clock.Elapsed += TimeSpan.FromMilliseconds(milliseconds);
+
+    /// <summary>Runs the loop for a millisecond. Delivers no report, and so allocates nothing.</summary>
+    public void Step()
+    {
+        Stall(1);
+        Loop.ProcessPending();
+    }
+
+    public void RunFor(int milliseconds)
+    {
+        var end = Clock.Elapsed + TimeSpan.FromMilliseconds(milliseconds);
+        RunUntil(() => Clock.Elapsed > end);
+    }
+
     public void RunUntil(Func<bool> condition)
     {
-        var limit = Stopwatch.StartNew();
+        var limit = Clock.Elapsed + TimeSpan.FromSeconds(15);
         while (!condition())
         {
-            Assert.True(limit.Elapsed < TimeSpan.FromSeconds(15), "not within 15 s");
-            Loop.ProcessPending();
+            Assert.True(Clock.Elapsed < limit, "not within 15 s");
+            Step();
+            _notifier.RunDue();
         }
     }
 
-    /// <summary>Stops the notifier thread, so that all reports have been delivered, and returns the transitions.</summary>
+    /// <summary>Delivers all reports, and returns the transitions.</summary>
     public IReadOnlyList<string> FlushReports()
     {
-        _notifier.Dispose();
+        _notifier.RunDue();
         return [.. Transitions.Select(t => $"{t.Vip} {t.From}-{t.To} {t.Cause}")];
     }
 
-    public void Dispose() => _notifier.Dispose();
+    public void Dispose() => _notifier.RunDue();
 
     private readonly Queue<byte[]> _probeReplies = new();
 
@@ -308,6 +331,8 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
 
     int IAddressTable.Add(ReadOnlySpan<InterfaceAddress> addresses)
     {
+        // Gives a takeover a duration to report.
+        Clock.Elapsed += TimeSpan.FromMicroseconds(1);
         if (AddressErrno == 0)
             Held.UnionWith(addresses.ToArray().Select(address => address with { Lifetime = 0 }));
         return AddressErrno;

@@ -66,6 +66,6 @@ public sealed class OwnerPriorityLoopTests : IDisposable
     {
         _test.Vips.Open(Vip(), OwnerPriority.Planned, _test.Link);
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
-        Thread.Sleep(Stall);
+        _test.Clock.Advance(Stall);
     }
 }

@@ -50,8 +50,7 @@ public sealed class RedundancyLoopTests : IDisposable
         _test.RunUntil(() => _test.Renewals == 2);
         _test.Vips.Close("web", "");
         _test.RunUntil(() => _test.Held.Count == 0);
-        var since = System.Diagnostics.Stopwatch.StartNew();
-        _test.RunUntil(() => since.ElapsedMilliseconds > 300);
+        _test.RunFor(300);
         Assert.Equal(2, _test.Renewals);
     }
 
@@ -131,8 +130,7 @@ public sealed class RedundancyLoopTests : IDisposable
         _test.Vips.SetPriority("web", 77, "late");
         Assert.True(_test.Link.ByVrid[51]!.State.Leaving);
         _test.Vips.Open(Vip(), 100, _test.Link);
-        var since = System.Diagnostics.Stopwatch.StartNew();
-        _test.RunUntil(() => since.ElapsedMilliseconds > 50);
+        _test.RunFor(50);
         Assert.Equal((VipState.Master, (byte)100), (_test.StateOf(51), _test.Link.ByVrid[51]!.State.Priority));
     }
 
@@ -254,6 +252,7 @@ public sealed class RedundancyLoopTests : IDisposable
                 _test.Link.Frames.TryWrite([1, 2, 3]);
         });
         flood.Start();
+        Assert.True(SpinWait.SpinUntil(() => _test.Link.Frames.TryRead(out _), TimeSpan.FromSeconds(30)), "the flood never began");
         var sent = _test.Loop.Sender.Sent;
         _test.RunUntil(() => _test.Loop.Sender.Sent >= sent + 5);
         end.Cancel();
@@ -301,9 +300,9 @@ public sealed class RedundancyLoopTests : IDisposable
         var end = _test.Loop.Sender.Sent + count;
         for (var i = 0; _test.Loop.Sender.Sent < end; i++)
         {
-            if (i % 1000 == 0)
+            if (i % 25 == 0)
                 _test.ReceiveAdvert(50);
-            _test.Loop.ProcessPending();
+            _test.Step();
         }
     }
 

@@ -9,7 +9,6 @@ namespace HaActors.Net.Tests.Redundancy.Runtime;
 public sealed class StartupLoopTests : IDisposable
 {
     private readonly LoopUnderTest _test = new();
-    private readonly Stopwatch _since = Stopwatch.StartNew();
 
     public void Dispose() => _test.Dispose();
 
@@ -22,10 +21,10 @@ public sealed class StartupLoopTests : IDisposable
         _test.Loop.Links.OnCaptureStopped(_test.Link);
         _test.Restore(new Net.Link.InterfaceInfo("eth0", 7, true, _test.Link.Mac, []));
         _test.ReceiveAdvert(0);
-        if (_since.Elapsed < delay)
-            Assert.Equal(VipState.Initialize, _test.StateOf(51));
+        var start = _test.Clock.Elapsed;
+        Assert.Equal(VipState.Initialize, _test.StateOf(51));
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
-        Assert.True(_since.Elapsed > delay);
+        Assert.True(_test.Clock.Elapsed - start > delay);
         Assert.Equal(["web Initialize-Backup startup", "web Backup-Master masterNoResponse"], _test.FlushReports());
     }
 
@@ -34,7 +33,7 @@ public sealed class StartupLoopTests : IDisposable
     {
         _test.Vips.Open(Vip() with { StartupDelay = TimeSpan.FromMilliseconds(300) }, 100, _test.Link);
         _test.Vips.Close("web", "test");
-        _test.RunUntil(() => _since.ElapsedMilliseconds > 400);
+        _test.RunFor(400);
         Assert.Equal(["web Initialize-Initialize closed: test"], _test.FlushReports());
     }
 
@@ -61,7 +60,7 @@ public sealed class StartupLoopTests : IDisposable
         _test.Vips.SetTrack("uplink", new TrackEffect(false, -50), "lost");
         Assert.Equal(VipState.Master, _test.StateOf(51));
         Assert.Equal(255, _test.LastAdvert[36]);
-        _test.RunUntil(() => _since.ElapsedMilliseconds > 300);
+        _test.RunFor(300);
         Assert.Empty(_test.Held);
         Assert.Equal(0, _test.Renewals);
     }

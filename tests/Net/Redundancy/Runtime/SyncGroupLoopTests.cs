@@ -68,7 +68,7 @@ public sealed class SyncGroupLoopTests : IDisposable
         Open();
         _test.ReceiveAdvert(200, id: 51, interval: 2);
         _test.ReceiveAdvert(200, id: 52, interval: 2);
-        for (var last = _test.Loop.Receiver.Received; _test.Loop.Receiver.Received < last + 50; Thread.Sleep(5))
+        for (var last = _test.Loop.Receiver.Received; _test.Loop.Receiver.Received < last + 50; _test.Stall(5))
             _test.ReceiveAdvert(200, id: 52, interval: 50);
         Assert.Equal((VipState.Backup, VipState.Backup), States);
 

@@ -5,6 +5,7 @@ using HaActors.Net.Wire.Hpack;
 
 namespace HaActors.Net.Tests.Wire.Hpack;
 
+[Trait("Tier", "Full")]
 public sealed class HpackDynamicTableTests
 {
     /// <summary>

@@ -73,10 +73,10 @@ public sealed class ProtocolMismatchTests : IDisposable
         _test.Vips.Open(Vip() with { AdvertInterval = TimeSpan.FromMilliseconds(10) }, 254, _test.Link);
         var reply = new byte[ArpFrame.FrameSize];
         ArpFrame.WriteGratuitous(reply, ArpFrame.Reply, new MacAddress(0x0200_0000_0063), 0x0a4d0065);
-        var opened = System.Diagnostics.Stopwatch.StartNew();
+        var opened = _test.Clock.Elapsed;
         _test.Link.EnqueueFrame(reply);
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
-        Assert.InRange(opened.Elapsed, TimeSpan.FromSeconds(2.9), TimeSpan.FromSeconds(60));
+        Assert.InRange(_test.Clock.Elapsed - opened, TimeSpan.FromSeconds(2.9), TimeSpan.FromSeconds(60));
     }
 
     private void AddNode(uint address)

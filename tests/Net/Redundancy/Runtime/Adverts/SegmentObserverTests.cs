@@ -149,7 +149,7 @@ public sealed class SegmentObserverTests : IDisposable
     private void RunUntil(Func<bool> condition, Action? meanwhile = null) => _test.RunUntil(() =>
     {
         meanwhile?.Invoke();
-        Thread.Sleep(5);
+        _test.Stall(5);
         return condition();
     });
 

@@ -120,7 +120,7 @@ public sealed class UnicastLoopTests : IDisposable
         {
             var end = _test.Loop.Sender.Sent + adverts;
             while (_test.Loop.Sender.Sent < end)
-                _test.Loop.ProcessPending();
+                _test.Step();
         }
     }
 

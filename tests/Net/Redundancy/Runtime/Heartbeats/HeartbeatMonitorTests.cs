@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy;
@@ -123,9 +122,10 @@ public sealed class HeartbeatMonitorTests : IDisposable
     {
         for (byte id = 1; id <= 50; id++)
             _test.Vips.Open(Vip($"v{id}", id, $"10.77.0.{100 + id}"), 100, _test.Link);
-        var start = Stopwatch.StartNew();
+        var start = _test.Clock.Elapsed;
         _test.RunUntil(() => _test.HeartbeatDestinations.Count >= 20);
-        Assert.InRange(start.Elapsed, 10 * TimeSpan.FromMicroseconds(PeerFailureDetector.HeartbeatInterval), TimeSpan.FromSeconds(10));
+        Assert.InRange(
+            _test.Clock.Elapsed - start, 10 * TimeSpan.FromMicroseconds(PeerFailureDetector.HeartbeatInterval), TimeSpan.FromSeconds(10));
     }
 
     [Fact]
@@ -281,7 +281,7 @@ public sealed class HeartbeatMonitorTests : IDisposable
         var length = Heartbeat.Write(frame, _mac, HeartbeatMonitor.HashClusterName(cluster), 7, [address]);
         Heartbeat.Update(frame, ++_sequence, 0, Heartbeat.Group);
         _test.IncomingHeartbeats.Enqueue(frame[..length]);
-        _test.Loop.ProcessPending();
-        return _test.IncomingHeartbeats.Count == 0 && condition();
+        _test.RunUntil(() => _test.IncomingHeartbeats.Count == 0);
+        return condition();
     });
 }

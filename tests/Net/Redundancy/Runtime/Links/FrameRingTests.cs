@@ -40,6 +40,7 @@ public sealed class FrameRingTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Frames_passed_between_two_threads_are_neither_lost_nor_reordered()
     {
         const int Frames = 100_000;
