@@ -6,6 +6,7 @@ using static HaActors.Proxy.Tests.ProxyFixture;
 
 namespace HaActors.Proxy.Tests;
 
+[Trait("Tier", "Full")]
 public sealed class BulkTests
 {
     private const int Size = 64 * 1024 * 1024;

@@ -3,6 +3,7 @@ using HaActors.Bench.Fuzz;
 namespace HaActors.Proxy.Tests;
 
 /// <summary>Runs the parsers on a sample of the inputs that <c>./ha bench fuzz</c> generates by the million.</summary>
+[Trait("Tier", "Full")]
 public sealed class ParserFuzzTests
 {
     private const int Inputs = 50_000;

@@ -135,6 +135,7 @@ public sealed class BrowserTests
     [InlineData(false, 32)]
     [InlineData(true, 32)]
     [InlineData(true, 12)]
+    [Trait("Tier", "Full")]
     public async Task Client_that_does_not_read_holds_up_no_fill_and_still_gets_the_whole_body(bool isChunked, int maxMegabytes)
     {
         using var site = new CacheFixture(new() { MaxObjectSize = maxMegabytes << 20, LockTimeout = TimeSpan.FromHours(1) });

@@ -15,6 +15,7 @@ namespace HaActors.Proxy.Tests.Cache;
 /// Users with different credentials send random concurrent requests over HTTP/1 and HTTP/2. Every body names the request for which the
 /// server made it, and the test decides from the page's headers whether its recipient may see it.
 /// </summary>
+[Trait("Tier", "Full")]
 public sealed class IsolationTests : IDisposable
 {
     private static readonly string[] Controls =

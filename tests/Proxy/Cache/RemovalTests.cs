@@ -160,6 +160,7 @@ public sealed class RemovalTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public async Task Purged_body_stays_charged_until_its_slow_client_has_received_it()
     {
         using var site = new CacheFixture(new() { MaxObjectSize = 32 << 20 });

@@ -8,6 +8,7 @@ using static HaActors.Proxy.Tests.ProxyFixture;
 namespace HaActors.Proxy.Tests.Http;
 
 /// <summary>A peer that never stops sending must share its event loop fairly with other sessions.</summary>
+[Trait("Tier", "Full")]
 public sealed class FloodTests
 {
     private const string Refusal = "HTTP/1.1 413 Too Large\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";

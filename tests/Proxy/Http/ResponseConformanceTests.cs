@@ -152,6 +152,7 @@ public sealed class ResponseConformanceTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public async Task Interim_responses_apply_backpressure_when_the_client_does_not_read()
     {
         const int count = 600_000;

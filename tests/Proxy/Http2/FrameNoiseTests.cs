@@ -7,6 +7,7 @@ using HaActors.Tests.Shared;
 namespace HaActors.Proxy.Tests.Http2;
 
 /// <summary>Sends random frames, many of them valid. The event loop must survive them all. The seed reproduces the frames.</summary>
+[Trait("Tier", "Full")]
 public sealed class FrameNoiseTests
 {
     private const int Connections = 150;

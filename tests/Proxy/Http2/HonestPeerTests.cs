@@ -30,6 +30,7 @@ public sealed class HonestPeerTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Cancelling_all_responses_and_half_of_the_requests_is_not_treated_as_a_flood()
     {
         using var call = new Http2Call();
@@ -48,6 +49,7 @@ public sealed class HonestPeerTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Server_may_reset_any_number_of_streams()
     {
         using var call = new Http2Call();

@@ -119,6 +119,7 @@ public sealed class OddFrameTests
     [InlineData(Ping, Http2Abuse.ControlFrames)]
     [InlineData("Data 0 1 ", Http2Abuse.EmptyFrames)]
     [InlineData("Continuation 0 3 ", Http2Abuse.HeaderFlood)]
+    [Trait("Tier", "Full")]
     public async Task Frame_flood_closes_the_connection_and_is_counted(string frames, Http2Abuse abuse)
     {
         using var plane = new HttpProxyFixture();

@@ -37,6 +37,7 @@ public sealed class RateTableTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Table_for_a_million_clients_never_exceeds_its_documented_memory()
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
@@ -49,6 +50,7 @@ public sealed class RateTableTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Rate_of_a_frequent_client_stays_accurate_among_a_million_other_clients()
     {
         var rates = new RateTable(TimeSpan.FromSeconds(10));

@@ -78,6 +78,7 @@ public sealed class SessionLogTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Blocked_log_drops_lines_but_no_requests()
     {
         const int requests = 20_000;

@@ -23,6 +23,7 @@ public sealed class CapturePatternTests
     public void Capture_groups_match_dotnet_Regex(string pattern, string text) => AssertSame(pattern, text);
 
     [Fact]
+    [Trait("Tier", "Full")]
     public void Capture_groups_of_random_patterns_match_dotnet_Regex()
     {
         var random = new Random(20261217);

@@ -11,6 +11,7 @@ public sealed class SilentServerTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Tier", "Full")]
     public void Healthy_servers_run_each_request_once_and_keep_their_users(int seed)
     {
         const int patient = 200_000;
@@ -87,6 +88,7 @@ public sealed class SilentServerTests
     [Theory]
     [InlineData(1)]
     [InlineData(3)]
+    [Trait("Tier", "Full")]
     public void Long_polls_are_shared_evenly_without_suspicion_and_with_few_probes(int oneIn)
     {
         var random = new Random(1);
