@@ -265,6 +265,8 @@ public sealed class HeartbeatMonitorTests : IDisposable
         else
             ReceiveVrrp2Advert();
         ReceiveHeartbeats("test", Peer, () => _test.Link.Peers is [{ State.Phase: PeerPhase.Alive }]);
+        // The next event must be later than the last heartbeat.
+        _test.Step();
     }
 
     private void ReceiveVrrp2Advert()
