@@ -30,7 +30,8 @@ internal static class ForeignKeys
         ("listen port", "accept-proxy", "bind = [\":80\"]"),
         ("ssl-certificate-key", "https", "key = \"/etc/ssl/private/site.key\""),
         ("tls ssl cert crt ssl-certificate", "https",
-            "certificate = \"/etc/ssl/site.pem\" (with the key in it, or in site.pem.key), or https = off (the default is ACME)"),
+            "certificate = \"/etc/ssl/site.pem\" (with the key in it, or in site.pem.key), or https = off "
+            + "(the default is ACME; a private name needs certificate = internal)"),
         ("ssl cert crt certificate ssl-certificate ssl-certificate-key", "accept-proxy", "tls.certificates = [\"/etc/ssl/site.pem\"]"),
         ("email", "acme", "acme.email = \"ops@example.com\""),
         ("email acme", "frontends", "site-defaults.acme.email = \"ops@example.com\""),

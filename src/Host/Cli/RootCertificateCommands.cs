@@ -29,8 +29,17 @@ internal sealed class RootCertificateCommands(TextWriter output, TextWriter erro
             "create-root", "Creates the root for certificate = internal. Run it once per cluster.",
             (ca, parsed) => Generate(ca, ParseConstraints(parsed.GetValue(permit) ?? [])));
         command.Add(permit);
+        // A second name after --permit would otherwise become the file of the private key.
+        command.Validators.Add(parsed =>
+        {
+            if (parsed.GetResult(permit) is not null && parsed.GetValue<string?>("FILE") is { } file && LooksLikeName(file))
+                parsed.AddError($"{file}: repeat --permit for each name, or write ./{file} for a file.");
+        });
         return command;
     }
+
+    private static bool LooksLikeName(string file) =>
+        IPNetwork.TryParse(file, out _) || (!file.Contains('/') && Path.GetExtension(file) is not (".key" or ".pem"));
 
     private static NameConstraints? ParseConstraints(string[] values)
     {

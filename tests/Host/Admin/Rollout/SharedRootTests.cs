@@ -80,6 +80,7 @@ public sealed class SharedRootTests : IDisposable
     {
         Assert.Contains("found no root", Run(1, "root"));
         Assert.Contains("must be a domain", Run(1, "create-root", "--permit", "*.test"));
+        Assert.Contains("repeat --permit", Run(2, "create-root", "--permit", "internal", "lan"));
         Run(2, "create-root", "--force");
         Run(0, "create-root", "--permit", "Home.arpa", "--permit", "10.0.0.0/8");
 
