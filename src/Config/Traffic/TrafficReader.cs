@@ -335,6 +335,10 @@ internal static class TrafficReader
         {
             hostPort = new HostPort(v6.Address.ToString(), v6.Port);
         }
+        else if (address is not null && (address.Text.StartsWith('/') || address.Text.StartsWith("unix/", StringComparison.Ordinal)))
+        {
+            section.Reading.Fail(address, "must be \"HOST:PORT\", or \"unix:/PATH\" for a Unix socket");
+        }
         else if (address is not null && !Endpoints.TryParseHostPort(address.Text, out hostPort))
         {
             section.Reading.Fail(
