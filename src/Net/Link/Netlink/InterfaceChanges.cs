@@ -12,12 +12,13 @@ namespace HaActors.Net.Link.Netlink;
 internal sealed class InterfaceChanges : IDisposable
 {
     private const string Loopback = "lo";
+    private const uint SettingsGroup = 1 << 23;     // RTNLGRP_IPV4_NETCONF, which reports changes of rp_filter
 
-    private readonly NetlinkSocket _socket = new(NetlinkSocket.LinkGroup | NetlinkSocket.AddressGroup);
+    private readonly NetlinkSocket _socket = new(NetlinkSocket.LinkGroup | NetlinkSocket.AddressGroup | SettingsGroup);
     private readonly byte[] _buffer = new byte[32 * 1024];
     private bool _isNew = true;
 
-    public InterfaceChanges() => _socket.FilterOutRenewals();
+    public InterfaceChanges() => NetlinkAddressTable.FilterOutRenewals(_socket);
 
     /// <summary>Returns whether anything has changed since the last call. The first call returns true. Never blocks.</summary>
     public bool ConsumeChanges()

@@ -31,7 +31,7 @@ internal sealed class LinkWatcher : IDisposable
     private int _start;
     private int _end;
 
-    public LinkWatcher() => _socket.FilterOutRenewals();
+    public LinkWatcher() => NetlinkAddressTable.FilterOutRenewals(_socket);
 
     /// <summary>The descriptor to poll. It is readable when <see cref="TryReadNext"/> has a notice to return.</summary>
     public int Fd => _socket.Fd;

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.InteropServices;
 using System.Text;
 using HaActors.Net.Native;
@@ -47,6 +48,29 @@ internal sealed class NetlinkAddressTable : IAddressTable, IDisposable
         var metric = NetlinkMessage.FindAttribute(body[NetlinkMessage.AddressSize..], IfaMetric);
         var isVip = body[1] == HostLength && metric.Length == sizeof(uint) && MemoryMarshal.Read<uint>(metric) == VipMetric;
         return !isVip && body[3] != NetlinkMessage.HostScope;
+    }
+
+    /// <summary>Drops a socket's notifications of added or renewed IPv4 VIPs, because each VIP is renewed several times a second.</summary>
+    /// <exception cref="LinuxException">The kernel rejected the filter.</exception>
+    public static void FilterOutRenewals(NetlinkSocket socket)
+    {
+        const uint TypeOffset = 4, ValueOffset = 4;     // in struct nlmsghdr; after struct nlattr
+        SocketFilter.Attach(socket.Fd,
+        [
+            SocketFilter.LoadByte(BitConverter.IsLittleEndian ? TypeOffset : TypeOffset + 1),
+            SocketFilter.JumpIfEqual(NetlinkMessage.NewAddress, equal: 0, other: 9),
+            SocketFilter.LoadByte(NetlinkMessage.HeaderSize + 1),
+            SocketFilter.JumpIfEqual(HostLength, equal: 0, other: 7),
+            SocketFilter.LoadConstant(NetlinkMessage.HeaderSize + NetlinkMessage.AddressSize),
+            SocketFilter.SetIndex(IfaMetric),
+            SocketFilter.FindNetlinkAttribute(),
+            SocketFilter.JumpIfEqual(0, equal: 3, other: 0),
+            SocketFilter.SetIndexToLoaded(),
+            SocketFilter.LoadIndexedWord(ValueOffset),
+            SocketFilter.JumpIfEqual((uint)IPAddress.HostToNetworkOrder((int)VipMetric), equal: 1, other: 0),
+            SocketFilter.Accept(),
+            SocketFilter.Drop(),
+        ]);
     }
 
     public int Add(ReadOnlySpan<InterfaceAddress> addresses) =>

@@ -71,25 +71,6 @@ internal sealed unsafe partial class NetlinkSocket : IDisposable
         }
     }
 
-    /// <summary>
-    /// Drops notifications of added or renewed host-scope IPv4 addresses, because each VIP is renewed four times a second.
-    /// </summary>
-    /// <exception cref="LinuxException">The kernel rejected the filter.</exception>
-    public void FilterOutRenewals()
-    {
-        const uint type = 4, scope = 19;        // nlmsg_type of struct nlmsghdr; ifa_scope of the struct ifaddrmsg after it
-        const uint newAddress = 20, host = 254; // RTM_NEWADDR, RT_SCOPE_HOST: linux/rtnetlink.h
-        SocketFilter.Attach(Fd,
-        [
-            SocketFilter.LoadByte(BitConverter.IsLittleEndian ? type : type + 1),
-            SocketFilter.JumpIfEqual(newAddress, equal: 0, other: 2),
-            SocketFilter.LoadByte(scope),
-            SocketFilter.JumpIfEqual(host, equal: 1, other: 0),
-            SocketFilter.Accept(),
-            SocketFilter.Drop(),
-        ]);
-    }
-
     /// <summary>Makes the kernel apply the fields of a dump request as filters.</summary>
     public void EnableDumpFilters()
     {

@@ -26,6 +26,15 @@ internal static unsafe partial class SocketFilter
     /// <summary>Sets the position from which the offsets of indexed loads count.</summary>
     public static Instruction SetIndex(uint position) => new() { Code = 0x01, Value = position };
 
+    public static Instruction SetIndexToLoaded() => new() { Code = 0x07 };
+
+    public static Instruction LoadConstant(uint value) => new() { Code = 0x00, Value = value };
+
+    /// <summary>
+    /// Searches from the loaded position for the netlink attribute whose type is the index, and loads its position or 0 (SKF_AD_NLATTR).
+    /// </summary>
+    public static Instruction FindNetlinkAttribute() => LoadByte(0xFFFF_F00C);
+
     public static Instruction LoadIndexedShort(uint offset) => new() { Code = 0x48, Value = offset };
 
     public static Instruction LoadIndexedWord(uint offset) => new() { Code = 0x40, Value = offset };
