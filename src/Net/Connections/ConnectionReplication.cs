@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Status;
@@ -98,7 +99,9 @@ public sealed class ConnectionReplication : IDisposable
     private void OnTimer()
     {
         Run();
-        _timer.Change(_tickles.IsEmpty && _scope.MirroredBinds.Count == 0 ? Interval : FastInterval, Timeout.InfiniteTimeSpan);
+        var interval = _tickles.IsEmpty && _scope.MirroredBinds.Count == 0 ? Interval : FastInterval;
+        var now = _time.GetElapsedTime(0);
+        _timer.Change(TimerGrid.Next(now, interval) - now, Timeout.InfiniteTimeSpan);
     }
 
     private void Poll()
