@@ -42,6 +42,7 @@ internal static class WorkerLauncher
     {
         ["DOTNET_gcConcurrent"] = "0",
         ["DOTNET_GCgen0size"] = "100000",
+        ["DOTNET_GCgen0MaxBudget"] = "100000",
         ["DOTNET_TieredCompilation"] = "0",
     };
 
