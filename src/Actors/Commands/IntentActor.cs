@@ -19,11 +19,11 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
 {
     /// <summary>
     /// The settings of Akka's replicator in the actor system's configuration. A gossip message carries two shards, so it stays below Akka's
-    /// maximum frame size of 128 kB even if both shards are full. Shards have no deltas, whose timer would run five times a second.
+    /// maximum frame size of 128 kB even if both shards are full.
     /// </summary>
     public const string ReplicatorSettings =
         $"distributed-data {{ role = {Membership.IntentRole}, gossip-interval = 1s, notify-subscribers-interval = 1s, "
-        + $"max-delta-elements = 2, delta-crdt.enabled = off }}";
+        + $"max-delta-elements = 2 }}";
 
     private const int MaxLoggedEntries = 10;
 
