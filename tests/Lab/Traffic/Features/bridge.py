@@ -9,7 +9,7 @@ import h2.connection
 import h2.events
 import h2.exceptions
 import h2.settings
-from aioquic.h3.connection import H3Connection
+from aioquic.h3.connection import FrameType, H3Connection
 from aioquic.h3.events import HeadersReceived
 from aioquic.quic.configuration import QuicConfiguration
 from aioquic.quic.events import ConnectionTerminated, StopSendingReceived, StreamReset
@@ -17,16 +17,26 @@ from aioquic.quic.events import ConnectionTerminated, StopSendingReceived, Strea
 CANCELLED = 0x10C
 
 
+class Http(H3Connection):
+    """aioquic itself ignores GOAWAY."""
+    is_going_away = False
+
+    def _handle_control_frame(self, frame_type, frame_data):
+        self.is_going_away |= frame_type == FrameType.GOAWAY
+        super()._handle_control_frame(frame_type, frame_data)
+
+
 class Upstream(aioquic.asyncio.QuicConnectionProtocol):
     def __init__(self, quic, client, writer):
         super().__init__(quic)
-        self.http = H3Connection(quic)
+        self.http = Http(quic)
         self.client = client
         self.writer = writer
         self.streams = {}
         self.client_streams = {}
         self.responded = set()
         self.stopped = set()
+        self.finished = set()
         self.trailers = {}
 
     def forward(self, event):
@@ -52,14 +62,20 @@ class Upstream(aioquic.asyncio.QuicConnectionProtocol):
             if isinstance(event, StopSendingReceived):
                 self.stopped.add(event.stream_id)
             elif isinstance(event, StreamReset):
+                self.finished.add(event.stream_id)
                 self.client.reset_stream(self.client_streams[event.stream_id], error_code=2)
             for part in self.http.handle_event(event):
+                if part.stream_ended:
+                    self.finished.add(part.stream_id)
                 self.respond(self.client_streams[part.stream_id], part)
         except h2.exceptions.StreamClosedError:
             pass
         self.writer.write(self.client.data_to_send())
         if isinstance(event, ConnectionTerminated):
             self.writer.close()
+        elif self.http.is_going_away and self.finished.issuperset(self.client_streams):
+            # The proxy leaves the close to the client, because only the client knows when it has read everything.
+            self.close()
 
     def respond(self, stream, part):
         if not isinstance(part, HeadersReceived):
