@@ -189,6 +189,9 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
             return;
 
         var before = _machines.GetValueOrDefault(vip);
+        // Like the real engine, a replaced owner drops its priority without waiting for the actors.
+        if (before?.To == VipState.Master && state == VipState.Backup)
+            Priorities[vip] = priority = Math.Min(priority, OwnerPriority.MaxBackup);
         if (before?.To != state || before.Priority != priority)
         {
             Report(before?.To == state
