@@ -56,6 +56,8 @@ internal sealed record OwnershipState
 
         return (this with { Assignment = next, HasOwned = IsMaster }).Enter(Phase switch
         {
+            // The owner's report of the move can overtake this node's own transition. A lower priority would give the VIP back.
+            Agreed when next.Owner is null => Agreed,
             // An agreement is valid only with the owner that made it.
             Agreed or NotAgreed when next.Owner != Assignment!.Owner || next.IsForcedMove != Assignment.IsForcedMove => Standby,
             Elected when next.BackupPriority != Assignment?.BackupPriority || next.IsPlannedOwner != Assignment.IsPlannedOwner => Owning,

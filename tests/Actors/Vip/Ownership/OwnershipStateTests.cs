@@ -31,6 +31,18 @@ public sealed class OwnershipStateTests
     }
 
     [Fact]
+    public void Agreement_outlasts_the_report_that_the_owner_has_yielded_but_not_another_owner()
+    {
+        var state = OwnershipState.Initial.With(FirstOfThree).OnBackup().OnPrepared(isAgreed: true);
+
+        state = state.With(FirstOfThree with { Owner = null });
+
+        Assert.Equal((First, OwnershipPhase.Agreed), Of(state));
+        Assert.Equal((Second, OwnershipPhase.Requested), Of(state.With(FirstOfThree with { Owner = "h3" })));
+        Assert.Equal(OwnershipPhase.NotAgreed, state.OnTimeout().Phase);
+    }
+
+    [Fact]
     public void Top_ranked_backup_that_is_not_ready_keeps_a_lower_priority_and_requests_no_handover()
     {
         var waiting = OwnershipState.Initial.With(FirstOfThree)
