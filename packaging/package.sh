@@ -60,6 +60,8 @@ publish_whole src/Host -p:HaReadyToRun=true
 # For debuggers, profilers and other garbage collectors only.
 rm -f "$files"/*.pdb "$files"/*.xml "$files"/libmscordbi.so "$files"/libmscordaccore.so "$files"/libcoreclrtraceptprovider.so "$files"/createdump "$files"/libclrgc*.so
 dotnet run packaging/prune.cs "$files" haactors haactors.r2r pbm System.Private.CoreLib >"$log" 2>&1 </dev/null || { cat "$log" >&2; die "prune.cs failed"; }
+# A lookup in the composite image can load any of its assemblies. Without its list of dependencies, pbm finds all that are in its folder.
+rm "$files/pbm.deps.json"
 find "$files" -type f -exec chmod 644 {} +
 chmod 755 "$files/haactors" "$files/pbm"
 if [ $kind = image ]; then . "$root/packaging/image.sh"; exit; fi
