@@ -50,7 +50,7 @@ public sealed class PhpApplicationTests
         cluster.Await("the VIP has moved", () => cluster.Nodes.All(node => HasVip(node) == (node == next)));
         await UseBothAsync(blog, mail, "second.txt");
 
-        // This file fails when it runs by itself.
+        // This file fails when it is requested directly.
         Assert.Equal(500, await blog.EvaluateAsync<int>("fetch('/wp-settings.php').then(reply => reply.status)"));
         Await("Undefined constant", () => next.Pbm("lb", "errors").Output);
     }

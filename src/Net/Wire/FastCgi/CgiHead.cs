@@ -39,7 +39,7 @@ internal readonly ref struct CgiHead
     /// <summary>A script has only one head, so it cannot send an interim response or switch protocols.</summary>
     public bool IsFinal => Length > 0 && _status[0] != '1';
 
-    /// <summary>True if the head by itself determines where the body ends.</summary>
+    /// <summary>True if the head alone determines where the body ends.</summary>
     public bool DelimitsBody => _hasLength || _status.StartsWith("204"u8) || _status.StartsWith("304"u8);
 
     /// <param name="bodyLength">Null if it is not known yet.</param>

@@ -34,7 +34,7 @@ internal ref struct RecordWriter(Span<byte> buffer)
     /// <param name="rest">Continues the value.</param>
     public void AddParam(scoped ReadOnlySpan<byte> name, scoped ReadOnlySpan<byte> value, scoped ReadOnlySpan<byte> rest = default)
     {
-        // PHP-FPM parses each record by itself, so a pair must not span two.
+        // PHP-FPM parses each record separately, so a pair must not span two.
         var size = (2 * sizeof(int)) + name.Length + value.Length + rest.Length;
         _hasOversizedParam |= size > MaxContent;
         if (_writer.Length - _params + size > MaxContent)
