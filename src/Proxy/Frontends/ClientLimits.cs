@@ -87,9 +87,16 @@ internal sealed class ClientLimits
             CountRequest(limit, request, ref decision);
         if (site is not null && _bySite.TryGetValue(site, out var own))
             CountRequest(own, request, ref decision);
-        for (var i = 0; i < paths?.Limits.Count; i++)
+        return paths is { HasPendingLimits: true } ? OnPaths(request, paths, decision) : decision;
+    }
+
+    /// <summary>Counts a request against the limits of those paths that have not counted it yet.</summary>
+    /// <param name="decision">The result of the limits before these.</param>
+    public LimitDecision OnPaths(scoped in MessageView request, PathMatches paths, LimitDecision decision = default)
+    {
+        while (paths.TakeLimit() is { } path)
         {
-            if (_bySite.TryGetValue(paths.Limits[i].Settings.Backend, out own))
+            if (_bySite.TryGetValue(path.Settings.Backend, out var own))
                 CountRequest(own, request, ref decision);
         }
 

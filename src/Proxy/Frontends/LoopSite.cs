@@ -121,8 +121,8 @@ internal sealed class LoopSite
                 continue;
             var isMatch = other.MatchesLoosely(loose) || (!servlet.IsEmpty && other.MatchesLoosely(servlet))
                 || (other.IsPattern && other.MatchesLoosely(path));
-            if (isMatch && other.Settings.HasRateLimit && !matches.Limits.Contains(other))
-                matches.Limits.Add(other);
+            if (isMatch && other.Settings.HasRateLimit)
+                matches.AddLimit(other);
             // A longer path has inherited or replaced the guards of those that enclose it.
             if (isMatch && other.Settings.IsGuarded && (other == longest || !longest.Includes(other)))
                 matches.AddGuard(other);

@@ -4,7 +4,9 @@ namespace HaActors.Proxy.Frontends;
 internal sealed class PathMatches
 {
     private readonly List<LoopPath> _guards = [];
+    private readonly List<LoopPath> _limits = [];
     private int _passedGuards;
+    private int _takenLimits;
 
     /// <summary>The path whose backend serves the request. Null for a site without paths.</summary>
     public LoopPath? Selected { get; set; }
@@ -15,8 +17,7 @@ internal sealed class PathMatches
     /// <summary>The entries without a target. If two set the same key, the first wins.</summary>
     public List<LoopPath> Additions { get; } = [];
 
-    /// <summary>The entries whose rate limit counts the request.</summary>
-    public List<LoopPath> Limits { get; } = [];
+    public bool HasPendingLimits => _takenLimits < _limits.Count;
 
     /// <summary>The path whose guards the request must pass next, or null.</summary>
     public LoopPath? NextGuard => _passedGuards < _guards.Count ? _guards[_passedGuards] : null;
@@ -29,14 +30,23 @@ internal sealed class PathMatches
 
     public void PassGuard() => _passedGuards++;
 
+    public void AddLimit(LoopPath path)
+    {
+        if (!_limits.Contains(path))
+            _limits.Add(path);
+    }
+
+    /// <summary>Returns the next entry whose rate limit has yet to count the request, or null.</summary>
+    public LoopPath? TakeLimit() => HasPendingLimits ? _limits[_takenLimits++] : null;
+
     public void Clear()
     {
         if (Selected is null)
             return;
         Selected = Guarded = null;
         Additions.Clear();
-        Limits.Clear();
+        _limits.Clear();
         _guards.Clear();
-        _passedGuards = 0;
+        _passedGuards = _takenLimits = 0;
     }
 }

@@ -14,21 +14,30 @@ internal sealed class LimitStage() : RequestStage("limits")
     {
         var frontend = request.Frontend;
         var decision = request.Client.LimitDecision;
-        var visitor = request.Client.Visitor;
-        if (visitor is { Address: var address } && frontend.Limits.Guard.IsBanned(address.AddressBytes))
+        if (request.Client.Visitor is { Address: var address } && frontend.Limits.Guard.IsBanned(address.AddressBytes))
             decision = LimitDecision.Banned;
         if (!decision.Blocks && !frontend.Limits.IsEmpty)
             decision = frontend.Limits.OnRequest(request.View(), request.Site?.Settings.Id, request.Paths);
+        return Enforce(decision, request);
+    }
+
+    /// <summary>Applies the limits that <see cref="LoopSite.AddFile"/> has found after this stage.</summary>
+    public static StageResult OnFile(RequestContext request) => request.Paths.HasPendingLimits
+        ? Enforce(request.Frontend.Limits.OnPaths(request.View(), request.Paths), request)
+        : StageResult.Continue;
+
+    private static StageResult Enforce(LimitDecision decision, RequestContext request)
+    {
         if (!decision.Blocks)
             return StageResult.Continue;
         if (decision.Then is LimitAction.Tarpit tarpit)
             request.SetDeadline(tarpit.Time);
         LocalResponse response = decision.Then switch
         {
-            LimitAction.Tarpit => new(frontend.IsHalfFull ? LocalResponseKind.ErrorPage : LocalResponseKind.Tarpit, TarpitStatus),
+            LimitAction.Tarpit => new(request.Frontend.IsHalfFull ? LocalResponseKind.ErrorPage : LocalResponseKind.Tarpit, TarpitStatus),
             LimitAction.Deny deny => new(LocalResponseKind.ErrorPage, deny.Status),
             // A proxy would take a reset for a failure of this node, and has other clients on the connection.
-            _ when visitor is not null => new(LocalResponseKind.ErrorPage, 403),
+            _ when request.Client.Visitor is not null => new(LocalResponseKind.ErrorPage, 403),
             _ => new(LocalResponseKind.Reset, 0),
         };
         return request.Respond(response with { Limit = decision, Reason = "the client exceeds a limit" });

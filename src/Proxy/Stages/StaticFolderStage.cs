@@ -95,7 +95,7 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
         return request.Suspend(fetch, Timeout);
     }
 
-    /// <summary>Responds once the request has also passed the guards of the file's own path.</summary>
+    /// <summary>Responds once the request has also passed the limits and guards of the file's own path.</summary>
     private StageResult Respond(RequestContext request, StaticFile? file, FileFetch? fetch = null)
     {
         if (file?.OwnPath is { } own && request is { Site: { } site, Paths.Selected: not null, BackendRules: { } rules })
@@ -108,6 +108,8 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
             site.AddFile(path.Written, request.Paths);
             if (file.Match == FileMatch.Fallback)
                 site.GuardFallback(path.Written, request.Paths);
+            if (LimitStage.OnFile(request) is var limited and not StageResult.Continue)
+                return limited;
             if (guards.OnRequest(request) is var result and not StageResult.Continue)
                 return result;
         }

@@ -165,6 +165,19 @@ public sealed class PathAdditionTests : SiteProxyTest
     }
 
     [Fact]
+    public async Task Rate_limit_of_a_file_counts_a_request_once_although_it_waits_for_a_login()
+    {
+        Configure($$"""
+            "a.test" { root = "{{CreateFolder("index.html")}}"
+              paths."/index.html" { rate-limit = "2/1h", forward-auth = "http://{{B.Endpoint}}/" } }
+            """);
+
+        foreach (var status in new[] { 200, 200, 429 })
+            Assert.Equal(status, await StatusAsync("a.test/"));
+        Assert.Equal(2, B.Requests.Count());
+    }
+
+    [Fact]
     public async Task Cache_lifetime_is_left_off_a_missing_file()
     {
         Configure($$"""

@@ -30,6 +30,20 @@ public sealed class PhpFolderTests : PhpTest
         await ExpectAsync("/mode.php.js = file");
     }
 
+    [Theory]
+    [InlineData("/index.php")]
+    [InlineData("*.php")]
+    public async Task Rate_limit_counts_each_request_that_reaches_its_script_once(string entry)
+    {
+        Write("file", "index.php", "a.css");
+
+        Configure(Site($"backend {{ server-failover = off, retries = 0 }}, paths.\"{entry}\".rate-limit = \"3/1h\""));
+
+        // An admitted request finds no FPM.
+        await ExpectAsync("/index.php = 503", "/a.css = file", "/ = 503", "/pretty = 503");
+        await ExpectAsync("/ = 429", "/other = 429", "/index.php = 429", "/a.css = file");
+    }
+
     [Fact]
     public void Folder_with_php_files_causes_a_warning_unless_the_site_runs_them()
     {
