@@ -87,6 +87,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>The authentication rule for which the request was suspended, or null.</summary>
     public CompiledRule? PendingLogin { get; set; }
 
+    /// <summary>The last login that has admitted the request, if it came from a site's <c>forward-auth</c> key; otherwise null.</summary>
+    public HttpAction.ForwardAuth? PassedLogin { get; set; }
+
     /// <summary>The limit for a body of unknown length, in bytes; 0 for none.</summary>
     public long MaxBodySize { get; set; }
 
@@ -331,6 +334,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         Backend = SubrequestBackend = null;
         BackendRules = null;
         User = null;
+        PassedLogin = null;
         PendingLogin = null;
     }
 }

@@ -23,6 +23,10 @@ internal static class ForwardAuth
         "X-Original-Method", "X-Original-Uri", "X-Original-Url",
     ]);
 
+    public static bool HasPassed(RequestContext request, HttpAction.ForwardAuth login) => request.PassedLogin is { } passed
+        && (passed.Backend, passed.Target, passed.Host) == (login.Backend, login.Target, login.Host)
+        && passed.Headers.AsSpan().SequenceEqual(login.Headers.AsSpan());
+
     /// <summary>Suspends the request and queries the service.</summary>
     public static StageResult Send(RequestContext request, CompiledRule rule)
     {

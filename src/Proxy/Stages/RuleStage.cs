@@ -27,8 +27,14 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
     {
         if (head.Status is < 200 or >= 300)
             return false;
-        if (ForwardAuth.TryCopyHeaders(request, (HttpAction.ForwardAuth)request.PendingLogin!.Action, head, bytes))
+        var rule = request.PendingLogin!;
+        var login = (HttpAction.ForwardAuth)rule.Action;
+        if (ForwardAuth.TryCopyHeaders(request, login, head, bytes))
+        {
             request.PendingLogin = null;
+            request.PassedLogin = rule.Source.IsMandatory ? login : null;
+        }
+
         return true;
     }
 
@@ -87,6 +93,8 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
             request.Fail(503, "the login service has no usable server", SessionOutcome.NoServer),
         HttpAction.BasicAuth or HttpAction.ForwardAuth when request.Client.Trace is not null => StageResult.Continue,
         HttpAction.BasicAuth basic => passwords.Authenticate(request, view, basic.Users, challenge: rule.Response),
+        // Overlapping paths inherit the same login. A written rule always runs, because earlier rules may have changed its query.
+        HttpAction.ForwardAuth login when rule.Source.IsMandatory && ForwardAuth.HasPassed(request, login) => StageResult.Continue,
         HttpAction.ForwardAuth => ForwardAuth.Send(request, rule),
         HttpAction.Deny deny => request.Fail(deny.Status, reason: null),
         HttpAction.Return => request.Respond(rule.Response),

@@ -227,6 +227,27 @@ public sealed class PathAdditionTests : SiteProxyTest
         Assert.Equal(500, await StatusAsync("b.test/"));
     }
 
+    [Theory]
+    [InlineData("allow = \"127.0.0.1\"", 1)]
+    [InlineData("forward-auth = \"URL&group=admin\"", 2)]
+    [InlineData("allow = \"127.0.0.1\", forward-auth-headers = [X-Group]", 2)]
+    public async Task Overlapping_paths_query_each_login_once_per_request(string keys, int queries)
+    {
+        Configure($$"""
+            "a.test" { to = @A, forward-auth = "URL", forward-auth-headers = [X-User]
+              paths { "/admin" { to = @A, {{keys}} }, "*.php".to = @A } }
+            """.Replace("URL", $"http://{B.Endpoint}/?h=X-User:alice"));
+
+        // More requests than loops, so that one reuses the context of another.
+        for (var count = 1; count <= 3; count++)
+        {
+            Assert.Equal(200, await StatusAsync("a.test/admin/a.php", "X-User: forged"));
+            Assert.Equal(count * queries, B.Requests.Count());
+        }
+
+        Assert.All(A.Requests, sent => Assert.Equal("alice", sent.Headers["X-User"]));
+    }
+
     [Fact]
     public void Login_service_behind_a_site_is_refused()
     {
