@@ -26,6 +26,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     private ImmutableArray<ServerCounters> _cachedCounters = [];    // reused until a counter changes
     private readonly RateMeter _rate = new();
     private readonly RateMeter _requestRate = new();
+    private readonly RateMeter _visitRate = new();
     private ExchangeReader _exchanges;
     private long _plans;
     private (string Server, long Sessions)[] _oldSessions = [];
@@ -93,6 +94,7 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
     public void SampleRates()
     {
         _requestRate.Sample(_cells.Sum(ExchangeCounter.Requests));
+        _visitRate.Sample(_cells.Sum(ExchangeCounter.Visits));
         _failover?.OnSecond(_requestRate.Current, Environment.TickCount64);
         if (!Volatile.Read(ref _wasUsed.Value))
             return;
@@ -120,7 +122,8 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
         Servers = ReadServers(),
         PeakWaiting = _waiting.Peak,
         Rate = _rate.Current,
-        RequestRate = _requestRate.Current,
+        // The backend of a login service has requests but no visits.
+        RequestRate = Math.Max(_requestRate.Current, _visitRate.Current),
         PeakRate = _rate.Peak,
         Exchanges = _exchanges.Read(_cells, 0),
     };

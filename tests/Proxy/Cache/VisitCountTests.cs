@@ -1,4 +1,5 @@
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Backends;
 using static HaActors.Proxy.Tests.Cache.CacheFixture;
 
 namespace HaActors.Proxy.Tests.Cache;
@@ -46,6 +47,22 @@ public sealed class VisitCountTests
         site.Get();
 
         Assert.True(Read(site, requests: 2) is { Visits: 2, StaleVisits: 1, FailedVisits: 0 });
+    }
+
+    [Theory]
+    [InlineData(5, 2)] // a limit or a login service has ended three
+    [InlineData(0, 5)] // the backend of a login service
+    public void Rate_counts_each_request_once(int visits, int requests)
+    {
+        var backend = new SharedBackend("app", loops: [null!]);
+        var counters = backend.CreatePlan(ProxyFixture.Pool(0), stick: null).Cells[0];
+        counters.Add(ExchangeCounter.Visits, visits);
+        counters.Add(ExchangeCounter.Requests, requests);
+
+        backend.SampleRates();
+        Assert.Equal(5, backend.ReadCounters().RequestRate);
+        backend.SampleRates();
+        Assert.Equal(0, backend.ReadCounters().RequestRate);
     }
 
     private static ExchangeCounters Read(CacheFixture site, int requests)

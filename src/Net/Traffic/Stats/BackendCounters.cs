@@ -22,7 +22,7 @@ public sealed record BackendCounters(
     [Counter(CounterKind.Gauge)]
     public long Rate { get; init; }
 
-    /// <summary>Requests in the last second, including those that needed or found no server.</summary>
+    /// <summary>Requests in the last second, including those without a server and those that a limit or a login service ended.</summary>
     [Counter(CounterKind.Gauge)]
     public long RequestRate { get; init; }
 
