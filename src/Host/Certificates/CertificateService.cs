@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using HaActors.Actors;
 using HaActors.Config;
 using HaActors.Host.Acme;
+using HaActors.Host.State;
 using HaActors.Net.Model.Tls;
 
 namespace HaActors.Host.Certificates;
@@ -29,7 +30,7 @@ internal sealed class CertificateService : IDisposable
     /// Installs the stored certificates before returning. Create this service before the frontends open, so that they start with their
     /// certificates.
     /// </summary>
-    public CertificateService(Func<HostSettings> settings, NodeServices services)
+    public CertificateService(Func<HostSettings> settings, NodeServices services, StateFile<string>? rootFingerprint)
     {
         _settings = settings;
         var logger = services.Logs.CreateLogger("acme");
@@ -39,7 +40,7 @@ internal sealed class CertificateService : IDisposable
         _renewer = new Renewer(_acme, WakeUp);
         RetryFailedOrders();
         _watcher = new CertificateWatcher(services.Certificates, services.Problems, services.Time, services.Logs.CreateLogger("tls"));
-        _internal = new InternalRenewer(services.Certificates, services.Problems, services.Logs.CreateLogger("tls"));
+        _internal = new InternalRenewer(services.Certificates, rootFingerprint, services.Problems, services.Logs.CreateLogger("tls"));
         _acme.Table.Applying += _installer.InstallChallenges;
         _acme.Table.WhenApplied = services.DataPlane.PingAsync;
         _acme.Table.Changed += _ => WakeUp();

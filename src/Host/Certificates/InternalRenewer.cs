@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Config;
+using HaActors.Host.State;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Status;
@@ -7,10 +8,13 @@ using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Certificates;
 
-/// <summary>Renews this node's certificates from the internal root. It needs no peer and stores nothing. Not thread-safe.</summary>
-internal sealed partial class InternalRenewer(LiveCertificates live, NodeProblems problems, ILogger logger)
+/// <summary>Renews this node's certificates from the internal root. It needs no peer. Not thread-safe.</summary>
+/// <param name="lastRoot">The fingerprint of the root that was used last; null without a state folder.</param>
+internal sealed partial class InternalRenewer(LiveCertificates live, StateFile<string>? lastRoot, NodeProblems problems, ILogger logger)
 {
-    private const string ProblemKind = "internal-root";
+    private const string ProblemKind = "internal-root", ReplacedSubject = "replaced";
+
+    private static readonly TimeSpan ReplacedWarningTime = TimeSpan.FromDays(1);
 
     private ImmutableDictionary<string, TlsCertificate> _inUse = [];
     private HostSettings? _settings;
@@ -52,11 +56,33 @@ internal sealed partial class InternalRenewer(LiveCertificates live, NodeProblem
 
     private void Announce(InternalRoot root)
     {
-        if (_fingerprint is null)
-            LogRoot(logger, root.Fingerprint, root.NotAfter);
-        else if (_fingerprint != root.Fingerprint)
-            LogReplaced(logger, _fingerprint, root.Fingerprint);
+        if (_fingerprint == root.Fingerprint)
+            return;
+        LogRoot(logger, root.Fingerprint, root.NotAfter);
+        var previous = _fingerprint ?? lastRoot?.Load();
+        if (previous != root.Fingerprint)
+        {
+            if (previous is not null)
+                ReportReplacement(previous, root);
+            _ = lastRoot?.SaveAsync(root.Fingerprint);
+        }
+
         _fingerprint = root.Fingerprint;
+    }
+
+    private void ReportReplacement(string previous, InternalRoot root)
+    {
+        LogReplaced(logger, previous, root.Fingerprint);
+        // A reload lists the root among its changes. A start has no such output.
+        if (_fingerprint is not null)
+        {
+            problems.Clear(ProblemKind, ReplacedSubject);
+            return;
+        }
+
+        var text = $"The internal root is not the one from before this node's start ({previous}). "
+            + "Give the clients the new root, or restore the previous file and reload.";
+        problems.Raise(ProblemKind, ReplacedSubject, text, lifetime: ReplacedWarningTime);
     }
 
     private void Report(string? warning)

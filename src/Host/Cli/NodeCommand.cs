@@ -207,7 +207,7 @@ internal static partial class NodeCommand
             if (inherited is not null)
                 parts.Restore(inherited);
             services.Relay.NodeLeft += node => connections.OnNodeLeft(node.Name);
-            using var certificates = new CertificateService(() => reloader.Current, services);
+            using var certificates = new CertificateService(() => reloader.Current, services, state.OpenRootFingerprint());
             state.AddFlush(certificates.Flush);
             reloader.FoundNoChange += certificates.RetryFailedOrders;
             foreach (var ban in banFile?.Load() ?? [])

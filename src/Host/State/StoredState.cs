@@ -18,8 +18,10 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
 {
     private const string IntentFile = "intent.json", BanFile = "bans", DiscoveryFile = "discovery.json", TemplateFile = "templates";
     private const string MemberFile = Enrollment.FileName, PrimaryFile = "primaries.json", AlertFile = "alerts.json";
+    private const string RootFile = "root-fingerprint";
 
-    public static readonly string[] FileNames = [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile];
+    public static readonly string[] FileNames =
+        [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile, RootFile];
 
     // Combines the frequent changes of discovery and name resolution into one write.
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
@@ -39,6 +41,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         TryDecode(Path.Combine(folder, TemplateFile), new TemplateFormat()),
         TryDecode(Path.Combine(folder, MemberFile), new MemberFormat()),
         TryDecode(Path.Combine(folder, PrimaryFile), new StalePrimaryFormat()),
+        TryDecode(Path.Combine(folder, RootFile), new RootFingerprintFormat()),
     }.OfType<string>();
 
     /// <summary>Reads the members before the node has a status. <see cref="Attach(MemberRoster)"/> reports an unreadable file.</summary>
@@ -75,6 +78,8 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     }
 
     public StateFile<IReadOnlyCollection<Ban>>? OpenBans() => Open(BanFile, new BanFormat());
+
+    public StateFile<string>? OpenRootFingerprint() => Open(RootFile, new RootFingerprintFormat());
 
     public DiscoveredServers OpenDiscoveredServers()
     {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using HaActors.Config;
 using HaActors.Host.Certificates;
+using HaActors.Host.State;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Status;
@@ -24,7 +25,7 @@ public sealed class InternalRenewerTests : IDisposable
     public InternalRenewerTests()
     {
         _root = _files.Write("internal-ca.key", InternalRoot.Generate(_start));
-        _renewer = new InternalRenewer(_live, _problems, NullLogger.Instance);
+        _renewer = new InternalRenewer(_live, lastRoot: null, _problems, NullLogger.Instance);
         _live.Changed += () => _worker.Import(_live.Export());
         _settings = Read();
         _configured = _settings.Services.Frontends[0].Tls!.Certificates[0];
@@ -91,6 +92,29 @@ public sealed class InternalRenewerTests : IDisposable
         Assert.DoesNotContain(SecretOf(File.ReadAllText(_root)), sent);
 
         static string SecretOf(string pem) => JsonEncodedText.Encode(pem.Split("PRIVATE KEY-----\n")[1].Split('\n')[1]).Value;
+    }
+
+    [Fact]
+    public void Start_with_another_root_is_reported_until_a_reload_restores_the_previous_one()
+    {
+        Assert.Empty(RunNode(_settings));
+        Assert.Empty(RunNode(Read()));
+        File.WriteAllText(_root, InternalRoot.Generate(_start));
+
+        Assert.Empty(RunNode(Read(), _settings));
+        Assert.Contains(_settings.InternalRoot!.Fingerprint, Assert.Single(RunNode(Read(), Read())).Text);
+        Assert.Empty(RunNode(Read()));
+    }
+
+    /// <summary>Starts with the first settings, reloads the others, and stops.</summary>
+    private Problem[] RunNode(params HostSettings[] readings)
+    {
+        var problems = new NodeProblems(TimeProvider.System);
+        using var state = new StoredState(_files.Folder, problems, NullLogger.Instance);
+        var renewer = new InternalRenewer(_live, state.OpenRootFingerprint(), problems, NullLogger.Instance);
+        foreach (var settings in readings)
+            renewer.Poll(settings, _start);
+        return [.. problems.Current];
     }
 
     private HostSettings Read() =>

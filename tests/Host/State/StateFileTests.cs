@@ -76,6 +76,7 @@ public sealed class StateFileTests : IDisposable
     [InlineData("discovery.json")]
     [InlineData("templates")]
     [InlineData("primaries.json")]
+    [InlineData("root-fingerprint")]
     public void Unreadable_file_is_reported_and_kept_beside_an_earlier_one(string name)
     {
         _files.Write($"{name}.rejected", "first");
@@ -83,6 +84,7 @@ public sealed class StateFileTests : IDisposable
 
         using var state = new StoredState(_files.Folder, _problems, NullLogger.Instance);
         state.OpenBans()!.Load();
+        state.OpenRootFingerprint()!.Load();
         state.OpenIntent("ha");
         state.OpenDiscoveredServers();
         state.Attach(new HealthStateStore());
