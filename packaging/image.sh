@@ -15,6 +15,7 @@ patiently "installing Debian" "$log" mmdebstrap --variant=essential --architectu
 mkdir -p "$work"/deb/{usr/bin,etc/haactors,run/haactors,var/lib/haactors,var/log/haactors}
 ln -s ../lib/haactors/files/haactors ../lib/haactors/files/pbm "$work/deb/usr/bin/"
 install -D -m 644 -t "$work/deb/usr/share/doc/haactors" packaging/debian/copyright hocon/reference.conf
+install -D -m 755 -t "$work/deb/usr/share/haactors/dns" packaging/dns/*
 pack() { tar --owner=0 --group=0 --numeric-owner --mode=go=rX --mtime="@$SOURCE_DATE_EPOCH" --sort=name "$@"; }
 pack -C "$work/deb" -cf "$work/programs.tar" etc run usr var
 
