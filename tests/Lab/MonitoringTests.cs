@@ -118,6 +118,8 @@ public sealed class MonitoringTests
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = StartNode();
         var scrape = $"curl -sf -H 'Host: lb.example' http://127.0.0.1:{LabNode.PagesPort}/metrics";
+        // The frontends open before the pages have access to the node.
+        LabFixture.Until(() => Programs.RunIn(Host, ["sh", "-c", scrape]).Status == 0, WaitTimeout, "the metrics are served");
         Assert.Contains("\nhaproxy_server_uweight{", Programs.RunIn(Host, ["sh", "-c", scrape]).Output);
         var check = $"{scrape} | grep -v haactors_counter_total | promtool check metrics 2>&1; echo exit $?";
         Assert.Equal("exit 0", Programs.RunIn(Host, ["sh", "-c", check]).Output.Trim());

@@ -79,7 +79,8 @@ public sealed class PhpSiteTests : PhpTest
 
         Assert.Equal("300000", await CurlAsync("/a", "-T", file));
         Assert.EndsWith("411", await CurlAsync("/a", "-T", file, Chunked, "-w%{http_code}"));
-        Assert.Contains(Plane.TakeFailures(), failure => failure.Explain().Cause == "length-required");
+        // The failure is recorded after the response is sent.
+        Assert.True(SpinWait.SpinUntil(() => Plane.TakeFailures().Any(failure => failure.Explain().Cause == "length-required"), Timeout));
     }
 
     [SkippableFact]
