@@ -23,20 +23,30 @@ public sealed class MonitoringTests
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = StartNode();
 
+        LabFixture.Until(
+            () => Curl($"http://127.0.0.1:{LabNode.PagesPort}/haproxy?stats;csv").Contains("L4OK", StringComparison.Ordinal),
+            WaitTimeout,
+            "the server has passed a check");
+
         // Keys sent too early are lost, so repeat them: go to the first screen, open the command line, enter the command.
         // HATop exits if a response takes more than a second, as the first one can on a busy machine, so it is restarted.
+        // The keys wait for a file, so that the first screen is complete before they leave it.
         var screen = Path.Combine(LabNetwork.StateFolder, "hatop.screen");
+        var mayType = Path.Combine(LabNetwork.StateFolder, $"hatop.{Guid.NewGuid():N}");
+        File.WriteAllText(screen, "");
         using var hatop = Start(screen, "sh", "-c",
-            "while sleep 2; do printf '\\0331'; sleep 1; printf 5; sleep 1; printf 'disable server app/s1\\r'; "
+            $"while sleep 2; do test -e {mayType} || continue; "
+            + "printf '\\0331'; sleep 1; printf 5; sleep 1; printf 'disable server app/s1\\r'; "
             + $"done | TERM=xterm script -qec 'stty rows 40 cols 130; until hatop -s {StatsSocket}; do sleep 1; done' /dev/null");
+        foreach (var word in new[] { "HaActors", "www", "app", "s1", "L4OK", "BACKEND" })
+            LabFixture.Until(() => File.ReadAllText(screen).Contains(word, StringComparison.Ordinal), WaitTimeout, $"HATop shows {word}");
+
+        File.WriteAllText(mayType, "");
         LabFixture.Until(
             () => node.ShowTable("lb").Any(row => row["server"] == "s1" && row["admin"] == "maint"),
             WaitTimeout,
             "HATop's order is carried out");
         hatop.Kill(entireProcessTree: true);
-
-        var seen = File.ReadAllText(screen);
-        Assert.All(new[] { "HaActors", "www", "app", "s1", "L4OK", "BACKEND" }, word => Assert.Contains(word, seen));
     }
 
     [SkippableFact]
