@@ -12,7 +12,7 @@ internal static class LateMessages
     public static bool IsOutdated(object message, ServiceSettings settings) => message switch
     {
         HealthMessages.ServerChecked result => !IsStillChecked(result, ServiceMap.Of(settings)),
-        HealthMessages.AgentStateChanged agent => ServiceMap.Of(settings).FindServer(agent.Backend, agent.Server)?.Health.Agent is null,
+        HealthMessages.AgentStateChanged agent => !IsStillPolled(agent, ServiceMap.Of(settings)),
         IBackendMessage report => ServiceMap.Of(settings).FindBackend(report.Backend) is null,
         VipMessages.VipStateChanged changed => settings.Vips.All(vip => vip.Name != changed.Vip),
         SpreadMessages.SlotsAssigned assigned => settings.Vips.All(vip => vip.Name != assigned.Vip || vip.Spread == VipSpread.None),
@@ -20,6 +20,10 @@ internal static class LateMessages
         TrafficMessages.ListenersReady ready => ready.Revision != settings.Revision,
         _ => false,
     };
+
+    private static bool IsStillPolled(HealthMessages.AgentStateChanged report, ServiceMap map) =>
+        map.FindServer(report.Backend, report.Server) is { Health.Agent: not null } server
+        && (report.Address is null || report.Address == server.Address);
 
     private static bool IsStillChecked(HealthMessages.ServerChecked result, ServiceMap map) =>
         map.FindServer(result.Backend, result.Server) is { } server

@@ -24,6 +24,7 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
     public void Start()
     {
         UpdateServers();
+        services.HealthStates.Restrict(settings.Effective);
         children.StartAll();
     }
 

@@ -23,14 +23,12 @@ internal sealed class AgentActor : ReceiveActor
     private readonly HealthServices _services;
     private readonly CheckStart _start;
     private IScheduledCheck? _running;
-    private AgentState _state;
     private bool _isFailing;
 
     public AgentActor(string backend, ServerSettings server, HealthServices services, CheckStart start)
     {
         (_backend, _server, _services, _start) = (backend, server, services, start);
         _agent = server.Health.Agent ?? throw new ArgumentException($"{backend}/{server.Name} has no agent", nameof(server));
-        _state = services.HealthStates.Agents.Get(backend, server) ?? AgentState.Initial;
 
         Receive<AgentReport>(message => OnReport(message.Report));
     }
@@ -62,13 +60,14 @@ internal sealed class AgentActor : ReceiveActor
         }
 
         _isFailing = false;
-        var state = _state.ApplyReply(report.Last.Detail);
-        if (state != _state)
+        // The store may have a last reply from the actor that this one replaces.
+        var before = _services.HealthStates.Agents.Get(_backend, _server) ?? AgentState.Initial;
+        var state = before.ApplyReply(report.Last.Detail);
+        if (state != before)
         {
             _log.Info("{0}/{1}: its agent reports {2}", _backend, _server.Name, report.Last.Detail);
-            _state = state;
             _services.HealthStates.Agents.Set(_backend, _server, state);
-            Context.Parent.Tell(new HealthMessages.AgentStateChanged(_backend, _server.Name, state));
+            Context.Parent.Tell(new HealthMessages.AgentStateChanged(_backend, _server.Name, state) { Address = _server.Address });
         }
     }
 

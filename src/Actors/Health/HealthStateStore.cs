@@ -3,6 +3,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 
 namespace HaActors.Actors.Health;
 
@@ -12,8 +13,17 @@ namespace HaActors.Actors.Health;
 /// </summary>
 public sealed class HealthStateStore
 {
-    private readonly PerServerStore<HealthMessages.ServerChecked> _results = new();
+    private readonly PerServerStore<HealthMessages.ServerChecked> _results;
     private HashSet<object> _imported = [];
+    private volatile ServiceMap? _active;
+
+    public HealthStateStore()
+    {
+        _results = CreateStore<HealthMessages.ServerChecked>((backend, server) => backend.IsChecked(server));
+        Agents = CreateStore<AgentState>((_, server) => server.Health.Agent is not null);
+        LastStates = CreateStore<LastServerState>((_, _) => true);
+        Times = CreateStore<ServerStateTime>((_, _) => true);
+    }
 
     /// <summary>Raised on the thread that has changed <see cref="StalePrimaries"/>.</summary>
     public event Action? StalePrimariesChanged;
@@ -23,16 +33,16 @@ public sealed class HealthStateStore
         Primaries.SelectMany(each => each.Value.ListStale(each.Key)).OrderByDescending(each => each.SinceUnixMs);
 
     /// <summary>The states requested by agents.</summary>
-    internal PerServerStore<AgentState> Agents { get; } = new();
+    internal PerServerStore<AgentState> Agents { get; }
 
     /// <summary>
     /// The state of each server when its backend actor last evaluated it. The next evaluation compares against this state to detect
     /// changes.
     /// </summary>
-    internal PerServerStore<LastServerState> LastStates { get; } = new();
+    internal PerServerStore<LastServerState> LastStates { get; }
 
     /// <summary>When each server entered its state.</summary>
-    internal PerServerStore<ServerStateTime> Times { get; } = new();
+    internal PerServerStore<ServerStateTime> Times { get; }
 
     /// <summary>The history of each backend, by name.</summary>
     internal ConcurrentDictionary<string, ServerHistory> Backends { get; } = [];
@@ -52,6 +62,9 @@ public sealed class HealthStateStore
     /// <summary>Returns the server's last check result, or null.</summary>
     public HealthMessages.ServerChecked? Get(string backend, ServerSettings server) => _results.Get(backend, server);
 
+    /// <summary>From now on, accepts states only for the servers of these settings.</summary>
+    public void Restrict(ServiceSettings settings) => _active = ServiceMap.Of(settings);
+
     /// <summary>
     /// Removes the state of servers that were removed, changed address, or no longer have a check or agent. Otherwise, a server that a
     /// later reload restores would start with a state that could be days old.
@@ -59,15 +72,11 @@ public sealed class HealthStateStore
     /// <param name="changed">The backends that differ, or null if any may.</param>
     public void Prune(ServiceSettings settings, IReadOnlySet<string>? changed)
     {
-        bool MayDiffer(string backend) => changed?.Contains(backend) != false;
-        var all = (from backend in settings.Backends
-                   where MayDiffer(backend.Name)
-                   from server in backend.Servers
-                   select (Backend: backend, Server: server)).ToList();
-        _results.Retain(MayDiffer, all.Where(each => each.Backend.IsChecked(each.Server)));
-        Agents.Retain(MayDiffer, all.Where(each => each.Server.Health.Agent is not null));
-        LastStates.Retain(MayDiffer, all);
-        Times.Retain(MayDiffer, all);
+        Restrict(settings);
+        _results.Prune(changed);
+        Agents.Prune(changed);
+        LastStates.Prune(changed);
+        Times.Prune(changed);
         foreach (var gone in Backends.Keys.Except(settings.Backends.Select(backend => backend.Name)))
             Backends.TryRemove(gone, out _);
         foreach (var gone in Primaries.Keys.Except(settings.Backends.Select(backend => backend.Name)))
@@ -121,4 +130,19 @@ public sealed class HealthStateStore
         HealthState.Down or HealthState.GoingUp => new HealthCounter(HealthState.Down, 0),
         _ => HealthCounter.Initial,
     };
+
+    private PerServerStore<T> CreateStore<T>(Func<BackendSettings, ServerSettings, bool> needsValue)
+        where T : class
+    {
+        return new PerServerStore<T>(Exists);
+
+        bool Exists(ServerName name, string host, int port)
+        {
+            if (_active is not { } map)
+                return true;
+            if (map.FindBackend(name.Backend) is not { } backend || map.FindServer(name.Backend, name.Server) is not { } server)
+                return false;
+            return server.Host == host && server.Port == port && needsValue(backend, server);
+        }
+    }
 }

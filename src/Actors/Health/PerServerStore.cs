@@ -5,23 +5,33 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Actors.Health;
 
 /// <summary>Stores one value per server. Thread-safe.</summary>
-internal sealed class PerServerStore<T>
+/// <param name="exists">Whether the active settings have a server that needs a value, at this host and port.</param>
+internal sealed class PerServerStore<T>(Func<ServerName, string, int, bool> exists)
     where T : class
 {
     private readonly ConcurrentDictionary<ServerName, Entry> _entries = [];
+    private readonly Lock _pruning = new();
 
     public bool IsEmpty => _entries.IsEmpty;
 
     public IEnumerable<T> Values => _entries.Values.Select(entry => entry.Value);
 
-    public void Set(string backend, ServerSettings server, T note) =>
-        _entries[new ServerName(backend, server.Name)] = new Entry(server.Host, server.Port, note);
+    /// <summary>Ignores a value from an actor that a reload has outdated but not yet stopped.</summary>
+    public void Set(string backend, ServerSettings server, T value)
+    {
+        var name = new ServerName(backend, server.Name);
+        lock (_pruning)
+        {
+            if (exists(name, server.Host, server.Port))
+                _entries[name] = new Entry(server.Host, server.Port, value);
+        }
+    }
 
     /// <summary>Returns the server's value, or null if there is none.</summary>
     public T? Get(string backend, string server) =>
         _entries.TryGetValue(new ServerName(backend, server), out var known) ? known.Value : null;
 
-    /// <summary>Also returns null if the value was stored for another address, by an actor that had earlier settings.</summary>
+    /// <summary>Also returns null if the value was stored for another address.</summary>
     public T? Get(string backend, ServerSettings server) =>
         _entries.TryGetValue(new ServerName(backend, server.Name), out var known) && (known.Host, known.Port) == (server.Host, server.Port)
             ? known.Value
@@ -39,14 +49,17 @@ internal sealed class PerServerStore<T>
             _entries[new ServerName(server.Backend, server.Server)] = new Entry(server.Host, server.Port, server.Value);
     }
 
-    /// <summary>Within the selected backends, removes the servers that are not listed or whose address has changed.</summary>
-    public void Retain(Func<string, bool> backends, IEnumerable<(BackendSettings Backend, ServerSettings Server)> servers)
+    /// <summary>Removes the values of servers that no longer exist.</summary>
+    /// <param name="backends">Null for all.</param>
+    public void Prune(IReadOnlySet<string>? backends)
     {
-        var kept = servers.ToDictionary(each => new ServerName(each.Backend.Name, each.Server.Name), each => each.Server);
-        foreach (var (server, known) in _entries)
+        lock (_pruning)
         {
-            if (backends(server.Backend) && (!kept.TryGetValue(server, out var now) || (now.Host, now.Port) != (known.Host, known.Port)))
-                _entries.TryRemove(server, out _);
+            foreach (var (server, known) in _entries)
+            {
+                if (backends?.Contains(server.Backend) != false && !exists(server, known.Host, known.Port))
+                    _entries.TryRemove(server, out _);
+            }
         }
     }
 

@@ -43,7 +43,11 @@ public static class HealthMessages
     public sealed record ServerReturned(string Backend, string Server) : IBackendMessage;
 
     /// <summary>The state requested by a server's agent has changed.</summary>
-    public sealed record AgentStateChanged(string Backend, string Server, AgentState State) : IBackendMessage;
+    public sealed record AgentStateChanged(string Backend, string Server, AgentState State) : IBackendMessage
+    {
+        /// <summary>The address that the server had when its agent was polled.</summary>
+        public string? Address { get; init; }
+    }
 
     /// <summary>The server states of a backend, sent to the parent when one changes.</summary>
     /// <param name="Failed">
