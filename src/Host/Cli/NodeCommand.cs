@@ -52,6 +52,7 @@ internal static partial class NodeCommand
     {
         var takeover = Takeover.Begin(errors);
         ProxySupervisor.PrepareProtocol();
+        ActorSystemFactory.Prepare();
         if (takeover?.Handoff is { Failure: not null, Founding: { } founding })
             source = founding.Undo(source);
         var status = LoadAndRun(source, takeover, takeover?.Errors ?? errors);

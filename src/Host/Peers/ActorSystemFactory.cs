@@ -1,5 +1,6 @@
 using System.Reflection;
 using Akka.Actor;
+using Akka.Actor.Internal;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Remote;
@@ -14,6 +15,9 @@ namespace HaActors.Host.Peers;
 internal static class ActorSystemFactory
 {
     private const string WheelScheduler = "akka.scheduler.implementation = \"Akka.Actor.HashedWheelTimerScheduler\"";
+
+    /// <summary>Loads Akka's defaults and compiles its parser for durations on another thread, while the configuration is read.</summary>
+    public static void Prepare() => _ = Task.Run(() => ConfigurationFactory.Default().GetTimeSpan("akka.actor.creation-timeout"));
 
     /// <param name="observers">Receive the events of the transport.</param>
     public static ActorSystem Create(HostSettings settings, PeerIdentity? identity, ILoggerFactory logs, params Setup[] observers)
@@ -30,7 +34,9 @@ internal static class ActorSystemFactory
         if (identity is not null)
             setup = setup.And(new PeerIdentitySetup(identity));
 
-        var system = (ExtendedActorSystem)ActorSystem.Create(settings.Cluster.Name, setup.And(BootstrapSetup.Create().WithConfig(config)));
+        // ActorSystem.Create would first load System.Configuration and an XML parser, to read an app.config that it then discards.
+        var system = new ActorSystemImpl(settings.Cluster.Name, config, setup.And(BootstrapSetup.Create().WithConfig(config)));
+        system.Start();
         (system.Scheduler as TicklessScheduler)?.Cluster = Akka.Cluster.Cluster.Get(system);
         _ = system.WhenTerminated.ContinueWith(_ => ReleaseThreadCaches(system), TaskScheduler.Default);
         return system;
