@@ -81,9 +81,6 @@ public sealed class PrivateHttpsTests(ITestOutputHelper log)
     private static Process Start(string host) =>
         Shell.Start($"{Folder}/{host}.log", "ip", ["netns", "exec", LabNetwork.NamespaceOf(host), .. CommandOn(host), "node", .. Config]);
 
-    private static void AwaitPage(string address) =>
-        LabFixture.Until(() => Curl(address, "app.internal") == Page, WaitTimeout, $"curl accepts {address}");
-
     private static string Curl(string address, string name) => Programs.RunIn(
         "client", "curl", "-sL", "--max-time", "20", "--noproxy", "*", "--connect-to", $"::{address}:", "--cacert", $"{Folder}/root.crt",
         $"https://{name}/").Output.Trim();
@@ -95,6 +92,18 @@ public sealed class PrivateHttpsTests(ITestOutputHelper log)
             "--disable-background-networking", $"--host-resolver-rules=MAP app.internal {address}, MAP * ~NOTFOUND",
             "--dump-dom", "https://app.internal/");
         return output + error;
+    }
+
+    private void AwaitPage(string address)
+    {
+        try
+        {
+            LabFixture.Until(() => Curl(address, "app.internal") == Page, WaitTimeout, $"curl accepts {address}");
+        }
+        finally
+        {
+            log.WriteLine(File.ReadAllText($"{Folder}/{(address == A ? "a" : "b")}.log"));
+        }
     }
 
     private void AssertBothAreAccepted()
