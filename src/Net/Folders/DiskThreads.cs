@@ -10,8 +10,9 @@ internal static class DiskThreads
 {
     private const int MaxThreads = 512;
     private const int StackSize = 1024 * 1024;
+    private const int IdleSeconds = 10;
 
-    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
+    private static readonly WakeSignal Added = new();
     private static readonly Queue<Action> Waiting = [];
     private static int _threads;
     private static int _idle;
@@ -29,16 +30,25 @@ internal static class DiskThreads
     /// <param name="operation">Must not throw.</param>
     public static void Run(Action operation)
     {
+        bool needsThread;
         lock (Waiting)
         {
             Waiting.Enqueue(operation);
-            Monitor.Pulse(Waiting);
-            if (Waiting.Count <= _idle || _threads == MaxThreads)
-                return;
-            _threads++;
-            _idle++;
+            needsThread = Waiting.Count > _idle && _threads < MaxThreads;
+            if (needsThread)
+            {
+                _threads++;
+                _idle++;
+            }
         }
 
+        Added.WakeOne();
+        if (needsThread)
+            StartThread();
+    }
+
+    private static void StartThread()
+    {
         try
         {
             NamedThread.Create("disk", Work, StackSize).UnsafeStart();
@@ -63,18 +73,26 @@ internal static class DiskThreads
 
     private static Action? Take()
     {
-        lock (Waiting)
+        var hasTimedOut = false;
+        while (true)
         {
-            while (Waiting.Count == 0)
+            var signals = Added.Count;
+            lock (Waiting)
             {
-                if (Monitor.Wait(Waiting, IdleTimeout) || Waiting.Count > 0)
-                    continue;
-                Retire();
-                return null;
+                if (Waiting.TryDequeue(out var operation))
+                {
+                    _idle--;
+                    return operation;
+                }
+
+                if (hasTimedOut)
+                {
+                    Retire();
+                    return null;
+                }
             }
 
-            _idle--;
-            return Waiting.Dequeue();
+            hasTimedOut = !Added.Wait(signals, IdleSeconds);
         }
     }
 
