@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Broker;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Tests.Core;
 using HaActors.Tests.Shared;
@@ -32,10 +33,11 @@ internal sealed class ProxyFixture : IDisposable
         int logSampling = 0,
         int bufferSize = NodeSettings.MinBufferSize,
         int? descriptors = null,
-        long? memory = null)
+        long? memory = null,
+        BrokerClient? broker = null)
     {
         _log = logSampling > 0 ? new SessionLog(_lines, logSampling) : null;
-        Plane = new DataPlane(loops, _log, bufferSize, descriptors, memory: memory);
+        Plane = new DataPlane(loops, _log, bufferSize, descriptors, memory: memory, broker: broker);
         Endpoint = FreePort();
         Frontend = new FrontendSettings("www", [Endpoint], "app", maxConnections, timeouts ?? Relaxed) { Http = http, Tls = tls };
         Plane.OpenFrontend(Frontend);

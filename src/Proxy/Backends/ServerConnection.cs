@@ -206,20 +206,38 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
         var reply = broker.Begin(BrokerRequest.UnixServer, path);
         if (reply < 0)
             return ConnectResult.NoResources;
-        Attach(reply, connected: false);
         _awaitsBroker = true;
-        return TryRegister() ? ConnectResult.Pending : ConnectResult.NoResources;
+        return TryAttachConnected(reply) ? ConnectResult.Pending : ConnectResult.NoResources;
     }
 
-    /// <summary>Continues with the connected socket from the broker. Its first event then completes the attempt.</summary>
-    private void TakeBrokerReply(Exchange user)
+    /// <summary>Continues with the connected socket from the broker.</summary>
+    private ConnectResult TakeBrokerReply(Exchange user)
     {
         var socket = BrokerClient.TakeDescriptor(Fd);
         _awaitsBroker = false;
         if (socket < 0)
-            user.ContinueConnect(ConnectResult.Refused);
-        else if (!TryReplaceSocket(socket))
-            user.ContinueConnect(ConnectResult.NoResources);
+            return ConnectResult.Refused;
+        Close(abort: false);
+        return TryAttachConnected(socket) ? Establish(user, EpollEvents.None) : ConnectResult.NoResources;
+    }
+
+    // A Unix socket that is watched for writability would wake the loop at once, and again each time that its peer reads.
+    private bool TryAttachConnected(int socket)
+    {
+        Attach(socket, connected: true);
+        Readable = false;
+        return TryRegister();
+    }
+
+    private ConnectResult Establish(Exchange user, EpollEvents events)
+    {
+        // As in HAProxy, the PROXY header is sent before the TLS handshake, because the server reads the header as soon as it accepts
+        // the connection.
+        var isEstablished = _isHandshaking
+            || (!TakeSocketError(events) && user.Session.Endpoints.TrySendProxyHeader(Server.Settings!.SendProxy, Fd, user.Session.Client));
+        if (!isEstablished)
+            return ConnectResult.Refused;
+        return Server.Tls is { } peer ? ContinueHandshake(peer) : ConnectResult.Connected;
     }
 
     private bool TakeSocketError(EpollEvents events) =>
@@ -338,21 +356,9 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     private void Advance(Exchange user, EpollEvents events)
     {
         if (_awaitsBroker)
-        {
-            if (Readable)
-                TakeBrokerReply(user);
-        }
+            user.ContinueConnect(TakeBrokerReply(user));
         else if (user.State == ExchangeState.Connecting)
-        {
-            // As in HAProxy, the PROXY header is sent before the TLS handshake, because the server reads the header as soon as it accepts
-            // the connection.
-            var isEstablished = _isHandshaking
-                || (!TakeSocketError(events)
-                    && user.Session.Endpoints.TrySendProxyHeader(_server!.Settings!.SendProxy, Fd, user.Session.Client));
-            user.ContinueConnect(
-                !isEstablished ? ConnectResult.Refused : _server!.Tls is { } peer ? ContinueHandshake(peer) : ConnectResult.Connected);
-        }
-
+            user.ContinueConnect(Establish(user, events));
         if (user.State == ExchangeState.Settling && user.Connection is { HungUp: true })
             user.ContinueConnect(ConnectResult.Refused);
         user.Owner.Process();

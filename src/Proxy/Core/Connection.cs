@@ -140,15 +140,6 @@ internal class Connection(EventLoop loop)
         return loop.Epoll.TryAdd(Fd, _watchesWritable ? ReadEvents | EpollEvents.Out : ReadEvents, _token);
     }
 
-    /// <summary>Closes the registered socket, which has carried no data, and continues with another one as if it were connecting.</summary>
-    /// <returns>See <see cref="TryRegister"/>.</returns>
-    public bool TryReplaceSocket(int fd)
-    {
-        Close(abort: false);
-        Attach(fd, connected: false);
-        return TryRegister();
-    }
-
     /// <summary>Updates the flags from an epoll event.</summary>
     public void OnEvents(EpollEvents events)
     {
