@@ -29,6 +29,7 @@ internal static unsafe partial class PathCalls
 {
     private const int CurrentFolder = -100;                     // AT_FDCWD, linux/fcntl.h
     private const int EmptyPath = 0x1000;                       // AT_EMPTY_PATH
+    private const int DoNotSync = 0x4000;                       // AT_STATX_DONT_SYNC
     private const int PathOnly = 0x20_0000 | 0x8_0000;          // O_PATH | O_CLOEXEC
     private const int ReadOnly = 0x100 | 0x800 | 0x8_0000;      // O_RDONLY | O_NOCTTY | O_NONBLOCK | O_CLOEXEC
     private const int MaxPathLength = 4096;                     // PATH_MAX
@@ -60,16 +61,18 @@ internal static unsafe partial class PathCalls
         return length < 0 ? null : Marshal.PtrToStringUTF8((nint)target, length);
     }
 
-    public static FileStatus? ReadStatus(SafeFileHandle file)
+    public static FileStatus? ReadStatus(SafeFileHandle file) => ReadStatus(file, EmptyPath);
+
+    /// <summary>Does not wait for the disk if <see cref="HasStatusInMemory"/> is true.</summary>
+    public static FileStatus? ReadCachedStatus(SafeFileHandle file) => ReadStatus(file, EmptyPath | DoNotSync);
+
+    /// <summary>Returns true for the local file systems that are known to keep the current status of an open file in memory.</summary>
+    public static bool HasStatusInMemory(SafeFileHandle file)
     {
-        const uint basic = 0x7ff;       // STATX_BASIC_STATS
-        // struct statx has 256 bytes, and the same layout on every architecture.
-        var status = stackalloc ulong[32];
-        if (statx(NumberOf(file), "", EmptyPath, basic, status) != 0)
-            return null;
-        var words = (uint*)status;
-        return new FileStatus(
-            status[17], status[4], ((ushort*)status)[14], words[5], words[6], (long)status[5], TimeAt(status + 14), TimeAt(status + 12));
+        const long ext4 = 0xEF53, xfs = 0x5846_5342, btrfs = 0x9123_683E, tmpfs = 0x0102_1994, overlay = 0x794C_7630;   // linux/magic.h
+        // struct statfs of 64-bit Linux has 120 bytes, and begins with the type.
+        var system = stackalloc long[15];
+        return fstatfs(NumberOf(file), system) == 0 && system[0] is ext4 or xfs or btrfs or tmpfs or overlay;
     }
 
     /// <summary>Reads what the page cache holds, without waiting for the disk (RWF_NOWAIT).</summary>
@@ -83,6 +86,18 @@ internal static unsafe partial class PathCalls
             var number = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 286 : 327;      // preadv2
             return (int)syscall(number, NumberOf(file), vector, 1, (nint)offset, 0, noWait);
         }
+    }
+
+    private static FileStatus? ReadStatus(SafeFileHandle file, int flags)
+    {
+        const uint basic = 0x7ff;       // STATX_BASIC_STATS
+        // struct statx has 256 bytes, and the same layout on every architecture.
+        var status = stackalloc ulong[32];
+        if (statx(NumberOf(file), "", flags, basic, status) != 0)
+            return null;
+        var words = (uint*)status;
+        return new FileStatus(
+            status[17], status[4], ((ushort*)status)[14], words[5], words[6], (long)status[5], TimeAt(status + 14), TimeAt(status + 12));
     }
 
     private static Int128 TimeAt(ulong* timestamp) => ((Int128)(long)timestamp[0] * 1_000_000_000) + (uint)timestamp[1];
@@ -99,6 +114,9 @@ internal static unsafe partial class PathCalls
 
     [LibraryImport(FileDescriptor.Libc, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int statx(int folder, string path, int flags, uint mask, ulong* status);
+
+    [LibraryImport(FileDescriptor.Libc)]
+    private static partial int fstatfs(int file, long* system);
 
     [LibraryImport(FileDescriptor.Libc)]
     private static partial nint syscall(nint number, nint file, nint* vectors, nint count, nint offsetLow, nint offsetHigh, nint flags);

@@ -69,6 +69,9 @@ internal sealed class ResourceBudget(int descriptors, int loops, long memory = 1
     /// <summary>The maximum number of pipes per loop. Each uses two descriptors. All pipes get a quarter of the memory.</summary>
     public int Pipes { get; } = (int)Math.Min(MaxPipes, Math.Min(descriptors / 32, memory / 4 / LoopMemory.PipeSize) / loops);
 
+    /// <summary>The maximum number of static files that stay open between requests. Their descriptors come from the reserve.</summary>
+    public int OpenFiles => Math.Min(1024, Reserve / 8);
+
     /// <summary>The maximum number of idle server connections per loop.</summary>
     public int IdleConnections => Spare / loops;
 

@@ -6,8 +6,8 @@ using HaActors.Proxy.Content;
 namespace HaActors.Proxy.Folders;
 
 /// <summary>
-/// The small files and the failed lookups of all folders that were requested recently. They use only the memory that traffic leaves. Any
-/// thread may call it, and a lookup takes no lock.
+/// The small files, the descriptors of other files and the failed lookups of all folders that were requested recently. They use only the
+/// memory that traffic leaves. Any thread may call it, and a lookup takes no lock.
 /// </summary>
 internal sealed class FileCache
 {
@@ -24,6 +24,7 @@ internal sealed class FileCache
     private readonly ConcurrentDictionary<byte[], StaticFile>.AlternateLookup<ReadOnlySpan<byte>> _filesBySpan;
     private readonly long _maxSize;
     private long _size;
+    private int _openFiles;
 
     public FileCache(IMemoryRoom room)
     {
@@ -35,6 +36,9 @@ internal sealed class FileCache
     public IMemoryRoom Room { get; }
 
     public long Size => Volatile.Read(ref _size);
+
+    /// <summary>True if another <see cref="OpenFile"/> may be stored. Concurrent callers may each add one.</summary>
+    public bool CanKeepOpen => Volatile.Read(ref _openFiles) < Room.Budget.OpenFiles;
 
     public ServedFolder GetFolder(StaticFolder settings) => _folders.GetValue(settings, static _ => new ServedFolder());
 
@@ -86,9 +90,11 @@ internal sealed class FileCache
         if (Size == 0)
             return;
         var isFull = !HasRoom(_maxSize / 4) || !Room.TryMakeRoom(0);
-        var limit = now - (isFull ? LifetimeWhenFull : Lifetime);
+        var lifetime = isFull ? LifetimeWhenFull : Lifetime;
         foreach (var (key, file) in _files)
         {
+            // An open file prevents an unmount, and keeps its disk space after it is deleted.
+            var limit = now - (file.Open is null ? lifetime : FileLoader.MaxAge);
             if (file.CheckedAt <= limit)
                 RemoveOlder(key, limit);
         }
@@ -100,9 +106,17 @@ internal sealed class FileCache
         var bytes = key.Length + file.SizeWithoutBody;
         Interlocked.Add(ref _size, sign * (bytes + (file.Body?.Length ?? 0)));
         Room.Budget.AddMemory(sign * bytes);
+        if (file.Open is not null)
+            Interlocked.Add(ref _openFiles, sign);
         if (sign > 0)
+        {
             file.Body?.Retain();
+            file.Open?.Retain();
+        }
         else
+        {
             file.Body?.Release();
+            file.Open?.Release();
+        }
     }
 }

@@ -3,7 +3,6 @@ using HaActors.Net.Folders;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
-using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Proxy.Folders;
 
@@ -18,10 +17,8 @@ internal sealed class FileFetch(EventLoop loop, RequestContext request, FileLoad
     public const long StaleAfter = 1000;
 
     private volatile bool _hasEnded;
-    private SafeFileHandle? _handle;
+    private OpenFile? _open;
     private long _deadline;
-
-    public ServedFolder Folder => folder;
 
     /// <summary>Null if the lookup has not ended in time, and no expired file can be served.</summary>
     public StaticFile? File { get; private set; }
@@ -32,7 +29,7 @@ internal sealed class FileFetch(EventLoop loop, RequestContext request, FileLoad
 
     /// <summary>Returns false if the folder's queue is full or stuck.</summary>
     /// <param name="accepted">The codings that the client accepts.</param>
-    /// <param name="expired">The previous result, or null.</param>
+    /// <param name="expired">The previous result if it needs no disk, or null.</param>
     public bool TryStart(byte[] key, FileLookup lookup, FileCodings accepted, StaticFile? expired)
     {
         if (!folder.Queue.TryRun(() => Load(key, lookup, accepted)))
@@ -41,14 +38,6 @@ internal sealed class FileFetch(EventLoop loop, RequestContext request, FileLoad
         _deadline = loop.Now + (expired is null ? (long)DiskQueue.Deadline.TotalMilliseconds : StaleAfter);
         loop.Wheel.Set(this, _deadline);
         return true;
-    }
-
-    /// <summary>Returns the open file of a <see cref="File"/> that is not in memory. The caller then owns it.</summary>
-    public SafeFileHandle TakeHandle()
-    {
-        var handle = _handle!;
-        _handle = null;
-        return handle;
     }
 
     public override void Expire()
@@ -66,8 +55,8 @@ internal sealed class FileFetch(EventLoop loop, RequestContext request, FileLoad
     public void Release()
     {
         End();
-        if (_handle is not null)
-            folder.Queue.Run(TakeHandle().Dispose);
+        _open?.Release();
+        _open = null;
     }
 
     ReadOnlyMemory<byte> IContentSource.TakeNext() => default;
@@ -78,29 +67,28 @@ internal sealed class FileFetch(EventLoop loop, RequestContext request, FileLoad
     {
         if (_hasEnded)
             return;
-        var loaded = loader.Load(key, lookup);
-        if (loaded.File.SelectCoding(accepted) is not FileCodings.None and var coding)
+        var loaded = loader.Load(folder, key, lookup);
+        if (loaded.SelectCoding(accepted) is not FileCodings.None and var coding)
         {
-            loaded.Handle?.Dispose();
+            loaded.Open?.Release();
             byte[] siblingKey = [.. key];
             ServedFolder.SetCoding(siblingKey, coding);
-            loaded = loader.Load(siblingKey, lookup with { Coding = coding });
+            loaded = loader.Load(folder, siblingKey, lookup with { Coding = coding });
         }
 
         loop.PostUnlessStopped(_ => OnLoaded(loaded));
     }
 
-    private void OnLoaded(LoadedFile loaded)
+    private void OnLoaded(StaticFile loaded)
     {
         if (_hasEnded)
         {
-            if (loaded.Handle is { } unused)
-                folder.Queue.Run(unused.Dispose);
+            loaded.Open?.Release();
             return;
         }
 
-        File = loaded.File;
-        _handle = loaded.Handle;
+        File = loaded;
+        _open = loaded.Open;
         End();
         request.Resume();
     }

@@ -7,9 +7,6 @@ using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Proxy.Folders;
 
-/// <param name="Handle">The open file, if its content is not in memory. The receiver disposes of it on a disk thread.</param>
-internal readonly record struct LoadedFile(StaticFile File, SafeFileHandle? Handle = null);
-
 /// <summary>Looks files up, and keeps the <see cref="FileCache"/> up to date. May block, so only disk threads call it.</summary>
 /// <param name="broker">Null to open files directly.</param>
 internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
@@ -29,24 +26,25 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
     public FileCache Cache => cache;
 
     /// <summary>Returns the stored result if it needs no refresh, and otherwise looks the file up. Never throws.</summary>
-    public LoadedFile Load(byte[] key, FileLookup lookup)
+    /// <returns>The caller must release its <see cref="StaticFile.Open"/>.</returns>
+    public StaticFile Load(ServedFolder folder, byte[] key, FileLookup lookup)
     {
         var now = Environment.TickCount64;
         var known = cache.Find(key);
-        if (known is not null && now - known.CheckedAt < RefreshAge)
-            return new LoadedFile(known);
+        if (known is not null && now - known.CheckedAt < RefreshAge && TryShare(known.Open))
+            return known;
         known?.TryBeginRefresh(now);
         FoundFile found = default;
         try
         {
             found = broker is null ? lookup.Open() : OpenThrough(broker, lookup);
             if (found.File is not null)
-                return Prepare(key, lookup, found, known, now);
+                return Prepare(folder, key, lookup, found, known, now);
             if (found.Match != FileMatch.Unreadable)
             {
                 var withoutContent = new StaticFile(lookup, found.Match, now, found.ScriptRoot);
                 cache.Store(key, withoutContent);
-                return new LoadedFile(withoutContent);
+                return withoutContent;
             }
         }
         catch (Exception)
@@ -56,7 +54,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         }
 
         cache.RemoveOlder(key, now);
-        return new LoadedFile(new StaticFile(lookup, FileMatch.Unreadable, now));
+        return new StaticFile(lookup, FileMatch.Unreadable, now);
     }
 
     /// <summary>Has the node call <see cref="FileLookup.Open"/>.</summary>
@@ -75,29 +73,45 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         return new FoundFile(match, new SafeFileHandle(descriptor, ownsHandle: true), (FileCodings)reply & FileCodings.All);
     }
 
+    private static bool TryShare(OpenFile? file) => file is null || (file.IsCurrent() && file.TryRetain());
+
     private static bool IsSettled(in FileStatus status) =>
         Int128.Abs(((Int128)(DateTime.UtcNow - DateTime.UnixEpoch).Ticks * 100) - status.Changed) >= SettleNanoseconds;
 
-    private LoadedFile Prepare(byte[] key, FileLookup lookup, in FoundFile found, StaticFile? known, long now)
+    private StaticFile Prepare(ServedFolder folder, byte[] key, FileLookup lookup, in FoundFile found, StaticFile? known, long now)
     {
         var handle = found.File!;
         var status = PathCalls.ReadStatus(handle) ?? throw new IOException("the file has no status");
+        var isSettled = IsSettled(status);
         var head = StaticFile.CreateHead(lookup, found, status);
         var body = known?.Status == status ? known.Body : null;
         body?.Retain();
-        if (body is null && status.Length <= MaxStoredLength && IsSettled(status) && cache.HasRoom(status.Length))
+        if (body is null && status.Length <= MaxStoredLength && isSettled && cache.HasRoom(status.Length))
             body = TryRead(handle, (int)status.Length);
-        var file = new StaticFile(lookup, found.Match, now) { Siblings = found.Siblings, Status = status, Head = head, Body = body };
-        if (body is null)
+        var file = new StaticFile(lookup, found.Match, now)
+        {
+            Siblings = found.Siblings,
+            Status = status,
+            Head = head,
+            Body = body,
+            Open = body is null ? new OpenFile(handle, status, folder.Queue) : null,
+        };
+        if (body is not null)
+        {
+            cache.Store(key, file);
+            body.Release();
+            handle.Dispose();
+        }
+        else if (isSettled && cache.CanKeepOpen && PathCalls.HasStatusInMemory(handle))
+        {
+            cache.Store(key, file);
+        }
+        else
         {
             cache.RemoveOlder(key, now);
-            return new LoadedFile(file, handle);
         }
 
-        cache.Store(key, file);
-        body.Release();
-        handle.Dispose();
-        return new LoadedFile(file);
+        return file;
     }
 
     /// <summary>Returns null if the budget has no room, or the file has become shorter.</summary>

@@ -32,8 +32,8 @@ internal sealed class FileResponder(EventLoop loop)
         return conditions;
     }
 
-    /// <param name="fetch">Has the open file, if the content is not in memory.</param>
-    public StageResult Respond(RequestContext request, StaticFile? file, FileFetch? fetch = null) => file?.Match switch
+    /// <param name="file">The caller holds its <see cref="StaticFile.Open"/>.</param>
+    public StageResult Respond(RequestContext request, StaticFile? file) => file?.Match switch
     {
         null or FileMatch.Unreadable or FileMatch.None or FileMatch.Forbidden when request.BackendRules!.FallsBackToServers =>
             StageResult.Continue,
@@ -44,7 +44,7 @@ internal sealed class FileResponder(EventLoop loop)
             RedirectToFolder(request),
         _ when file is { Script: { } script } => Run(request, script),
         _ when !IsRead(request) => RejectMethod(request),
-        _ => SendFile(request, file!, fetch),
+        _ => SendFile(request, file!),
     };
 
     public static bool IsRead(RequestContext request) => request.Head.Method is RequestMethod.Get or RequestMethod.Head;
@@ -79,7 +79,7 @@ internal sealed class FileResponder(EventLoop loop)
         return request.Respond(page[..headLength], page[headLength..].ToArray(), kind: LocalResponseKind.AsServer);
     }
 
-    private StageResult SendFile(RequestContext request, StaticFile file, FileFetch? fetch)
+    private StageResult SendFile(RequestContext request, StaticFile file)
     {
         var writer = new HeadWriter(loop.Memory.HeadBuffer);
         var part = ContentResponder.WriteHead(ref writer, ReadConditions(request), file.Head, file.Status.Length, needsExactDate: true);
@@ -87,7 +87,7 @@ internal sealed class FileResponder(EventLoop loop)
         if (file.Body is { } body)
             return _content.Respond(request, writer.Written, body, part);
         if (part.Start < part.End)
-            request.ContentSource = new FileTransfer(loop, request, fetch!.Folder.Queue, fetch.TakeHandle(), part);
+            request.ContentSource = new FileTransfer(loop, request, file.Open!, part);
         return request.Respond(writer.Written, kind: LocalResponseKind.AsServer);
     }
 }

@@ -1,10 +1,8 @@
 using System.Buffers;
-using HaActors.Net.Folders;
 using HaActors.Net.Native;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
-using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Proxy.Folders;
 
@@ -22,8 +20,7 @@ internal sealed class FileTransfer : IContentSource
 
     private readonly EventLoop _loop;
     private readonly RequestContext _request;
-    private readonly DiskQueue _queue;
-    private readonly SafeFileHandle _file;
+    private readonly OpenFile _file;
     private readonly long _end;
     private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
     private Pipe? _pipe;
@@ -33,12 +30,11 @@ internal sealed class FileTransfer : IContentSource
     private bool _isReading;
     private bool _isReleased;
 
-    /// <param name="file">The transfer disposes of it.</param>
-    public FileTransfer(EventLoop loop, RequestContext request, DiskQueue queue, SafeFileHandle file, (long Start, long End) part)
+    public FileTransfer(EventLoop loop, RequestContext request, OpenFile file, (long Start, long End) part)
     {
         _loop = loop;
         _request = request;
-        _queue = queue;
+        file.Retain();
         _file = file;
         _position = part.Start;
         _end = part.End;
@@ -49,18 +45,20 @@ internal sealed class FileTransfer : IContentSource
 
     public bool HasFailed { get; private set; }
 
+    public bool PrefersPipe => _canSplice && _end - _position >= MinPipeLength;
+
     private Span<byte> NextPart => _buffer.AsSpan(0, (int)Math.Min(BufferSize, _end - _position));
 
     public ReadOnlyMemory<byte> TakeNext()
     {
         if (_isReading || HasFailed)
             return default;
-        var count = _available > 0 ? _available : PathCalls.ReadCached(_file, NextPart, _position);
+        var count = _available > 0 ? _available : PathCalls.ReadCached(_file.Handle, NextPart, _position);
         _available = 0;
         if (count <= 0)
         {
             _isReading = true;
-            _queue.Run(Read);
+            _file.Queue.Run(Read);
             return default;
         }
 
@@ -82,11 +80,11 @@ internal sealed class FileTransfer : IContentSource
         }
 
         // Cached pages must not wait behind other requests' reads from a slow disk.
-        if (_canSplice && _end - _position >= MinPipeLength && _queue.HasFreeThread)
+        if (PrefersPipe && _file.Queue.HasFreeThread)
             _pipe = _loop.Memory.RentPipe();
         _isReading = _pipe is not null;
         if (_isReading)
-            _queue.Run(FillPipe);
+            _file.Queue.Run(FillPipe);
         return null;
     }
 
@@ -102,7 +100,7 @@ internal sealed class FileTransfer : IContentSource
 
     private void FillPipe()
     {
-        _pipe!.FillFromFile((int)_file.DangerousGetHandle(), _position, (int)Math.Min(LoopMemory.PipeSize, _end - _position));
+        _pipe!.FillFromFile((int)_file.Handle.DangerousGetHandle(), _position, (int)Math.Min(LoopMemory.PipeSize, _end - _position));
         _loop.PostUnlessStopped(_ => EndRead());
     }
 
@@ -111,7 +109,7 @@ internal sealed class FileTransfer : IContentSource
         int count;
         try
         {
-            count = RandomAccess.Read(_file, NextPart, _position);
+            count = RandomAccess.Read(_file.Handle, NextPart, _position);
         }
         catch (Exception)
         {
@@ -143,6 +141,6 @@ internal sealed class FileTransfer : IContentSource
     {
         ArrayPool<byte>.Shared.Return(_buffer);
         _pipe?.Dispose();
-        _queue.Run(_file.Dispose);
+        _file.Release();
     }
 }

@@ -54,6 +54,9 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
     /// <summary>Null if the content is not in memory.</summary>
     public StoredBody? Body { get; init; }
 
+    /// <summary>Null unless the content is read from the file for each response.</summary>
+    public OpenFile? Open { get; init; }
+
     /// <summary>The loop time at which the next lookup began; 0 if none has.</summary>
     public long RefreshSince => Volatile.Read(ref _refreshSince);
 

@@ -10,6 +10,9 @@ internal interface IContentSource
 
     bool HasFailed { get; }
 
+    /// <summary>True if the next part costs less with <see cref="TakePipe"/>.</summary>
+    bool PrefersPipe => false;
+
     /// <summary>Returns a <see cref="MemoryFile"/> with the body and the offset at which the last part ended, or null.</summary>
     (int File, long Offset)? FindMemoryFile() => null;
 

@@ -110,9 +110,11 @@ internal sealed class Pump
     {
         Begin(BodyKind.None, 0, sink, sink);
         _input.UseContent();
-        // A first part that is ready shares a packet with the head.
-        _content = content.IsEmpty && more is { IsComplete: false } ? more.TakeNext() : content;
+        _content = content;
         _moreContent = more;
+        // A first part that is ready shares a packet with the head.
+        if (AwaitsContent && !AwaitsPipe)
+            _content = more!.TakeNext();
         _input.IsAllRead = IsContentComplete;
     }
 
@@ -250,7 +252,7 @@ internal sealed class Pump
 
         var isBulk = head.IsEmpty && IsVerbatim && _sink!.Encrypts && Memory.CanRentBulkBuffer;
         var data = ConsumeContent(Math.Min(_content.Length, isBulk ? LoopMemory.BulkBufferSize : Memory.BufferSize));
-        _promisedMore = !_content.IsEmpty && _filters is null;
+        _promisedMore = (!_content.IsEmpty || AwaitsPipe) && _filters is null;
         Deliver(data, head);
     }
 
@@ -282,7 +284,7 @@ internal sealed class Pump
     public PumpState Run()
     {
         var state = TransferData();
-        if (_promisedMore && state != PumpState.Yielded)
+        if (_promisedMore && state != PumpState.Yielded && !AwaitsPipe)
         {
             _promisedMore = false;
             _sink?.Uncork();
@@ -360,6 +362,9 @@ internal sealed class Pump
     private Connection Source => _input.Source;
 
     private LoopMemory Memory => Source.Loop.Memory;
+
+    // The head then waits in the socket, to share a packet with the content. If the disk is slow, the kernel sends it after 200 ms.
+    private bool AwaitsPipe => _content.IsEmpty && _moreContent is { PrefersPipe: true } && _sink is { IsPlain: true };
 
     private bool IsContentComplete => _content.IsEmpty && _moreContent is not { IsComplete: false };
 

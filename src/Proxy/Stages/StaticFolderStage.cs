@@ -86,8 +86,18 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
             ServedFolder.SetCoding(key, FileCodings.None);
         }
 
-        if (isUsable)
+        if (file?.Open is { } open)
+        {
+            if (isUsable && open.TryRetain())
+                return RespondAndRelease(request, file, open);
+            // Only content in memory can stand in for a lookup that hangs.
+            file = null;
+        }
+        else if (isUsable)
+        {
             return Respond(request, file);
+        }
+
         var fetch = new FileFetch(loop, request, loader, folder);
         if (!fetch.TryStart(key.ToArray(), FileLookup.ForPath(settings, Encoding.UTF8.GetString(path)), ReadAcceptedCodings(request), file))
             return Respond(request, file);
@@ -95,8 +105,20 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
         return request.Suspend(fetch, Timeout);
     }
 
+    private StageResult RespondAndRelease(RequestContext request, StaticFile file, OpenFile open)
+    {
+        try
+        {
+            return Respond(request, file);
+        }
+        finally
+        {
+            open.Release();
+        }
+    }
+
     /// <summary>Responds once the request has also passed the limits and guards of the file's own path.</summary>
-    private StageResult Respond(RequestContext request, StaticFile? file, FileFetch? fetch = null)
+    private StageResult Respond(RequestContext request, StaticFile? file)
     {
         if (file?.OwnPath is { } own && request is { Site: { } site, Paths.Selected: not null, BackendRules: { } rules })
         {
@@ -114,13 +136,15 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
                 return result;
         }
 
-        return _responder.Respond(request, file, fetch);
+        return _responder.Respond(request, file);
     }
 
     /// <summary>Returns false if the request must wait for a lookup. Refreshes a file that will soon expire.</summary>
     private bool TryUse(ServedFolder folder, ReadOnlySpan<byte> key, StaticFile file)
     {
         var age = loop.Now - file.CheckedAt;
+        if (file.Open is { } open && (age >= FileLoader.MaxAge || !open.IsCurrent()))
+            return false;
         if (age >= FileLoader.MaxAge)
             return file.RefreshSince != 0 && loop.Now - file.RefreshSince >= FileFetch.StaleAfter;
         if (age >= FileLoader.RefreshAge && file.TryBeginRefresh(loop.Now))
@@ -129,12 +153,12 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
     }
 
     private void Refresh(ServedFolder folder, byte[] key, FileLookup lookup) =>
-        folder.Queue.Run(() => loader.Load(key, lookup).Handle?.Dispose());
+        folder.Queue.Run(() => loader.Load(folder, key, lookup).Open?.Release());
 
     private StageResult Complete(RequestContext request, FileFetch fetch)
     {
         request.ContentSource = null;
-        var result = Respond(request, fetch.File, fetch);
+        var result = Respond(request, fetch.File);
         fetch.Release();
         return result;
     }
