@@ -1,6 +1,5 @@
 using System.Reflection;
 using Akka.Actor;
-using Akka.Actor.Internal;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Akka.Remote;
@@ -34,9 +33,7 @@ internal static class ActorSystemFactory
         if (identity is not null)
             setup = setup.And(new PeerIdentitySetup(identity));
 
-        // ActorSystem.Create would first load System.Configuration and an XML parser, to read an app.config that it then discards.
-        var system = new ActorSystemImpl(settings.Cluster.Name, config, setup.And(BootstrapSetup.Create().WithConfig(config)));
-        system.Start();
+        var system = (ExtendedActorSystem)ActorSystem.Create(settings.Cluster.Name, setup.And(BootstrapSetup.Create().WithConfig(config)));
         (system.Scheduler as TicklessScheduler)?.Cluster = Akka.Cluster.Cluster.Get(system);
         _ = system.WhenTerminated.ContinueWith(_ => ReleaseThreadCaches(system), TaskScheduler.Default);
         return system;
