@@ -20,7 +20,11 @@ public abstract class AcmeTest : CommandTest
         Node = Start("h1");
     }
 
-    private protected ManualClock Clock { get; } = new(DelayMode.Shortened) { Start = DateTimeOffset.UtcNow };
+    // The millisecond at which a certificate is stored selects its time in the CA's renewal window. This one selects the middle.
+    private protected ManualClock Clock { get; } = new(DelayMode.Shortened)
+    {
+        Start = DateTimeOffset.FromUnixTimeSeconds(DateTimeOffset.UtcNow.ToUnixTimeSeconds()).AddMilliseconds(-500),
+    };
 
     private protected FakeCa Ca { get; }
 
