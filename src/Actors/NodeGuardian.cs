@@ -73,8 +73,8 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers
             case var _ when LateMessages.IsOutdated(message, _settings.Effective):
                 break;
             case TrafficMessages.ListenersReady ready:
-                _reload.OnListenersReady(ready);
                 _children.StartDeferred();
+                _reload.OnListenersReady(ready);
                 _children.Route(ready);
                 break;
             case Membership { Nodes.Count: > 1 }:
