@@ -92,7 +92,7 @@ internal sealed class ServerCheck(
             return;
         }
 
-        var report = message.Report with { Last = AttributeToOwnLink(message.Report.Last) };
+        var report = message.Report with { Last = NameLoopbackListener(AttributeToOwnLink(message.Report.Last)) };
         if (_isIsolated && _state.IsUsable() && MayResultFromIsolation(report))
             return;
 
@@ -191,6 +191,11 @@ internal sealed class ServerCheck(
             ? result with { IsOwnLinkDown = true, Detail = $"{result.Detail} (this node lost its link or route)" }
             : result;
     }
+
+    private ProbeResult NameLoopbackListener(ProbeResult result) =>
+        result.Code == ProbeCode.L4CON && server.Node is not null && services.Probes.ListensOnlyOnLoopback(_check.TargetOf(server))
+            ? result with { Detail = $"refused: the server listens only on loopback; bind it to {server.Host}" }
+            : result;
 
     private void Restart()
     {

@@ -20,6 +20,8 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
     // The keys that identify a server, and the password that only such a server may get.
     private static readonly string[] VerificationKeys = ["sni", "ca-file", "password"];
 
+    private static readonly string[] LoopbackHosts = ["127.", "localhost", "::1", "[::1]"];
+
     private readonly Section _section = defaults.DefaultsFor(block);
 
     private ConfigReadContext Reading => _section.Reading;
@@ -46,6 +48,12 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
             Reading.Fail(certificate, $"clients of port {plain.Port} use STARTTLS with the server; remove this key or that port");
         var atServers = Certificate is null ? protocol : protocol.Inner ?? protocol;
         var backend = CreateBackend(atServers, atServers.Port == 0 && ports is [var only] ? only : atServers.Port);
+        if (atServers.Check == "smtp" && IsServerLocal() && !DecidesOnProxyHeader(name))
+        {
+            Reading.Warnings.Add($"{block.Path}: the mail server sees this machine's address for every client, and relays all mail if it "
+                + "trusts that address. Set proxy-protocol = on, or to off if it does not trust it.");
+        }
+
         return new Service(name, ReadBackendName(name), protocol, CreateFrontend(name, protocol, listen), backend)
         {
             DualStackPorts = [.. listen.Where(item => ToBind(item) != item).SelectMany(PortsOf)],
@@ -71,6 +79,13 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
             return server with { Text = $"[{address}]:{port}{options}" };
         return host.Contains(':') ? server : server with { Text = $"{host}:{port}{options}" };
     }
+
+    private bool IsServerLocal() => UsesNodes || SiteEntries.ItemsOf(block.Find("to")).OfType<ConfigScalar>()
+        .Any(server => LoopbackHosts.Any(host => server.Text.StartsWith(host, StringComparison.Ordinal)));
+
+    private bool DecidesOnProxyHeader(string name) => !ReferenceConf.IsDefault(_section.Find("proxy-protocol"))
+        || new[] { ha, Inherit("backend"), ha.Find(["backends", ReadBackendName(name)]) }
+            .Any(owner => (owner as ConfigObject)?.Find(["server-defaults", "send-proxy"]) is not null);
 
     private string ReadBackendName(string name) => TargetReader.ReadName(_section, "backend-name") ?? name;
 

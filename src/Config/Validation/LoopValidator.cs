@@ -16,13 +16,19 @@ internal sealed class LoopValidator(ConfigValidationContext context)
             foreach (var backend in frontend.ServedBackends().Distinct().SelectMany(name => backends[name]))
             {
                 var path = $"ha.backends.{backend.Name}";
-                if (backend.Discovery is NodeDiscovery nodes && Accepts(frontend, context.Services.Node.Address, nodes.Port))
+                if (backend.Discovery is NodeDiscovery nodes && ListOwnAddresses().Any(own => Accepts(frontend, own, nodes.Port)))
                     context.FailAtOrigin($"{path}.discovery.nodes", $"{nodes.Port}", $"{backend.Title} would connect to itself; {Remedy}");
                 foreach (var server in frontend.ServiceProtocol is null ? [] : backend.Servers.Where(each => Accepts(frontend, each)))
                     context.FailAtOrigin($"{path}.servers", server.Address, $"{frontend.Name} would connect to itself; {Remedy}");
             }
         }
     }
+
+    // A node on loopback reaches its own server at one of the machine's other addresses, which may not exist yet.
+    private IEnumerable<IPAddress> ListOwnAddresses() => IPAddress.IsLoopback(context.Services.Node.Address)
+        ? context.Interfaces.ByName.Values.SelectMany(prefixes => prefixes, (_, prefix) => prefix.Address)
+            .Where(address => !IPAddress.IsLoopback(address)).DefaultIfEmpty(IPAddress.Loopback)
+        : [context.Services.Node.Address];
 
     private bool Accepts(FrontendSettings frontend, ServerSettings server) =>
         IPAddress.TryParse(server.Host == "localhost" ? "127.0.0.1" : server.Host, out var address)

@@ -33,7 +33,7 @@ public abstract class ServerSource : IDisposable
             FileDiscovery file => new FileSource(file.Target, time),
             SrvDiscovery srv => new SrvSource(srv) { RequiredFamilies = [.. kernelFamilies.Distinct()] },
             DockerDiscovery docker => new DockerSource(docker.Target, backend.Name, settings.Node),
-            NodeDiscovery nodes => new NodeSource(nodes.Port, settings.Node, members),
+            NodeDiscovery nodes => new NodeSource(nodes.Port, settings.Node, members, MachineAddress.Find),
             _ => throw new ArgumentException($"Backend {backend.Name} has no discovery source.", nameof(backend)),
         };
         source.Known = [.. (stored.Find(backend.Name, settings.Node.Name)?.Servers ?? []).Select(ServerEntry.Parse)];

@@ -25,6 +25,9 @@ public interface IProbeFactory
 
     /// <summary>Whether this node has no route to a server now, or no link on the route's interface. Does not block.</summary>
     bool LacksLinkTo(ServerSettings server) => false;
+
+    /// <summary>Whether a server has an address of this machine, on which its port is open only on loopback. Does not block.</summary>
+    bool ListensOnlyOnLoopback(ServerSettings server) => false;
 }
 
 /// <summary>HAProxy's check result codes (its management guide, field <c>check_status</c>).</summary>

@@ -31,6 +31,34 @@ public sealed class NodeServerTests
         Assert.Equal("10.0.0.11:25 Ready", await LookUpAsync(OperatorIntent.Empty));
     }
 
+    [Theory]
+    [InlineData("10.0.0.11", "10.0.0.11:25")]
+    [InlineData(null, "")]
+    public async Task Node_on_loopback_never_reaches_its_server_through_loopback(string? machine, string expected)
+    {
+        var self = Settings.Node with { Address = IPAddress.Loopback };
+        var address = machine is null ? null : IPAddress.Parse(machine);
+        using var source = new NodeSource(25, self, () => [("h1", "127.0.0.1:4053")], () => address);
+
+        var result = await source.LookUpAsync();
+
+        Assert.Equal(expected, string.Join(' ', result.Servers!.Value.Select(server => server.Address)));
+        Assert.Equal(machine is null, result.Error.Length > 0);
+    }
+
+    [Fact]
+    public void Main_address_of_the_machine_is_on_the_interface_with_a_gateway()
+    {
+        MachineAddress[] addresses =
+        [
+            new(IPAddress.Parse("172.17.0.1"), "docker0", HasGateway: false),
+            .. "fe80::1 169.254.0.1 2001:db8::1 10.0.0.11".Split(' ').Select(IPAddress.Parse)
+                .Select(address => new MachineAddress(address, "eth0", HasGateway: true)),
+        ];
+
+        Assert.Equal("10.0.0.11", $"{MachineAddress.SelectMain(addresses)}");
+    }
+
     [Fact]
     public async Task Server_is_drained_with_its_node_even_if_that_is_only_known_as_a_seed_after_a_restart()
     {

@@ -135,6 +135,7 @@ public sealed class ServiceEntryTests
     [InlineData("protocol = udp, to = a", ".protocol", "mode = kernel")]
     [InlineData("protocol = http, to = a", ".protocol", "ha.sites")]
     [InlineData("protocol = imap, to-nodes = 143", ".to-nodes", "connect to itself")]
+    [InlineData("listen = \"10.77.0.11:25\", to-nodes = 25", ".to-nodes", "connect to itself")]
     [InlineData("protocol = imap, to = localhost", ".to", "connect to itself")]
     [InlineData("protocol = imap, to = \"::1\"", ".to", "connect to itself")]
     [InlineData("protocol = imap, to = 10.77.0.11", ".to", "connect to itself")]
@@ -173,10 +174,16 @@ public sealed class ServiceEntryTests
     [Theory]
     [InlineData("sites.\":5432\".to = \"a:80\"", "protocol = postgresql")]
     [InlineData("sites.\":81\".to = \"a:993\"", "protocol = imaps")]
+    [InlineData("services.x { protocol = smtp, to-nodes = 26 }", "relays all mail")]
+    [InlineData("services.x { protocol = submission, to = \"127.0.0.1:26\" }", "relays all mail")]
     [InlineData("services.x { listen = 3306, to = a }", "protocol = mysql")]
     [InlineData("services.x { listen = 1, to = a }, backends.x.servers = \"b:1\"", "replaces the addresses of ha.services.x")]
     public void Likely_mistake_gets_a_warning(string text, string advice) =>
         Assert.Contains(advice, Assert.Single(TestConfig.Text($"ha {{ {text} }}").Warnings));
+
+    [Fact]
+    public void Explicit_choice_of_the_proxy_protocol_ends_the_warning_about_relaying() =>
+        Read("protocol = smtp, to-nodes = 26, proxy-protocol = off");
 
     [Fact]
     public void File_with_only_a_backend_needs_no_interface() =>

@@ -1,11 +1,16 @@
+using System.Net;
 using HaActors.Net.Health.Databases;
 using HaActors.Net.Health.Http;
 using HaActors.Net.Health.Mail;
 using HaActors.Net.Health.Managers;
 using HaActors.Net.Health.Probes;
+using HaActors.Net.Link;
+using HaActors.Net.Link.Netlink;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Names;
+using HaActors.Net.Native;
+using HaActors.Net.Wire;
 
 namespace HaActors.Net.Health.Factory;
 
@@ -60,6 +65,20 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
 
     public bool LacksLinkTo(ServerSettings server) =>
         !server.IsUnixSocket && _names.Find(server.Lookup).Address is { } address && _links.IsDownTowards(address);
+
+    public bool ListensOnlyOnLoopback(ServerSettings server)
+    {
+        try
+        {
+            return IPAddress.TryParse(server.Host, out var address)
+                && TcpListeners.ListAddresses(server.Port) is [_, ..] listeners && listeners.TrueForAll(IPAddress.IsLoopback)
+                && LocalAddresses.ReadAll().Contains(WireAddress.From(address));
+        }
+        catch (LinuxException)
+        {
+            return false;
+        }
+    }
 
     private RoleCheck? RoleCheckOf(string backend, CheckSettings check, ProbeTarget target) => check.Probe.Role is null
         ? null
