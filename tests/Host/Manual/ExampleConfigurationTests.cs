@@ -38,6 +38,7 @@ public sealed partial class ExampleConfigurationTests : IDisposable
     [MemberData(nameof(Pages))]
     [InlineData("tests/Host/Manual/Releases/0.3.md")]
     [InlineData("tests/Host/Manual/Releases/0.4.md")]
+    [InlineData("tests/Host/Manual/Releases/0.5.md")]
     public void Every_example_is_valid(string page) =>
         Assert.All(ManualPages.Blocks(page, "hocon"), example => Assert.True(Check(example, out var errors), errors));
 

@@ -17,7 +17,8 @@ namespace HaActors.Host.Tests.State;
 
 /// <summary>
 /// The state folder of each release opens whole. Each was written by a node of that release; its keys and certificate were replaced by
-/// placeholders. Release 0.1 stored only bans, in the same format. Add a folder for each release, and never edit one.
+/// placeholders, except the internal root in a bundle, which was made for this test. Release 0.1 stored only bans, in the same format. Add
+/// a folder for each release, and never edit one.
 /// </summary>
 public sealed class ReleasedStateTests : IDisposable
 {
@@ -39,6 +40,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.2")]
     [InlineData("0.3")]
     [InlineData("0.4")]
+    [InlineData("0.5")]
     public void Bans_are_kept(string release)
     {
         using var state = Open(release);
@@ -54,6 +56,7 @@ public sealed class ReleasedStateTests : IDisposable
         "server-state site-shop_test_admin/10_93_0_21_8080=drain")]
     [InlineData("0.4", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint",
         "server-state site-blog_test/10_93_0_23_8080=drain", "server-state site-wiki_test/10_93_0_23_8080=drain")]
+    [InlineData("0.5", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     public void Operator_commands_and_servers_are_kept(string release, params string[] commands)
     {
         using var state = Open(release);
@@ -71,6 +74,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.2")]
     [InlineData("0.3")]
     [InlineData("0.4")]
+    [InlineData("0.5")]
     public void Acme_account_and_certificate_are_found_for_the_same_configuration(string release)
     {
         using var state = Open(release);
@@ -85,8 +89,8 @@ public sealed class ReleasedStateTests : IDisposable
 
         var certificate = table.Find<AcmeCertificate>(acme.Id)!;
         Assert.Equal(new(_certificate.ExportCertificatePem(), Key), certificate.Pem);
-        // The node of 0.4 was stopped before it had replaced the entry of its first order.
-        Assert.Equal(release == "0.4" ? 0 : certificate.Stamp, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
+        // The nodes of 0.4 and 0.5 were stopped before they had replaced the entry of their first order.
+        Assert.Equal(release is "0.4" or "0.5" ? 0 : certificate.Stamp, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
         Assert.Equal(Key, table.Find<AcmeAccount>(acme.AccountId)!.Key);
         Assert.Contains("/my-account/", table.Find<AcmeAccount>(acme.AccountId)!.Url);
     }
@@ -95,6 +99,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.2", "ca0a6d6721d0", "e76581cc39d1")]
     [InlineData("0.3", "c887b0dfa401", "c265c669877f")]
     [InlineData("0.4", "099a126f04f9", "76dbbc1b8377")]
+    [InlineData("0.5", "65f4c0accb5b", "804cb47c50c6")]
     public void Revisions_have_an_ancestry_and_load_with_their_files(string release, string first, string second)
     {
         using var state = Open(release);
@@ -116,6 +121,7 @@ public sealed class ReleasedStateTests : IDisposable
 
     [Theory]
     [InlineData("0.4")]
+    [InlineData("0.5")]
     public void Members_are_kept(string release)
     {
         using var state = Open(release);
@@ -127,6 +133,7 @@ public sealed class ReleasedStateTests : IDisposable
 
     [Theory]
     [InlineData("0.4")]
+    [InlineData("0.5")]
     public void Stale_primaries_are_kept(string release)
     {
         using var state = Open(release);
@@ -134,6 +141,15 @@ public sealed class ReleasedStateTests : IDisposable
         var stale = Assert.Single(new StalePrimaryFormat().Decode(File.ReadAllBytes($"{_files.Folder}/primaries.json")));
 
         Assert.Equal(("db", "10_93_0_21_6379", "10_93_0_22_6379"), (stale.Backend, stale.Server, stale.Successor));
+    }
+
+    [Theory]
+    [InlineData("0.5")]
+    public void Root_fingerprint_is_kept(string release)
+    {
+        using var state = Open(release);
+
+        Assert.StartsWith("a1e2c7fa07e6", state.OpenRootFingerprint()!.Load());
     }
 
     private StoredState Open(string release)
