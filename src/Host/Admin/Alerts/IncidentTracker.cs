@@ -139,8 +139,10 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
             return _entries[cause.Key] with { State = AlertState.Closed, Node = node };
 
         var history = _histories[cause.Key];
-        var text = history.IsFlapping ? $"flapping, {history.Appearances} times so far: {cause.Text}" : cause.Text;
-        return new AlertEntry(cause.Key, AlertState.Open, node, cause.IsBad, text, string.Join(' ', cause.Sites.Take(MaxSites)));
+        // Flapping is only a warning, so that an outage which lasts is still sent as an escalation.
+        var isBad = cause.IsBad && (!history.IsFlapping || _now - history.BadSince >= _delay);
+        var text = history.IsFlapping && !isBad ? $"flapping, {history.Appearances} times so far: {cause.Text}" : cause.Text;
+        return new AlertEntry(cause.Key, AlertState.Open, node, isBad, text, string.Join(' ', cause.Sites.Take(MaxSites)));
     }
 
     private Alert CreateMessage(AlertEvent kind, List<AlertEntry> entries, string command) =>

@@ -119,6 +119,20 @@ public sealed class IncidentTrackerTests
     }
 
     [Fact]
+    public void Short_restarts_are_a_warning_that_does_not_hide_the_next_outage()
+    {
+        for (var i = 0; i < 3; i++)
+        {
+            Run(6, Server with { IsBad = true });
+            Run(12);
+        }
+
+        Run(60, Server with { IsBad = true });
+
+        Assert.Equal(["h2 WARNING: flapping, 3 times so far: a is down", "h1 CRITICAL: a is down"], Sent);
+    }
+
+    [Fact]
     public void Passing_states_of_planned_work_send_nothing()
     {
         for (var i = 0; i < 10; i++)
