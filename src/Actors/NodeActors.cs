@@ -129,7 +129,6 @@ internal static class NodeActors
             .AsCritical();
 
         yield return new ChildSpec("admin", settings => AdminActor.Props(settings, services.LocalStatus, services.Time))
-            .AsDeferred()
             .Handles<ITableQuery>()
             .Receives<ServerMessages.ServersReplaced>()
             .Receives<ClusterSnapshot>()
@@ -151,7 +150,6 @@ internal static class NodeActors
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec("commands", _ => CommandActor.Props(active, services.Intent, unreached, services.Time, timings))
-            .AsDeferred()
             .Handles<IIntentQuery>()
             .Receives<ClusterSnapshot>();
 
@@ -159,7 +157,6 @@ internal static class NodeActors
                 "traffic-totals",
                 settings =>
                     TrafficTotalsActor.Props(Replication(settings), services.Sessions, services.StartedAtUnixMs, timings.ReportInterval))
-            .AsDeferred()
             .Receives<ClusterSnapshot>()
             .Receives<TrafficMessages.BackendTraffic>()
             .Receives<TrafficMessages.AllCountersRead>()
@@ -167,7 +164,6 @@ internal static class NodeActors
 
         yield return new ChildSpec(
                 "stick-gossip", settings => StickTableActor.Props(Replication(settings), services.DataPlane, settings, timings))
-            .AsDeferred()
             .Handles<IStickQuery>()
             .Receives<TrafficMessages.WorkerReplaced>()
             .Receives<ClusterSnapshot>()
@@ -176,7 +172,6 @@ internal static class NodeActors
 
         yield return new ChildSpec(
                 "limits", settings => LimitActor.Props(Replication(settings), services.DataPlane.Limits, settings, timings))
-            .AsDeferred()
             .Handles<ILimitQuery>()
             .Receives<TrafficMessages.WorkerReplaced>()
             .Receives<ClusterSnapshot>()
@@ -238,12 +233,10 @@ internal static class NodeActors
             .Receives<SettingsChanged>();
 
         yield return new ChildSpec("diagnosis", settings => DiagnosisActor.Props(Replication(settings), services.DataPlane, active))
-            .AsDeferred()
             .Handles<IDiagnosisQuery>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec("purges", settings => PurgeActor.Props(Replication(settings), services.Purges, services.DataPlane))
-            .AsDeferred()
             .Handles<IPurgeQuery>()
             .Receives<ClusterSnapshot>();
 
@@ -251,7 +244,6 @@ internal static class NodeActors
             .Receives<SettingsChanged>();
 
         yield return new ChildSpec("alerts", settings => AlertActor.Props(Replication(settings), services.Alerts, active))
-            .AsDeferred()
             .Receives<ClusterSnapshot>()
             .Receives<VipMessages.VipStateChanged>();
 

@@ -73,14 +73,8 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers
             case var _ when LateMessages.IsOutdated(message, _settings.Effective):
                 break;
             case TrafficMessages.ListenersReady ready:
-                _children.StartDeferred();
                 _reload.OnListenersReady(ready);
                 _children.Route(ready);
-                break;
-            case Membership { Nodes.Count: > 1 }:
-                // Peers send to the children directly.
-                _children.StartDeferred();
-                _children.Route(message);
                 break;
             case OperatorIntent or ServerMessages.DiscoveredServersChanged:
                 _reload.OnServerSourcesChanged();

@@ -11,21 +11,9 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
     private readonly Dictionary<Type, (Child Child, ChildSpec.Subscription Subscription)[]> _routes = [];
     private readonly Dictionary<(Type Type, string Subject), object> _states = [];
 
-    /// <param name="mayDefer">Whether <see cref="ChildSpec.AsDeferred"/> applies.</param>
-    public void StartAll(bool mayDefer)
+    public void StartAll()
     {
         foreach (var child in _children)
-        {
-            if (mayDefer && child.Spec.IsDeferred)
-                child.Deferred = new DeferredStart(child.Spec.CreateProps(settings), []);
-            else
-                Start(child);
-        }
-    }
-
-    public void StartDeferred()
-    {
-        foreach (var child in _children.Where(child => child.Deferred is not null))
             Start(child);
     }
 
@@ -75,25 +63,10 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
 
     private Child Find(string name) => _children.Single(child => child.Spec.Name == name);
 
-    private void Start(Child child)
-    {
-        child.Ref = context.Watch(context.ActorOf(child.Deferred?.Props ?? child.Spec.CreateProps(settings), child.Spec.Name));
-        foreach (var message in child.Deferred?.Backlog ?? [])
-            child.Ref.Tell(message, context.Self);
-        child.Deferred = null;
-    }
+    private void Start(Child child) => child.Ref = context.Watch(context.ActorOf(child.Spec.CreateProps(settings), child.Spec.Name));
 
-    private void Deliver(Child child, ChildSpec.Subscription subscription, object message)
-    {
-        if (child.Deferred is not null && subscription.KeepsSender)
-            Start(child);
-
-        message = subscription.Convert?.Invoke(message) ?? message;
-        if (child.Deferred is { } deferred)
-            deferred.Backlog.Add(message);
-        else
-            child.Ref?.Tell(message, subscription.KeepsSender ? context.Sender : context.Self);
-    }
+    private void Deliver(Child child, ChildSpec.Subscription subscription, object message) =>
+        child.Ref?.Tell(subscription.Convert?.Invoke(message) ?? message, subscription.KeepsSender ? context.Sender : context.Self);
 
     private (Child Child, ChildSpec.Subscription Subscription)[] RoutesOf(Type type)
     {
@@ -116,10 +89,5 @@ internal sealed class ChildRouter(IActorContext context, IEnumerable<ChildSpec> 
 
         /// <summary>Null while the child is not running.</summary>
         public IActorRef? Ref { get; set; }
-
-        public DeferredStart? Deferred { get; set; }
     }
-
-    /// <param name="Props">Has the settings from before the first message of the backlog.</param>
-    private sealed record DeferredStart(Props Props, List<object> Backlog);
 }

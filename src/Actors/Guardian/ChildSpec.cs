@@ -15,8 +15,6 @@ internal sealed class ChildSpec(string name, Func<ServiceSettings, Props> props)
 
     public bool IsCritical { get; private set; }
 
-    public bool IsDeferred { get; private set; }
-
     /// <summary>Returns props that construct the child with the latest settings, also when Akka restarts it.</summary>
     public Props CreateProps(ActiveSettings settings) => Props.CreateBy(new Producer(() => props(settings.Effective)));
 
@@ -41,16 +39,6 @@ internal sealed class ChildSpec(string name, Func<ServiceSettings, Props> props)
     public ChildSpec AsCritical()
     {
         IsCritical = true;
-        return this;
-    }
-
-    /// <summary>
-    /// Lets a new process open its listeners first. The child starts when they are open, a peer is known or a request arrives for it, and
-    /// then receives all messages that were published meanwhile.
-    /// </summary>
-    public ChildSpec AsDeferred()
-    {
-        IsDeferred = true;
         return this;
     }
 

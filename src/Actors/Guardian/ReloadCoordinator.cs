@@ -25,7 +25,7 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
     {
         UpdateServers();
         services.HealthStates.Restrict(settings.Effective);
-        children.StartAll(mayDefer: services is { IsUpgraded: false, DataPlane.Configuration: null });
+        children.StartAll();
     }
 
     public void OnReconfigure(ServiceSettings next, IActorRef requester)
