@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Guardian;
 using HaActors.Actors.Intent;

@@ -1,4 +1,3 @@
-using HaActors.Net.Common;
 using HaActors.Net.Folders;
 using HaActors.Net.Status;
 
@@ -14,13 +13,13 @@ namespace HaActors.Host.Lifecycle;
 internal sealed class DiskMonitor(
     NodeProblems problems, IEnumerable<string> folders, Func<long> lostSessionLines, Func<string, long?> freeBytes)
 {
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
     /// <summary>How long the status keeps reporting the problem after a session log line was lost.</summary>
     public static readonly TimeSpan LossLifetime = TimeSpan.FromSeconds(30);
 
     // A disk with less free space than this counts as full. The threshold is above zero because a failed write may leave a few blocks free.
     private const long MinFreeBytes = 64 * 1024;
-
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // A disk hangs if it has not responded after this many waits. They are counted, so that a pause of the node counts only once.
     private const int MaxWaits = 3, WaitMilliseconds = 450;
@@ -60,12 +59,6 @@ internal sealed class DiskMonitor(
         {
             return null;
         }
-    }
-
-    public async Task RunAsync(Task stop)
-    {
-        while (await TimerGrid.WaitAsync(Interval, stop))
-            Check();
     }
 
     public void Check()

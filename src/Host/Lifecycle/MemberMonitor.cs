@@ -4,16 +4,15 @@ using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.State;
-using HaActors.Net.Common;
 
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>Keeps the <see cref="MemberRoster"/> in step with the cluster and configuration, and gives its nodes to the actors.</summary>
 internal sealed class MemberMonitor
 {
-    private const string UnusedProblem = "revision-ignored";
+    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+    private const string UnusedProblem = "revision-ignored";
 
     private readonly Reloader _reloader;
     private readonly IRolloutNetwork _network;
@@ -35,14 +34,10 @@ internal sealed class MemberMonitor
 
     private MemberRoster Roster => _reloader.Members;
 
-    public async Task RunAsync(Task stop)
+    public async Task PollAsync()
     {
-        while (!stop.IsCompleted)
-        {
-            await ObserveConfigurationAsync();
-            ObserveCluster();
-            await TimerGrid.WaitAsync(Interval, stop);
-        }
+        await ObserveConfigurationAsync();
+        ObserveCluster();
     }
 
     private KnownMember[] ListRunning() => [.. _network.Members.Select(member => new KnownMember(member.Name, member.Endpoint))];

@@ -19,8 +19,8 @@ namespace HaActors.Host.Lifecycle;
 /// <summary>Runs a node until it receives a stop signal. Starts a new actor system whenever the current one terminates.</summary>
 /// <param name="takeover">Null unless an upgrade started this program.</param>
 internal sealed partial class NodeRunner(
-    Reloader reloader, NodeServices services, StopSignals signals, RejectedPeerLog rejectedPeers, NodeParts parts, Takeover? takeover)
-    : IRunningNode
+    Reloader reloader, NodeServices services, StopSignals signals, RejectedPeerLog rejectedPeers, NodeParts parts, JobRunner jobs,
+    Takeover? takeover) : IRunningNode
 {
     /// <summary>How often a start continues with a new actor system. The cluster removes a member that is too busy to respond.</summary>
     private const int MaxRestartsDuringStart = 3;
@@ -120,10 +120,7 @@ internal sealed partial class NodeRunner(
         if (Settings.AllowsUnauthenticatedPeers)
             LogConfigWarning(_logger, ConfigWarnings.FormatNoAuthWarning(Settings));
         _systemd.NotifyReady();
-        _ = new AlertService(() => _incarnation!.Managed.Console, services).RunAsync(signals.StopRequested);
-        _ = Rollouts.RunAsync(signals.StopRequested);
-        _ = members.RunAsync(signals.StopRequested);
-        _ = new NodeAddressMonitor(Settings.Services, Interfaces.ReadLocal, OnAddressLost, _logger).RunAsync(signals.StopRequested);
+        jobs.Start(signals.StopRequested, ListJobs(members));
         while (await Task.WhenAny(signals.StopRequested, incarnation.Terminated) != signals.StopRequested)
         {
             await _upgrading.WaitAsync();
@@ -159,6 +156,19 @@ internal sealed partial class NodeRunner(
         {
             _upgrading.Release();
         }
+    }
+
+    private BackgroundJob[] ListJobs(MemberMonitor members)
+    {
+        var alerts = new AlertService(() => _incarnation!.Managed.Console, services);
+        var address = new NodeAddressMonitor(Settings.Services, Interfaces.ReadLocal, OnAddressLost, _logger);
+        return
+        [
+            new("alerts", TimeSpan.Zero, alerts.PollAsync),
+            new("rollouts", TimeSpan.Zero, Rollouts.PollAsync),
+            new("members", MemberMonitor.Interval, members.PollAsync),
+            new("address", NodeAddressMonitor.PollInterval, address.Poll) { WaitsFirst = true },
+        ];
     }
 
     /// <returns>Null once the node serves, otherwise an error message.</returns>

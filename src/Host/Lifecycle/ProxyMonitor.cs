@@ -9,6 +9,7 @@ namespace HaActors.Host.Lifecycle;
 /// <summary>Reports the proxy's internal errors, and clients that its budget has turned away, in the log and in the status.</summary>
 internal sealed partial class ProxyMonitor(NodeProblems problems, Func<ProxyHealth?> readHealth, ILogger logger)
 {
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     public static readonly TimeSpan FaultLifetime = TimeSpan.FromHours(1);
     public static readonly TimeSpan OverloadLifetime = TimeSpan.FromSeconds(15);
 
@@ -24,13 +25,6 @@ internal sealed partial class ProxyMonitor(NodeProblems problems, Func<ProxyHeal
 
     /// <summary>Returns the seconds since a worker last sent its counters.</summary>
     public Func<double> CountersAge { get; init; } = () => 0;
-
-    public async Task RunAsync(CancellationToken stop)
-    {
-        var stopped = Task.Delay(Timeout.Infinite, stop);
-        while (await TimerGrid.WaitAsync(TimeSpan.FromSeconds(1), stopped))
-            Check();
-    }
 
     public void Check()
     {

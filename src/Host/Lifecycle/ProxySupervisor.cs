@@ -17,7 +17,7 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
 
     private static readonly TimeSpan FeedInterval = TimeSpan.FromSeconds(1);
 
-    private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource _stop = new();
     private Timer? _watchdog;
 
     /// <summary>The command that runs this program as a worker, whether it was started directly or through dotnet.</summary>
@@ -47,7 +47,7 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
     }
 
     /// <exception cref="WorkerStartException">The first worker could not start.</exception>
-    public void Watch(WorkerProxy proxy, NodeSettings node, NodeProblems problems)
+    public void Watch(WorkerProxy proxy, NodeSettings node, NodeProblems problems, JobRunner jobs)
     {
         proxy.OldWorkersChanged += old => ReportOldWorkers(old, problems);
         proxy.Http3Checked += failures => ReportHttp3(failures, problems);
@@ -61,7 +61,7 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
 
         var monitor = new ProxyMonitor(problems, proxy.TakeHealth, logger) { CountersAge = () => proxy.Counters.AgeSeconds };
         proxy.SilenceChanged += monitor.OnSilence;
-        _ = monitor.RunAsync(_stop.Token);
+        jobs.Start(_stop.Task, new BackgroundJob("proxy", ProxyMonitor.Interval, monitor.Check) { WaitsFirst = true });
         if (Environment.GetEnvironmentVariable("WATCHDOG_USEC") is not null)
         {
             var systemd = SystemdNotifier.FromEnvironment(logger);
@@ -71,7 +71,7 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
 
     public void Dispose()
     {
-        _stop.Cancel();
+        _stop.TrySetResult();
         _watchdog?.Dispose();
     }
 

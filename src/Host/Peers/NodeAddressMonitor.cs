@@ -16,20 +16,14 @@ namespace HaActors.Host.Peers;
 internal sealed partial class NodeAddressMonitor(
     ServiceSettings settings, Func<Interfaces> readInterfaces, Action<string> onLost, ILogger logger)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     private int _misses;
-
-    public async Task RunAsync(Task stop)
-    {
-        while (await Task.WhenAny(stop, Task.Delay(PollInterval)) != stop)
-            Poll();
-    }
 
     /// <summary>
     /// Warns only if the address is missing in two consecutive polls, because it may be absent briefly during a network restart.
     /// </summary>
-    internal void Poll()
+    public void Poll()
     {
         var (own, link) = (settings.Node.Address, settings.Node.Interface);
         Interfaces now;

@@ -15,7 +15,7 @@ internal sealed partial class SavedRuleset(params string[] files)
     // Bounds a cycle of includes.
     private const int MaxFiles = 256;
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     // A file may list many addresses, so it is read again only after a change.
     private Dictionary<string, Content> _known = [];
@@ -27,14 +27,6 @@ internal sealed partial class SavedRuleset(params string[] files)
     public IEnumerable<string> FindWarnings() => FindFiles().Select(Describe);
 
     /// <summary>Keeps the warnings in the node's status up to date.</summary>
-    public async Task MonitorAsync(NodeProblems problems, Task stop)
-    {
-        using var timer = new PeriodicTimer(Interval);
-        _ = stop.ContinueWith(_ => timer.Dispose(), TaskScheduler.Default);
-        while (await timer.WaitForNextTickAsync())
-            Report(problems);
-    }
-
     public void Report(NodeProblems problems)
     {
         var found = FindFiles();

@@ -1,4 +1,3 @@
-using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
@@ -20,20 +19,14 @@ public sealed partial class FolderMonitor(NodeProblems problems, Func<IEnumerabl
     // A probe takes a thread. A node with many folders probes each less often.
     private const int MaxProbesPerTick = 16, MaxPendingProbes = 128;
 
-    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
+    /// <summary>The time between two calls of <see cref="Tick"/>.</summary>
+    public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly Dictionary<StaticFolder, Health> _folders = [];
     private Dictionary<string, (string Title, string Fault)> _reported = [];
     private long _tick;
 
-    public async Task RunAsync(Task stop)
-    {
-        do
-            Tick();
-        while (await TimerGrid.WaitAsync(TickInterval, stop).ConfigureAwait(false));
-    }
-
-    internal void Tick()
+    public void Tick()
     {
         _tick++;
         var served = backends().Where(backend => backend.Http.Folder is not null).ToList();

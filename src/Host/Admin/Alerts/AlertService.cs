@@ -37,23 +37,21 @@ internal sealed class AlertService(Func<NodeConsole> getConsole, NodeServices se
         return new CommandResult(errors.All(error => error is null), string.Join('\n', lines));
     }
 
-    public async Task RunAsync(Task stopping)
+    /// <summary>Polls once, and waits until the next poll is due.</summary>
+    public async Task PollAsync()
     {
-        while (!stopping.IsCompleted)
-        {
-            var settings = getConsole().Settings.Alerts;
-            var targets = AlertTarget.ListAll(settings).ToList();
-            UpdateQueues(targets);
-            if (targets.Count > 0)
-                await EvaluateAsync(settings, targets);
-            else
-                _tracker.Reset();
-            foreach (var target in targets)
-                _queues[target.Name].Poll(target);
-            if (_ping.IsCompleted)
-                _ping = PingIfDueAsync(settings);
-            await Task.Delay(new[] { settings.Delay / 10, settings.PingInterval, MaxInterval }.Min(), services.Time);
-        }
+        var settings = getConsole().Settings.Alerts;
+        var targets = AlertTarget.ListAll(settings).ToList();
+        UpdateQueues(targets);
+        if (targets.Count > 0)
+            await EvaluateAsync(settings, targets);
+        else
+            _tracker.Reset();
+        foreach (var target in targets)
+            _queues[target.Name].Poll(target);
+        if (_ping.IsCompleted)
+            _ping = PingIfDueAsync(settings);
+        await Task.Delay(new[] { settings.Delay / 10, settings.PingInterval, MaxInterval }.Min(), services.Time);
     }
 
     private static async Task<AlertView> ReadViewAsync(NodeConsole console)

@@ -47,13 +47,10 @@ internal sealed class RolloutService
         AkkaRolloutNetwork.Listen(system, _agent);
     }
 
-    /// <summary>Call after the first <see cref="Attach"/>.</summary>
-    public async Task RunAsync(Task stop)
+    /// <summary>Polls once, and waits until the next poll is due. Call after the first <see cref="Attach"/>.</summary>
+    public async Task PollAsync()
     {
-        while (!stop.IsCompleted)
-        {
-            await _agent.PollAsync();
-            await _reloaded.WaitAsync(_reloader.Current.Admin.Apply is null ? Timeout.InfiniteTimeSpan : RolloutAgent.Tick);
-        }
+        await _agent.PollAsync();
+        await _reloaded.WaitAsync(_reloader.Current.Admin.Apply is null ? Timeout.InfiniteTimeSpan : RolloutAgent.Tick);
     }
 }

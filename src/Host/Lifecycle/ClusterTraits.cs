@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Config;
 
-namespace HaActors.Host.Cli;
+namespace HaActors.Host.Lifecycle;
 
 /// <summary>
 /// Selects the values by which nodes recognize the heartbeats of their own cluster. The key is not among them, because nodes must keep
