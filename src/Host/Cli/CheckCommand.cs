@@ -51,7 +51,8 @@ internal static class CheckCommand
         {
             var revision = loader.StoreOf(settings.Cluster.Name)!.History.Head.Number;
             errors.WriteLine($"note: checked with cluster revision {revision} from {stateFolder}; only local keys are read from {file}");
-            if (loader.StoreOf(settings.Cluster.Name)?.FindChangedFiles(result).Message is { } changed)
+            var changes = loader.StoreOf(settings.Cluster.Name)!.FindChangedFiles(result);
+            foreach (var changed in new[] { changes.Message, changes.ConflictMessage }.OfType<string>())
                 errors.WriteLine($"note: {changed}");
         }
 

@@ -75,6 +75,16 @@ internal sealed record ConfigBundle(
                 $"the files exceed {MaxFileBytes >> 20} MB in total; put the largest on each node and list its key in ha.node.local-keys");
     }
 
+    /// <summary>The content of each file, by its original path.</summary>
+    public Dictionary<string, byte[]> ListFiles() =>
+        FileSets.Values.SelectMany(set => set).DistinctBy(file => file.Path).ToDictionary(file => file.Path, file => file.Content);
+
+    /// <summary>The digest of each file, by its original path.</summary>
+    public Dictionary<string, string> ListDigests() => ListFiles().ToDictionary(file => file.Key, file => IdOf(file.Value));
+
+    /// <summary>True if the configuration names a folder that would contain the file.</summary>
+    public bool NamesFolderOf(string path) => References.Values.Any(each => each.Names.Values.Any(name => IsInFolder(path, name)));
+
     /// <summary>Returns the id of the set.</summary>
     public string AddFileSet(BundledFile[] files)
     {

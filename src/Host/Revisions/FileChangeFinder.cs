@@ -21,8 +21,8 @@ internal sealed class FileChangeFinder(RevisionStore store)
             return new FileChanges();
         lock (_lock)
         {
-            var files = _originals.Compare(overlay.Id, services.Node.Name).ToDictionary(file => file.Path);
-            var changes = new FileChanges { Seen = files.Values.ToDictionary(file => file.Path, file => file.Seen) };
+            var files = _originals.Compare(overlay.Id).ToDictionary(file => file.Path);
+            var changes = new FileChanges { All = [.. files.Values] };
             foreach (var unused in _loaded.Keys.Except(files.Keys).ToList())
                 _loaded.Remove(unused);
 
@@ -39,6 +39,8 @@ internal sealed class FileChangeFinder(RevisionStore store)
             {
                 if (file.State == OriginalState.Stale)
                     changes.Stale.Add(file);
+                else if (file.State == OriginalState.Diverged)
+                    changes.Conflicts.Add(file);
                 else if (file.IsChanged && !copies.Contains(file.Path))
                     AddNewCertificate(changes, file);
                 else if (file.State != OriginalState.InSync)
@@ -92,6 +94,8 @@ internal sealed class FileChangeFinder(RevisionStore store)
             Refuse(changes, $"{copy.ChainFile} {invalidity}");
         else if (found.NotBefore >= copy.NotBefore && CertificateComparison.IsSafeReplacement(found, copy, now))
             changes.Renewed.AddRange(pair);
+        else if (pair.Exists(file => file.State == OriginalState.Diverged))
+            changes.Conflicts.AddRange(pair.Where(file => file.State != OriginalState.InSync));
         else
             changes.Edited.AddRange(pair);
     }

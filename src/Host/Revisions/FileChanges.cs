@@ -8,6 +8,9 @@ internal sealed class FileChanges
 {
     private const int MaxListed = 4;
 
+    /// <summary>Also has the files that do not differ.</summary>
+    public IReadOnlyList<OriginalFile> All { get; init; } = [];
+
     /// <summary>The files that wait for a reload.</summary>
     public List<OriginalFile> Edited { get; } = [];
 
@@ -17,11 +20,14 @@ internal sealed class FileChanges
     /// <summary>The files that the cluster's copies have superseded.</summary>
     public List<OriginalFile> Stale { get; } = [];
 
+    /// <summary>The files whose change began from another version than the cluster's.</summary>
+    public List<OriginalFile> Conflicts { get; } = [];
+
     /// <summary>A sentence for each changed certificate that must not be published.</summary>
     public List<string> Refusals { get; } = [];
 
     /// <summary>The next value of <see cref="RevisionStore.SeenFiles"/>.</summary>
-    public Dictionary<string, string> Seen { get; init; } = [];
+    public Dictionary<string, string> Seen => All.ToDictionary(file => file.Path, file => file.Seen);
 
     public List<OriginalFile> Publishable => [.. Edited, .. Renewed];
 
@@ -30,16 +36,20 @@ internal sealed class FileChanges
         ? $"Changed but not in effect: {NamesOf(Edited)}. Run haactors reload on this node."
         : Refusals.FirstOrDefault();
 
+    /// <summary>Null if there are no conflicts.</summary>
+    public string? ConflictMessage => Conflicts.Count == 0
+        ? null
+        : $"Not published, because the change did not begin from the cluster's version: {NamesOf(Conflicts)}. "
+            + "Run haactors config fetch FILE and repeat the change, or replace the cluster's version with haactors config publish FILE.";
+
+    /// <summary>The reasons for which a reload fails.</summary>
+    public List<string> Errors => [.. Refusals.Append(ConflictMessage).OfType<string>()];
+
     public static string NamesOf(IEnumerable<OriginalFile> files) => NameList.Format(files.Select(file => file.Path), MaxListed);
 
     /// <summary>Returns the bundle with the present content of the given files.</summary>
     public static ConfigBundle Apply(ConfigBundle bundle, IEnumerable<OriginalFile> files) =>
         bundle.WithFiles(files.DistinctBy(file => file.Path).ToDictionary(file => file.Path, Read));
-
-    /// <summary>Warns of changes from other nodes that publishing would overwrite. Null if there are none.</summary>
-    public string? DescribeOverwritten() => Edited.FindAll(file => file.State == OriginalState.Diverged) is [_, ..] diverged
-        ? $"note: this node did not have the cluster's version of {NamesOf(diverged)}, which its file now replaces in full"
-        : null;
 
     private static byte[]? Read(OriginalFile file)
     {

@@ -15,7 +15,7 @@ internal enum OriginalState
     /// <summary>It differs only because the cluster has moved on.</summary>
     Stale,
 
-    /// <summary>It was changed on this machine.</summary>
+    /// <summary>It was changed on this machine, which had the cluster's version.</summary>
     Changed,
 
     /// <summary>It was changed on this machine, which did not have the cluster's version.</summary>
@@ -29,6 +29,9 @@ internal enum OriginalState
 /// <param name="Seen">The digest to remember for the next comparison.</param>
 internal sealed record OriginalFile(string Path, OriginalState State, string Digest, string Seen)
 {
+    /// <summary>True if this machine had the version that a rollback has just undone.</summary>
+    public bool WasRolledBack { get; init; }
+
     public bool IsChanged => State is OriginalState.Changed or OriginalState.Diverged;
 }
 
@@ -43,12 +46,11 @@ internal sealed class OriginalFiles(RevisionStore store)
     private readonly Dictionary<string, Manifest> _manifests = [];
 
     /// <summary>Returns the files of a bundle, its folders, and any further certificates in them.</summary>
-    /// <param name="node">This node's name.</param>
-    public List<OriginalFile> Compare(string bundle, string node)
+    public List<OriginalFile> Compare(string bundle)
     {
         foreach (var unused in _manifests.Keys.Except(store.History.Bundles.Append(bundle)).ToList())
             _manifests.Remove(unused);
-        var (copies, folders) = FindManifest(bundle) ?? throw RevisionJson.CreateUnreadableError("the running revision");
+        var (copies, folders, passwords) = FindManifest(bundle) ?? throw RevisionJson.CreateUnreadableError("the running revision");
         var seen = store.SeenFiles;
         var listed = folders.ToDictionary(folder => folder, ListCertificates);
         var paths = copies.Select(copy => copy.Key).Union(listed.Values.SelectMany(files => files));
@@ -62,22 +64,28 @@ internal sealed class OriginalFiles(RevisionStore store)
             if (digest == Missing)
             {
                 // An empty or missing folder is a machine without originals, not a request to remove all certificates.
-                var isRemoved = last is { Length: > 0 } && folder is not null && listed[folder].Count > 0;
+                var isRemoved = last is not null && copies[path].Contains(last) && folder is not null && listed[folder].Count > 0;
                 return new(path, isRemoved ? OriginalState.Removed : OriginalState.InSync, digest, last ?? Missing);
             }
 
             if (copies.Contains(path) && copies[path].All(copy => copy == digest))
                 return new(path, OriginalState.InSync, digest, digest);
-            last ??= folder is not null && seen.ContainsKey(folder) ? Missing : FindSupplied(path, digest, copies[path], node);
-            if (last is null || last == digest || IsLateCopy(path, digest, last))
-                return new(path, OriginalState.Stale, digest, digest);
-            return new(path, copies[path].All(copy => copy == last) ? OriginalState.Changed : OriginalState.Diverged, digest, last);
+            last ??= folder is not null && seen.ContainsKey(folder) ? Missing : digest;
+            // A list may be corrected after a rollback. A password file is edited user by user, so it would bring the mistake back.
+            var wasRolledBack = !passwords.Contains(path) && WasRolledBack(path, last);
+            if (last == digest)
+                return new(path, OriginalState.Stale, digest, digest) { WasRolledBack = wasRolledBack };
+            var hadCurrent = wasRolledBack || copies[path].All(copy => copy == last);
+            return new(path, hadCurrent ? OriginalState.Changed : OriginalState.Diverged, digest, last);
         }
     }
 
     private static List<string> ListCertificates(string folder) => Directory.Exists(folder)
         ? [.. CertificateFiles.Expand(new ConfigReadContext(), new ConfigScalar("", "", folder)).Select(file => file.Text)]
         : [];
+
+    private static bool NamesPasswords(string key) =>
+        key.EndsWith(".password-file", StringComparison.Ordinal) || key.StartsWith("ha.userlists.", StringComparison.Ordinal);
 
     private static string DigestOf(string path)
     {
@@ -97,28 +105,21 @@ internal sealed class OriginalFiles(RevisionStore store)
         }
     }
 
-    /// <summary>True if the file has only advanced to a version that the cluster has already replaced.</summary>
-    private bool IsLateCopy(string path, string digest, string last) =>
-        store.History.Revisions.LastOrDefault(each => Has(each, path, digest) || Has(each, path, last)) is { } latest
-        && !Has(latest, path, last);
-
-    /// <summary>
-    /// For a file without a record, as after an upgrade from release 0.4: the digest of the copy if the history proves that it was read on
-    /// this node and that the present content is new. Otherwise null.
-    /// </summary>
-    private string? FindSupplied(string path, string digest, IEnumerable<string> copies, string node)
+    /// <summary>True if the latest change of a file was a rollback from the version with this digest.</summary>
+    private bool WasRolledBack(string path, string digest)
     {
         var revisions = store.History.Revisions;
-        if (copies.FirstOrDefault() is not { } copy || revisions.Any(each => Has(each, path, digest)))
-            return null;
-        var first = revisions.FirstOrDefault(each => Has(each, path, copy));
-        if (first is null || first.Node != node)
-            return null;
-        return first.Number == 1 || revisions.Any(each => each.Id == first.Parent && FindManifest(each.Bundle) is not null) ? copy : null;
+        for (var at = revisions.Length - 1; at > 0; at--)
+        {
+            var before = FindDigest(revisions[at - 1], path);
+            if (before != FindDigest(revisions[at], path))
+                return revisions[at].IsRollback && before == digest;
+        }
+
+        return false;
     }
 
-    private bool Has(Revision revision, string path, string digest) => FindManifest(revision.Bundle) is { } manifest
-        && manifest.Copies[path].DefaultIfEmpty(Missing).Contains(digest);
+    private string? FindDigest(Revision revision, string path) => FindManifest(revision.Bundle)?.Copies[path].FirstOrDefault();
 
     // A node that has just joined may not have the earlier bundles yet.
     private Manifest? FindManifest(string id)
@@ -129,9 +130,10 @@ internal sealed class OriginalFiles(RevisionStore store)
             return null;
         var copies = bundle.FileSets.Values.SelectMany(set => set).ToLookup(file => file.Path, file => ConfigBundle.IdOf(file.Content));
         var names = bundle.References.Values.SelectMany(reference => reference.Names.Values).Distinct();
-        return _manifests[id] = new Manifest(copies, [.. names.Where(name => !copies.Contains(name))]);
+        var passwords = bundle.References.Where(each => NamesPasswords(each.Key)).SelectMany(each => each.Value.Names.Values);
+        return _manifests[id] = new Manifest(copies, [.. names.Where(name => !copies.Contains(name))], [.. passwords]);
     }
 
     /// <param name="Copies">The digests of a bundle's files, by their original paths.</param>
-    private sealed record Manifest(ILookup<string, string> Copies, string[] Folders);
+    private sealed record Manifest(ILookup<string, string> Copies, string[] Folders, string[] Passwords);
 }

@@ -20,6 +20,9 @@ internal sealed record Revision(int Number, long Stamp, string Bundle, string No
     /// <summary>The issuer of a revision that has published a renewed certificate without a command.</summary>
     public const string RenewalIssuer = "renewal";
 
+    /// <summary>The start of the comment of a rollback, in all releases.</summary>
+    public const string RollbackComment = "rollback to ";
+
     private const int IdLength = 12;
 
     /// <summary>
@@ -28,6 +31,13 @@ internal sealed record Revision(int Number, long Stamp, string Bundle, string No
     /// </summary>
     [JsonIgnore]
     public string Id => Number == 0 ? "" : ConfigBundle.IdOf(Encoding.UTF8.GetBytes($"{Number} {Stamp} {Bundle} {Node}"))[..IdLength];
+
+    [JsonIgnore]
+    public bool IsRollback => Comment.StartsWith(RollbackComment, StringComparison.Ordinal);
+
+    /// <summary>True if it has published renewed certificates without a command.</summary>
+    [JsonIgnore]
+    public bool IsRenewal => Issuer == RenewalIssuer && TextId is not null;
 
     /// <summary>The id of the first revision of its cluster.</summary>
     public string Site { get; init; } = "";

@@ -34,8 +34,7 @@ internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revi
 
     /// <summary>The number of the latest revision that was not an automatic renewal.</summary>
     [JsonIgnore]
-    public int LastCommanded =>
-        Revisions.LastOrDefault(each => each is not { Issuer: Revision.RenewalIssuer, TextId: not null }, Revision.OwnFiles).Number;
+    public int LastCommanded => Revisions.LastOrDefault(each => !each.IsRenewal, Revision.OwnFiles).Number;
 
     /// <summary>Equal on nodes that have nothing to learn from each other.</summary>
     [JsonIgnore]

@@ -36,6 +36,7 @@ internal sealed record Argument(string Name, string Description, params string[]
         "host" or "client" => "ADDRESS",
         "content" or "comment" or "reason" => "TEXT",
         "about" => "NAME",
+        "into" => "PATH",
         _ => Values.Length > 1 ? string.Join('|', Values) : Name.ToUpperInvariant(),
     };
 

@@ -21,6 +21,12 @@ internal static class ConfigPalette
         Optional("allow-removal", "yes: remove services, or undo a change from another node, without a question or warning.", "no", "yes");
     private static readonly Argument AllowMinority =
         Optional("allow-minority", "yes: continue without a majority of the nodes, at the risk of a conflict.", "no", "yes");
+    private static readonly Argument NamedFile =
+        WithShortSwitch("file", "A file or folder that the configuration names.") with { IsPositional = true };
+    private static readonly Argument Into = Optional("into", "Write it to this path on the node instead.");
+    private static readonly Argument Files =
+        Optional("files", "yes: also restore the files that were published separately since, such as password files.", "no", "yes");
+    private static readonly Argument Base = ForEdit("base", "The digest of the version from which the draft began.");
     private static readonly Argument Draft = ForEdit("draft", "A file to read in place of another.");
     private static readonly Argument Replaces = ForEdit("replaces", "The full path of that other file.");
     private static readonly Argument AllowRestart =
@@ -38,9 +44,16 @@ internal static class ConfigPalette
                 AllowRestart,
             ],
             ReloadAsync),
-        new("config", "publish", PbmLevel.Admin, "Sends the files that have changed on this node to all nodes, as a reload does.",
-            [DryRun, AllowMinority],
-            run => CreateCoordinator(run).Files.PublishAsync(ReadPublishOptions(run))),
+        new("config", "publish", PbmLevel.Admin,
+            "Sends this node's changed files to all nodes, as a reload does. With FILE, replaces the cluster's version whatever it is.",
+            [NamedFile, DryRun, AllowMinority, Draft, Base],
+            PublishAsync),
+        new("config", "fetch", PbmLevel.Admin, "Writes the cluster's version of a file, such as a password file, to its path on this node.",
+            [NamedFile with { IsRequired = true, IsPositional = false }, Into],
+            FetchAsync)
+        {
+            NeedsAuthentication = true,
+        },
         new("config", "diff", PbmLevel.Admin, "Validates a configuration on all nodes, and shows the differences and the address moves.",
             [File, Content],
             run => CreateCoordinator(run).ApplyAsync(() => LoadConfigText(run), ReadOptions(run) with { IsDryRun = true }))
@@ -67,12 +80,13 @@ internal static class ConfigPalette
         new("config", "rollback", PbmLevel.Admin, "Applies an earlier revision to all nodes.",
             [
                 Optional("to", "The revision; 0 for each node's own file. Default: the previous one."),
+                Files,
                 DryRun,
                 Watch,
                 IfRevision,
                 AllowMinority,
             ],
-            run => CreateCoordinator(run).RollBackAsync(RevisionOf(run, "to"), ReadChangeOptions(run)))
+            run => CreateCoordinator(run).RollBackAsync(RevisionOf(run, "to"), ReadChangeOptions(run), IsYes(run, Files.Name)))
         {
             NeedsAuthentication = true,
         },
@@ -130,6 +144,27 @@ internal static class ConfigPalette
             AllowsRestart = IsYes(run, AllowRestart.Name),
         }.RunAsync());
     }
+
+    private static Task<CommandResult> PublishAsync(Invocation run)
+    {
+        var (coordinator, options) = (CreateCoordinator(run), ReadPublishOptions(run));
+        if (run[NamedFile.Name].Length == 0 && run[Draft.Name].Length == 0)
+            return coordinator.Files.PublishAsync(options);
+        // As for a rollback, an old file can bring deleted users back.
+        if (!run.Node.Origin.IsAuthenticated)
+            throw new RevisionException("-file: requires root or a member of ha.admin.pbm.group, using ha.admin.pbm.socket");
+        return run[Draft.Name].Length == 0
+            ? coordinator.Copies.ReplaceAsync(PathOf(run, NamedFile), options)
+            : coordinator.Copies.ReplaceWithDraftAsync(PathOf(run, NamedFile), PathOf(run, Draft), run[Base.Name], options);
+    }
+
+    private static Task<CommandResult> FetchAsync(Invocation run) => run[Into.Name].Length == 0
+        ? CreateCoordinator(run).Copies.FetchAsync(PathOf(run, NamedFile), run.Progress)
+        : CreateCoordinator(run).Copies.FetchIntoAsync(PathOf(run, NamedFile), PathOf(run, Into), run.Progress);
+
+    private static string PathOf(Invocation run, Argument file) => run[file.Name].Length > 0
+        ? Path.GetFullPath(Path.Combine(run.Node.Origin.WorkingDirectory, run[file.Name]))
+        : throw new RevisionException($"-{file.Name}: must be given");
 
     private static RolloutCoordinator CreateCoordinator(Invocation run) =>
         run.Node.Rollouts ?? throw new RevisionException("this node is not in service yet");

@@ -46,7 +46,7 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
     public async Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request)
     {
         var isQuery = request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.GetChunk or RolloutRequest.Renew
-            or RolloutRequest.StartFailed or RolloutRequest.Introduce or UpgradeRequest;
+            or RolloutRequest.StartFailed or RolloutRequest.Introduce or RolloutRequest.CompareFiles or UpgradeRequest;
         var timeout = isQuery ? QueryTimeout : WorkTimeout;
         try
         {

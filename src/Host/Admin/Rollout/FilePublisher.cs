@@ -44,15 +44,16 @@ internal sealed class FilePublisher(
 
     public async Task<CommandResult> PublishAsync(RolloutOptions options)
     {
-        var changes = FindChanges();
-        if (changes.DescribeOverwritten() is { } note)
-            options.Progress(note);
+        if (reloader.Loaded.Overlay is not null)
+            await agent.RecordOriginalsAsync([]);
         var result = await PublishWithRetryAsync(each => each.Publishable, options);
-        if (changes.Refusals.Count > 0)
-            return new CommandResult(false, string.Join('\n', changes.Refusals.Append(result.Text)));
+        var changes = await FindChangesAsync();
+        if (changes.Errors.Count > 0)
+            return new CommandResult(false, string.Join('\n', changes.Errors.Append(result.Text)));
         if (changes.Stale.Count == 0)
             return result;
-        var stale = $"note: not in use, because the cluster has a later version: {FileChanges.NamesOf(changes.Stale)}";
+        var stale = $"note: not in use, because the cluster has a later version: {FileChanges.NamesOf(changes.Stale)}. "
+            + "haactors config fetch FILE gets that version, and config publish FILE replaces it.";
         return result with { Warning = result.Warning ?? stale };
     }
 
@@ -94,7 +95,7 @@ internal sealed class FilePublisher(
         agent.Status.ReportRenewalFailure(result.Ok ? null : result.Text);
     }
 
-    private FileChanges FindChanges() => reloader.Loaded.Overlay is null ? new FileChanges() : Store.FindChangedFiles(reloader.Loaded);
+    private Task<FileChanges> FindChangesAsync() => agent.Originals.FindChangesAsync(reloader.Loaded);
 
     // Configuration management reloads all nodes at once, so their rollouts collide. Each node waits for a different time.
     private async Task<CommandResult> PublishWithRetryAsync(Func<FileChanges, List<OriginalFile>> select, RolloutOptions options)
@@ -116,24 +117,16 @@ internal sealed class FilePublisher(
         try
         {
             // A reload without changed files must not depend on the other nodes.
-            if (select(FindChanges()).Count == 0)
+            if (select(await FindChangesAsync()).Count == 0)
                 return CommandResult.NoChange;
             var history = await coordinator.GetLatestHistoryAsync();
-            var files = select(FindChanges());
+            var files = select(await FindChangesAsync());
             if (files.Count == 0 || Store.ReadBundle(history.Head.Bundle) is not { } head)
                 return CommandResult.NoChange;
 
             names = FileChanges.NamesOf(files);
-            // There is no watch, as for a reload of a single node. An unrelated failure of a server must not bring a deleted user back.
-            var result = await coordinator.ApplyFilesAsync(history, FileChanges.Apply(head, files), options with
-            {
-                Watches = false,
-                IsPublication = true,
-                Comment = names[..Math.Min(names.Length, RolloutOptions.MaxCommentLength)],
-            });
-            if (result.Changed == true)
-                return result with { Text = $"Published {names}. {result.Text}" };
-            return result.Ok ? result : Fail(result.Text);
+            var result = await coordinator.ApplyFilesAsync(history, FileChanges.Apply(head, files), names, areOriginals: true, options);
+            return result.Ok || result.Changed == true ? result : Fail(result.Text);
         }
         catch (Exception e)
         {

@@ -77,6 +77,17 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
             node.RecordEvent(RevisionStatus.Describe(fork, next));
     }
 
+    /// <summary>Records which versions this machine has, so that a change right afterward is known to begin from them.</summary>
+    /// <param name="supplied">The digests of the files that the cluster has just read here. They may have changed again already.</param>
+    public void RecordOriginals(Dictionary<string, string> supplied)
+    {
+        if (supplied.Count > 0)
+            Store.SaveSeenFiles(supplied.UnionBy(Store.SeenFiles, file => file.Key).ToDictionary());
+        // The files of a trial are not the cluster's version yet.
+        if (Running == Store.History.Head.Bundle)
+            UpdateChangedFiles();
+    }
+
     private async Task RunHeadAsync(ConfigResult? beforeTrial)
     {
         var head = Store.History.Head.Bundle;

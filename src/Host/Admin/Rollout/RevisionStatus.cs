@@ -67,6 +67,7 @@ internal sealed class RevisionStatus(NodeProblems problems)
     public void ReportChangedFiles(FileChanges changes)
     {
         Set(EditKind, changes.Message, "files");
+        Set(EditKind, changes.ConflictMessage, "conflict");
         if (changes.Renewed.Count == 0)
             ReportRenewalFailure(null);
     }

@@ -44,6 +44,8 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
 
     public RevisionFollower Follower { get; } = new(reloader, network, node, new RevisionStatus(problems));
 
+    public OriginalComparison Originals => field ??= new(reloader, Follower, network, node);
+
     /// <summary>Null until the node has one.</summary>
     public IUpgradeAgent? Upgrades { get; set; }
 
@@ -126,6 +128,13 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         return comparison;
     }
 
+    /// <inheritdoc cref="RevisionFollower.RecordOriginals"/>
+    public Task RecordOriginalsAsync(Dictionary<string, string> supplied) => RunExclusiveAsync(() =>
+    {
+        Follower.RecordOriginals(supplied);
+        return Task.CompletedTask;
+    });
+
     /// <summary>Runs a function that unpacks and reads copies of files, which a synchronization must not prune meanwhile.</summary>
     public async Task<T> WithoutPruningAsync<T>(Func<T> read)
     {
@@ -150,6 +159,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         Reload => new() { Text = EnsureSuccess(await ReloadAsync()) },
         GetHistory get => DescribeHistory(Store.History, get),
         GetChunk get => new() { Chunk = ReadChunk(Store, get) },
+        CompareFiles compare => new() { SameFiles = Originals.Compare(compare) },
         Prepare prepare => await RunExclusiveAsync(() => PrepareAsync(prepare)) with
         {
             Text = RenewLease(prepare.Rollout).Differences,
@@ -185,8 +195,8 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         var next = Validate(reloader.Source);
         if (next is { Overlay.Id: var id, Own: { } own })
         {
-            var changes = Store.FindChangedFiles(next);
-            RevisionException.ThrowIfAny(changes.Refusals);
+            var changes = await Originals.FindChangesAsync(next);
+            RevisionException.ThrowIfAny(changes.Errors);
             if (changes.Publishable.Count > 0 && Store.ReadBundle(id) is { } stored)
             {
                 var bundle = FileChanges.Apply(stored, changes.Publishable);

@@ -29,6 +29,8 @@ internal sealed class RolloutCoordinator(
 
     public FilePublisher Files => field ??= new(reloader, agent, this, network, time);
 
+    public ClusterCopies Copies => field ??= new(reloader, agent, this);
+
     private RevisionStore Store => agent.Follower.Store;
 
     public IReadOnlyList<RevisionRow> GetHistory() => RevisionRow.List(Store.History, agent.Follower.Running);
@@ -46,13 +48,32 @@ internal sealed class RolloutCoordinator(
         Files.BetweenPublicationsAsync(() => ApplyOnceAsync(load, options));
 
     /// <summary>Applies a bundle that differs from the head of a history only in its files.</summary>
-    public Task<CommandResult> ApplyFilesAsync(RevisionHistory history, ConfigBundle bundle, RolloutOptions options) =>
-        OfferAsync(bundle, new Change(history, "", options) { Origin = history.Head.Origin, KeepsText = true });
+    /// <param name="names">Lists the changed files.</param>
+    /// <param name="areOriginals">True if they were read from their own paths on this machine.</param>
+    public async Task<CommandResult> ApplyFilesAsync(
+        RevisionHistory history, ConfigBundle bundle, string names, bool areOriginals, RolloutOptions options)
+    {
+        // There is no watch, as for a reload of a single node. An unrelated failure of a server must not bring a deleted user back.
+        options = options with
+        {
+            Watches = false,
+            IsPublication = true,
+            Comment = names[..Math.Min(names.Length, RolloutOptions.MaxCommentLength)],
+        };
+        var result = await OfferAsync(bundle, new Change(history, "", options)
+        {
+            Origin = history.Head.Origin,
+            KeepsText = true,
+            Supplied = areOriginals ? FindNewFiles(bundle) : [],
+        });
+        return result.Changed == true ? result with { Text = $"Published {names}. {result.Text}" } : result;
+    }
 
     /// <summary>Applies the configuration of an earlier revision as a new revision.</summary>
     /// <param name="number">Null for the previous revision; 0 for the nodes' own files.</param>
-    public Task<CommandResult> RollBackAsync(int? number, RolloutOptions options) =>
-        Files.BetweenPublicationsAsync(() => RollBackOnceAsync(number, options));
+    /// <param name="restoresFiles">True to restore also the files that were published separately since.</param>
+    public Task<CommandResult> RollBackAsync(int? number, RolloutOptions options, bool restoresFiles = false) =>
+        Files.BetweenPublicationsAsync(() => RollBackOnceAsync(number, restoresFiles, options));
 
     /// <summary>Ends a conflict with a revision that descends from all forks and has the configuration of one side.</summary>
     /// <param name="keep">The id of that side's latest revision, or <see cref="Current"/>.</param>
@@ -124,7 +145,9 @@ internal sealed class RolloutCoordinator(
         var history = await GetLatestHistoryAsync();
         var text = load();
         var origin = ExportedText.Find(text.Text)?.OriginOf(reloader.Current.Services.Node.Name, text.FullPath);
-        var bundle = await agent.WithoutPruningAsync(() => BuildBundle(text, isExported: origin is not null, options));
+        var changes = await agent.Originals.FindChangesAsync(reloader.Loaded);
+        var bundle = await agent.WithoutPruningAsync(
+            () => origin is null ? BuildBundle(text) : BuildEditedBundle(text, changes, options));
         var root = ConfigTree.Parse(text, [])!;
         foreach (var warning in RepeatedKeys.FindWarnings(text).Concat(ReplacedRules.FindWarnings(text, root)))
             options.Progress($"note: {warning}");
@@ -133,12 +156,18 @@ internal sealed class RolloutCoordinator(
 
         // With -if-revision, the operator has seen the latest revision.
         var stale = options.IfRevision is null ? StaleFile.Find(text, root, origin, reloader.Loaded, Store) : null;
-        stale ??= StaleFile.FindAmong(bundle, Store.FindChangedFiles(reloader.Loaded));
-        var keepsText = ReadHead() is { } head && head.HasSameText(bundle);
-        return await OfferAsync(bundle, new Change(history, "", options) { StaleFile = stale, Origin = origin, KeepsText = keepsText });
+        if (StaleFile.FindAmong(bundle, changes) is { } file && (stale is null || file.IsCertain))
+            stale = file;
+        return await OfferAsync(bundle, new Change(history, "", options)
+        {
+            StaleFile = stale,
+            Origin = origin,
+            KeepsText = ReadHead() is { } head && head.HasSameText(bundle),
+            Supplied = origin is null ? bundle.ListDigests() : FindNewFiles(bundle),
+        });
     }
 
-    private async Task<CommandResult> RollBackOnceAsync(int? number, RolloutOptions options)
+    private async Task<CommandResult> RollBackOnceAsync(int? number, bool restoresFiles, RolloutOptions options)
     {
         var history = await GetLatestHistoryAsync();
         var target = (number is { } given ? history.Find(given) : history.Previous)
@@ -150,25 +179,54 @@ internal sealed class RolloutCoordinator(
                 $"the previous revision, {target.Number}, has the current configuration; see config history and choose one with -to");
         }
 
-        return await RollOutAsync(
-            new Change(history, target.Bundle, options with { AllowsRemoval = true, Comment = $"rollback to {target.Number}" }));
+        // Between two revisions with the same text, only files can be meant.
+        var undoesPublications = number is null || history.HasTextOf(target.Id);
+        var plan = RollbackPlan.Create(Store, history, target, restoresFiles ? null : KeepsFilesOf);
+        options.Progress(target.Bundle.Length == 0
+            ? "Restoring each node's own file, and its own versions of the files that it names"
+            : $"Restoring cluster revision {target.Number}");
+        if (plan.Restored.Count > 0)
+            options.Progress(FormatList("These files return to their earlier content", plan.Restored));
+        if (plan.Kept.Count > 0)
+            options.Progress(FormatList("These files were published since and are kept; --files restores them too", plan.Kept));
+
+        var comment = $"{Revision.RollbackComment}{target.Number}";
+        var change = new Change(history, target.Bundle, options with { AllowsRemoval = true, Comment = comment });
+        return await (plan.Bundle is null ? RollOutAsync(change) : OfferAsync(plan.Bundle, change));
+
+        bool KeepsFilesOf(Revision later) => undoesPublications ? later.IsRenewal : later.TextId is not null;
     }
 
-    private ConfigBundle BuildBundle(ConfigText text, bool isExported, RolloutOptions options)
+    private ConfigBundle BuildBundle(ConfigText text)
     {
-        var kept = KeptFiles.None;
-        if (isExported)
-        {
-            var changes = Store.FindChangedFiles(reloader.Loaded);
-            foreach (var note in changes.Refusals.Append(changes.DescribeOverwritten()).OfType<string>())
-                options.Progress(note);
-            kept = KeptFiles.Of(Store, changes.Publishable);
-        }
-
-        var bundle = BundleBuilder.Build(text, reloader.Loaded, reloader.CreateReader(), kept);
+        var bundle = BundleBuilder.Build(text, reloader.Loaded, reloader.CreateReader(), KeptFiles.None);
         // A script that applies the same values again changes nothing, even if a generated comment differs.
-        return !isExported && ReadHead() is { } current && current.HasSameContent(bundle) ? current : bundle;
+        return ReadHead() is { } current && current.HasSameContent(bundle) ? current : bundle;
     }
+
+    /// <summary>An edit of the text keeps the cluster's files. Only an unchanged export publishes those of this node.</summary>
+    private ConfigBundle BuildEditedBundle(ConfigText text, FileChanges changes, RolloutOptions options)
+    {
+        var bundle = BundleBuilder.Build(text, reloader.Loaded, reloader.CreateReader(), KeptFiles.Of(Store, changes.Publishable));
+        if (ReadHead() is not { } head)
+            return bundle;
+
+        foreach (var error in changes.Errors)
+            options.Progress($"note: {error}");
+        if (head.HasSameText(bundle))
+            return FileChanges.Apply(bundle, changes.Publishable);
+        var current = head.ListFiles();
+        if (changes.Edited.FindAll(file => current.ContainsKey(file.Path)) is [_, ..] pending)
+            options.Progress($"note: this change leaves out {FileChanges.NamesOf(pending)}; run haactors reload to publish it");
+
+        // A new key may name a file that the cluster has already.
+        var reread = bundle.FileSets.Values.SelectMany(set => set)
+            .Where(file => current.TryGetValue(file.Path, out var content) && !content.AsSpan().SequenceEqual(file.Content));
+        return bundle.WithFiles(reread.DistinctBy(file => file.Path).ToDictionary(file => file.Path, byte[]? (file) => current[file.Path]));
+    }
+
+    private Dictionary<string, string> FindNewFiles(ConfigBundle bundle) =>
+        bundle.ListDigests().Except(ReadHead()?.ListDigests() ?? []).ToDictionary();
 
     private ConfigBundle? ReadHead() =>
         Store.History.Head.Bundle is { Length: > 0 } head && Store.HasIntactBundle(head) ? Store.ReadBundle(head) : null;
@@ -186,7 +244,10 @@ internal sealed class RolloutCoordinator(
 
         try
         {
-            return await RollOutAsync(change with { Bundle = id });
+            var result = await RollOutAsync(change with { Bundle = id });
+            if (result.Changed == true)
+                await agent.RecordOriginalsAsync(change.Supplied);
+            return result;
         }
         finally
         {
@@ -203,7 +264,7 @@ internal sealed class RolloutCoordinator(
         var nodes = network.Members;
         var self = nodes.FirstOrDefault(member => member.Name == reloader.Current.Services.Node.Name)
             ?? throw new RevisionException("this node is not a member of a cluster now; try again, or use another node");
-        var quorum = await RequireQuorumAsync(nodes, change);
+        var (quorum, minority) = await RequireQuorumAsync(nodes, change);
         var run = new RolloutRun(network, nodes, options.Progress, time);
         using var reserved = run.StartLeaseRenewal();
         CommandResult result;
@@ -223,6 +284,8 @@ internal sealed class RolloutCoordinator(
 
         var unconfirmed = await run.EndAsync();
         result = result with { Unreached = [.. quorum.Nodes.Except(nodes).Select(each => each.Name).Union(run.Unconfirmed)] };
+        if (result.Ok && minority is not null)
+            result = result with { Warning = $"{result.Warning}\nIt cannot be applied now: {minority}".TrimStart() };
         return run.HasActivated && unconfirmed.Count > 0
             ? result with
             {
@@ -323,7 +386,8 @@ internal sealed class RolloutCoordinator(
         return new CommandResult(isSafe, text) { Changed = true };
     }
 
-    private async Task<SiteQuorum> RequireQuorumAsync(IReadOnlyList<SiteNode> present, Change change)
+    /// <returns>For a dry run, also why the change would be refused, or null.</returns>
+    private async Task<(SiteQuorum Quorum, string? Minority)> RequireQuorumAsync(IReadOnlyList<SiteNode> present, Change change)
     {
         var roster = await node.GetRosterAsync(reloader.Current.Services);
         // The history remembers stopped nodes across a restart of all nodes. The override drops those that nothing else knows of, which
@@ -333,16 +397,16 @@ internal sealed class RolloutCoordinator(
             : change.Base.Nodes.ExceptBy(roster.Forgotten, each => each.Endpoint).ExceptBy(roster.Forgotten, each => each.Name);
         var quorum = new SiteQuorum([.. present, .. roster.Expected, .. roster.Stopped, .. remembered]);
         var missing = quorum.Nodes.Except(present).ToList();
-        if (change.Options is { AllowsMinority: false, IsDryRun: false } && !quorum.IsReachedBy(present.Select(member => member.Name)))
+        if (!change.Options.AllowsMinority && !quorum.IsReachedBy(present.Select(member => member.Name)))
         {
-            throw new RevisionException(
-                $"a change needs {quorum.Requirement}; stopped or not reachable: {NamesOf(missing)}. "
-                + "Use node forget for nodes that will not return, or add --allow-minority if no change is made on the missing nodes");
+            var minority = $"a change needs {quorum.Requirement}; stopped or not reachable: {NamesOf(missing)}. "
+                + "Use node forget for nodes that will not return, or add --allow-minority if no change is made on the missing nodes";
+            return change.Options.IsDryRun ? (quorum, minority) : throw new RevisionException(minority);
         }
 
         Report("These nodes are not reachable and will catch up later", missing.Intersect(roster.Expected), change.Options);
         Report("These nodes are stopped and will catch up when they start", missing.Except(roster.Expected), change.Options);
-        return quorum;
+        return (quorum, null);
     }
 
     private static void Report(string title, IEnumerable<SiteNode> nodes, RolloutOptions options)
@@ -382,5 +446,8 @@ internal sealed class RolloutCoordinator(
 
         /// <summary>True if only files change.</summary>
         public bool KeepsText { get; init; }
+
+        /// <summary>The digests of the files that were read on this machine, by path.</summary>
+        public Dictionary<string, string> Supplied { get; init; } = [];
     }
 }

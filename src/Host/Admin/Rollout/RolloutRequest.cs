@@ -15,6 +15,7 @@ namespace HaActors.Host.Admin.Rollout;
 [JsonDerivedType(typeof(Reload), "reload")]
 [JsonDerivedType(typeof(GetHistory), "get-history")]
 [JsonDerivedType(typeof(GetChunk), "get-chunk")]
+[JsonDerivedType(typeof(CompareFiles), "compare-files")]
 [JsonDerivedType(typeof(Prepare), "prepare")]
 [JsonDerivedType(typeof(Renew), "renew")]
 [JsonDerivedType(typeof(Activate), "activate")]
@@ -47,6 +48,11 @@ internal abstract record RolloutRequest
 
     /// <summary>Requests one chunk of a configuration bundle. An empty chunk marks the end.</summary>
     public sealed record GetChunk(string Bundle, long Offset) : RolloutRequest;
+
+    /// <summary>Asks which of the sender's changed files have the same content on the node. Release 0.5 returns an error.</summary>
+    /// <param name="Known">The sender's revision. A node that lacks it reports no files.</param>
+    /// <param name="Digests">By path.</param>
+    public sealed record CompareFiles(Revision Known, Dictionary<string, string> Digests) : RolloutRequest;
 
     /// <summary>Reserves the node for a rollout, downloads the bundle and validates it. Returns the differences.</summary>
     /// <param name="Base">The revision that the rollout replaces.</param>
@@ -108,6 +114,10 @@ internal sealed record RolloutResponse
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Introduction? Introduction { get; init; }
+
+    /// <summary>The files with the same content, and whether each is based on the cluster's version on this node.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, bool>? SameFiles { get; init; }
 
     public byte[] Chunk { get; init; } = [];
 

@@ -66,9 +66,14 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
         var allowRemoval = new Option<bool>("--allow-removal") { Description = "In a script: consents to removing a VIP or frontend." };
         var allowMinority = new Option<bool>("--allow-minority") { Description = "Continues without a majority of the nodes." };
         var local = new Option<bool>("--local") { Description = "Edits this node's own file: ha.node, ha.admin and other local keys." };
+        var file = new Argument<string?>("FILE")
+        {
+            Description = "A file that the configuration names, such as a password file. Edits the cluster's version of it instead.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var command = new Command("edit", "Opens the cluster's configuration in your editor, shows the differences and applies them.")
         {
-            local, allowRemoval, allowMinority, _config,
+            file, local, allowRemoval, allowMinority, _config,
         };
         return WithAction(command, async parsed =>
         {
@@ -77,9 +82,14 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
             var node = new LocalNode((own.Settings ?? reader.ReadMachine(own.Own))?.Admin.Pbm.Socket ?? LocalNode.DefaultSocket);
             var keyboard = Console.IsInputRedirected ? null : Console.In;
             var consent = new EditConsent(parsed.GetValue(allowRemoval) || keyboard is not null, parsed.GetValue(allowMinority));
-            var target = parsed.GetValue(local)
-                ? await EditTarget.OpenLocalAsync(node, ConfigOf(parsed), output)
-                : await EditTarget.OpenAsync(node, ConfigOf(parsed), consent, output);
+            var target = (parsed.GetValue(file), parsed.GetValue(local)) switch
+            {
+                (null, true) => await EditTarget.OpenLocalAsync(node, ConfigOf(parsed), output),
+                (null, false) => await EditTarget.OpenAsync(node, ConfigOf(parsed), consent, output),
+                ({ Length: > 0 } name, false) =>
+                    await SharedFileTarget.FetchAsync(node, Path.GetFullPath(name), consent.AllowsMinority, output),
+                _ => throw new RevisionException("FILE: must be a path, and cannot be combined with --local"),
+            };
             return await new EditCommand(target, EditCommand.RunEditor, keyboard, output, errors).RunAsync();
         });
     }

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using System.Text;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Common;
 using HaActors.Host.Revisions;
@@ -31,7 +30,7 @@ internal sealed class EditCommand(EditTarget target, Action<string> edit, TextRe
     public async Task<int> RunAsync()
     {
         var draft = Path.Combine(target.Folder, $"edit-{RandomNumberGenerator.GetHexString(8, lowercase: true)}.conf");
-        AtomicFile.WritePrivate(draft, Encoding.UTF8.GetBytes(target.Text));
+        AtomicFile.WritePrivate(draft, target.Content);
         var isDone = false;
         try
         {
@@ -66,7 +65,7 @@ internal sealed class EditCommand(EditTarget target, Action<string> edit, TextRe
         return (keyboard is null || Confirm("Apply these changes?")) && Print(await target.ApplyAsync(draft));
     }
 
-    private bool IsUnchanged(string draft) => !File.Exists(draft) || File.ReadAllText(draft) == target.Text;
+    private bool IsUnchanged(string draft) => !File.Exists(draft) || File.ReadAllBytes(draft).AsSpan().SequenceEqual(target.Content);
 
     private bool Print(Answer result)
     {

@@ -36,6 +36,9 @@ internal abstract record EditTarget(string Text, string Folder)
         return new OwnFile(node, Path.GetFullPath(file), output) { AllowsRestart = true };
     }
 
+    /// <summary>The draft before the operator changes it.</summary>
+    public virtual byte[] Content => Encoding.UTF8.GetBytes(Text);
+
     /// <summary>Validates a draft and prints its differences. Changes nothing.</summary>
     public abstract Task<Answer> PreviewAsync(string draft);
 
@@ -44,19 +47,24 @@ internal abstract record EditTarget(string Text, string Folder)
     /// <summary>False if <see cref="ApplyAsync"/> prints the differences itself.</summary>
     public virtual bool NeedsPreview => true;
 
-    private static string YesOrNo(bool value) => value ? "yes" : "no";
+    protected static string YesOrNo(bool value) => value ? "yes" : "no";
+
+    /// <summary>A dry run succeeds with a warning if the change is valid, but would be refused.</summary>
+    protected static Answer FailOnWarning(Answer preview) =>
+        preview is { Kind: AnswerKind.Output, Warning: { } warning } ? new Answer(warning, Final: true, AnswerKind.Failed) : preview;
 
     private sealed record ClusterRevision(LocalNode Node, string Text, EditConsent Consent, TextWriter Output)
         : EditTarget(Text, Path.GetDirectoryName(Node.SocketPath)!)
     {
         public override bool NeedsPreview => false;
 
-        public override Task<Answer> PreviewAsync(string draft) => RunAsync(draft, "-dry-run", "yes");
+        public override Task<Answer> PreviewAsync(string draft) => RunAsync(draft, isPreview: true);
 
-        public override Task<Answer> ApplyAsync(string draft) => RunAsync(draft, "-allow-minority", YesOrNo(Consent.AllowsMinority));
+        public override Task<Answer> ApplyAsync(string draft) => RunAsync(draft, isPreview: false);
 
-        private async Task<Answer> RunAsync(string draft, params string[] switches)
+        private async Task<Answer> RunAsync(string draft, bool isPreview)
         {
+            string[] switches = ["-dry-run", YesOrNo(isPreview), "-allow-minority", YesOrNo(Consent.AllowsMinority)];
             var edited = await File.ReadAllTextAsync(draft);
             if (edited == Text)
                 return await Node.RunAsync(Output, ["config", "publish", .. switches]);
@@ -70,7 +78,8 @@ internal abstract record EditTarget(string Text, string Folder)
             if (latest != exported && current[latest.Header.Length..] != Text[exported.Header.Length..])
                 throw new RevisionException($"cluster revision {latest.Number} was applied while you edited; run haactors edit again");
             string[] guards = ["-if-revision", $"{latest.Number}", "-allow-removal", YesOrNo(Consent.AllowsRemoval)];
-            return await Node.RunAsync(Output, ["config", "apply", "-file", draft, "-comment", "edit", .. guards, .. switches]);
+            var result = await Node.RunAsync(Output, ["config", "apply", "-file", draft, "-comment", "edit", .. guards, .. switches]);
+            return isPreview ? FailOnWarning(result) : result;
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using HaActors.Actors.Common;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
@@ -33,6 +34,14 @@ internal sealed class LeaveCommand(string file, string stateFolder, TextWriter o
         if (file == CommonOptions.DefaultConfig && Directory.Exists("/run/systemd/system"))
             await DisableServiceAsync();
         output.WriteLine($"{settings.Services.Node.Name} has left the cluster.");
+        var files = read.Overlay?.Files.Select(each => each.Original).Distinct().Where(File.Exists).ToList();
+        if (files is [_, ..])
+        {
+            output.WriteLine(
+                $"The cluster keeps its copies of {NameList.Format(files)}. If this machine renews or generates one, move that job to "
+                + "another node, after haactors config fetch FILE there.");
+        }
+
         return ExitStatus.Success;
     }
 

@@ -84,18 +84,18 @@ public sealed class ExportTests : IDisposable
     }
 
     [Theory]
-    [InlineData(null, "10.1.0.0/16")]
-    [InlineData(-1, "10.2.0.0/16")]
-    [InlineData(1, "10.2.0.0/16")]
-    public async Task Edit_keeps_a_copied_file_unless_its_content_has_changed_on_this_machine(int? daysNewer, string expected)
+    [InlineData(false, Weight, "10.1.0.0/16")]
+    [InlineData(true, Weight, "10.1.0.0/16")]
+    [InlineData(true, "", "10.2.0.0/16")]
+    public async Task Edit_of_the_text_keeps_a_copied_file(bool isChangedHere, string edit, string expected)
     {
         var file = _cluster.Files.Write("banned", "10.1.0.0/16");
         await _cluster.ApplyAsync(2, $"ha.clients.banned = [\"{file}\"]\n");
-        File.SetLastWriteTimeUtc(_cluster.Files.Write("banned", "10.2.0.0/16"), DateTime.UtcNow.AddDays(daysNewer ?? 0));
-        if (daysNewer is null)
+        _cluster.Files.Write("banned", "10.2.0.0/16");
+        if (!isChangedHere)
             File.Delete(file);
 
-        Assert.True((await ApplyAsync(1, Export(1) + Weight)).Ok);
+        Assert.True((await ApplyAsync(1, Export(1) + edit)).Ok);
 
         Assert.Equal(expected, $"{Assert.Single(_cluster.Nodes[2].Services.Clients.Banned)}");
     }

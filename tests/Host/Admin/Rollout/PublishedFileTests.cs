@@ -1,3 +1,4 @@
+using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Revisions;
@@ -40,22 +41,64 @@ public sealed class PublishedFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1, 3)]
-    [InlineData(2, 3)]
-    [InlineData(4, 4)]
-    public async Task Old_or_late_copy_on_another_node_undoes_nothing_but_a_new_one_is_published(int version, int expected)
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    [InlineData(4, false)]
+    public async Task Node_that_has_missed_two_versions_undoes_nothing_and_its_change_is_refused(int version, bool isReloaded)
     {
         await ApplyListAsync();
+        _cluster.HaveSameFiles = false;
         H3.IsUp = false;
         await PublishAsync(2);
         await PublishAsync(3);
         File.SetLastWriteTimeUtc(WriteList(version), DateTime.UtcNow.AddDays(1));
         await H3.RestartAsync();
 
-        Assert.True((await H3.ReloadAsync()).Ok);
+        Assert.Equal(isReloaded, (await H3.ReloadAsync()).Ok);
 
-        Assert.Equal([$"192.0.2.{expected}/32"], Banned);
-        Assert.Equal(version == 4, _cluster.Progress.Any(line => line.Contains("did not have the cluster's version")));
+        Assert.Equal(["192.0.2.3/32"], Banned);
+        Assert.Equal(isReloaded, H3.Problems.Current.IsEmpty);
+    }
+
+    [Fact]
+    public async Task List_that_is_regenerated_during_its_publication_is_no_conflict()
+    {
+        await ApplyListAsync();
+        _cluster.HaveSameFiles = false;
+        _cluster.BeforeRequest = (_, request) => Task.FromResult(request is RolloutRequest.Activate ? WriteList(3) : "");
+        await PublishAsync(2);
+
+        await PublishAsync(3);
+
+        Assert.Equal(["192.0.2.3/32"], Banned);
+    }
+
+    [Fact]
+    public async Task List_may_be_corrected_after_its_rollback()
+    {
+        await ApplyListAsync();
+        _cluster.HaveSameFiles = false;
+        await PublishAsync(2);
+        await H3.Coordinator.RollBackAsync(null, _cluster.Options);
+
+        await PublishAsync(3);
+    }
+
+    [Fact]
+    public async Task File_that_one_node_rejects_goes_no_further()
+    {
+        await ApplyListAsync();
+        var attempts = 0;
+        _cluster.Nodes[1].Reloader.Apply = _ => Task.FromResult(GuardianMessages.Reconfigured.Refused($"attempt {++attempts} failed"));
+        H3.Activated.Clear();
+        WriteList(2);
+
+        Assert.Contains("attempt 1 failed", (await H1.ReloadAsync()).Text);
+
+        Assert.Empty(H3.Activated);
+        Assert.Equal(["192.0.2.1/32"], Banned);
+        Assert.Equal(1, H1.History.Head.Number);
     }
 
     [Fact]
@@ -71,17 +114,16 @@ public sealed class PublishedFileTests : IDisposable
         Assert.Contains("later version", (await _cluster.ApplyAsync(2, $"ha.clients.banned = [\"{WriteList(1)}\"]")).Warning);
     }
 
-    [Theory]
-    [InlineData(0, true)]
-    [InlineData(2, false)]
-    public async Task Store_of_release_0_4_counts_a_different_file_as_changed_only_where_it_was_applied(int via, bool isPublished)
+    [Fact]
+    public async Task Different_file_without_a_record_is_noted_and_not_published()
     {
         await ApplyListAsync();
-        File.Delete($"{_cluster.Nodes[via].StoreFolder}/originals.json");
+        File.Delete($"{H1.StoreFolder}/originals.json");
         WriteList(2);
-        await _cluster.Nodes[via].RestartAsync();
+        await H1.RestartAsync();
 
-        Assert.Equal(isPublished, (await _cluster.Nodes[via].ReloadAsync()).Changed);
+        Assert.Contains("config publish FILE", (await H1.ReloadAsync()).Warning);
+        Assert.Equal(["192.0.2.1/32"], Banned);
     }
 
     [Fact]

@@ -44,6 +44,9 @@ internal sealed class RolloutCluster : IDisposable
     /// <summary>The state of the frontend's requests under a configuration.</summary>
     public Func<Node, ServiceState> RequestsOf { get; set; } = _ => ServiceState.Served;
 
+    /// <summary>The nodes share one disk. False makes them report that their files differ from those of the node that asks.</summary>
+    public bool HaveSameFiles { get; set; } = true;
+
     public IReadOnlyList<string> StoppedSeeds { get; set; } = [];
 
     public IEnumerable<int> Weights => Nodes.Select(node => node.Weight);
@@ -156,6 +159,8 @@ internal sealed class RolloutCluster : IDisposable
             await _cluster.BeforeRequest(target, request);
             if (!IsUp || !target.IsUp)
                 return new RolloutResponse { Error = "no response" };
+            if (request is RolloutRequest.CompareFiles compare && !_cluster.HaveSameFiles)
+                request = compare with { Digests = [] };
             var response = await target.Agent.HandleAsync(RevisionJson.Encode(request));
             Assert.InRange(response.Length, 0, 120_000);
             return RevisionJson.Decode<RolloutResponse>(response, "response");

@@ -1,6 +1,6 @@
 using HaActors.Net.Native;
 
-namespace HaActors.Host.Cli.Joining;
+namespace HaActors.Host.Revisions;
 
 /// <summary>
 /// The next content of an operator's file, written beside it so that a full disk is noticed before anything changes. The file keeps its
