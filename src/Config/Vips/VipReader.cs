@@ -83,7 +83,7 @@ internal static class VipReader
             [],
             new GarpSettings(0, default, default));
         var isOwned = section.Find("address-owner") is not null && section.GetBool("address-owner");
-        vip = ReadCommon(section, vip);
+        vip = ReadCommon(section, vip) with { HasDerivedId = id is null };
         vip = vip with { AddressOwner = isOwned, IsAddressOwner = isOwned && vip.Home == nodeName };
         if (ProviderReader.Resolve(section, providers) is { } provider)
             vip = vip with { Provider = provider, IsSlowToMove = provider.Timings.IsSlow };
@@ -116,6 +116,7 @@ internal static class VipReader
         HandoverInterface = ReadInterface(section, "handover-interface"),
         Preempt = section.GetBool("preempt"),
         PreemptDelay = section.GetDuration("preempt-delay", TimeSpan.Zero, TimeSpan.FromSeconds(1000)),
+        ListensFirst = section.GetBool("listen-first"),
         Accept = section.GetBool("accept"),
         VirtualMac = ReadVirtualMac(section),
         StartupDelay = section.GetDuration("startup-delay", TimeSpan.Zero, TimeSpan.FromSeconds(1000)),

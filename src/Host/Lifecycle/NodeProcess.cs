@@ -96,8 +96,9 @@ internal static partial class NodeProcess
                 AwaitWorker();
             bans = new KernelBans(dataPlane.Guard, driftEvents, logs.CreateLogger("bans"), inherited?.BanTable ?? -1);
             handover = StartHandover(reloader.Current, arp, driftEvents, proxy.Quic, inherited, logs.CreateLogger("handover"));
+            var served = state.OpenServedVips(reloader.Current.Services.Vips);
             var engine = redundancy = StartRedundancy(
-                reloader, arp, driftEvents, forwarding.Descriptor, handover, wire, inherited, logs.CreateLogger("redundancy"));
+                reloader, arp, driftEvents, forwarding.Descriptor, handover, wire, served, inherited, logs.CreateLogger("redundancy"));
             takeover?.Engine = engine as RedundancyEngine;
             tracks = TrackMonitor.Start(
                 reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail),
@@ -237,7 +238,7 @@ internal static partial class NodeProcess
 
     private static IRedundancyEngine StartRedundancy(
         Reloader reloader, ArpSettings arp, KernelDriftEvents driftEvents, int keptOpen, IHandoverNetwork handover, SegmentMonitor wire,
-        NodeHandoff? inherited, ILogger logger)
+        ServedVips served, NodeHandoff? inherited, ILogger logger)
     {
         var node = reloader.Current.Services.Node;
         var links = reloader.Current.Services.Vips.GroupBy(v => v.Interface)
@@ -255,6 +256,7 @@ internal static partial class NodeProcess
                 Arp = arp,
                 DriftEvents = driftEvents,
                 Wire = wire,
+                Served = served,
                 KeptOpen = keptOpen,
                 Inherited = inherited?.Redundancy,
                 Cluster = reloader.Current.Cluster.Name,

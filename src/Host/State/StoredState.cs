@@ -5,8 +5,10 @@ using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
 using HaActors.Config.Nodes;
 using HaActors.Net.Discovery;
+using HaActors.Net.Model.Vips;
 using HaActors.Net.Names;
 using HaActors.Net.Native;
+using HaActors.Net.Redundancy;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
 
@@ -18,10 +20,10 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
 {
     private const string IntentFile = "intent.json", BanFile = "bans", DiscoveryFile = "discovery.json", TemplateFile = "templates";
     private const string MemberFile = Enrollment.FileName, PrimaryFile = "primaries.json", AlertFile = "alerts.json";
-    private const string RootFile = "root-fingerprint";
+    private const string RootFile = "root-fingerprint", VipFile = "vips.json";
 
     public static readonly string[] FileNames =
-        [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile, RootFile];
+        [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile, RootFile, VipFile];
 
     // Combines the frequent changes of discovery and name resolution into one write.
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
@@ -41,6 +43,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         TryDecode(Path.Combine(folder, TemplateFile), new TemplateFormat()),
         TryDecode(Path.Combine(folder, MemberFile), new MemberFormat()),
         TryDecode(Path.Combine(folder, PrimaryFile), new StalePrimaryFormat()),
+        TryDecode(Path.Combine(folder, VipFile), new ServedVipFormat()),
         TryDecode(Path.Combine(folder, RootFile), new RootFingerprintFormat()),
     }.OfType<string>();
 
@@ -90,6 +93,17 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
             lists.Set(list);
         lists.Changed += CreateDelayedSave(file, () => [.. lists.All]);
         return lists;
+    }
+
+    /// <summary>Forgets the VIPs that are no longer configured.</summary>
+    public ServedVips OpenServedVips(IEnumerable<VipSettings> configured)
+    {
+        var served = new ServedVips();
+        if (Open(VipFile, new ServedVipFormat()) is not { } file)
+            return served;
+        served.Add((file.Load() ?? []).Intersect(configured.SelectMany(ServedVips.AddressesOf)));
+        served.Changed += CreateDelayedSave(file, () => [.. served.Addresses]);
+        return served;
     }
 
     public void Attach(TemplateRegistry templates)

@@ -34,11 +34,11 @@ internal static class BackupState
 
     /// <summary>
     /// Handles another host that has the address but has not sent an advert yet. That host advertises infrequently or uses another
-    /// protocol.
+    /// protocol. Only its first answer extends the wait, so that it cannot keep the VIP from starting.
     /// </summary>
     public static RedundancyState OnUnknownOwner(in RedundancyParameters p, in RedundancyState s, ref EffectList effects)
     {
-        if (s.FastTakeoverReason != FastTakeoverReason.None || !s.Master.IsNone)
+        if (s.FastTakeoverReason != FastTakeoverReason.None || !s.Master.IsNone || s.HasUnknownOwner)
             return s;
         effects.StartTimer(RedundancyTimer.MasterDown, p.MasterDownInterval(s.Priority, Math.Max(p.Interval, UnknownOwnerInterval)));
         return s with { HasUnknownOwner = true };

@@ -25,6 +25,12 @@ public sealed record SegmentSnapshot(
     /// <summary>For each VIP, a router outside the cluster that advertises other addresses with its id.</summary>
     public ImmutableDictionary<string, string> IdClashes { get; init; } = [];
 
+    /// <summary>The new VIPs that are not advertised because of their entry in <see cref="IdClashes"/>.</summary>
+    public ImmutableArray<string> TakenIds { get; init; } = [];
+
+    /// <summary>For each new VIP that is not advertised because another host has one of its addresses, that address and host.</summary>
+    public ImmutableDictionary<string, (string Address, string Mac)> TakenAddresses { get; init; } = [];
+
     /// <summary>For each VIP in <see cref="Owners"/>, how this node would react if the owner's host fell silent.</summary>
     public ImmutableDictionary<string, TakeoverReason> Takeovers { get; init; } = [];
 

@@ -7,6 +7,9 @@ namespace HaActors.Net.Wire;
 /// <param name="ReplyTo">The address that the frame replies to; default if it is unsolicited.</param>
 public readonly record struct AddressClaim(WireAddress Address, MacAddress Mac, WireAddress ReplyTo)
 {
+    /// <summary>True for a neighbour advertisement without the override flag, as a proxy sends it (RFC 4861 section 7.2.8).</summary>
+    public bool IsTentative { get; private init; }
+
     /// <summary>Whether the frame's type can carry a claim, regardless of its content.</summary>
     public static bool IsCandidate(ReadOnlySpan<byte> frame) =>
         EthernetHeader.TryRead(frame, out var ethernet) && (ethernet.EtherType == EthernetHeader.Arp
@@ -27,7 +30,10 @@ public readonly record struct AddressClaim(WireAddress Address, MacAddress Mac, 
 
         if (!NeighbourAdvert.TryRead(frame, out var neighbour))
             return false;
-        claim = new(neighbour.Target, neighbour.Mac, neighbour.IsSolicited ? neighbour.Destination : default);
+        claim = new(neighbour.Target, neighbour.Mac, neighbour.IsSolicited ? neighbour.Destination : default)
+        {
+            IsTentative = !neighbour.IsOverride,
+        };
         return true;
     }
 

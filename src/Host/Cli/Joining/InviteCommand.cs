@@ -10,6 +10,7 @@ using HaActors.Host.Joining;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
+using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.PbmProtocol;
 
@@ -77,8 +78,10 @@ internal sealed class InviteCommand(string file, string stateFolder, TextWriter 
         return current with { Interface = own.Interface, Address = $"{own.Prefix.Address}" };
     }
 
-    private static IPAddress ParseVip(string text) => Endpoints.TryParsePrefix(text, out var prefix)
-        ? prefix.Address
+    private static IPAddress ParseVip(string text) => ParsePrefix(text).Address;
+
+    private static IpPrefix ParsePrefix(string text) => Endpoints.TryParsePrefix(text, out var prefix)
+        ? prefix
         : throw new RevisionException($"--vip {text}: must be an address with a prefix length, such as 10.0.0.100/24");
 
     // The files are ahead of the node after init, or after an invite that was interrupted.
@@ -88,10 +91,14 @@ internal sealed class InviteCommand(string file, string stateFolder, TextWriter 
         && (await node.QueryAsync("node", "show", "-o", "json")).Contains(self.Address, StringComparison.Ordinal);
 
     /// <summary>The VIP, which is configuration, and an override for each line of the file that rules out a cluster.</summary>
-    private static IEnumerable<string> ListAdditions(HostSettings settings, ConfigObject own, List<string> vips, Enrollment self)
+    private IEnumerable<string> ListAdditions(HostSettings settings, ConfigObject own, List<string> vips, Enrollment self)
     {
         if (vips.Count > 0)
-            yield return FileExtension.FormatVip(vips, settings.Services);
+        {
+            var id = VipSurvey.SelectId(self.Interface, [.. vips.Select(ParsePrefix)], settings.Services, errors);
+            yield return FileExtension.FormatVip(vips, settings.Services, id);
+        }
+
         if (settings.Admin.Apply is null && own.Find(["ha", "admin", "apply", "enabled"]) is not null)
             yield return "ha.admin.apply.enabled = on";
         if (own.Find(["ha", "node", "interface"]) is ConfigScalar { Text: DefaultInterface.Loopback })

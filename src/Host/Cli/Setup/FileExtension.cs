@@ -13,10 +13,13 @@ internal sealed class FileExtension(string file) : IDisposable
     private bool _isPending;
 
     /// <summary>Formats a VIP with a name that the configuration does not use yet.</summary>
-    public static string FormatVip(IEnumerable<string> addresses, ServiceSettings current)
+    /// <param name="id">Null for the default id.</param>
+    public static string FormatVip(IEnumerable<string> addresses, ServiceSettings current, byte? id = null)
     {
         var names = Enumerable.Range(2, current.Vips.Length).Select(number => $"main{number}").Prepend("main");
-        return $"ha.vips.{names.Except(current.Vips.Select(vip => vip.Name)).First()}.addresses = [{ServiceBlocks.FormatList(addresses)}]";
+        var path = $"ha.vips.{names.Except(current.Vips.Select(vip => vip.Name)).First()}";
+        var list = $"addresses = [{ServiceBlocks.FormatList(addresses)}]";
+        return id is null ? $"{path}.{list}" : $"{path} {{ id = {id}, {list} }}";
     }
 
     public void Append(IReadOnlyList<string> lines)

@@ -1,6 +1,5 @@
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
-using HaActors.Config.Vips;
 
 namespace HaActors.Host.Cli.Setup;
 
@@ -8,8 +7,8 @@ namespace HaActors.Host.Cli.Setup;
 internal static class ServiceBlocks
 {
     /// <summary>
-    /// Adds one VIP block that contains all the addresses. Its virtual router id is the last byte of the first address, so machines with
-    /// the same switches choose the same id.
+    /// Adds one VIP block that contains all the addresses. It has no id: machines with the same switches derive the same one, and check
+    /// that it is free.
     /// </summary>
     /// <param name="extraKeys">Other keys of the VIP, each followed by a comma.</param>
     public static void AddVip(ConfigWriter text, IReadOnlyList<string> addresses, string extraKeys)
@@ -17,11 +16,10 @@ internal static class ServiceBlocks
         if (addresses.Count == 0)
             return;
         var source = FormatSwitches("--vip", addresses);
-        var id = VipReader.DeriveId(Endpoints.TryParsePrefix(addresses[0], out var prefix) ? [prefix] : []);
         text.AddLine()
-            .AddLine("  # The id (1-255) must not be used by any other VRRP router on the network.")
+            .AddLine("  # The id is the last byte of the address. If another VRRP router uses it, add a free one: id = 1-255.")
             .AddLine("  vips {")
-            .AddLine($"    main {{ id = {id}, {extraKeys}addresses = [{FormatList(addresses)}] }}", source)
+            .AddLine($"    main {{ {extraKeys}addresses = [{FormatList(addresses)}] }}", source)
             .AddLine("  }");
     }
 

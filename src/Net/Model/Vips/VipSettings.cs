@@ -90,6 +90,12 @@ public sealed record VipSettings(
 
     public FastTakeover FastTakeover { get; init; }
 
+    /// <summary>True if the configuration has no id, so that <see cref="Id"/> comes from the first address.</summary>
+    public bool HasDerivedId { get; init; }
+
+    /// <summary>Whether the VIP, while it is new to the cluster, waits until its addresses and its derived id are free.</summary>
+    public bool ListensFirst { get; init; }
+
     /// <summary>The password that authenticates adverts; null for VRRP version 3, which has no authentication.</summary>
     public Password? Password { get; init; }
 

@@ -151,6 +151,9 @@ internal sealed class EngineLink
 
     public ArpBudget Arp { get; } = new();
 
+    /// <summary>The host that has answered a probe for this node's own address, and so answers for any; default for none.</summary>
+    public MacAddress ProxyMac { get; set; }
+
     /// <summary>The node's own addresses on this interface, starting with the IPv4 advert source. Some entries may be empty.</summary>
     public ReadOnlySpan<WireAddress> OwnAddresses => Volatile.Read(ref _own);
 
@@ -197,6 +200,18 @@ internal sealed class EngineLink
 
     /// <summary>Whether the address belongs to a node that sends or has sent heartbeats here.</summary>
     public bool IsPeer(WireAddress address) => MacOf(address) is not null;
+
+    /// <inheritdoc cref="IsPeer(WireAddress)"/>
+    public bool IsPeer(MacAddress mac)
+    {
+        foreach (var peer in Peers)
+        {
+            if (peer.Mac == mac)
+                return true;
+        }
+
+        return false;
+    }
 
     /// <summary>The MAC address of the heartbeat peer that has the given address; null if there is none.</summary>
     public MacAddress? MacOf(WireAddress address)
@@ -322,7 +337,7 @@ internal sealed class EngineLink
     /// </summary>
     private bool IsUnrelatedClaim(ReadOnlySpan<byte> frame) =>
         AddressClaim.IsCandidate(frame) && !(AddressClaim.TryRead(frame, out var claim)
-            && (Watched.AsSpan().Contains(claim.Address) || FindMovedGateway(claim) >= 0
+            && (Watched.AsSpan().Contains(claim.Address) || FindMovedGateway(claim) >= 0 || IsOwnAddress(claim.Address)
                 || (!claim.ReplyTo.IsNone && Watched.AsSpan().Contains(claim.ReplyTo))));
 
     /// <summary>

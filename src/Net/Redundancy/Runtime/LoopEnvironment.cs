@@ -30,6 +30,9 @@ internal sealed record LoopEnvironment
     /// <summary>See <see cref="RedundancyOptions.NodeEnded"/>.</summary>
     public Action<ImmutableArray<IPAddress>> NodeEnded { get; init; } = _ => { };
 
+    /// <summary>See <see cref="RedundancyOptions.Served"/>.</summary>
+    public ServedVips? Served { get; init; }
+
     /// <summary>Receives what the loop observes; null if not needed.</summary>
     public SegmentMonitor? Wire { get; init; }
 }

@@ -58,6 +58,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
             Wake = _runner.Wake,
             NodeEnded = options.NodeEnded,
             Wire = options.Wire,
+            Served = options.Served,
         });
         _cleanup = new CrashCleanupList(_notifier, _nft);
         _links = new LinkManager(_loop, options, _cleanup, _notifier);

@@ -22,6 +22,7 @@ internal sealed class RedundancyLoop
     private readonly VipTable _vips;
     private readonly VipStepper _stepper;
     private readonly AddressConflictDetector _conflicts;
+    private readonly NewVipGuard _newVips;
     private readonly AddressRenewal _renewal;
     private readonly StallDemotion _demotion;
     private readonly PacketLossAnnouncer _lossAnnouncer;
@@ -50,6 +51,7 @@ internal sealed class RedundancyLoop
         Receiver = new AdvertReceiver(_stepper, notifier);
         _observer = new SegmentObserver(_vips, notifier, environment.Wire ?? new SegmentMonitor(environment.Time));
         _conflicts = new AddressConflictDetector(_vips, _stepper, Announcer, notifier) { Claimed = _observer.ReportContest };
+        _newVips = new NewVipGuard(_vips, environment.Served, Announcer, notifier);
         _renewal = new AddressRenewal(_vips, addresses, _stepper, Stalls);
         _gateways = new GatewayObserver(_vips, Announcer, background);
         _demotion = new StallDemotion(_vips, _stepper);
@@ -58,7 +60,7 @@ internal sealed class RedundancyLoop
         _isolation = new IsolationDetector(_vips, _peers.Prober, _peers.Events, background);
         _syncGroups = new SyncGroupMonitor(_vips, _stepper);
         _soleNode = new SoleNodeMonitor(_vips, _stepper);
-        Vips = new VipControl(_vips, _stepper, addresses, Announcer, background, notifier) { Opened = OnVipOpened };
+        Vips = new VipControl(_vips, _stepper, addresses, Announcer, background, notifier, _newVips) { Opened = OnVipOpened };
         VipLinks = new VipLinks(_vips, _stepper, addresses, background, find);
         Links = new LinkStateHandler(
             _vips,
@@ -158,6 +160,7 @@ internal sealed class RedundancyLoop
         FireTimers();
         _syncGroups.Poll();
         _conflicts.ProbeConflicts(now);
+        _newVips.Poll(now);
         _lossAnnouncer.Poll(now);
         _gateways.Poll(now);
         _isolation.Poll(now);
@@ -221,8 +224,12 @@ internal sealed class RedundancyLoop
             Stalls.RecordLateness(now - due, now);
             if (Announcer.TryDefer(machine, timer, now))
                 continue;
-            if (timer == RedundancyTimer.MasterDown && _syncGroups.TryDeferTakeover(machine, now))
+            if (timer == RedundancyTimer.MasterDown
+                && (_newVips.TryDeferTakeover(machine, now) || _syncGroups.TryDeferTakeover(machine, now)))
+            {
                 continue;
+            }
+
             _stepper.CausedAt = due;
             if (timer == RedundancyTimer.Claim)
                 _conflicts.ReportConflict(machine);

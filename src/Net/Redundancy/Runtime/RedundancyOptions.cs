@@ -58,6 +58,9 @@ public sealed record RedundancyOptions
     /// <summary>Receives reports of kernel state that other programs have removed.</summary>
     public KernelDriftEvents DriftEvents { get; init; } = new();
 
+    /// <summary>The VIPs that start without listening first. The engine adds to them. Null to treat no VIP as new.</summary>
+    public ServedVips? Served { get; init; }
+
     /// <summary>Receives the owners, conflicts and heartbeats that the engine observes; null if not needed.</summary>
     public SegmentMonitor? Wire { get; init; }
 

@@ -6,7 +6,8 @@ namespace HaActors.Net.Redundancy.Runtime;
 
 /// <summary>Executes the engine's commands to open, change and close VIPs. Redundancy thread only.</summary>
 internal sealed class VipControl(
-    VipTable vips, VipStepper stepper, VipAddressManager addresses, Announcer announcer, IBackgroundWork background, Notifier notifier)
+    VipTable vips, VipStepper stepper, VipAddressManager addresses, Announcer announcer, IBackgroundWork background, Notifier notifier,
+    NewVipGuard newVips)
 {
     private readonly TrackRegistry _tracks = new(vips, stepper);
 
@@ -22,7 +23,7 @@ internal sealed class VipControl(
     public void Open(VipSettings vip, byte priority, EngineLink link)
     {
         var machine = vips.Find(vip.Name);
-        if (machine is not null && !CanReconfigure(machine, vip, link))
+        if (machine is not null && (!CanReconfigure(machine, vip, link) || BecomesNew(machine, vip)))
         {
             Close(machine, "settings changed", immediately: true);
             machine = null;
@@ -124,6 +125,7 @@ internal sealed class VipControl(
     private void Start(VipSettings vip, byte priority, EngineLink link)
     {
         var machine = vips.Add(vip, priority, link);
+        newVips.OnOpened(machine);
         machine.FindNeighbours = () => background.FindNeighbours(machine);
         Opened();
         if (vip.IsV6 || (machine.IsDualStack && vip.Protocol == RedundancyProtocol.Carp))
@@ -152,6 +154,8 @@ internal sealed class VipControl(
         machine.ApplySettings(vip);
         vips.Refresh();
         addresses.RemoveObsolete(old, machine);
+        if (!machine.IsNew)
+            newVips.Admit(machine);
         if (machine.State.State == VipState.Master)
         {
             if (!addresses.TryAdd(machine))
@@ -165,6 +169,9 @@ internal sealed class VipControl(
 
         stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.ParametersChanged));
     }
+
+    private bool BecomesNew(VipMachine machine, VipSettings vip) =>
+        !machine.Vip.Addresses.SequenceEqual(vip.Addresses) && newVips.IsNew(vip);
 
     /// <summary>Whether the settings can be applied without restarting the state machine.</summary>
     private static bool CanReconfigure(VipMachine machine, VipSettings vip, EngineLink link) =>

@@ -198,14 +198,22 @@ internal sealed class VipMachine
     /// </summary>
     public long ClaimedAt { get; set; }
 
-    /// <summary>Stopwatch time of the last advert with this VIP's ID but a different password or interval; 0 for none.</summary>
-    public long MismatchAt { get; set; }
+    /// <summary>
+    /// Stopwatch time of the last advert with a different password or interval, or of a late reply that a proxy may have sent; 0 for none.
+    /// </summary>
+    public long ConflictSuspectedAt { get; set; }
 
     /// <summary>The last router that advertised other addresses with this VIP's ID, and the stopwatch time until which it counts.</summary>
     public (WireAddress Router, long Until) IdClash { get; set; }
 
-    /// <summary>Stopwatch time when this Master last probed whether another host has its addresses; 0 for never.</summary>
-    public long ProbedAt { get; set; }
+    /// <summary>True until the <see cref="NewVipGuard"/> admits the VIP.</summary>
+    public bool IsNew { get; set; }
+
+    /// <summary>A job for the notifier thread that adds the VIP to the <see cref="ServedVips"/>.</summary>
+    public Action RecordServed { get; set; } = () => { };
+
+    /// <summary>The last sign that a host has one of the addresses while no Master is known, and its stopwatch time.</summary>
+    public (AddressClaim Claim, long At) Holder { get; set; }
 
     /// <summary>The competing adverts that the <see cref="SegmentObserver"/> has counted.</summary>
     public SegmentObserver.CompetingMaster Contest { get; set; }

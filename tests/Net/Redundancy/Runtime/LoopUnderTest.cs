@@ -27,7 +27,7 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
     private readonly byte[] _announcement = new byte[NeighbourAdvert.FrameSize];
     private int _advertLength;
 
-    public LoopUnderTest()
+    public LoopUnderTest(ServedVips? served = null)
     {
         var logger = new TestLogger(
             text => (text.StartsWith("The redundancy thread woke ", StringComparison.Ordinal) ? Stalls : Notices).Enqueue(text),
@@ -40,6 +40,7 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
             FindInterface = _ => InterfaceLookupFailures-- > 0 ? throw new LinuxException("socket", 24) : Interface,
             NodeEnded = node => Ended.Add(node[0]),
             Wire = Wire,
+            Served = served,
             Time = Clock,
         });
         Link = new EngineLink(Interface, 0x0a4d000b, this) { Heartbeats = this, Time = Clock };

@@ -31,10 +31,7 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
     /// <summary>Called when another host claims an address that this node holds.</summary>
     public Action Claimed { get; init; } = () => { };
 
-    /// <summary>
-    /// Probes addresses with a recent conflict, so that status shows the other host for as long as it replies. Other addresses are not
-    /// probed, because a proxy ARP router would answer such probes and look like a conflicting host.
-    /// </summary>
+    /// <summary>Probes addresses with a recent conflict, so that status shows the other host for as long as it replies.</summary>
     public void ProbeConflicts(long now)
     {
         if (now < _nextProbe)
@@ -43,14 +40,11 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
         _nextProbe = now + ProbeInterval;
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
-            if (vips.BySlot[slot] is { State.State: VipState.Master } machine
-                && Math.Max(machine.ClaimedAt, machine.MismatchAt) is var lastSeenAt
-                && lastSeenAt > machine.Since
-                && now - lastSeenAt < ClaimTimeout)
-            {
-                machine.ProbedAt = now;
-                announcer.ProbeOwner(machine);
-            }
+            if (vips.BySlot[slot] is not { State.State: VipState.Master } machine)
+                continue;
+            var lastSeenAt = Math.Max(machine.ClaimedAt, machine.ConflictSuspectedAt);
+            if ((lastSeenAt > machine.Since && now - lastSeenAt < ClaimTimeout) || NewVipGuard.HasOtherHolder(machine, now))
+                announcer.ProbeHolders(machine);
         }
     }
 
@@ -61,12 +55,17 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
     public void OnClaim(EngineLink link, in AddressClaim claim)
     {
         var now = vips.Now;
+        if (link.IsOwnAddress(claim.Address) && !claim.ReplyTo.IsNone && AddressProbe.ShowsHolder(claim))
+            link.ProxyMac = claim.Mac;
+        var isFromHolder = AddressProbe.ShowsHolder(claim) && claim.Mac != link.ProxyMac;
         for (var slot = 0; slot < vips.BySlot.Count; slot++)
         {
             if (vips.BySlot[slot] is { State: { State: VipState.Backup, Master.IsNone: true } } listener
                 && listener.Link == link
                 && listener.HasAddress(claim.Address))
             {
+                if (isFromHolder)
+                    listener.Holder = (claim, now);
                 stepper.Step(listener, RedundancyEvent.From(RedundancyEventKind.AddressAnswered));
             }
 
@@ -77,9 +76,12 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
             }
 
             // A reply to this node's own probe reaches no other host, so record the conflict without announcing the address again.
-            if (!claim.ReplyTo.IsNone && link.IsOwnAddress(claim.ReplyTo) && now - machine.ProbedAt < ProbeInterval)
+            if (AddressProbe.IsReply(claim, link))
             {
-                (machine.Conflict, machine.ClaimedAt) = (claim, now);
+                if (isFromHolder)
+                    (machine.Conflict, machine.ClaimedAt) = (claim, now);
+                else if (now - machine.JoinedAt < ClaimTimeout)
+                    machine.ConflictSuspectedAt = now;
                 continue;
             }
 

@@ -70,6 +70,23 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         }
     }
 
+    /// <summary>Sends an <see cref="AddressProbe"/> for each address, after one for this node's own, which exposes a proxy.</summary>
+    public void ProbeHolders(VipMachine machine)
+    {
+        var link = machine.Link;
+        if (machine.V4Count > 0 && link.SelectSource(v6: false) is { IsNone: false } own)
+        {
+            link.Arp.Spend(machine.V4Count + 1, vips.Now);
+            SendAddressProbe(link, own);
+        }
+
+        foreach (var (_, address, _) in machine.Addresses)
+        {
+            if (address.IsV4 || !link.LinkLocal.IsNone)
+                SendAddressProbe(link, address);
+        }
+    }
+
     /// <summary>Restarts a timer whose frames must wait for the <see cref="ArpBudget"/>, and returns true in that case.</summary>
     public bool TryDefer(VipMachine machine, RedundancyTimer timer, long now)
     {
@@ -144,6 +161,9 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
 
         machine.Unanswered = 0;
     }
+
+    private void SendAddressProbe(EngineLink link, WireAddress target) =>
+        link.Port.Send(_frame.AsSpan(0, AddressProbe.Write(_frame, link.Mac, link.LinkLocal, target)));
 
     /// <summary>
     /// Sends the probes of the current round. A retry also repeats the announcement, because some hosts update their neighbour cache only

@@ -85,10 +85,10 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
             return reason;
         }
 
-        if (!advert.IsAuthenticatedBy(machine.Password))
-            return RecordMismatch(machine, DropReason.BadAuthentication);
         if (!machine.SharesAnyAddress(advert.Addresses))
             return RecordIdClash(machine, advert.Source, DropReason.OtherAddresses);
+        if (!advert.IsAuthenticatedBy(machine.Password))
+            return RecordMismatch(machine, DropReason.BadAuthentication);
         var interval = advert.IntervalSeconds * MicrosecondsPerSecond;
         return interval != machine.Parameters.Interval ? RecordMismatch(machine, DropReason.OtherInterval)
             : Deliver(machine, RedundancyEvent.ForAdvert(advert.Priority, advert.Source, interval));
@@ -113,18 +113,22 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
                     new ForeignAdvert(advert.Source, RedundancyProtocol.Carp, CarpElection.ToEvent(advert, interval).Priority, interval));
             }
 
-            return reason;
+            return reason == DropReason.OtherProtocol ? RecordCarpClash(machine!, advert.Source, reason) : reason;
         }
 
         return machine.Carp!.Key.Accepts(advert) ? Deliver(machine, CarpElection.ToEvent(advert, machine.Parameters.Interval))
-            : RecordMismatch(machine, DropReason.BadAuthentication);
+            : RecordMismatch(machine, RecordCarpClash(machine, advert.Source, DropReason.BadAuthentication));
     }
+
+    // A CARP advert does not show whether its addresses differ, but a new VIP must not share the id in either case.
+    private static DropReason RecordCarpClash(VipMachine machine, WireAddress router, DropReason reason) =>
+        machine is { IsNew: true, Vip.HasDerivedId: true } ? RecordIdClash(machine, router, reason) : reason;
 
     // Records an advert whose password or interval differs from the VIP's. Its sender ignores this node's adverts too, so the sender may
     // hold the same addresses.
     private static DropReason RecordMismatch(VipMachine machine, DropReason reason)
     {
-        machine.MismatchAt = machine.Link.Now;
+        machine.ConflictSuspectedAt = machine.Link.Now;
         return reason;
     }
 

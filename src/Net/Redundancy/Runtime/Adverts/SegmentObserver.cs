@@ -59,6 +59,8 @@ internal sealed class SegmentObserver
         ConflictingHost,
         ConflictingAdvert,
         IdClash,
+        IdTaken,
+        AddressTaken,
         Misdirected,
         Unconfirmed,
     }
@@ -116,6 +118,9 @@ internal sealed class SegmentObserver
         Takeovers = facts.Where(fact => fact.Kind == SampleEntryKind.Owner).ToImmutableDictionary(fact => fact.Vip, fact => fact.Takeover),
         IdClashes = facts.Where(fact => fact.Kind == SampleEntryKind.IdClash)
             .ToImmutableDictionary(fact => fact.Vip, fact => $"{fact.Address}"),
+        TakenIds = [.. facts.Where(fact => fact.Kind == SampleEntryKind.IdTaken).Select(fact => fact.Vip)],
+        TakenAddresses = facts.Where(fact => fact.Kind == SampleEntryKind.AddressTaken)
+            .ToImmutableDictionary(fact => fact.Vip, fact => ($"{fact.Address}", $"{fact.Mac}")),
         RivalAdverts =
             facts.Where(fact => fact.Kind == SampleEntryKind.ConflictingAdvert).ToImmutableDictionary(fact => fact.Vip, fact => fact.At),
         Misdirected = [.. facts.Where(fact => fact.Kind == SampleEntryKind.Misdirected).Select(fact => fact.Vip)],
@@ -163,8 +168,7 @@ internal sealed class SegmentObserver
             if (_vips.BySlot[slot] is not { } machine)
                 continue;
 
-            if (now < machine.IdClash.Until)
-                _sample.Add(new SampleEntry(SampleEntryKind.IdClash, machine.Vip.Name, machine.IdClash.Router));
+            SampleClashes(machine, now);
             if (machine.State.State == VipState.Backup && !machine.State.Master.IsNone)
                 SampleOwner(machine);
             else if (machine.State.State == VipState.Master)
@@ -174,6 +178,18 @@ internal sealed class SegmentObserver
             if (IsUnconfirmed(machine))
                 _sample.Add(new SampleEntry(SampleEntryKind.Unconfirmed, machine.Vip.Name, default));
         }
+    }
+
+    private void SampleClashes(VipMachine machine, long now)
+    {
+        var name = machine.Vip.Name;
+        var isIdTaken = NewVipGuard.IsIdTaken(machine);
+        if (isIdTaken || now < machine.IdClash.Until)
+            _sample.Add(new SampleEntry(SampleEntryKind.IdClash, name, machine.IdClash.Router));
+        if (isIdTaken)
+            _sample.Add(new SampleEntry(SampleEntryKind.IdTaken, name, default));
+        if (NewVipGuard.IsAddressTaken(machine, now))
+            _sample.Add(new SampleEntry(SampleEntryKind.AddressTaken, name, machine.Holder.Claim.Address, machine.Holder.Claim.Mac));
     }
 
     private void SampleOwner(VipMachine machine)

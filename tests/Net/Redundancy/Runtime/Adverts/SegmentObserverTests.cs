@@ -79,12 +79,12 @@ public sealed class SegmentObserverTests : IDisposable
         Assert.Empty(View.Rivals);
         var reply = new byte[ArpFrame.FrameSize];
         ArpFrame.WriteGratuitous(reply, ArpFrame.Reply, new MacAddress(0x0200_0000_00ee), 0x0a4d0065);
-        BinaryPrimitives.WriteUInt32BigEndian(reply.AsSpan(38), 0x0a4d000b);
+        BinaryPrimitives.WriteUInt32BigEndian(reply.AsSpan(38), 0);
         RunUntil(() => !View.Rivals.IsEmpty, () => _test.Link.EnqueueFrame(reply));
 
         Assert.Equal("02:00:00:00:00:ee", View.Rivals["web"]);
 
-        static bool IsProbe(byte[] frame) => ArpFrame.TryRead(frame, out var arp) && arp is { SenderIp: 0x0a4d000b, TargetIp: 0x0a4d0065 };
+        static bool IsProbe(byte[] frame) => ArpFrame.TryRead(frame, out var arp) && arp is { SenderIp: 0, TargetIp: 0x0a4d0065 };
     }
 
     [Fact]
