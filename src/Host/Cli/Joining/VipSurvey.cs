@@ -48,7 +48,8 @@ internal static class VipSurvey
         }
 
         var used = survey.Ids.Concat(current.Vips.Select(vip => vip.Id));
-        var candidates = Enumerable.Range(derived - 1, byte.MaxValue).Select(number => (byte)((number % byte.MaxValue) + 1));
+        // The ids next to the derived one are likely to be those of the next VIPs.
+        var candidates = Enumerable.Range(1, byte.MaxValue).Reverse().Select(number => (byte)number).Prepend(derived);
         return candidates.Except(used).FirstOrDefault() is > 0 and var free
             ? free
             : throw new RevisionException($"--vip {addresses[0]}: all 255 virtual router ids are in use on this network");
