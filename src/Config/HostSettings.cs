@@ -134,6 +134,9 @@ public sealed record StatusPageSettings(IPEndPoint Endpoint, ImmutableArray<stri
     /// </summary>
     public ImmutableArray<string> Hosts { get; init; } = [];
 
+    /// <summary>True if <c>/metrics</c> needs no login.</summary>
+    public bool HasPublicMetrics { get; init; }
+
     /// <summary>The clients of the REST API.</summary>
     public ImmutableArray<ApiToken> Tokens { get; init; } = [];
 

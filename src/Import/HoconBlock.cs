@@ -59,6 +59,9 @@ internal sealed class HoconBlock
     /// <summary>The path of the block that this one copies and overrides; null if it stands alone.</summary>
     public string? BasePath { get; set; }
 
+    /// <summary>The fields of a nested block; empty if there is no such block.</summary>
+    public List<HoconField> EntriesOf(string key) => [.. Find(key)?.Block?._fields.Values ?? Enumerable.Empty<HoconField>()];
+
     public HoconField? Find(string key) => _fields.GetValueOrDefault(key);
 
     public void Comment(string key, string text) => Find(key)?.Comments.Add($"# {text}");
@@ -147,12 +150,18 @@ internal sealed class HoconBlock
         }
     }
 
-    /// <summary>Returns null if the block contains another block or a comment.</summary>
+    /// <summary>Returns null if the block contains a comment, or if it contains another block and is not a copy.</summary>
     private string? TryFormatInline()
     {
-        if (ListPlaces().Any(place => place is HoconField { Block: not null } or { Comments.Count: > 0 }))
-            return null;
-        return IsEmpty ? "{ }" : $"{{ {string.Join(", ", _fields.Values.Select(field => $"{field.Key} = {field.Text}"))} }}";
+        var isNested = BasePath is null && _fields.Values.Any(field => field.Block is not null);
+        return isNested || ListPlaces().Any(place => place.Comments.Count > 0) ? null : FormatInline();
+    }
+
+    private string FormatInline()
+    {
+        var fields = _fields.Values.Select(
+            field => field.Block is { } inner ? $"{field.Key} {inner.FormatInline()}" : $"{field.Key} = {field.Text}");
+        return IsEmpty ? "{ }" : $"{{ {string.Join(", ", fields)} }}";
     }
 
     private static bool IsBare(string value) => value.Length > 0 && value.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');

@@ -9,7 +9,11 @@ namespace HaActors.Import;
 /// <summary>The arguments of <c>haactors import</c>.</summary>
 /// <param name="Haproxy">Files and folders, in the order of HAProxy's <c>-f</c> options.</param>
 /// <param name="IsStrict">True to fail the import if any warning reports a change in behaviour.</param>
-internal sealed record ImportOptions(string? Keepalived, ImmutableArray<string> Haproxy, string? Hfm, bool IsStrict = false);
+internal sealed record ImportOptions(string? Keepalived, ImmutableArray<string> Haproxy, string? Hfm, bool IsStrict = false)
+{
+    /// <summary>The name of the node that has the highest priority in the instances that are not MASTER in the file.</summary>
+    public string? Home { get; init; }
+}
 
 /// <summary>
 /// <c>haactors import</c>: converts keepalived, HAProxy and hfm files to a HaActors configuration, with a warning for everything that it
@@ -17,6 +21,9 @@ internal sealed record ImportOptions(string? Keepalived, ImmutableArray<string> 
 /// </summary>
 internal static class ImportCommand
 {
+    /// <summary>The first line of the output.</summary>
+    public const string Header = "# Written by haactors import.";
+
     private const string Guides = "/usr/share/doc/haactors/docs/migrate";
 
     /// <returns>Whether the import succeeded.</returns>
@@ -28,11 +35,11 @@ internal static class ImportCommand
         var warnings = new ImportWarnings();
         try
         {
-            // Import the HAProxy files first, because the VIPs imported from keepalived may require HAProxy's backends.
+            // Import the HAProxy files first, because keepalived's checks of HAProxy are needless only if it is replaced.
             if (!options.Haproxy.IsEmpty)
                 HaproxyImport.Read(ImportFile.ReadAll(options.Haproxy, "*.cfg"), ha, warnings);
             if (options.Keepalived is { } keepalived)
-                KeepalivedImport.Read(keepalived, ImportFile.ReadAll([keepalived])[0].Text, ha, warnings, interfaces);
+                KeepalivedImport.Read(keepalived, ImportFile.ReadAll([keepalived])[0].Text, ha, warnings, interfaces, options.Home);
             if (options.Hfm is { } hfm)
                 HighFrequencyMonitorImport.Read(hfm, ImportFile.ReadAll([hfm])[0].Text, ha, warnings);
         }
@@ -43,10 +50,15 @@ internal static class ImportCommand
         }
 
         ImportSanitizer.RemoveInvalidSettings(root, warnings);
+        MachineAddresses.Report(ha, interfaces ?? Interfaces.None, warnings);
+        var suggestions = Suggestions.Format(ha);
         SharedSettings.Extract(ha);
+        if (ha.GetOrAddBlock("node").IsEmpty)
+            ha.Remove("node");
         warnings.Comments.WriteTo(root);
-        output.WriteLine("# Written by haactors import. Add ha.node (name, interface, address) for each node, and ha.cluster.seeds.");
+        output.WriteLine(Header);
         output.Write(root);
+        output.Write(suggestions);
         warnings.Write(errors);
         errors.WriteLine($"{warnings.Summary} For the differences that apply to every file, see {Guides}");
         return !options.IsStrict || warnings.Count(WarningGrade.ChangesBehaviour) == 0;

@@ -25,7 +25,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("", "balance source\nhash-type consistent\nhash-balance-factor 150", "hash-balance-factor = 150")]
     [InlineData("", "option httpchk\nserver b 10.0.10.5:80 check check-send-proxy", "check { send-proxy = v1 }")]
     [InlineData("", "backend b\nserver b 10.0.10.5:80 check check-ssl verify none port 81 send-proxy-v2-ssl check-send-proxy",
-        "check { send-proxy = v2, port = 81 }")]
+        "check { send-proxy = v2 }")]
     [InlineData("http-response set-header X-A 1 if { res.hdr(x-b) 1 }", "", "set-header X-A 1 if")]
     [InlineData("", "option redispatch\nserver b 10.0.10.5:80", "redispatch = each")]
     [InlineData("", "option redispatch\nserver b 10.0.10.5:80 backup", "redispatch = last")]
@@ -93,7 +93,6 @@ public sealed class HaproxyFidelityTests
     }
 
     [Theory]
-    [InlineData("server b 10.0.10.5:80 check check-ssl verify none crt /nowhere.pem", "no client certificate")]
     [InlineData("server b 10.0.10.5:80 check\noption tcp-check\ntcp-check send \\xff", "send-binary")]
     [InlineData("server b b.test:80 resolvers inner", "resolvers inner")]
     [InlineData("server b b.test:80 resolvers r\nresolvers r\nparse-resolv-conf", "keeps its last address")]

@@ -30,6 +30,20 @@ public sealed class HaproxyServerTlsTests : IDisposable
         Assert.Empty(import.Warnings);
     }
 
+    [Fact]
+    public void Check_presents_the_certificate_of_a_server_whose_traffic_has_no_tls()
+    {
+        var issued = _ca.Issue("proxy.test");
+        File.AppendAllText(issued.Certificate, "\n" + File.ReadAllText(issued.Key));
+
+        var import = ImportRun.Of(haproxy: $"backend app\nserver s1 10.0.10.4:443 check check-ssl verify none crt {issued.Certificate}");
+
+        var backend = Assert.Single(import.AssertValid().Backends);
+        Assert.Null(backend.Tls);
+        Assert.NotNull(backend.Check!.ClientCertificate);
+        Assert.Empty(import.Warnings);
+    }
+
     [Theory]
     [InlineData("", "ssl verify none check", typeof(TlsProbeSettings))]
     [InlineData("option httpchk GET /", "ssl verify none check", typeof(HttpProbeSettings))]

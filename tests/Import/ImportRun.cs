@@ -19,13 +19,17 @@ internal sealed record ImportRun(
     /// <summary>The warnings about built-in differences, which are not in <see cref="Warnings"/>.</summary>
     public ImmutableArray<string> BuiltInDifferences { get; private init; }
 
-    public static ImportRun Of(string? keepalived = null, string? haproxy = null, string? hfm = null, bool withTimeouts = false)
+    public static ImportRun Of(
+        string? keepalived = null, string? haproxy = null, string? hfm = null, bool withTimeouts = false, string? home = "h2")
     {
         using var files = new TempFiles();
         using var output = new StringWriter();
         using var errors = new StringWriter();
         var options = new ImportOptions(
-            File("keepalived.conf", keepalived), haproxy is null ? [] : [files.Write("haproxy.cfg", haproxy)], File("hfm.conf", hfm));
+            File("keepalived.conf", keepalived), haproxy is null ? [] : [files.Write("haproxy.cfg", haproxy)], File("hfm.conf", hfm))
+        {
+            Home = home,
+        };
         var status = ImportCommand.Run(options, output, errors) ? 0 : 1;
         var written = files.Write("ha.conf", output + "\nha.node { name = h1, interface = eth0, address = 10.0.10.1 }\n");
         var read = new HaConfigReader(EthernetOf("10.0.10.1/16"), "h1").ReadFile(written, revision: 1);

@@ -63,7 +63,7 @@ public sealed class KeepalivedClusterConfigTests
         var import = ImportRun.Of(keepalived: $"vrrp_script look {{\n script \"{script}\"\n}}\n" + Instance("track_script {\n look\n }"));
 
         Assert.Equal(stays ? 1 : 0, import.AssertValid().Tracks.Length);
-        Assert.Equal(!stays, import.Warnings.Any(warning => warning.Contains("requires = [BACKEND]", StringComparison.Ordinal)));
+        Assert.Equal(!stays, import.Warnings.Any(warning => warning.Contains("it checks haproxy", StringComparison.Ordinal)));
     }
 
     [Fact]

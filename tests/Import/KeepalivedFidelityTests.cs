@@ -89,7 +89,7 @@ public sealed class KeepalivedFidelityTests
         var import = ImportRun.Of("vrrp_script chk_haproxy { script /bin/true }\n" + Instance("track_script { chk_haproxy }"));
 
         Assert.Single(import.AssertValid().Tracks);
-        Assert.Contains("requires = [BACKEND]", Assert.Single(import.Warnings));
+        Assert.Contains("remove the track", Assert.Single(import.Warnings));
     }
 
     [Theory]
@@ -146,15 +146,14 @@ public sealed class KeepalivedFidelityTests
     [InlineData("pidof haproxy", false)]
     [InlineData("pidof haproxy && pidof nginx", true)]
     [InlineData("/nowhere/check_haproxy.sh", true)]
-    public void Replaced_script_needs_action_and_asks_for_a_track_if_it_may_check_more(string script, bool isUncertain)
+    public void Replaced_script_asks_for_a_track_if_it_may_check_more(string script, bool isUncertain)
     {
         var import = ImportRun.Of(
             keepalived: $"vrrp_script s {{ script \"{script}\" }}\n" + Instance("track_script { s }"),
             haproxy: "listen web\nbind *:80\nserver a 10.0.10.4:80");
 
         var warning = Assert.Single(import.Warnings);
-        Assert.Contains("[needs action]", warning);
-        Assert.Contains("now also moves", warning);
+        Assert.Contains(isUncertain ? "[needs action]" : "[cosmetic]", warning);
         Assert.Equal(isUncertain, warning.Contains("Add a track", StringComparison.Ordinal));
     }
 
@@ -230,14 +229,14 @@ public sealed class KeepalivedFidelityTests
         Assert.DoesNotContain("root", ImportRun.Of(Instance("notify /bin/true nobody\nvirtual_routes { 192.0.2.0/24 dev eth0 }")).Text);
 
     [Fact]
-    public void Haproxy_process_check_is_replaced_by_a_dependency_of_the_vip_on_its_backend()
+    public void Haproxy_process_check_does_not_make_the_vip_depend_on_a_backend()
     {
         var import = ImportRun.Of(
             keepalived: "vrrp_script s { script \"pidof haproxy\" }\n" + Instance("track_script { s }"),
             haproxy: "listen web\nbind 10.0.10.9:80\nserver a 10.0.10.4:80\nlisten other\nbind 10.0.10.8:80\nserver a 10.0.10.5:80");
 
-        import.AssertValid();
-        Assert.Contains("requires = [\"web\"]", import.Text);
+        Assert.True(import.AssertValid().Vips is [{ Requires: [], Track: [] }]);
+        Assert.Contains("[cosmetic] vrrp_script s: not imported", Assert.Single(import.Warnings));
     }
 
     private static string Instance(string lines) =>

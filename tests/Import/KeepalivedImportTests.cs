@@ -128,7 +128,7 @@ public sealed class KeepalivedImportTests
                 warning.StartsWith(
                     "keepalived.conf:2: [changes behaviour] vrrp_script mail: not imported: it checks haproxy",
                     StringComparison.Ordinal)
-                && warning.Contains("requires = [BACKEND]"));
+                && warning.Contains("--haproxy"));
     }
 
     [Fact]
@@ -227,7 +227,8 @@ public sealed class KeepalivedImportTests
 
         var import = ImportRun.Of(keepalived: owner.Insert(0, "global_defs {\n router_id mail-1\n}\n"));
 
-        Assert.True(import.AssertValid().Vips is [{ AddressOwner: false, Home: "mail-1" }]);
+        var vip = Assert.Single(import.AssertValid().Vips);
+        Assert.Equal((false, Environment.MachineName), (vip.AddressOwner, vip.Home));
         Assert.Empty(import.Warnings);
     }
 

@@ -68,6 +68,7 @@ internal static partial class ProbeReader
         ["expect-string"] = Http,
         ["expect-body"] = Http,
         ["expect-regex"] = Http,
+        ["standby-string"] = [.. Http, CheckType.SendExpect],
         ["service"] = [CheckType.Grpc],
         ["query"] = [CheckType.Dns],
         ["query-type"] = [CheckType.Dns],
@@ -115,7 +116,8 @@ internal static partial class ProbeReader
         var use = ReadTlsUse(section, type);
         var tls = TlsReader.Read(section);
         var tlsIfUsed = use == TlsUse.None ? null : tls;
-        var http = HttpCheckReader.Read(section);
+        var standby = section.GetMatchingText("standby-string", PrintablePattern(), "must have no control characters");
+        var http = HttpCheckReader.Read(section) with { StandbyText = standby };
         var dns = DnsCheckReader.Read(section);
         var service = section.GetMatchingText("service", ServiceNamePattern(), "must have up to 200 characters, and no control characters");
         var helo = section.GetMatchingText("helo", HostPattern(), "must be a host name");
@@ -171,7 +173,7 @@ internal static partial class ProbeReader
             CheckType.Ldap => new LdapProbeSettings(user, password, use, tlsIfUsed),
             CheckType.Dns => dns,
             CheckType.Icmp => new IcmpProbeSettings(),
-            CheckType.SendExpect => new ScriptProbeSettings(script, tlsIfUsed),
+            CheckType.SendExpect => new ScriptProbeSettings(script, tlsIfUsed) { StandbyText = standby },
             CheckType.Program => program,
             _ => new TcpProbeSettings(),
         };

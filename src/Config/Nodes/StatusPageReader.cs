@@ -38,12 +38,14 @@ internal static class StatusPageReader
         var aliases = section.GetList("aliases");
         foreach (var alias in aliases.Where(alias => !alias.Text.StartsWith('/')))
             section.Reading.Fail(alias, "must start with a slash");
+        var hasPublicMetrics = section.GetBool("public-metrics");
         section.RejectUnknownKeys();
         return endpoint is null
             ? null
             : new StatusPageSettings(endpoint, [.. logins.Select(login => login.Text)], certificate)
             {
                 Viewers = [.. viewers.Select(login => login.Text)],
+                HasPublicMetrics = hasPublicMetrics,
                 Tokens = tokens,
                 Hosts = [.. hosts.Select(host => host.Text)],
                 Aliases = [.. aliases.Select(alias => alias.Text)],

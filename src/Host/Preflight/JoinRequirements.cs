@@ -20,8 +20,12 @@ internal sealed record JoinRequirements(ImmutableArray<KnownMember> Members)
 
     public ImmutableArray<StaticFolder> Folders { get; init; } = [];
 
+    /// <summary>The addresses of the VIPs.</summary>
+    public ImmutableArray<string> Vips { get; init; } = [];
+
     public static JoinRequirements Of(HostSettings settings, ImmutableArray<KnownMember> members) => new(members)
     {
+        Vips = [.. settings.Services.Vips.SelectMany(vip => vip.Addresses, (_, prefix) => $"{prefix.Address}")],
         Listeners = [.. ListListeners(settings)],
         Programs = [.. ConfiguredProgram.FindAll(settings.Services).DistinctBy(each => each.Program)],
         Folders = [.. settings.Services.Backends.Select(backend => backend.Http.Folder).OfType<StaticFolder>().Distinct()],
@@ -32,11 +36,19 @@ internal sealed record JoinRequirements(ImmutableArray<KnownMember> Members)
     [
         .. Members.Where(member => member.Name == name)
             .Select(_ => $"the cluster has a running node named {name}; change the host name, or add --name"),
-        .. Listeners.Select(each => StartCheck.FindBindError(IPEndPoint.Parse(each.Endpoint), each.Purpose, ignoreNonLocal: true))
-            .OfType<string>(),
+        .. FindConflicts(),
         .. MissingPrograms.FindWarnings(Programs),
         .. Folders.Select(folder => FolderProbe.FindFaultInTime(folder)).OfType<string>(),
     ];
+
+    private List<string> FindConflicts()
+    {
+        var errors = Listeners.Select(each => StartCheck.FindBindError(IPEndPoint.Parse(each.Endpoint), each.Purpose, ignoreNonLocal: true))
+            .OfType<string>().ToList();
+        if (new ReplacedDaemons().FindError(Vips.IsDefault ? [] : Vips, hasPortConflict: errors.Count > 0) is { } running)
+            errors.Add(running);
+        return errors;
+    }
 
     private static IEnumerable<RequiredListener> ListListeners(HostSettings settings)
     {

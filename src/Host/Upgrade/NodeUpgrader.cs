@@ -154,8 +154,11 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
     }
 
     // Without a pause, the others would see this process as ended, take its VIPs and reset their connections.
+    // A node that founds a cluster has no member to pause for. A foreign router takes over only after three missed adverts, and yields
+    // again, which is no worse than the two moves of a drain.
     private async Task<bool> NeedsPauseAsync() =>
-        !parts.Reloader.Current.Services.Vips.IsEmpty && await node.MayHaveSuccessorAsync() && !await IsDrainedAsync();
+        !parts.Reloader.Current.Services.Vips.IsEmpty && await node.MayHaveSuccessorAsync() && !await IsDrainedAsync()
+        && !(parts.Services.Wire.Current.Peers.IsEmpty && ClusterFounding.Find(parts.Reloader) is not null);
 
     private async Task<bool> IsDrainedAsync()
     {

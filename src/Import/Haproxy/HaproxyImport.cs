@@ -24,10 +24,9 @@ internal static class HaproxyImport
         var ports = ClientPorts.FindByBackend(sections, routes);
         foreach (var (backend, section) in file.Backends.Where(each => file.IsNeeded(each.Value)).ToArray())
         {
-            new BackendImport(section, file)
-                .Write(
-                    ha.GetOrAddBlock("backends").GetOrAddBlock(file.BackendName(backend)!, section.Head),
-                    section.ClientPort ?? ports.GetValueOrDefault(section.GeneratedFrom ?? backend));
+            var block = ha.GetOrAddBlock("backends").GetOrAddBlock(file.BackendName(backend)!, section.Head);
+            new BackendImport(section, file).Write(block, section.ClientPort ?? ports.GetValueOrDefault(section.GeneratedFrom ?? backend));
+            new DatabaseChecks(section, warnings).Adapt(block);
         }
 
         foreach (var unused in sections.Where(section => section.Head.Keyword == "backend" && !file.IsNeeded(section)))

@@ -17,6 +17,9 @@ internal sealed record KeepalivedClusterConfig(ImmutableArray<KeepalivedBlock> B
     private static readonly string[] IgnoredPerMachineKeywords =
         ["router_id", "unicast_src_ip", "mcast_src_ip", "priority", "state", "}", "{"];
 
+    /// <summary>The value of <c>--home</c>: the preferred node of the instances that are not MASTER in this file.</summary>
+    public string? OtherHome { get; init; }
+
     public static KeepalivedClusterConfig Read(string file, string text, ImportWarnings warnings)
     {
         var hostName = Environment.MachineName.Split('.')[0];

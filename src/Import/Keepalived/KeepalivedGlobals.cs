@@ -28,9 +28,6 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
     /// <summary>The default VRRP version of instances. keepalived's default is 2.</summary>
     public string Version { get; private set; } = "2";
 
-    /// <summary>The machine's name; empty if it is not set.</summary>
-    public string RouterId { get; private set; } = "";
-
     /// <summary>The name prefix of virtual MAC interfaces.</summary>
     public string? VmacPrefix { get; private set; }
 
@@ -112,7 +109,6 @@ internal sealed class KeepalivedGlobals(ImportWarnings warnings)
                 VmacPrefix = head[1];
                 return 2;
             case "router_id":
-                RouterId = head[1];
                 return 2;
             case "lvs_timeouts" when ImportDurations.TryParse(head.ConsumeOption("tcp") ?? "", 1000) is { } idle:
                 IdleTimeout = idle;

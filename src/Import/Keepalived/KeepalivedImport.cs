@@ -10,12 +10,14 @@ namespace HaActors.Import.Keepalived;
 internal static class KeepalivedImport
 {
     /// <param name="ha">The <c>ha</c> block to fill.</param>
-    public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings) => Read(file, text, ha, warnings, null);
+    public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings) =>
+        Read(file, text, ha, warnings, interfaces: null, home: null);
 
     /// <param name="interfaces">The interfaces of this machine; null if they are unknown.</param>
-    public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings, Interfaces? interfaces)
+    /// <param name="home">See <see cref="KeepalivedClusterConfig.OtherHome"/>.</param>
+    public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings, Interfaces? interfaces, string? home)
     {
-        var site = KeepalivedClusterConfig.Read(file, text, warnings);
+        var site = KeepalivedClusterConfig.Read(file, text, warnings) with { OtherHome = home };
         var global = new KeepalivedGlobals(warnings);
         foreach (var block in site.Blocks.Where(block => block.Keyword is "global_defs"))
             global.Read(block, ha);

@@ -49,12 +49,17 @@ internal static class PreferredNodeImport
         }
         else if (isMaster)
         {
-            vip.SetQuoted("home", GetLocalNodeName(global));
-            vip.Comment("home", "The ha.node.name of the machine that the keepalived file is from.");
+            vip.SetQuoted("home", Environment.MachineName);
+            vip.Comment("home", "The node that the VIP returns to. It is the host name of the machine that ran the import.");
+        }
+        else if (site.OtherHome is { } other)
+        {
+            vip.SetQuoted("home", other);
         }
         else
         {
-            vip.Comment("id", "To prefer the machine that had the highest priority, set home to its ha.node.name.");
+            warnings.AddOnce(at, $"{at}", "the file does not name the machine with the highest priority, so the VIP does not return there. "
+                + "For failback, import again with --home HOSTNAME, or set home in the VIP.");
         }
 
         ha.GetOrAddBlock("placement").Set("return-home", "true");
@@ -75,11 +80,4 @@ internal static class PreferredNodeImport
         else
             warnings.AddDifference(at, Text);
     }
-
-    /// <summary>
-    /// Returns the local node's name: the router_id if it can be a host name (it has no underscore), otherwise this machine's host name. In
-    /// HaActors, a node's name defaults to its host name.
-    /// </summary>
-    private static string GetLocalNodeName(KeepalivedGlobals global) =>
-        Names.IsNodeName(global.RouterId) && !global.RouterId.Contains('_') ? global.RouterId : Environment.MachineName;
 }

@@ -22,11 +22,8 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     private readonly List<KeepalivedBlock> _written = [];
     private readonly ImportNames _names = new();
 
-    // The frontends that were imported from HAProxy.
-    private readonly HoconBlock[] _frontends =
-        ha.Has("frontends")
-            ? [.. ha.GetOrAddBlock("frontends").Keys.Select(name => ha.GetOrAddBlock("frontends").GetOrAddBlock(name))]
-            : [];
+    // HAProxy's files are imported first.
+    private readonly bool _hasHaproxyFrontends = ha.Has("frontends");
 
     public void ReportUnused()
     {
@@ -49,7 +46,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     /// apply to HaActors.
     /// </summary>
     /// <param name="ignoresWeights">True if keepalived ignores the weights of this instance's tracks.</param>
-    public ImmutableArray<string> ImportTrack(string keyword, Statement line, HoconBlock vip, bool ignoresWeights)
+    public ImmutableArray<string> ImportTrack(string keyword, Statement line, bool ignoresWeights)
     {
         if (!_definitions.TryGetValue((KindOf(keyword), line.Keyword), out var block))
         {
@@ -67,7 +64,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
 
         if (ReplacedPrograms.FindCheck(block.ReadText("script"), block.ReadValue("process")) is { } check)
         {
-            ReplaceProcessCheck(block.ConsumeAll(), check, vip);
+            ReportProcessCheck(block.ConsumeAll(), check);
             line.Consume();
             return [];
         }
@@ -130,41 +127,18 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
         return (weight, !line.ConsumeFlag("noreverse") && (line.ConsumeFlag("reverse") || defaults.Reverse));
     }
 
-    /// <summary>
-    /// Replaces a check that HAProxy is running by a requirement that the default backends of the VIP's frontends are up.
-    /// </summary>
-    private void ReplaceProcessCheck(Statement head, ReplacedCheck check, HoconBlock vip)
+    /// <summary>A check of a replaced program needs no equivalent, because a node that ends releases its VIPs.</summary>
+    private void ReportProcessCheck(Statement head, ReplacedCheck check)
     {
-        string[] hosts = ["*", "::", .. vip.GetItems("addresses").Select(address => address.Value.Split('/')[0])];
-        string[] backends =
-        [
-            .. _frontends
-                .Where(frontend =>
-                    frontend.GetItems("bind").Any(bind => hosts.Contains(bind.Value[..bind.Value.LastIndexOf(':')].Trim('[', ']'))))
-                .Select(frontend => frontend.GetValue("backend"))
-                .Where(
-                    name => name.Length > 0 && ha.GetOrAddBlock("backends").GetOrAddBlock(name) is var backend && HasEnabledServer(backend))
-                .Distinct(),
-        ];
+        var text = $"not imported: it checks {check.Program}, which HaActors replaces. A node that ends releases its VIPs.";
         var doubt = check.Doubt is null ? "" : $" {check.Doubt} Add a track for any other test.";
-        if (check.Program == "haproxy" && backends.Length > 0)
-        {
-            vip.SetList("requires", backends, head);
-            warnings.AddNeedsAction(head, $"{head}",
-                $"checks that haproxy is running. Imported as requires = [{string.Join(", ", backends)}].{doubt} "
-                + "The VIP now also moves if one of these backends has no usable server. Remove those that must not move it.");
-        }
+        if (check.Program != "haproxy")
+            warnings.Add(check.Doubt is null ? WarningGrade.NeedsAction : WarningGrade.ChangesBehaviour, head, $"{head}", text + doubt);
+        else if (_hasHaproxyFrontends)
+            warnings.Add(check.Doubt is null ? WarningGrade.Cosmetic : WarningGrade.NeedsAction, head, $"{head}", text + doubt);
         else
-        {
-            // If its configuration is not imported, HAProxy may stay in use, and its failure no longer moves the VIP.
-            var isStillNeeded = check.Doubt is not null || (check.Program == "haproxy" && _frontends.Length == 0);
-            warnings.Add(isStillNeeded ? WarningGrade.ChangesBehaviour : WarningGrade.NeedsAction, head, $"{head}",
-                $"not imported: it checks {check.Program}, which HaActors replaces. Set requires = [BACKEND] on the VIP.{doubt}");
-        }
+            warnings.AddChanged(head, $"{head}", $"{text} Import its file too with --haproxy, or add a track if it stays in use.{doubt}");
     }
-
-    private static bool HasEnabledServer(HoconBlock backend) => !backend.Has("disabled") && backend.Has("servers")
-        && backend.GetOrAddBlock("servers").Keys.Any(name => !backend.GetOrAddBlock("servers").GetOrAddBlock(name).Has("disabled"));
 
     private void WriteWeight(HoconBlock track, (int Weight, bool Reverse) weight, bool isFile, Statement at)
     {
@@ -223,7 +197,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
                 if (block.Head[1].Contains("haproxy", StringComparison.OrdinalIgnoreCase))
                 {
                     warnings.AddNeedsAction(
-                        block.Head, "if this script checks that haproxy is running, replace it by requires = [BACKEND].");
+                        block.Head, "if this script checks that haproxy is running, remove the track. It would fail on every node.");
                 }
                 if (ReplacedPrograms.FindMentioned(block.ReadText("script")) is { } program)
                 {

@@ -57,12 +57,6 @@ internal sealed class VrrpInstanceImport(
         VrrpAddresses.WriteAdvertisedCount(vip, instance, warnings);
         VrrpAddresses.WriteLabels(vip);
         new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, subnets.Routes);
-        if (vip.Has("preempt") && vip.Has("requires"))
-        {
-            warnings.AddDifference(
-                instance.Head, "keepalived with nopreempt does not take the VIP when requires fails. Migrate all nodes together.");
-        }
-
         group?.WriteGroupMembership(vip);
         foreach (var (index, other) in byLink.Where(link => link.Key.Length > 0).Index())
         {
@@ -206,7 +200,7 @@ internal sealed class VrrpInstanceImport(
                 vip.Set("preempt-delay", ImportDurations.Format(delay));
                 return 2;
             case "track_script" or "track_process" or "track_file":
-                AddTracks(vip, inner.Inner.SelectMany(line => tracks.ImportTrack(head.Keyword, line.Head, vip, IgnoresWeights(inner))));
+                AddTracks(vip, inner.Inner.SelectMany(line => tracks.ImportTrack(head.Keyword, line.Head, IgnoresWeights(inner))));
                 return 1;
             case "track_interface":
                 AddTracks(vip, inner.Inner.SelectMany(line => tracks.ImportInterfaceTrack(line.Head, _link, IgnoresWeights(inner))));

@@ -94,10 +94,14 @@ public readonly record struct HealthCounter(HealthState State, int Consecutive)
 
     /// <summary>
     /// The state after a check that found a database in the wrong replication role. The fall threshold does not apply, because writes must
-    /// stop immediately.
+    /// stop immediately. It does apply to <c>standby-string</c>, which only renames the result of a failing check.
     /// </summary>
-    public HealthCounter AfterWrongRole(CheckSettings check) =>
-        check.Status == CheckStatus.Enabled ? new(HealthState.Standby, 0) : AfterCheck(false, check);
+    public HealthCounter AfterWrongRole(CheckSettings check)
+    {
+        var failed = AfterCheck(false, check);
+        var isCounting = check.Probe.StandbyText.Length > 0 && failed.IsUsable;
+        return check.Status == CheckStatus.Enabled && !isCounting ? new(HealthState.Standby, 0) : failed;
+    }
 
     /// <summary>The state after a check that timed out.</summary>
     public HealthCounter AfterTimeout(CheckSettings check) =>

@@ -14,9 +14,13 @@ internal sealed class ReplyReader(ProbeConnection connection)
     private int _start;
     private int _end;
     private bool _isEnded;
+    private (string Text, int From) _standby = ("", 0);
 
     /// <summary>True if received bytes have not been consumed. Before STARTTLS this indicates an injected reply.</summary>
     public bool HasBufferedData => _end > _start;
+
+    /// <summary>Makes a read end with the result "standby" instead of waiting for more, if the bytes from here on have this text.</summary>
+    public void WatchForStandby(string text) => _standby = (text, _start);
 
     /// <summary>Reads the next line without its terminator (CR LF or a bare LF).</summary>
     /// <exception cref="ProbeFailure">The connection closed first, or exceeded its byte limit.</exception>
@@ -80,6 +84,8 @@ internal sealed class ReplyReader(ProbeConnection connection)
 
     private async Task FillAsync(CancellationToken cancel)
     {
+        if (_standby.Text.Length > 0 && _bytes.AsSpan(_standby.From.._end).IndexOf(Encoding.UTF8.GetBytes(_standby.Text)) >= 0)
+            throw new ProbeFailure(ProbeCode.L7ROLE, _standby.Text);
         if (_end == _bytes.Length)
             Array.Resize(ref _bytes, _bytes.Length * 2);
         var received = await connection.ReceiveAsync(_bytes.AsMemory(_end), cancel).ConfigureAwait(false);

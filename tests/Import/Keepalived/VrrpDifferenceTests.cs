@@ -15,7 +15,6 @@ public sealed class VrrpDifferenceTests
     [InlineData("keepalived at 254", "priority 255", "priority 254")]
     [InlineData("keepalived at 254", "state MASTER", "state MASTER\npriority 100")]
     [InlineData("BACKUP before MASTER", "state MASTER\nnotify /bin/true", "state MASTER\npriority 100\nnotify /bin/true")]
-    [InlineData("when requires fails", "nopreempt\ntrack_script { h }", "track_script { h }")]
     public void Difference_is_reported_only_if_it_affects_the_output(string text, string affected, string unaffected)
     {
         Assert.Contains(text, Differences(Instance(affected)));

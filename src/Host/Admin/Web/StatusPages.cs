@@ -204,7 +204,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
     {
         var access = _access!;
         context.Features.Set(access);
-        return access.CheckPageAsync(context, next);
+        return access.IsPublic(context.Request) ? next(context) : access.CheckPageAsync(context, next);
     }
 
     private async Task ServeApiAsync(HttpContext context, PageConnectionLimiter limiter)

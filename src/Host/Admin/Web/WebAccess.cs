@@ -34,7 +34,10 @@ internal sealed class WebAccess(StatusPageSettings settings, string node, EventT
 
     public void Revoke() => _ = _revoked.CancelAsync();
 
+    public bool IsPublic(HttpRequest request) => settings.HasPublicMetrics && request.Path.Value == "/metrics";
+
     public bool HasSameAccessRules(StatusPageSettings other) => settings.Logins.SequenceEqual(other.Logins)
+        && settings.HasPublicMetrics == other.HasPublicMetrics
         && settings.Viewers.SequenceEqual(other.Viewers) && settings.Hosts.SequenceEqual(other.Hosts)
         && settings.Tokens.SequenceEqual(other.Tokens);
 

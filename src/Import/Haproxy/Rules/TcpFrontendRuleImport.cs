@@ -187,7 +187,10 @@ internal sealed class TcpFrontendRuleImport(
             }
             else
             {
-                warnings.AddChanged(line, "not imported: give the server its own backend, and select it in connection-rules.");
+                var advice = line.Words.Any(word => word.StartsWith("nbsrv(", StringComparison.Ordinal))
+                    ? " If it counts the votes of Redis Sentinels, use a check with role = primary and sentinels instead."
+                    : "";
+                warnings.AddChanged(line, $"not imported: give the server its own backend, and select it in connection-rules.{advice}");
             }
         }
     }

@@ -17,7 +17,11 @@ internal static partial class ServerTlsImport
     public static void Write(HoconBlock backend, ImmutableArray<ServerImport> servers, CertificateStores stores, ImportWarnings warnings)
     {
         if (servers.Where(server => server.Has("ssl")).MinBy(server => server.GetOption("verify") == "none") is not { } first)
+        {
+            WriteCheckCertificate(backend, servers, stores, warnings);
             return;
+        }
+
         foreach (var server in servers.Where(server =>
             server.Has("ssl") && TlsOptions.Count(word => server.GetOption(word) != first.GetOption(word)) > 0))
         {
@@ -59,10 +63,23 @@ internal static partial class ServerTlsImport
             .Write(tls);
     }
 
+    /// <summary>Checks present the certificate of the backend even if its traffic has no TLS.</summary>
+    private static void WriteCheckCertificate(
+        HoconBlock backend, ImmutableArray<ServerImport> servers, CertificateStores stores, ImportWarnings warnings)
+    {
+        var presenting = servers.Where(server => server.IsChecked && server.Has("check-ssl") && server.GetOption("crt") is not null);
+        if (presenting.FirstOrDefault() is not { } first || first.GetOption("crt") is not { } certificate)
+            return;
+        backend.GetOrAddBlock("tls").SetQuoted("certificate", certificate);
+        stores.WriteKey(backend.GetOrAddBlock("tls"), certificate);
+        foreach (var server in presenting.Where(server => server.GetOption("crt") != certificate))
+            warnings.AddChanged(server.Line, $"server {server.Name} … crt", $"its check now presents the certificate of {first.Name}.");
+    }
+
     /// <summary>Exempts a server without <c>ssl</c> from the TLS of its backend.</summary>
     public static void WriteExemption(HoconBlock backend, HoconBlock block, ServerImport server, ImportWarnings warnings)
     {
-        if (!backend.Has("tls") || server.Has("ssl"))
+        if (backend.Find("tls")?.Block?.Has("enabled") != true || server.Has("ssl"))
             return;
         block.Set("no-ssl", "true");
         if (backend.GetValue("proto") == "h2" && server.PeekOption("proto") != "h2")
@@ -98,14 +115,7 @@ internal static partial class ServerTlsImport
                 return;
         }
 
-        if (server.GetOption("crt") is not null)
-        {
-            warnings.AddChanged(
-                server.Line, $"server {server.Name} … crt", "the check sends no client certificate. If the server requires one, "
-                    + "use type = program.");
-        }
-
-        // If the server's traffic uses TLS, the check inherits certificate verification from the backend's tls block.
+                // If the server's traffic uses TLS, the check inherits certificate verification from the backend's tls block.
         var name = server.GetOption("check-sni");
         if (!server.Has("ssl"))
             WriteVerification(check, server, name is null ? null : $"str({name})", warnings);

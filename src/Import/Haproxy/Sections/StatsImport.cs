@@ -25,11 +25,18 @@ internal static class StatsImport
             return sections;
         if (serving.SelectMany(each => each.Lines).FirstOrDefault(IsExporter) is { } exporter)
             warnings.AddDifference(exporter, "only some of HAProxy's metrics are exported. Check dashboards and alerts.");
-        if (serving is [var only] && IsDedicated(only) && BindImport.Read(only.Binds.Single(), global, new(sections), warnings) is
-            { ClosedBy: null, AcceptProxy: false, Endpoints: [var endpoint], Certificates: [] })
+        if (serving is [var only] && IsDedicated(only)
+            && BindImport.Read(only.Binds.Single(), global, new(sections), warnings) is { } bind && FitsPages(bind))
         {
-            WriteDedicated(
-                only, endpoint, only.IsDisabled ? new HoconBlock() : ha.GetOrAddBlock("admin").GetOrAddBlock("http", only.Head), warnings);
+            var pages = only.IsDisabled ? new HoconBlock() : ha.GetOrAddBlock("admin").GetOrAddBlock("http", only.Head);
+            WriteDedicated(only, bind.Endpoints[0], pages, warnings);
+            if (bind.Certificates is [var certificate])
+            {
+                pages.SetQuoted("certificate", certificate.File);
+                global.Stores.WriteKey(pages, certificate.File);
+                warnings.AddDifference(only.Head, "the status pages use only the first certificate, and the system's ciphers.");
+            }
+
             return sections.Remove(only);
         }
 
@@ -41,6 +48,13 @@ internal static class StatsImport
         ]);
         return [.. sections.SelectMany(each => HasStats(each) ? AddStatsBackend(each, sections, login, warnings) : [each]), metrics];
     }
+
+    /// <summary>False if the bind restricts its clients in a way that <c>admin.http</c> cannot.</summary>
+    private static bool FitsPages(BindImport bind) => bind is { ClosedBy: null, AcceptProxy: false, Endpoints: [_] }
+        && bind is { Certificates: [] } or
+        {
+            Certificates: [{ Auth.Verify: null, Filters: [] }], AuthByName: [], MinVersion: not "1.3", Options.StrictSni: false,
+        };
 
     /// <summary>Writes the status pages on loopback. Returns the login that backends must send, or null if there is none.</summary>
     private static string? WriteLocal(HaproxySection[] serving, HoconBlock pages, ImportWarnings warnings)
@@ -86,9 +100,8 @@ internal static class StatsImport
     private static bool IsDedicated(HaproxySection section) => section.IsFrontend && section.Binds.Count() == 1 && section.Lines.All(line =>
         !line.HasParseError && line.Words switch
         {
-            // HAProxy's exporter needs no login even if its statistics page does, so admin.http can replace both only if the section has no
-            // login.
-            [_, _, _] or [_, _, _, "if", "{", "path", "/metrics", "}"] when IsExporter(line) => LoginsOf(section).Length == 0,
+            [_, _, _] when IsExporter(line) => LoginsOf(section).Length == 0,
+            [_, _, _, "if", "{", "path", "/metrics", "}"] when IsExporter(line) => true,
             ["stats", "scope" or "http-request", ..] => false,
             _ => line.Keyword is not ("server" or "server-template" or "default_backend" or "use_backend" or "monitor-uri" or "redirect"
                 or "http-request" or "tcp-request" or "filter"),
@@ -102,6 +115,10 @@ internal static class StatsImport
         if (logins.Length > 0)
         {
             pages.SetList(mayAct ? "auth" : "viewers", logins);
+
+            // HAProxy's exporter needs no login even if its statistics page does.
+            if (section.Lines.Any(IsExporter))
+                pages.Set("public-metrics", "true");
         }
         else
         {

@@ -77,18 +77,26 @@ internal sealed class HttpProbe : Probe
                 return (ProbeCode.L7RSP, $"invalid response: {parsed.Error.DescribeResponse()}");
             if (_http.DrainsOn404 && parsed.Status == NotFound)
                 return (ProbeCode.L7OKC, parsed.StatusLine);
-            if (!_http.Statuses.Any(range => parsed.Status >= range.Min && parsed.Status <= range.Max))
+            var isExpected = _http.Statuses.Any(range => parsed.Status >= range.Min && parsed.Status <= range.Max);
+            if (!isExpected && _http.StandbyText.Length == 0)
                 return (ProbeCode.L7STS, parsed.StatusLine);
-            if (!ChecksBody)
+            if (isExpected && !ChecksBody)
                 return (ProbeCode.L7OK, parsed.StatusLine);
             var body =
                 new HttpBody(head.AsSpan(parsed.Start, parsed.End - parsed.Start), _http.Method == "HEAD" || parsed.Status is 204 or 304);
             body.Add(head.AsSpan(parsed.End, length - parsed.End));
             var mismatch = await CheckBodyAsync(body, connection, head, cancel).ConfigureAwait(false);
+            if ((!isExpected || mismatch is not null) && IsStandby(body))
+                return (ProbeCode.L7ROLE, parsed.StatusLine);
+            if (!isExpected)
+                return (ProbeCode.L7STS, parsed.StatusLine);
             OnResponse?.Invoke(parsed.Status, body.Text);
             return mismatch is null ? (ProbeCode.L7OK, parsed.StatusLine) : (ProbeCode.L7RSP, mismatch);
         }
     }
+
+    private bool IsStandby(HttpBody body) =>
+        _http.StandbyText.Length > 0 && body.Text.Contains(_http.StandbyText, StringComparison.Ordinal);
 
     /// <summary>Returns a description of what the body lacks, or null if it matches. HAProxy counts a mismatch as L7RSP.</summary>
     private async Task<string?> CheckBodyAsync(HttpBody body, ProbeConnection connection, byte[] buffer, CancellationToken cancel)

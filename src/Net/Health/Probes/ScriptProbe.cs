@@ -17,6 +17,7 @@ internal sealed class ScriptProbe(CheckSettings check, ScriptProbeSettings scrip
         foreach (var step in script.Steps)
         {
             number++;
+            reader.WatchForStandby(script.StandbyText);
             try
             {
                 await RunAsync(step, connection, reader, cancel).ConfigureAwait(false);

@@ -8,6 +8,9 @@ public abstract record ProbeSettings
     /// <summary>For database checks: the required replication state. Null if it is not queried.</summary>
     public RoleSettings? Role { get; init; }
 
+    /// <summary>For HTTP and send-expect checks: a failed probe that has received this text means "standby". Empty for none.</summary>
+    public string StandbyText { get; init; } = "";
+
     /// <summary>Whether the probe makes a TLS handshake with the server or its failover manager.</summary>
     public bool UsesTls => this is TlsProbeSettings or HttpProbeSettings { Tls: not null } or GrpcProbeSettings { Tls: not null }
         or MailProbeSettings { Tls: not null } or LdapProbeSettings { Tls: not null } or ScriptProbeSettings { Tls: not null }

@@ -67,6 +67,22 @@ public sealed class StatusPagesTests : IAsyncLifetime
         Assert.Contains("\nhaactors_node_up{node=\"<b>\"} 1\n", await response.Content.ReadAsStringAsync());
     }
 
+    [Theory]
+    [InlineData(true, "/metrics", HttpStatusCode.OK)]
+    [InlineData(true, "/tables", HttpStatusCode.Unauthorized)]
+    [InlineData(true, "/metrics.json", HttpStatusCode.Unauthorized)]
+    [InlineData(false, "/metrics", HttpStatusCode.Unauthorized)]
+    public async Task Public_metrics_are_the_only_page_without_a_login(bool isPublic, string path, HttpStatusCode expected)
+    {
+        _pages.Console = Console();
+        Assert.True(_pages.TryReconfigure(AnyPort with { Viewers = ["ops:secret"], HasPublicMetrics = !isPublic }));
+        Assert.True(_pages.TryReconfigure(AnyPort with { Viewers = ["ops:secret"], HasPublicMetrics = isPublic }));
+
+        using var response = await _client.GetAsync(path);
+
+        Assert.Equal(expected, response.StatusCode);
+    }
+
     [Fact]
     public async Task Query_selects_the_set_of_metrics()
     {

@@ -1,0 +1,56 @@
+using System.Net;
+using System.Text.RegularExpressions;
+
+namespace HaActors.Host.Preflight;
+
+/// <summary>Finds a keepalived or HAProxy that still runs in this network namespace, on a machine that is being migrated.</summary>
+/// <param name="processes">The folder of the proc file system.</param>
+internal sealed class ReplacedDaemons(string processes = "/proc")
+{
+    private const string DefaultKeepalivedFile = "/etc/keepalived/keepalived.conf";
+
+    /// <summary>Returns null unless one of them competes with a node. Either may stay in use for other addresses and ports.</summary>
+    /// <param name="hasPortConflict">True if a port of the node is in use.</param>
+    public string? FindError(IReadOnlyCollection<string> vips, bool hasPortConflict)
+    {
+        List<string> services = [];
+        if (FindCommandLines("keepalived").Any(arguments => MentionsAny(ConfigOf(arguments), vips)))
+            services.Add("keepalived");
+        if (hasPortConflict && FindCommandLines("haproxy").Any())
+            services.Add("haproxy");
+        return services.Count == 0
+            ? null
+            : $"this machine still runs {string.Join(" and ", services)}. Next, run: systemctl disable --now {string.Join(' ', services)}";
+    }
+
+    private static string ConfigOf(string[] arguments) =>
+        arguments.SkipWhile(word => word is not ("-f" or "--use-file")).ElementAtOrDefault(1)
+        ?? Array.Find(arguments, word => word.StartsWith("--use-file=", StringComparison.Ordinal))?.Split('=', 2)[1]
+        ?? DefaultKeepalivedFile;
+
+    // An address of virtual_ipaddress is the first word of its line, or follows the brace.
+    private static bool MentionsAny(string file, IReadOnlyCollection<string> vips) =>
+        Regex.Matches(TryRead(() => File.ReadAllText(file)), @"(?m)^(?:[^#!\n]*\{)?\s*([0-9a-fA-F:.]+)")
+            .Any(match => IPAddress.TryParse(match.Groups[1].Value, out var address) && vips.Contains($"{address}"));
+
+    private IEnumerable<string[]> FindCommandLines(string program) =>
+        from folder in Directory.GetDirectories(processes)
+        where TryRead(() => File.ReadAllText($"{folder}/comm")).TrimEnd() == program
+        where NetworkOf(folder) == NetworkOf($"{processes}/self")
+        select TryRead(() => File.ReadAllText($"{folder}/cmdline")).Split('\0');
+
+    private static string NetworkOf(string folder) => TryRead(() => new FileInfo($"{folder}/ns/net").LinkTarget);
+
+    // A process may end at any time.
+    private static string TryRead(Func<string?> read)
+    {
+        try
+        {
+            return read() ?? "";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Config;
+using HaActors.Config.Values;
+using HaActors.Host.Cli.Setup;
+using HaActors.Import;
+using HaActors.Net.Model;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Cli.Setup;
+
+public sealed class ImportInstallerTests : IDisposable
+{
+    private const string Keepalived =
+        "vrrp_instance web {\nstate BACKUP\ninterface eth0\nvirtual_router_id 51\nvirtual_ipaddress { 10.0.0.100/24 }\n}\n";
+
+    private const string Haproxy = "defaults\ntimeout client 9s\ntimeout server 9s\nlisten web\nbind *:80\nserver a 10.0.0.21:80\n";
+
+    private static readonly Interfaces Machine =
+        new(ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty.Add("eth0", [new(IPAddress.Parse("10.0.0.12"), 24)]));
+
+    private readonly TempFiles _files = new();
+    private readonly StringWriter _printed = new();
+
+    private string Config => Path.Combine(_files.Folder, "etc", "node.conf");
+
+    public void Dispose()
+    {
+        _printed.Dispose();
+        _files.Dispose();
+    }
+
+    [Fact]
+    public void Installed_node_is_ready_to_invite_and_the_next_commands_are_printed()
+    {
+        Assert.Equal(0, Install(Haproxy));
+
+        var settings = new HaConfigReader(Machine, "lb2").ReadFile(Config, revision: 1).Settings!;
+        Assert.True(settings is { Cluster.Key: not null, Admin.Apply: not null, Services.Vips: [{ Home: "lb1" }] });
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Config));
+        Assert.Matches("(?s)is good.*disable --now keepalived haproxy\n.*haactors invite\nTo go back", $"{_printed}");
+    }
+
+    [Fact]
+    public void Earlier_file_is_kept()
+    {
+        _files.Write("etc/node.conf", "# earlier");
+
+        Assert.Equal(0, Install(Haproxy));
+
+        Assert.Equal("# earlier", File.ReadAllText(Assert.Single(Directory.GetFiles($"{_files.Folder}/etc", "*.before-import-*"))));
+    }
+
+    [Fact]
+    public void Failed_strict_import_writes_nothing()
+    {
+        Assert.Equal(1, Install($"{Haproxy}future-keyword"));
+
+        Assert.False(Directory.Exists(Path.GetDirectoryName(Config)));
+        Assert.DoesNotContain("systemctl", $"{_printed}");
+    }
+
+    [Fact]
+    public void Frontend_on_the_address_of_this_machine_needs_action()
+    {
+        Install(Haproxy.Replace("bind *:80", "bind 10.0.0.100:80,10.0.0.12:81"));
+
+        Assert.Contains("[needs action] bind 10.0.0.12:81: this is the address of one machine", $"{_printed}");
+        Assert.DoesNotContain("bind 10.0.0.100", $"{_printed}");
+    }
+
+    private int Install(string haproxy)
+    {
+        var options = new ImportOptions(_files.Write("keepalived.conf", Keepalived), [_files.Write("haproxy.cfg", haproxy)], null, true)
+        {
+            Home = "lb1",
+        };
+        return new ImportInstaller(Config, Path.Combine(_files.Folder, "state"), _printed, _printed).Run(options, Machine, null);
+    }
+}

@@ -1,0 +1,35 @@
+using HaActors.Host.Preflight;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Preflight;
+
+public sealed class ReplacedDaemonsTests : IDisposable
+{
+    private readonly TempFiles _files = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Theory]
+    [InlineData("virtual_ipaddress {\n  10.0.0.100/24\n}", "net:[1]", false, "disable --now keepalived")]
+    [InlineData("virtual_ipaddress { 10.0.0.100 }", "net:[1]", true, "disable --now keepalived haproxy")]
+    [InlineData("virtual_ipaddress {\n  10.0.0.10\n  ! 10.0.0.100\n}", "net:[1]", true, "disable --now haproxy")]
+    [InlineData("virtual_ipaddress { 10.0.0.101 }", "net:[1]", false, null)]
+    [InlineData("virtual_ipaddress { 10.0.0.100 }", "net:[2]", true, null)]
+    public void Daemon_is_an_obstacle_only_if_it_has_a_vip_or_a_port_here(string text, string network, bool hasConflict, string? end)
+    {
+        AddProcess("self", "net:[1]", "haactors");
+        AddProcess("7", network, "keepalived", "-n", "-f", _files.Write("keepalived.conf", text));
+        AddProcess("8", network, "haproxy");
+
+        var error = new ReplacedDaemons(Path.Combine(_files.Folder, "proc")).FindError(["10.0.0.100"], hasConflict);
+
+        Assert.Equal(end, error?.Split("systemctl ")[1]);
+    }
+
+    private void AddProcess(string id, string network, params string[] command)
+    {
+        _files.Write($"proc/{id}/comm", $"{command[0]}\n");
+        _files.Write($"proc/{id}/cmdline", string.Join('\0', command));
+        File.CreateSymbolicLink($"{Directory.CreateDirectory($"{_files.Folder}/proc/{id}/ns").FullName}/net", network);
+    }
+}
