@@ -15,7 +15,7 @@ internal sealed partial record PathKey(string Text, string? Pattern = null)
     public static readonly PathKey WholeSite = new("");
 
     /// <summary>The text with which every matching path starts, if a slash is appended to the path.</summary>
-    public string LiteralStart => Text is ['~', ..] ? "" : $"{Text}/".Split('*')[0];
+    private string LiteralStart => Text is ['~', ..] ? "" : $"{Text}/".Split('*')[0];
 
     /// <exception cref="FormatException">The key is not a path.</exception>
     /// <exception cref="ArgumentException">The regular expression is invalid.</exception>
@@ -40,6 +40,11 @@ internal sealed partial record PathKey(string Text, string? Pattern = null)
     /// <summary>Whether the other key inherits from this one.</summary>
     public bool Encloses(PathKey other) =>
         Text.Length == 0 || (Pattern is null && other.Text.StartsWith($"{Text}/", StringComparison.Ordinal));
+
+    /// <summary>False only if no path matches both.</summary>
+    public bool MayOverlap(PathKey other) =>
+        LiteralStart.StartsWith(other.LiteralStart, StringComparison.Ordinal)
+        || other.LiteralStart.StartsWith(LiteralStart, StringComparison.Ordinal);
 
     /// <summary>A name loses special characters, so a hash tells such keys apart.</summary>
     public string ToBackendName(string host) =>

@@ -13,9 +13,6 @@ namespace HaActors.Config.Sites;
 internal sealed partial class RouteReader(
     string host, PathKey path, ConfigObject block, Section section, bool usesTls, RouteReader? parent)
 {
-    /// <summary>The guards that a path replaces, where <c>deny</c> and rules add up.</summary>
-    public static readonly string[] AccessKeys = ["allow", "password-file", "forward-auth"];
-
     private static readonly Dictionary<string, RouteTarget> Targets = new()
     {
         ["to"] = RouteTarget.Servers,
@@ -33,8 +30,11 @@ internal sealed partial class RouteReader(
         ("fallback", "root"), ("buffer-requests", "to"), ("link-targets", "root"), ("php-root", "php"), ("php-env", "php"),
     ];
 
-    private static readonly string[][] GuardKeys =
-        [["allow"], ["deny"], ["password-file"], ["forward-auth"], ["respond"], ["rules"], ["backend", "rules"]];
+    private static readonly (string[] Key, GuardKinds Kind)[] GuardKeys =
+    [
+        (["deny"], GuardKinds.Deny), (["allow"], GuardKinds.Allow), (["password-file"], GuardKinds.Password),
+        (["forward-auth"], GuardKinds.Login), (["backend", "rules"], GuardKinds.BackendRules),
+    ];
 
     private static readonly string[] PoolKeys = ["to", "to-nodes", "php", "health", "sticky", "cache", "timeout"];
 
@@ -57,13 +57,19 @@ internal sealed partial class RouteReader(
 
     public PathRole Role { get; private init; } = parent is null || HasTarget(block) ? PathRole.Target : PathRole.Addition;
 
-    public List<PathVariant> Variants { get; } = [];
+    public List<PathMerge> Merges { get; } = [];
 
-    public bool SetsAccess =>
-        AccessKeys.Any(key => block.Find(key) is not null) || IsEmpty(block.Find("deny")) || block.Find(["backend", "rules"]) is not null;
+    /// <summary>Its own keys that become settings of a backend. Its backend.rules may use the ACLs of the levels around it.</summary>
+    public ConfigObject BackendKeys => field ??= EntryKeys.SelectForBackend(WithInheritedAcls(), MergesCompression);
 
-    /// <summary>The source of the keys of a <see cref="PathRole.Combination"/>.</summary>
-    private RouteReader? Addition { get; init; }
+    /// <summary>The entries whose keys a <see cref="PathRole.Merged"/> route has got.</summary>
+    private RouteReader[] Sources { get; init; } = [];
+
+    private IEnumerable<ConfigObject> Entries =>
+        (Levels.Last().Block.Find("paths") as ConfigObject)?.Fields.Select(entry => entry.Value).OfType<ConfigObject>() ?? [];
+
+    /// <summary>True if <c>compress</c> of one entry may have to be combined with the compression settings of another.</summary>
+    private bool MergesCompression => Entries.Any(entry => entry.Find(["backend", "compression"]) is not null);
 
     /// <summary>The nearest level that sets a target.</summary>
     private RouteReader Owner => HasTarget(block) ? this : parent?.Owner ?? this;
@@ -82,20 +88,17 @@ internal sealed partial class RouteReader(
 
     private bool IsPlainPath => path is { Text.Length: > 0, Pattern: null };
 
-    private bool IsGuarded => parent is not null
-        && (GuardKeys.Any(key => block.Find(key) is { } set && !IsEmpty(set))
-            || (parent.IsGuarded && (path.Pattern is null || Role == PathRole.Target)));
-
     public static bool HasTarget(ConfigObject block) => Targets.Keys.Any(key => block.Find(key) is not null);
 
     public RouteReader CreateChild(PathKey key, ConfigObject keys) => new(host, key, keys, section.DefaultsFor(keys), usesTls, this);
 
-    /// <param name="keys">Those of the addition that apply to this route.</param>
-    public RouteReader CombineWith(RouteReader addition, ConfigObject keys) =>
-        new(host, new PathKey($"{path.Text} {addition.Path.Text}"), keys, section.DefaultsFor(keys), usesTls, this)
+    /// <param name="before">This route, or the result of the entries that apply before this one.</param>
+    /// <param name="keys">Those of all these entries.</param>
+    public RouteReader MergeWith(RouteReader before, RouteReader entry, ConfigObject keys) =>
+        new(host, new PathKey($"{before.Path.Text} {entry.Path.Text}"), keys, section.DefaultsFor(keys), usesTls, this)
         {
-            Role = PathRole.Combination,
-            Addition = addition,
+            Role = PathRole.Merged,
+            Sources = before == this || before.Role == PathRole.Merged ? [.. before.Sources, entry] : [before, entry],
         };
 
     /// <summary>False for a key that needs another kind of target.</summary>
@@ -118,7 +121,7 @@ internal sealed partial class RouteReader(
             AddPhp(backend);
         if (section.GetBool("compress"))
             backend.Set("compression", new BlockBuilder(block).SetList("algo", [Derive(block, "gzip"), Derive(block, "br")]));
-        var rules = ListRules(defaults).ToList();
+        var rules = InheritList("rules", defaults).ToList();
         backend.SetList("rules", rules).SetList("response-rules", InheritList("response-rules", defaults));
         var passwordFile = section.GetScalar("password-file") is { Text.Length: > 0 } file ? file : null;
         var settings = new RouteSettings(Target is null ? RouteTarget.None : Targets[Target])
@@ -126,7 +129,7 @@ internal sealed partial class RouteReader(
             Allowed = access.ReadNetworks(section, "allow"),
             Denied = ReadDenied(access),
             Login = TargetReader.ReadLogin(section, out var loginBackend),
-            RequestHeaders = Target == "to" ? ReadHeaders(InheritBlock("request-headers", defaults)) : [],
+            RequestHeaders = ReadHeaders(InheritBlock("request-headers", defaults)),
             Response = Target == "respond" ? TargetReader.ReadResponse(section) : null,
             Users = passwordFile is null ? null : access.ReadUsers(passwordFile),
             SiteRuleCount = rules.Count,
@@ -134,7 +137,7 @@ internal sealed partial class RouteReader(
             IsWithinPhpSite = Levels.Any(level => level.RunsPhp),
             Location = Target == "redirect" ? TargetReader.ReadLocation(section, mayBeRelative: Owner.IsPlainPath) : "",
             Headers = ReadHeaders(InheritBlock("headers", defaults)),
-            Added = Role == PathRole.Addition ? ReadAddedKeys(defaults) : null,
+            Own = Entries.Any() ? ReadOwnKeys(defaults) : null,
         };
         var rate = ReadRateLimit();
         if (parent is not null)
@@ -142,16 +145,17 @@ internal sealed partial class RouteReader(
         var part = new SitePath(path.Text, Name)
         {
             Pattern = path.Pattern,
-            IsGuarded = IsGuarded,
             Role = Role,
             HasRateLimit = rate is not null,
-            ReplacesGuards = Role == PathRole.Addition && SetsAccess,
-            Includes = [.. Levels.Select(level => (level.Addition ?? level).Name)],
-            Variants = [.. Variants],
+            Keys = Role == PathRole.Merged ? [] : EntryKeys.List(block),
+            Includes = [.. Levels.Select(level => level.Name)],
+            Merges = [.. Merges],
         };
+        part = AddGuards(part, settings, overrides);
         return new SiteRoute(part, settings, SiteEntries.Customize(backend.Build(), overrides, defaults: null))
         {
             Parent = parent?.Name,
+            Sources = [.. Sources.Select(source => source.Name)],
             ChangesPool = PoolKeys.Any(key => block.Find(key) is not null)
                 || (block.Find("backend") is ConfigObject own && !own.Fields.All(field => RequestKeys.Contains(field.Key))),
             RateLimit = rate,
@@ -169,7 +173,7 @@ internal sealed partial class RouteReader(
     private ConfigScalar? ReadRateLimit()
     {
         var rate = section.GetMatchingText("rate-limit", RatePattern(), "must be REQUESTS/PERIOD, such as \"100/10s\", or empty");
-        if (parent is not null && (block.Find("rate-limit") is null || Role == PathRole.Combination))
+        if (parent is not null && block.Find("rate-limit") is null)
             return null;
         if (parent is not null && IsEmpty(block.Find("rate-limit")))
             section.Reading.Fail(block.Find("rate-limit")!, "must not be empty in a path, because the site's limit always applies");
@@ -177,27 +181,57 @@ internal sealed partial class RouteReader(
     }
 
     /// <summary>A list adds to the inherited one. Only an empty list lifts that.</summary>
-    private ImmutableArray<IPNetwork> ReadDenied(AccessReader access)
+    private ImmutableArray<ImmutableArray<IPNetwork>> ReadDenied(AccessReader access)
     {
-        var own = access.ReadNetworks(section, "deny");
-        if (parent is null || own is null)
-            return own ?? [];
-        var inherited = parent.ReadDenied(access);
-        return block.Find("deny") is null ? inherited : [.. inherited.Union(own)];
+        if (access.ReadNetworks(section, "deny") is not { } own)
+            return [];
+        var inherited = parent?.ReadDenied(access) ?? [];
+        return parent is not null && block.Find("deny") is null ? inherited : inherited.Add(own);
     }
 
-    private AddedKeys ReadAddedKeys(Section defaults)
+    /// <summary>Adds the guards that the entry sets, replaces and lifts. The site also has those of its defaults.</summary>
+    private SitePath AddGuards(SitePath part, RouteSettings settings, ConfigObject? overrides)
     {
-        var inheritedResponseRules = parent!.InheritList("response-rules", defaults).Count();
-        return new AddedKeys(
-            ReadHeaders(block.Find("headers") as ConfigObject),
-            ReadHeaders(block.Find("request-headers") as ConfigObject),
-            parent.InheritList("rules", defaults).Count(),
-            inheritedResponseRules,
-            InheritList("response-rules", defaults).Count() - inheritedResponseRules,
-            SetsBodySize: block.Find(["backend", "max-body-size"]) is not null,
-            SetsCompression: (block.Find("compress") ?? block.Find(["backend", "compression"])) is not null);
+        var (guards, lifts) = (GuardKinds.None, GuardKinds.None);
+        foreach (var (key, kind) in GuardKeys)
+        {
+            var setsLogin = kind == GuardKinds.Login && settings.Login is not null && block.Find("forward-auth-headers") is not null;
+            var value = key is [var only] ? section.Find(only) : overrides?.Find(key[1]);
+            if (value is null || (parent is not null && block.Find(key) is null && !setsLogin))
+                continue;
+            if (IsEmpty(value))
+                lifts |= kind;
+            else
+                guards |= kind;
+        }
+
+        var replaces = (guards & ~GuardKinds.Deny) | lifts;
+        if (Role == PathRole.Target)
+            replaces |= GuardKinds.Response;
+        if (Role == PathRole.Target || path.Pattern is null)
+            replaces |= GuardKinds.NamedRules;
+        // An ACL can change the meaning of an inherited rule.
+        if (settings.SiteRuleCount > settings.Own?.InheritedRuleCount || block.Find(["backend", "acls"]) is not null)
+            guards |= GuardKinds.Rules;
+        if (parent is not null && block.Find("respond") is not null)
+            guards |= GuardKinds.Response;
+        return part with { Guards = guards, Replaces = replaces, Lifts = lifts };
     }
+
+    private OwnKeys ReadOwnKeys(Section defaults) => new(
+        ReadHeaders(block.Find("headers") as ConfigObject),
+        ReadHeaders(block.Find("request-headers") as ConfigObject),
+        parent?.InheritList("rules", defaults).Count() ?? 0,
+        parent?.InheritList("response-rules", defaults).Count() ?? 0,
+        InheritList("response-rules", defaults).Count(),
+        SetsBodySize: block.Find(["backend", "max-body-size"]) is not null,
+        SetsCompression: block.Find("compress") is not null && !MergesCompression);
+
+    private ConfigObject WithInheritedAcls() =>
+        block.Find("backend") is ConfigObject backend
+        && Levels.Select(level => level.Block.Find(["backend", "acls"])).Reverse().Aggregate(Merge) is { } acls
+            ? From(block).Set("backend", From(backend).Set("acls", acls)).Build()
+            : block;
 
     private void RejectUnusedKeys()
     {
@@ -278,15 +312,6 @@ internal sealed partial class RouteReader(
 
     private ConfigObject? InheritBlock(string key, Section defaults) =>
         (ConfigObject?)Merge(parent?.InheritBlock(key, defaults) ?? defaults.GetBlock(key), section.GetBlock(key));
-
-    // The rules of an addition precede those of the route, whose allow rule would otherwise skip them.
-    private IEnumerable<ConfigScalar> ListRules(Section defaults)
-    {
-        var all = InheritList("rules", defaults);
-        return Addition is null || block.Find("rules") is null
-            ? all
-            : Levels.Intersect(Addition.Levels).First().InheritList("rules", defaults).Union(section.GetList("rules")).Union(all);
-    }
 
     // Rules add up, so that a path's own rule does not remove the site's login.
     private IEnumerable<ConfigScalar> InheritList(string key, Section defaults) =>

@@ -46,6 +46,9 @@ internal sealed record SiteRoute(SitePath Path, RouteSettings Settings, ConfigOb
     /// <summary>The backend of the path or site that encloses this one; null for the site.</summary>
     public string? Parent { get; init; }
 
+    /// <summary>For a <see cref="PathRole.Merged"/> route: the backends of the entries whose keys it adds to its parent.</summary>
+    public ImmutableArray<string> Sources { get; init; } = [];
+
     /// <summary>True if it sets a key that makes it use its servers differently from <see cref="Parent"/>.</summary>
     public bool ChangesPool { get; init; }
 

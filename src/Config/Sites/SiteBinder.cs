@@ -41,7 +41,7 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigObject written,
         var hasServerTimeout = written.Find(["ha", "frontends", site.Settings.Frontend, "timeout-server"]) is not null
             || written.Find(["ha", "frontend-defaults", "timeout-server"]) is not null;
         // Each path follows the one that encloses it.
-        foreach (var route in site.Routes.Reverse().OrderBy(route => route.Path.Role == PathRole.Combination))
+        foreach (var route in site.Routes.Reverse().OrderBy(route => route.Path.Role == PathRole.Merged))
         {
             var named = _backends[route.Path.Backend] with { Site = site.Settings.Name, Title = site.Settings.Name + route.Path.Prefix };
             _backends[route.Path.Backend] = WebDefaults.Apply(named, frontend, hasServerTimeout);
@@ -55,7 +55,13 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigObject written,
 
         var paths = from route in site.Routes
                     let backend = _backends[route.Path.Backend]
-                    select route.Path with { Pool = backend.SharesServersOf ?? backend.Name, Folder = backend.Http.Folder?.Root };
+                    let hasNamedRules = written.Find(["ha", "backends", backend.Name, "rules"]) is not null
+                    select route.Path with
+                    {
+                        Pool = backend.SharesServersOf ?? backend.Name,
+                        Folder = backend.Http.Folder?.Root,
+                        Guards = route.Path.Guards | (hasNamedRules ? GuardKinds.NamedRules : GuardKinds.None),
+                    };
         return site.Settings with { Paths = [.. paths], HidesHttp3 = frontend is not null && HidesHttp3(site, frontend) };
     }
 

@@ -59,8 +59,8 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
             var name = route.Path.Backend;
             if (backends.Find(name) is { } other)
                 reading.Fail(route.Backend, $"has the same backend name as {other.Path}: {name}; remove or rename one");
-            // A combination stands in for its parent, so it needs the guards that are written under that backend's name.
-            var written = route is { Path.Role: PathRole.Combination, Parent: { } parent } ? ha.Find(["backends", parent]) : null;
+            // A merged route stands in for its parent, so it needs the guards that are written under that backend's name.
+            var written = route is { Path.Role: PathRole.Merged, Parent: { } parent } ? ha.Find(["backends", parent]) : null;
             AddBackend(name, route.Settings, written is ConfigObject own ? Customize(route.Backend, own, defaults: null) : route.Backend);
             if (route.Settings.Login is { } login && route.LoginBackend is { } keys)
                 backends.Set(login.Backend, From(keys).Set("server-failover", DefaultFailover));

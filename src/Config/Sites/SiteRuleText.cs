@@ -58,8 +58,8 @@ internal sealed class SiteRuleText(List<Site> sites)
 
     private static IEnumerable<string> WriteAccess(SiteRoute route)
     {
-        if (!route.Settings.Denied.IsEmpty)
-            yield return $"deny if {{ src {string.Join(' ', route.Settings.Denied)} }}";
+        foreach (var denied in route.Settings.Denied.Where(list => !list.IsEmpty))
+            yield return $"deny if {{ src {string.Join(' ', denied)} }}";
         if (route.Settings.Allowed is { } networks)
             yield return networks.IsEmpty ? "deny" : $"deny unless {{ src {string.Join(' ', networks.Select(each => $"'{each}'"))} }}";
         if (route.PasswordFile is { } file)
@@ -74,7 +74,7 @@ internal sealed class SiteRuleText(List<Site> sites)
             yield return rule;
         if (route.Settings is { Target: RouteTarget.Servers, StrippedPrefix: [_, ..] prefix })
             yield return WriteHeader(new RouteHeader("X-Forwarded-Prefix", Patterns.PercentEncode(prefix)));
-        foreach (var header in route.Settings.RequestHeaders)
+        foreach (var header in route.Settings.Target == RouteTarget.Servers ? route.Settings.RequestHeaders : [])
             yield return WriteHeader(header);
     }
 
@@ -98,16 +98,18 @@ internal sealed class SiteRuleText(List<Site> sites)
     private static string MatchHosts(IEnumerable<string> hosts) =>
         hosts.Contains(SiteSettings.AnyHost) ? "{ src 0.0.0.0/0 ::/0 }" : $"{{ host {string.Join(' ', hosts)} }}";
 
+    private static bool IsGuarded(SitePath path) => path.Guards != GuardKinds.None;
+
     private static IEnumerable<string> MatchPath(SitePath path)
     {
         var prefix = Patterns.PercentEncode(path.Prefix);
         if (path.Pattern is not null)
-            yield return $" {{ path-reg {(path.IsGuarded ? "-i " : "")}{Quote(path.Pattern)} }}";
+            yield return $" {{ path-reg {(IsGuarded(path) ? "-i " : "")}{Quote(path.Pattern)} }}";
         else if (prefix.Length > 0)
             yield return $" ( {{ path {QuoteIfNeeded(prefix)} }} or {{ path-beg {QuoteIfNeeded($"{prefix}/")} }} )";
         else
             yield return "";
-        if (path is { IsGuarded: true, Pattern: null })
+        if (path is { Pattern: null, Prefix.Length: > 0 } && IsGuarded(path))
             yield return $" {{ path-reg -i {Quote($"^{Regex.Escape(prefix)[1..].Replace("/", "(;[^/]*)?/").Insert(0, "/")}([;/]|$)")} }}";
     }
 
@@ -139,21 +141,32 @@ internal sealed class SiteRuleText(List<Site> sites)
                 continue;
             }
 
-            var paths = site.Settings.Paths;
+            var paths = site.Settings.Paths.ToDictionary(path => path.Backend);
             // One backend cannot add its guards to another, so a guarded pattern keeps its requests here.
-            foreach (var path in paths.Where(path => path.Role != PathRole.Combination)
-                .Where(path => path.Role == PathRole.Target || path.Pattern is null || path.IsGuarded))
+            foreach (var path in site.Settings.Paths.Where(path => path.Role != PathRole.Merged)
+                .Where(path => path.Role == PathRole.Target || path.Pattern is null || IsGuarded(path)))
             {
-                foreach (var variant in path.Variants)
+                foreach (var (backend, entries) in ListOverlaps(site, path))
                 {
-                    var addition = paths.First(other => other.Backend == variant.Addition);
-                    yield return $"use-backend {variant.Backend} if {hosts}{MatchPath(path).First()}{MatchPath(addition).First()}";
+                    var conditions = entries.Select(entry => paths[entry]).Prepend(path).Select(each => MatchPath(each).First());
+                    yield return $"use-backend {backend} if {hosts}{string.Concat(conditions)}";
                 }
 
                 foreach (var condition in MatchPath(path))
                     yield return $"use-backend {path.Backend} if {hosts}{condition}";
             }
         }
+    }
+
+    /// <summary>The backends that serve a path's requests if other entries match too, the most specific first.</summary>
+    private static IEnumerable<(string Backend, string[] Entries)> ListOverlaps(Site site, SitePath path)
+    {
+        var children = site.Routes.Where(route => route.Parent == path.Backend).ToList();
+        var several = children.Where(route => route.Sources.Length > 1).Reverse().OrderByDescending(route => route.Sources.Length);
+        var patterns = children.Select(route => route.Path).Where(child => child is { Role: PathRole.Addition, Pattern: not null });
+        var single = path.Merges.Reverse().Union(patterns.Select(child => new PathMerge(child.Backend, child.Backend)));
+        return several.Select(route => (route.Path.Backend, route.Sources.ToArray()))
+            .Concat(single.Select(merge => (merge.Backend, new[] { merge.Entry })));
     }
 
     // A wildcard does not count the requests for more specific names.

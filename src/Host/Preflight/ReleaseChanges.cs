@@ -30,6 +30,7 @@ internal sealed class ReleaseChanges(ConfigResult read)
 
     private Change[] ListSecurityFixes() =>
     [
+        .. _services.Sites.SelectMany(site => new PathChanges(site).List()).Select(each => new Change([each.Subject], each.Text)),
     ];
 
     private Change[] ListDisruptiveChanges() =>
@@ -39,9 +40,6 @@ internal sealed class ReleaseChanges(ConfigResult read)
     private Change[] ListOtherChanges() =>
     [
     ];
-
-    private IEnumerable<string> Paths(Func<SitePath, bool> isAffected) =>
-        _services.Sites.Where(site => site.Paths.Any(isAffected)).Select(site => site.Name);
 
     private IEnumerable<string> Vips(Func<VipSettings, bool> isAffected) =>
         _services.Vips.Where(isAffected).Select(vip => $"VIP {vip.Name}");

@@ -9,7 +9,7 @@ namespace HaActors.Net.Model;
 /// The site's name and then its aliases, in lower case. <c>*.DOMAIN</c> stands for all names below DOMAIN. If the site has its own port,
 /// each ends with <c>:PORT</c>, and the name of <see cref="AnyHost"/> is empty.
 /// </param>
-/// <param name="Paths">Patterns in the order of the file, combinations, then prefixes from the longest. The last is the site.</param>
+/// <param name="Paths">Patterns in the order of the file, merged parts, then prefixes from the longest. The last is the site.</param>
 public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, ImmutableArray<SitePath> Paths)
 {
     /// <summary>The frontend of the sites that use TLS.</summary>
@@ -75,22 +75,28 @@ public sealed record SitePath(string Prefix, string Backend)
     /// <summary>A regular expression for the normalized path; null if <see cref="Prefix"/> is a plain path.</summary>
     public string? Pattern { get; init; }
 
-    /// <summary>True if this path or one that encloses it restricts access, so that its other spellings must be checked too.</summary>
-    public bool IsGuarded { get; init; }
-
     public PathRole Role { get; init; }
+
+    /// <summary>The guards that the entry itself sets.</summary>
+    public GuardKinds Guards { get; init; }
+
+    /// <summary>The guards of earlier entries that it replaces, with its own or with none.</summary>
+    public GuardKinds Replaces { get; init; }
+
+    /// <summary>Those of <see cref="Replaces"/> that it sets to an empty value.</summary>
+    public GuardKinds Lifts { get; init; }
 
     /// <summary>True if the frontend has a limit with the name of <see cref="Backend"/>.</summary>
     public bool HasRateLimit { get; init; }
 
-    /// <summary>True for an entry without a target that replaces an access key of the path or site around it.</summary>
-    public bool ReplacesGuards { get; init; }
+    /// <summary>The keys that are written in the entry, such as <c>cache.enabled</c>.</summary>
+    public ImmutableArray<EntryKey> Keys { get; init; } = [];
 
     /// <summary>The backends of the parts whose keys this one already has, including its own.</summary>
     public ImmutableArray<string> Includes { get; init; } = [];
 
-    /// <summary>The first of these whose addition matches serves the request instead of this part, with the same target.</summary>
-    public ImmutableArray<PathVariant> Variants { get; init; } = [];
+    /// <summary>The entries that change the settings of its backend when they match too.</summary>
+    public ImmutableArray<PathMerge> Merges { get; init; } = [];
 }
 
 /// <summary>How a <see cref="SitePath"/> takes part in routing.</summary>
@@ -102,25 +108,64 @@ public enum PathRole
     /// <summary>An entry without a target. It adds its keys to every request that it matches.</summary>
     Addition,
 
-    /// <summary>Generated for a <see cref="PathVariant"/>. It matches nothing.</summary>
-    Combination,
+    /// <summary>Generated for a <see cref="PathMerge"/>. It matches nothing.</summary>
+    Merged,
 }
 
-/// <summary>A part of a site together with the keys of a <see cref="PathRole.Addition"/>.</summary>
-/// <param name="Addition">The backend of that addition.</param>
-/// <param name="Backend">Has the keys of both.</param>
-public sealed record PathVariant(string Addition, string Backend);
+/// <summary>The keys with which an entry restricts access, in the order in which they run.</summary>
+[Flags]
+public enum GuardKinds
+{
+    None = 0,
+    Deny = 1,
+    Allow = 2,
+    Password = 4,
+    Login = 8,
+    Rules = 16,
 
-/// <summary>The keys that are written in a <see cref="PathRole.Addition"/> itself, and that apply to a request of any backend.</summary>
+    /// <summary><c>respond</c>.</summary>
+    Response = 32,
+
+    /// <summary><c>backend.rules</c>.</summary>
+    BackendRules = 64,
+
+    /// <summary>The rules in <c>ha.backends</c> under the name of the entry's backend.</summary>
+    NamedRules = 128,
+}
+
+/// <summary>A key that is written in a site or in an entry of its <c>paths</c>.</summary>
+public sealed record EntryKey(string Name, KeyScope Scope);
+
+/// <summary>The requests to which a key applies, among those that its entry matches.</summary>
+public enum KeyScope
+{
+    /// <summary>Those for which no later entry sets the key.</summary>
+    LastWins,
+
+    /// <summary>All.</summary>
+    AddsUp,
+
+    /// <summary>Those that go to the entry's own target.</summary>
+    Target,
+
+    /// <summary>Like <see cref="LastWins"/>, but not those of a pattern with another target that the entry does not enclose.</summary>
+    TargetOption,
+}
+
+/// <param name="Entry">The backend of an entry that also matches the request.</param>
+/// <param name="Backend">Has the keys of both.</param>
+public sealed record PathMerge(string Entry, string Backend);
+
+/// <summary>Tells the keys of an entry from those that its backend has inherited.</summary>
 /// <param name="InheritedRuleCount">How many of the backend's first rules come from the enclosing levels.</param>
 /// <param name="InheritedResponseRuleCount">The same for response rules.</param>
-/// <param name="ResponseRuleCount">How many response rules of its own follow those.</param>
-public sealed record AddedKeys(
+/// <param name="SiteResponseRuleCount">How many response rules come from all levels. The others are the backend's.</param>
+public sealed record OwnKeys(
     ImmutableArray<RouteHeader> Headers,
     ImmutableArray<RouteHeader> RequestHeaders,
     int InheritedRuleCount,
     int InheritedResponseRuleCount,
-    int ResponseRuleCount,
+    int SiteResponseRuleCount,
     bool SetsBodySize,
     bool SetsCompression);
 
@@ -154,8 +199,8 @@ public sealed record RouteSettings(RouteTarget Target)
     /// <summary>The only networks that have access; null for all.</summary>
     public ImmutableArray<IPNetwork>? Allowed { get; init; }
 
-    /// <summary>The networks that have no access, even if they are among <see cref="Allowed"/>.</summary>
-    public ImmutableArray<IPNetwork> Denied { get; init; } = [];
+    /// <summary>The networks without access, even if they are among <see cref="Allowed"/>: a list for each level, the site first.</summary>
+    public ImmutableArray<ImmutableArray<IPNetwork>> Denied { get; init; } = [];
 
     /// <summary>The login service that must admit each request, or null.</summary>
     public HttpAction.ForwardAuth? Login { get; init; }
@@ -196,8 +241,8 @@ public sealed record RouteSettings(RouteTarget Target)
     /// <summary>The headers to set on every response.</summary>
     public ImmutableArray<RouteHeader> Headers { get; init; } = [];
 
-    /// <summary>Null unless the route is a <see cref="PathRole.Addition"/>.</summary>
-    public AddedKeys? Added { get; init; }
+    /// <summary>Null unless the site has paths.</summary>
+    public OwnKeys? Own { get; init; }
 }
 
 /// <summary>What responds to the requests of a route.</summary>

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using HaActors.Net.Model;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Matching;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Frontends;
 
@@ -24,7 +25,7 @@ internal sealed class LoopPath
         if (settings.Pattern is not { } pattern)
             return;
         _pattern = Patterns.Compile(pattern, ignoreCase: false);
-        _loosePattern = settings.IsGuarded || settings.HasRateLimit ? Patterns.Compile(pattern, ignoreCase: true) : null;
+        _loosePattern = IsRestricted ? Patterns.Compile(pattern, ignoreCase: true) : null;
     }
 
     public SitePath Settings { get; }
@@ -35,6 +36,15 @@ internal sealed class LoopPath
     public byte[] Prefix { get; }
 
     public bool IsPattern => _pattern is not null;
+
+    /// <summary>True if it has a guard or a limit, so that its other spellings must be checked too.</summary>
+    public bool IsRestricted => Settings.Guards != GuardKinds.None || Settings.HasRateLimit;
+
+    /// <summary>Null once the backend has been released.</summary>
+    public EntryRules? Rules => Backend.Http?.Entry;
+
+    /// <summary>See <see cref="SitePath.Merges"/>.</summary>
+    public Dictionary<LoopPath, LoopPath> Merges { get; } = [];
 
     /// <summary>Whether this path's backend already has the keys of the other path.</summary>
     public bool Includes(LoopPath other) => Settings.Includes.Contains(other.Settings.Backend);

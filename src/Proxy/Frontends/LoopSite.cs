@@ -7,12 +7,18 @@ using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Frontends;
 
-/// <summary>Matches requests with the paths of one site. Allocates nothing. Used only on the loop's thread.</summary>
+/// <summary>
+/// Applies the rule of paths to the requests of one site. The site, the matching paths from short to long, and the matching patterns from
+/// last to first apply. Headers, rules, <c>deny</c> and limits add up; for any other key the last entry wins. A pattern never lifts a
+/// guard that a path sets. Allocates nothing. Used only on the loop's thread.
+/// </summary>
 internal sealed class LoopSite
 {
     private readonly LoopPath[] _paths;
     private readonly Dictionary<string, LoopPath> _byBackend;
-    private readonly bool _checksSpellings;
+    private readonly LoopPath[] _restricted;
+    private readonly List<LoopPath> _fileEntries = [];
+    private readonly List<(LoopPath Path, GuardKinds Kinds)> _found = [];
     private readonly RuleEnvironment _environment;
 
     /// <param name="text">Scratch buffer for regular expressions.</param>
@@ -21,9 +27,14 @@ internal sealed class LoopSite
         Settings = settings;
         _environment = loop.Rules;
         _byBackend = settings.Paths.ToDictionary(path => path.Backend, path => new LoopPath(path, loop.Backends.Get(path.Backend), text));
-        _paths = [.. settings.Paths.Where(path => path.Role != PathRole.Combination).Select(path => _byBackend[path.Backend])];
+        _paths = [.. settings.Paths.Where(path => path.Role != PathRole.Merged).Select(path => _byBackend[path.Backend])];
         IsRedirectedToHttps = settings is { UsesTls: true, Port: 0 };
-        _checksSpellings = _paths[..^1].Any(path => path.Settings.IsGuarded || path.Settings.HasRateLimit);
+        _restricted = Array.FindAll(_paths[..^1], path => path.IsRestricted);
+        foreach (var path in _byBackend.Values)
+        {
+            foreach (var merge in path.Settings.Merges)
+                path.Merges[_byBackend[merge.Entry]] = _byBackend[merge.Backend];
+        }
     }
 
     public SiteSettings Settings { get; }
@@ -35,102 +46,69 @@ internal sealed class LoopSite
     public bool IsCompiledFrom(SiteSettings settings, EventLoop loop, SettingsComparer comparer) =>
         comparer.AreEqual(Settings, settings) && _byBackend.All(path => path.Value.Backend == loop.Backends.Get(path.Key));
 
-    /// <summary>Finds the path that serves the request, and the others that apply to it too.</summary>
+    /// <summary>Finds the path whose backend serves the request, and the others that apply to it too.</summary>
     public LoopPath Select(RequestHead head, ReadOnlySpan<byte> bytes, PathMatches matches)
     {
         if (_paths.Length == 1)
             return _paths[0];
         head.Normalized.Load(head.Path(bytes), head.Query(bytes));
         var path = head.Normalized.Differs ? head.Normalized.Path : head.Path(bytes);
-        var target = FindTarget(path, withPatterns: true);
-        FindAdditions(path, target, matches);
-        var (addition, selected) = FindVariant(target, matches);
-        matches.Selected = selected;
-        // A variant of a plain path has the access keys of its addition. That of a pattern has only the pattern's.
-        matches.Guarded = target.IsPattern && selected != target ? null : addition;
-        if (_checksSpellings)
-            FindGuards(path, head.Path(bytes), matches);
-        if (addition is { IsPattern: true, Settings.ReplacesGuards: true } && ScriptPaths.MayEndEarlier(path, addition.Settings.Prefix))
-            matches.AddGuard(target);
-        return selected;
+        FindEntries(path, matches.Entries);
+        LoopPath? target = null;
+        foreach (var entry in matches.Entries)
+        {
+            if (entry.IsPattern)
+                matches.Additions.Add(entry);
+            else
+                matches.Longest ??= entry;
+            if (!entry.IsPattern || entry.Settings.Role == PathRole.Target)
+                target ??= entry;
+        }
+
+        matches.Selected = SelectBackend(target!, matches);
+        matches.RuleSource = FindRuleSource(matches);
+        NoteGuardsInRules(target!, matches);
+        AddGuards(path, head.Path(bytes), matches.Entries, ofSite: ~GuardKinds.None, matches);
+        return matches.Selected;
     }
 
     /// <summary>Adds the paths that name the file of a request, if that file is not the one in the URL.</summary>
     /// <param name="path">The file's own URL path, normalized.</param>
     public void AddFile(ReadOnlySpan<byte> path, PathMatches matches)
     {
-        if (matches.Selected is not { } selected)
+        if (matches.Selected is null)
             return;
-        FindAdditions(path, selected, matches);
-        FindGuards(path, received: default, matches);
+        FindEntries(path, _fileEntries);
+        var position = 0;
+        foreach (var entry in _fileEntries)
+        {
+            if (entry.Settings.Role == PathRole.Addition && !matches.Entries.Contains(entry) && !matches.Additions.Contains(entry))
+                matches.Additions.Insert(position++, entry);
+        }
+
+        AddGuards(path, received: default, _fileEntries, ofSite: GuardKinds.None, matches);
     }
 
-    /// <summary>Restores the guards that an entry has replaced for the request's URL, but not for the fallback file.</summary>
+    /// <summary>Restores the site's guards if an entry has replaced them for the request's URL, but none does for this file.</summary>
     /// <param name="path">The file's own URL path, normalized.</param>
     public void GuardFallback(ReadOnlySpan<byte> path, PathMatches matches)
     {
-        var isReplacedForUrl = false;
-        foreach (var each in _paths)
+        if (matches.Selected is null)
+            return;
+        var replaced = GuardKinds.None;
+        foreach (var entry in matches.Entries)
         {
-            if (!each.Settings.ReplacesGuards)
-                continue;
-            if (!each.Matches(path))
-                isReplacedForUrl |= matches.Selected?.Includes(each) == true;
-            else if (each.IsPattern)
-                return;
+            // An entry with a target has chosen its files itself.
+            if (entry.Settings.Role == PathRole.Addition)
+                replaced |= entry.Settings.Replaces & ~GuardKinds.NamedRules;
         }
 
-        if (isReplacedForUrl)
-            matches.AddGuard(FindTarget(path, withPatterns: false));
+        FindEntries(path, _fileEntries);
+        AddGuards(path, received: default, _fileEntries, ofSite: replaced, matches);
     }
 
-    private (LoopPath Addition, LoopPath Path) FindVariant(LoopPath target, PathMatches matches)
-    {
-        foreach (var variant in target.Settings.Variants)
-        {
-            if (matches.Additions.Contains(_byBackend[variant.Addition]))
-                return (_byBackend[variant.Addition], _byBackend[variant.Backend]);
-        }
-
-        return (target, target);
-    }
-
-    private void FindAdditions(ReadOnlySpan<byte> path, LoopPath target, PathMatches matches)
-    {
-        var position = 0;
-        foreach (var each in _paths)
-        {
-            var isNew = each.Settings.Role == PathRole.Addition && !target.Includes(each) && !matches.Additions.Contains(each);
-            if (isNew && each.Matches(path))
-                matches.Additions.Insert(position++, each);
-        }
-    }
-
-    /// <summary>
-    /// Finds the paths whose guards and limits the request must pass too: those that match, and those that a server could take the request
-    /// for. A spelling never selects a path, because on another server it is a different resource, with its own guards.
-    /// </summary>
-    private void FindGuards(ReadOnlySpan<byte> path, ReadOnlySpan<byte> received, PathMatches matches)
-    {
-        var longest = FindTarget(path, withPatterns: false);
-        var loose = LoosePath.Write(path, _environment.ConditionBuffer);
-        var servlet = LoosePath.WriteAsServlet(received, _environment.ActionBuffer);
-        foreach (var other in _paths.AsSpan(..^1))
-        {
-            if (!other.Settings.IsGuarded && !other.Settings.HasRateLimit)
-                continue;
-            var isMatch = other.MatchesLoosely(loose) || (!servlet.IsEmpty && other.MatchesLoosely(servlet))
-                || (other.IsPattern && other.MatchesLoosely(path));
-            if (isMatch && other.Settings.HasRateLimit)
-                matches.AddLimit(other);
-            // A longer path has inherited or replaced the guards of those that enclose it.
-            if (isMatch && other.Settings.IsGuarded && (other == longest || !longest.Includes(other)))
-                matches.AddGuard(other);
-        }
-    }
-
-    // A plain path without a target has inherited that of the path around it.
-    private LoopPath FindTarget(ReadOnlySpan<byte> path, bool withPatterns)
+    /// <summary>Returns the first matching pattern with a target, or else the longest matching path.</summary>
+    public LoopPath FindTarget(ReadOnlySpan<byte> path, bool withPatterns)
     {
         foreach (var each in _paths)
         {
@@ -139,5 +117,135 @@ internal sealed class LoopSite
         }
 
         return _paths[^1];
+    }
+
+    private static LoopPath SelectBackend(LoopPath target, PathMatches matches)
+    {
+        var selected = target.Merges.GetValueOrDefault(matches.Longest!, target);
+        for (var i = matches.Additions.Count - 1; i >= 0; i--)
+            selected = selected.Merges.GetValueOrDefault(matches.Additions[i], selected);
+        if (selected != target || target.IsPattern)
+            return selected;
+        // A pattern counts the requests that it shares with the path around it.
+        foreach (var pattern in matches.Additions)
+        {
+            if (pattern.Includes(target))
+                return pattern;
+        }
+
+        return target;
+    }
+
+    /// <summary>Returns the first pattern to apply rules, if it has inherited all those of the paths. Otherwise the longest path.</summary>
+    private static LoopPath FindRuleSource(PathMatches matches)
+    {
+        LoopPath? pattern = null;
+        foreach (var entry in matches.Entries)
+        {
+            if ((entry.Settings.Guards & GuardKinds.Rules) == 0)
+                continue;
+            if (!entry.IsPattern)
+                return pattern?.Includes(entry) == true ? pattern : matches.Longest!;
+            pattern = entry;
+        }
+
+        return pattern ?? matches.Longest!;
+    }
+
+    private static void NoteGuardsInRules(LoopPath target, PathMatches matches)
+    {
+        var (selected, rules) = (matches.Selected!, matches.RuleSource!);
+        LoopPath? responder = null, backendRules = null;
+        foreach (var entry in matches.Entries)
+        {
+            var hasTarget = entry.Settings.Role == PathRole.Target;
+            if (hasTarget)
+                responder ??= entry;
+            if ((entry.Settings.Replaces & GuardKinds.BackendRules) != 0 && (!hasTarget || target.Includes(entry)))
+                backendRules ??= entry;
+            if (rules.Includes(entry))
+                matches.AddGuardInRules(entry, GuardKinds.Rules);
+        }
+
+        backendRules ??= matches.Entries[^1];
+        matches.AddGuardInRules(responder!, GuardKinds.Response);
+        matches.AddGuardInRules(backendRules, GuardKinds.BackendRules);
+        matches.AddGuardInRules(selected.Settings.Role == PathRole.Merged ? target : selected, GuardKinds.NamedRules);
+        matches.MayAllowBackendRules = rules.Includes(backendRules) || backendRules.Includes(rules);
+    }
+
+    private void FindEntries(ReadOnlySpan<byte> path, List<LoopPath> entries)
+    {
+        entries.Clear();
+        foreach (var each in _paths.AsSpan(..^1))
+        {
+            if (each.Matches(path))
+                entries.Add(each);
+        }
+
+        entries.Add(_paths[^1]);
+    }
+
+    /// <param name="entries">Those that match the path.</param>
+    /// <param name="ofSite">The kinds for which the site's own guard counts.</param>
+    private void AddGuards(
+        ReadOnlySpan<byte> path, ReadOnlySpan<byte> received, List<LoopPath> entries, GuardKinds ofSite, PathMatches matches)
+    {
+        _found.Clear();
+        GuardKinds byPaths = default, byPatterns = default, lifted = default;
+        foreach (var entry in entries)
+        {
+            var keys = entry.Settings;
+            if (entry == _paths[^1])
+            {
+                _found.Add((entry, keys.Guards & ofSite & ~(byPaths | byPatterns)));
+                break;
+            }
+
+            if (keys.HasRateLimit)
+                matches.AddLimit(entry);
+            _found.Add((entry, keys.Guards & ~(entry.IsPattern ? lifted : byPaths)));
+            if (!entry.IsPattern)
+                byPaths |= keys.Replaces;
+            else if (keys.Role == PathRole.Target || (keys.Replaces != GuardKinds.None && !ScriptPaths.MayEndEarlier(path, keys.Prefix)))
+                (byPatterns, lifted) = (byPatterns | keys.Replaces, lifted | keys.Lifts);
+        }
+
+        if (_restricted.Length > 0)
+            FindSpellings(path, received, entries, matches);
+        AddFoundGuards(matches);
+    }
+
+    /// <summary>
+    /// Finds the entries that a server could take the request for. A spelling only adds their guards and limits, because on another server
+    /// it is a different resource.
+    /// </summary>
+    private void FindSpellings(ReadOnlySpan<byte> path, ReadOnlySpan<byte> received, List<LoopPath> entries, PathMatches matches)
+    {
+        var loose = LoosePath.Write(path, _environment.ConditionBuffer);
+        var servlet = LoosePath.WriteAsServlet(received, _environment.ActionBuffer);
+        foreach (var other in _restricted)
+        {
+            var isMatch = !entries.Contains(other) && (other.MatchesLoosely(loose) || (!servlet.IsEmpty && other.MatchesLoosely(servlet))
+                || (other.IsPattern && other.MatchesLoosely(path)));
+            if (!isMatch)
+                continue;
+            if (other.Settings.HasRateLimit)
+                matches.AddLimit(other);
+            _found.Add((other, other.Settings.Guards));
+        }
+    }
+
+    // By kind, so that a client from a closed network is never asked for a password.
+    private void AddFoundGuards(PathMatches matches)
+    {
+        for (var kind = GuardKinds.Deny; kind <= GuardKinds.NamedRules; kind = (GuardKinds)((int)kind << 1))
+        {
+            for (var i = _found.Count - 1; i >= 0; i--)
+            {
+                if ((_found[i].Kinds & kind) != 0)
+                    matches.AddGuard(_found[i].Path, kind);
+            }
+        }
     }
 }

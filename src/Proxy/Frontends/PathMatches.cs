@@ -1,31 +1,51 @@
+using HaActors.Net.Model;
+
 namespace HaActors.Proxy.Frontends;
 
 /// <summary>The paths of a site that apply to one request. Pooled with the request, so its lists stop growing.</summary>
 internal sealed class PathMatches
 {
-    private readonly List<LoopPath> _guards = [];
+    private readonly List<(LoopPath Path, GuardKinds Kind)> _guards = [];
+    private readonly List<(LoopPath Path, GuardKinds Kind)> _guardsInRules = [];
     private readonly List<LoopPath> _limits = [];
     private int _passedGuards;
     private int _takenLimits;
 
-    /// <summary>The path whose backend serves the request. Null for a site without paths.</summary>
+    /// <summary>The entries that match the URL. If two set the same key, the first wins. The last is the site.</summary>
+    public List<LoopPath> Entries { get; } = [];
+
+    /// <summary>The path whose backend serves the request. Null for a site without paths, and so are the other paths.</summary>
     public LoopPath? Selected { get; set; }
 
-    /// <summary>The path whose guards are among the rules of <see cref="Selected"/>, or null.</summary>
-    public LoopPath? Guarded { get; set; }
+    /// <summary>The longest plain path among the <see cref="Entries"/>. It has inherited the keys of the shorter ones.</summary>
+    public LoopPath? Longest { get; set; }
 
-    /// <summary>The entries without a target. If two set the same key, the first wins.</summary>
+    /// <summary>The entry whose rules run together with the inherited ones. The guards of other entries precede them.</summary>
+    public LoopPath? RuleSource { get; set; }
+
+    /// <summary>True if an <c>allow</c> rule of <see cref="RuleSource"/> also skips the rules of the backend.</summary>
+    public bool MayAllowBackendRules { get; set; }
+
+    /// <summary>The entries that add their keys to <see cref="Longest"/>: those of the served file, then the patterns.</summary>
     public List<LoopPath> Additions { get; } = [];
+
+    /// <summary>How many parts of the rules the request has passed.</summary>
+    public int PassedParts { get; set; }
 
     public bool HasPendingLimits => _takenLimits < _limits.Count;
 
-    /// <summary>The path whose guards the request must pass next, or null.</summary>
-    public LoopPath? NextGuard => _passedGuards < _guards.Count ? _guards[_passedGuards] : null;
+    /// <summary>The guard that the request must pass next, or null.</summary>
+    public (LoopPath Path, GuardKinds Kind)? NextGuard => _passedGuards < _guards.Count ? _guards[_passedGuards] : null;
 
-    public void AddGuard(LoopPath path)
+    public bool HasGuard(LoopPath path, GuardKinds kind) => _guards.Contains((path, kind)) || _guardsInRules.Contains((path, kind));
+
+    /// <summary>Notes a guard that need not run by itself, because it is among the rules that the request passes.</summary>
+    public void AddGuardInRules(LoopPath path, GuardKinds kind) => _guardsInRules.Add((path, kind));
+
+    public void AddGuard(LoopPath path, GuardKinds kind)
     {
-        if (path != Guarded && !_guards.Contains(path))
-            _guards.Add(path);
+        if (!HasGuard(path, kind))
+            _guards.Add((path, kind));
     }
 
     public void PassGuard() => _passedGuards++;
@@ -43,10 +63,12 @@ internal sealed class PathMatches
     {
         if (Selected is null)
             return;
-        Selected = Guarded = null;
+        Selected = Longest = RuleSource = null;
+        Entries.Clear();
         Additions.Clear();
         _limits.Clear();
         _guards.Clear();
-        _passedGuards = _takenLimits = 0;
+        _guardsInRules.Clear();
+        _passedGuards = _takenLimits = PassedParts = 0;
     }
 }

@@ -59,7 +59,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>The paths of the <see cref="Site"/> that apply.</summary>
     public PathMatches Paths { get; } = new();
 
-    /// <summary>The headers of the path that serves the request, or null.</summary>
+    /// <summary>The headers of the longest matching path, or null.</summary>
     public SiteHeaders? SiteHeaders { get; set; }
 
     /// <summary>Null until it has been selected.</summary>
@@ -181,17 +181,23 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         // A login service's redirect must not be cached in place of the page either.
         var isError = SubrequestBackend is not null || response["HTTP/1.1 ".Length] >= '4';
         foreach (var addition in Paths.Additions)
-            addition.Backend.Http?.Added?.Headers?.AppendMissing(response, ResponseHeaders, isError);
+            addition.Rules?.OwnHeaders?.AppendMissing(response, ResponseHeaders, isError);
         SiteHeaders?.AppendMissing(response, ResponseHeaders, isError);
     }
 
-    /// <summary>Returns the rules of the first addition that sets a key, or else those of the backend.</summary>
-    public HttpRules? FindRules(Func<AddedKeys, bool> setsKey)
+    /// <summary>Returns the rules of the entry that supplies a key, unless the backend has inherited it from there.</summary>
+    public HttpRules? FindRules(Func<OwnKeys, bool> setsKey)
     {
         foreach (var addition in Paths.Additions)
         {
-            if (addition.Backend.Http is { Added: { } added } rules && setsKey(added.Keys))
-                return rules;
+            if (addition.Rules is { } rules && setsKey(rules.Keys))
+                return addition == Paths.Selected ? BackendRules : addition.Backend.Http;
+        }
+
+        foreach (var entry in Paths.Entries)
+        {
+            if (entry.Rules is { } rules && setsKey(rules.Keys))
+                return Paths.Selected!.Includes(entry) ? BackendRules : entry.Backend.Http;
         }
 
         return BackendRules;

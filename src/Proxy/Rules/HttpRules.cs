@@ -20,15 +20,11 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// <summary>The headers that are removed from every request before the rules run, or null.</summary>
     public ReservedHeaders? Reserved { get; protected init; } = ReservedHeaders.CreateIfAny(settings, []);
 
-    /// <summary>For the backend of a site: those of <see cref="Rules"/> that decide about access. Otherwise null.</summary>
-    public RuleSet? Guards { get; private set; }
+    /// <summary>Null unless the backend belongs to a site with paths.</summary>
+    public EntryRules? Entry { get; private set; }
 
     /// <summary>Null unless the backend belongs to a site with headers.</summary>
     public SiteHeaders? SiteHeaders { get; } = SiteHeaders.CreateIfAny((settings as HttpPoolSettings)?.Route?.Headers, environment);
-
-    /// <summary>Null unless the backend belongs to a path without a target.</summary>
-    public AddedRules? Added { get; } =
-        settings is HttpPoolSettings { Route.Added: { } keys } own ? new AddedRules(own, keys, environment) : null;
 
     /// <summary>The normalized <see cref="RouteSettings.StrippedPrefix"/>; null unless the backend belongs to a site.</summary>
     public byte[]? StrippedPrefix { get; } =
@@ -72,7 +68,7 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
         }
 
         var compiled = new HttpRules(settings, environment, seesChanges: true);
-        compiled.Guards = settings.Route is null ? null : compiled.Rules.Where(RouteRules.IsGuard);
+        compiled.Entry = settings.Route?.Own is null ? null : new EntryRules(settings, compiled, environment);
         return compiled;
     }
 }

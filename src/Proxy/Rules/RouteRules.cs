@@ -5,6 +5,24 @@ using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Rules;
 
+/// <summary>The parts of a route's request rules, in their order.</summary>
+internal enum RoutePhase
+{
+    InheritedDeny,
+    Deny,
+    Allow,
+    Password,
+    Login,
+    Forwarding,
+    RequestHeaders,
+    InheritedRules,
+    OwnRules,
+
+    /// <summary><c>strip-prefix</c>, and a target that responds by itself.</summary>
+    Target,
+    BackendRules,
+}
+
 /// <summary>Puts the phases of a <see cref="RouteSettings"/> and the rules of its backend into the order in which they run.</summary>
 internal static class RouteRules
 {
@@ -30,18 +48,27 @@ internal static class RouteRules
         new HttpCondition.Text(HttpSubject.FullHeader, "accept", HttpMatch.Contains, ["text/html"], IgnoreCase: true),
     ]);
 
-    public static ImmutableArray<HttpRule> ForRequests(HttpRuleSettings settings) => settings is not HttpPoolSettings { Route: { } route }
-        ? settings.Rules
-        :
+    public static ImmutableArray<HttpRule> ForRequests(HttpRuleSettings settings) =>
+        settings is HttpPoolSettings { Route: { } route } ? [.. List(route, settings.Rules).Select(each => each.Rule)] : settings.Rules;
+
+    /// <summary>Returns the rules of <see cref="ForRequests"/>, each with its phase.</summary>
+    public static List<(RoutePhase Phase, HttpRule Rule)> List(RouteSettings route, ImmutableArray<HttpRule> rules)
+    {
+        var forwards = route.Target == RouteTarget.Servers;
+        var inheritedCount = route.Own?.InheritedRuleCount ?? 0;
+        return
         [
             .. Access(route),
-            .. route.Target == RouteTarget.Servers ? Forward(route) : [],
-            .. route.RequestHeaders.Select(ToRule),
-            .. settings.Rules.Take(route.SiteRuleCount),
-            .. Rewrite(route),
-            .. Target(route),
-            .. settings.Rules.Skip(route.SiteRuleCount),
+            .. In(RoutePhase.Forwarding, forwards ? Forward(route) : []),
+            .. In(RoutePhase.RequestHeaders, forwards ? route.RequestHeaders.Select(ToRule) : []),
+            .. In(RoutePhase.InheritedRules, rules.Take(inheritedCount)),
+            .. In(RoutePhase.OwnRules, rules.Take(route.SiteRuleCount).Skip(inheritedCount)),
+            .. In(RoutePhase.Target, Rewrite(route).Concat(Target(route))),
+            .. In(RoutePhase.BackendRules, rules.Skip(route.SiteRuleCount)),
         ];
+
+        static IEnumerable<(RoutePhase, HttpRule)> In(RoutePhase phase, IEnumerable<HttpRule> part) => part.Select(rule => (phase, rule));
+    }
 
     /// <summary>True for a rule that takes part in the decision about access.</summary>
     public static bool IsGuard(HttpRule rule) => rule.Action switch
@@ -65,20 +92,24 @@ internal static class RouteRules
         ? Forwarding
         : Forwarding.Append(ToRule(new RouteHeader("X-Forwarded-Prefix", Patterns.PercentEncode(route.StrippedPrefix))));
 
-    private static IEnumerable<HttpRule> Access(RouteSettings route)
+    private static IEnumerable<(RoutePhase, HttpRule)> Access(RouteSettings route)
     {
-        if (!route.Denied.IsEmpty)
-            yield return Phase("deny: the client is listed", new HttpAction.Deny(403), new HttpCondition.Source(route.Denied));
+        foreach (var (i, denied) in route.Denied.Index().Where(list => !list.Item.IsEmpty))
+        {
+            var rule = Phase("deny: the client is listed", new HttpAction.Deny(403), new HttpCondition.Source(denied));
+            yield return (i == route.Denied.Length - 1 ? RoutePhase.Deny : RoutePhase.InheritedDeny, rule);
+        }
+
         if (route.Allowed is { } networks)
         {
             var isUnlisted = new HttpCondition.Not(new HttpCondition.Source(networks));
-            yield return Phase("allow: the client is not listed", new HttpAction.Deny(403), isUnlisted);
+            yield return (RoutePhase.Allow, Phase("allow: the client is not listed", new HttpAction.Deny(403), isUnlisted));
         }
 
         if (route.Users is { } users)
-            yield return Phase("password-file", new HttpAction.BasicAuth(users, "Restricted"));
+            yield return (RoutePhase.Password, Phase("password-file", new HttpAction.BasicAuth(users, "Restricted")));
         if (route.Login is { } login)
-            yield return Phase("forward-auth", login);
+            yield return (RoutePhase.Login, Phase("forward-auth", login));
     }
 
     private static IEnumerable<HttpRule> Rewrite(RouteSettings route)

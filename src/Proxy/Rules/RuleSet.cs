@@ -8,6 +8,8 @@ namespace HaActors.Proxy.Rules;
 /// </summary>
 internal sealed class RuleSet
 {
+    private static readonly RuleSet Empty = new([], seesChanges: true);
+
     private readonly CompiledRule[] _rules;
     private readonly HostIndex _index;
     private readonly bool _seesChanges;
@@ -30,8 +32,9 @@ internal sealed class RuleSet
 
     public bool IsEmpty => _rules.Length == 0;
 
-    /// <summary>Returns some of the rules, without compiling them again.</summary>
-    public RuleSet Where(Func<HttpRule, bool> isKept) => new(Array.FindAll(_rules, rule => isKept(rule.Source)), _seesChanges);
+    /// <summary>Returns the rules at some positions, without compiling them again.</summary>
+    public RuleSet Where(Func<int, bool> isKept) =>
+        _rules.Where((_, i) => isKept(i)).ToArray() is [_, ..] kept ? new(kept, _seesChanges) : Empty;
 
     /// <summary>Returns the changes that conditions and templates may see, or null.</summary>
     public MessageChanges? VisibleChanges(MessageChanges changes) => _seesChanges ? changes : null;
@@ -106,6 +109,9 @@ internal struct RuleCursor
 
     /// <summary>True after an <c>allow</c> rule. Only mandatory rules and those that select a backend still apply.</summary>
     public bool IsAllowed;
+
+    /// <summary>True if the previous set has ended after an <c>allow</c> rule.</summary>
+    public bool WasAllowed;
 
     /// <summary>The backend that a rule has selected, or null.</summary>
     public IRuleBackend? Backend;

@@ -5,16 +5,17 @@ using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Stages;
 
-/// <summary>Runs the guards of the paths that a request could reach besides its own. See <see cref="LoopSite.Select"/>.</summary>
+/// <summary>Runs the guards of a site with paths, each from the entry that sets it. See <see cref="LoopSite.Select"/>.</summary>
 internal sealed class GuardStage(RuleStage rules) : RequestStage("guards")
 {
     public override StageResult OnRequest(RequestContext request)
     {
-        for (; request.Paths.NextGuard is { } path; request.Paths.PassGuard())
+        for (; request.Paths.NextGuard is var (path, kind); request.Paths.PassGuard())
         {
-            if (path.Backend.Http?.Guards is not { } guards)
+            if (path.Rules?.GetGuard(kind) is not { } guards)
                 return request.Fail(503, $"the guards of {path.Settings.Prefix} are not loaded", SessionOutcome.NoServer);
-            request.Client.Trace?.Add(Name, $"those of {path.Settings.Prefix} apply too");
+            if (request.Client.Trace is { } trace && !request.Paths.Entries.Contains(path))
+                trace.Add(Name, $"those of {path.Settings.Prefix} apply too");
             if (rules.Apply(guards, request) is var result and not StageResult.Continue)
                 return result;
         }

@@ -83,7 +83,7 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
         }
 
         // A backend that a frontend's rule has selected stays.
-        request.Rules = new RuleCursor { Backend = request.Rules.Backend };
+        request.Rules = new RuleCursor { Backend = request.Rules.Backend, WasAllowed = request.Rules.IsAllowed };
         return request.Changes.Failed ? request.Fail(500, RewriteFailed) : StageResult.Continue;
     }
 

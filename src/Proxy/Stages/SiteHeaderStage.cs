@@ -3,23 +3,9 @@ using HaActors.Proxy.Rules;
 
 namespace HaActors.Proxy.Stages;
 
-/// <summary>Sets a site's response headers, and the headers of the matching paths without a target. The first such path wins.</summary>
-internal sealed class SiteHeaderStage(RuleStage rules) : RequestStage("headers")
+/// <summary>Sets the response headers of a site and of its matching paths.</summary>
+internal sealed class SiteHeaderStage() : RequestStage("headers")
 {
-    public override StageResult OnRequest(RequestContext request)
-    {
-        var additions = request.Paths.Additions;
-        if (additions is [var only] && request.Paths.Selected!.Includes(only))
-            return StageResult.Continue;
-        for (var i = additions.Count - 1; i >= 0; i--)
-        {
-            if (additions[i].Backend.Http?.Added is { } added && rules.Apply(added.RequestHeaders, request) == StageResult.Respond)
-                return StageResult.Respond;
-        }
-
-        return StageResult.Continue;
-    }
-
     public override void OnResponse(RequestContext request, ref ResponseEditor response)
     {
         if (request.SubrequestBackend is not null)
@@ -30,7 +16,7 @@ internal sealed class SiteHeaderStage(RuleStage rules) : RequestStage("headers")
 
         Set(request.SiteHeaders, request, ref response);
         for (var i = request.Paths.Additions.Count - 1; i >= 0; i--)
-            Set(request.Paths.Additions[i].Backend.Http?.Added?.Headers, request, ref response);
+            Set(request.Paths.Additions[i].Rules?.OwnHeaders, request, ref response);
     }
 
     private static void Set(SiteHeaders? headers, RequestContext request, ref ResponseEditor response)

@@ -18,8 +18,13 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
         var path = site.Select(request.Head, request.Bytes, request.Paths);
         request.Site = site;
         request.Rules.Backend = path.Backend;
-        request.SiteHeaders = path.Backend.Http?.SiteHeaders;
-        request.Client.Trace?.Add(Name, $"{site.Settings.Name} {path.Settings.Prefix}".TrimEnd());
+        request.SiteHeaders = (request.Paths.Longest ?? path).Backend.Http?.SiteHeaders;
+        if (request.Client.Trace is { } trace)
+        {
+            trace.Add(Name, $"{site.Settings.Name} {path.Settings.Prefix}".TrimEnd());
+            KeySources.Describe(request.Paths, trace);
+        }
+
         return StageResult.Continue;
     }
 

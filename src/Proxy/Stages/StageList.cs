@@ -31,9 +31,8 @@ internal static class StageList
             // Before the rules, so that it leaves a Location alone that one of them has changed.
             new LocationStage(),
             guards,
-            new AddedRulesStage(backendRules),
-            backendRules,
-            new SiteHeaderStage(backendRules),
+            new PathRuleStage(backendRules),
+            new SiteHeaderStage(),
             new StaticFolderStage(loop, files, guards),
             // After the logins, so that only an admitted client can occupy memory.
             new BufferStage(),

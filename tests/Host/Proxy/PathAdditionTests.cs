@@ -228,14 +228,16 @@ public sealed class PathAdditionTests : SiteProxyTest
     }
 
     [Theory]
-    [InlineData("allow = \"127.0.0.1\"", 1)]
-    [InlineData("forward-auth = \"URL&group=admin\"", 2)]
-    [InlineData("allow = \"127.0.0.1\", forward-auth-headers = [X-Group]", 2)]
-    public async Task Overlapping_paths_query_each_login_once_per_request(string keys, int queries)
+    [InlineData("allow = \"127.0.0.1\"", "", 1)]
+    [InlineData("forward-auth = \"URL&group=admin\"", "", 1)]
+    [InlineData("forward-auth = \"URL&group=admin\"", "forward-auth = \"URL&group=admin\"", 1)]
+    [InlineData("forward-auth = \"URL&group=admin\"", "forward-auth = \"URL&group=scripts\"", 2)]
+    [InlineData("forward-auth-headers = [X-Group]", "forward-auth-headers = [X-User]", 2)]
+    public async Task Overlapping_paths_query_each_login_once_per_request(string keys, string ofPattern, int queries)
     {
         Configure($$"""
             "a.test" { to = @A, forward-auth = "URL", forward-auth-headers = [X-User]
-              paths { "/admin" { to = @A, {{keys}} }, "*.php".to = @A } }
+              paths { "/admin" { to = @A, {{keys}} }, "*.php" { to = @A, {{ofPattern}} } } }
             """.Replace("URL", $"http://{B.Endpoint}/?h=X-User:alice"));
 
         // More requests than loops, so that one reuses the context of another.

@@ -66,14 +66,19 @@ public abstract class SiteProxyTest : IAsyncLifetime
     }
 
     /// <param name="url">The host and the target, which is sent exactly as it is.</param>
-    private protected async Task<Reply> GetAsync(string url, params string[] headers)
+    private protected Task<Reply> GetAsync(string url, params string[] headers)
+    {
+        var slash = url.IndexOf('/');
+        var lines = headers.Where(header => header.Length > 0).Select(header => $"{header}\r\n");
+        return SendAsync($"GET {url[slash..]} HTTP/1.0\r\nHost: {url[..slash]}\r\n{string.Concat(lines)}\r\n");
+    }
+
+    /// <summary>Reads the response until the proxy closes the connection.</summary>
+    private protected async Task<Reply> SendAsync(string request)
     {
         using var client = new TcpClient();
         await client.ConnectAsync(Endpoint);
-        var slash = url.IndexOf('/');
-        var lines = headers.Where(header => header.Length > 0).Select(header => $"{header}\r\n");
-        await client.GetStream().WriteAsync(
-            Encoding.UTF8.GetBytes($"GET {url[slash..]} HTTP/1.0\r\nHost: {url[..slash]}\r\n{string.Concat(lines)}\r\n"));
+        await client.GetStream().WriteAsync(Encoding.UTF8.GetBytes(request));
         var parts = (await new StreamReader(client.GetStream()).ReadToEndAsync().WaitAsync(Timeout)).Split("\r\n\r\n", 2);
         return new Reply(int.Parse(parts[0][9..12]), parts[0].Split("\r\n")[1..], parts[1]);
     }

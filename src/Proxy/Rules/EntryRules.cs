@@ -1,0 +1,79 @@
+using HaActors.Net.Model;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>The rules of a site or of one of its paths in parts, so that a request can take each key from another entry.</summary>
+internal sealed class EntryRules
+{
+    private readonly Dictionary<GuardKinds, RuleSet> _guards;
+
+    /// <param name="whole">Shares its compiled rules.</param>
+    public EntryRules(HttpPoolSettings settings, HttpRules whole, RuleEnvironment environment)
+    {
+        var route = settings.Route!;
+        var own = Keys = route.Own!;
+        var rules = RouteRules.List(route, settings.Rules);
+        _guards = new()
+        {
+            [GuardKinds.Deny] = Select((phase, _) => phase == RoutePhase.Deny),
+            [GuardKinds.Allow] = Select((phase, _) => phase == RoutePhase.Allow),
+            [GuardKinds.Password] = Select((phase, _) => phase == RoutePhase.Password),
+            [GuardKinds.Login] = Select((phase, _) => phase == RoutePhase.Login),
+            [GuardKinds.Rules] = SelectGuards(RoutePhase.OwnRules),
+            [GuardKinds.Response] = SelectGuards(RoutePhase.Target),
+            [GuardKinds.BackendRules] = SelectGuards(RoutePhase.BackendRules),
+        };
+        _guards[GuardKinds.NamedRules] = _guards[GuardKinds.BackendRules];
+        Forwarding = Select((phase, _) => phase == RoutePhase.Forwarding);
+        RequestHeaders = new([.. route.RequestHeaders.Select(RouteRules.ToRule)], environment, seesChanges: true);
+        OwnRequestHeaders = new([.. own.RequestHeaders.Select(RouteRules.ToRule)], environment, seesChanges: true);
+        SiteRules = Select((phase, _) => phase is RoutePhase.InheritedRules or RoutePhase.OwnRules);
+        Edits = Select((phase, rule) => rule.Action is HttpAction.Allow or HttpAction.SetVariable
+            ? phase is RoutePhase.InheritedRules or RoutePhase.OwnRules
+            : phase == RoutePhase.OwnRules && !RouteRules.IsGuard(rule));
+        Target = Select((phase, _) => phase >= RoutePhase.Target);
+        OwnHeaders = SiteHeaders.CreateIfAny(own.Headers, environment);
+        SiteResponseRules = whole.ResponseRules.Where(i => i < own.SiteResponseRuleCount);
+        OwnResponseRules = whole.ResponseRules.Where(i => i >= own.InheritedResponseRuleCount && i < own.SiteResponseRuleCount);
+        BackendResponseRules = whole.ResponseRules.Where(i => i >= own.SiteResponseRuleCount);
+        ReachesServers = route.Target == RouteTarget.Servers;
+
+        RuleSet Select(Func<RoutePhase, HttpRule, bool> isKept) => whole.Rules.Where(i => isKept(rules[i].Phase, rules[i].Rule));
+
+        // An earlier rule may admit the request, or set a variable.
+        RuleSet SelectGuards(RoutePhase last) => Select((phase, rule) =>
+            (phase is RoutePhase.InheritedRules or RoutePhase.OwnRules || phase == last) && RouteRules.IsGuard(rule));
+    }
+
+    public OwnKeys Keys { get; }
+
+    public bool ReachesServers { get; }
+
+    public RuleSet Forwarding { get; }
+
+    /// <summary>Including those of the enclosing levels.</summary>
+    public RuleSet RequestHeaders { get; }
+
+    public RuleSet OwnRequestHeaders { get; }
+
+    /// <summary>The <c>rules</c> of the enclosing levels, and then its own.</summary>
+    public RuleSet SiteRules { get; }
+
+    /// <summary>Its own rules that edit a request, and all that decide whether those apply. They never wait.</summary>
+    public RuleSet Edits { get; }
+
+    /// <summary><c>strip-prefix</c>, the target, and the rules of the backend.</summary>
+    public RuleSet Target { get; }
+
+    public SiteHeaders? OwnHeaders { get; }
+
+    /// <summary>The <c>response-rules</c> of the enclosing levels, and then its own.</summary>
+    public RuleSet SiteResponseRules { get; }
+
+    public RuleSet OwnResponseRules { get; }
+
+    public RuleSet BackendResponseRules { get; }
+
+    /// <param name="kind">A single one that the entry sets.</param>
+    public RuleSet GetGuard(GuardKinds kind) => _guards[kind];
+}
