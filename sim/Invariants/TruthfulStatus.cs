@@ -1,7 +1,8 @@
+using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
-using HaActors.Host.Admin.Commands;
 using HaActors.Lab.Explore.Faults;
 using HaActors.Sim.Model;
+using Impact = HaActors.Lab.Explore.Faults.Impact;
 
 namespace HaActors.Sim.Invariants;
 
@@ -57,8 +58,8 @@ internal sealed class TruthfulStatus : Invariant
 
     private void Check(Machine machine, AdminMessages.Overview overview)
     {
-        var findings = StatusSummary.CollectFindings(overview.Vips, overview.Nodes, overview.Service, overview.Traffic, overview.Problems);
-        var unserved = findings.Single(finding => finding.Text.EndsWith("addresses served", StringComparison.Ordinal)).Subjects.Split(' ');
+        var findings = StatusReport.Evaluate(Observations.From(overview)).Findings;
+        var unserved = findings.Single(finding => finding.Kind == FindingKinds.Addresses).Subjects.ToArray();
 
         // The outage may have ended since the last request, as when a frozen owner resumes and replies. The next request decides.
         Site.Simulation.After(Clients.Interval, () =>

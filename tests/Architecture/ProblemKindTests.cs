@@ -33,6 +33,14 @@ public sealed partial class ProblemKindTests
         Assert.Empty(Documented.Except(reported));
     }
 
+    [Fact]
+    public void Every_kind_is_in_the_table()
+    {
+        var table = File.ReadAllText(Path.Combine(Repository.Root, "src/Net/Status/ProblemKinds.cs"));
+
+        Assert.All(Documented, kind => Assert.Contains($"new(\"{kind}\"", table));
+    }
+
     private static IEnumerable<Match> FindKinds(string file)
     {
         var code = File.ReadAllText(file);

@@ -21,6 +21,9 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
 {
     private const string GatewayProblem = "silent-gateway";
 
+    // A node that stays outside its cluster for longer reports what it sees.
+    private static readonly TimeSpan MaxJoinTime = TimeSpan.FromSeconds(10);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Dictionary<string, VipMessages.VipStateChanged> _vips = [];
     private readonly Dictionary<string, HealthMessages.BackendChanged> _backends = [];
@@ -38,10 +41,12 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     private ServiceSettings _settings;
     private ClusterSnapshot? _snapshot;
     private FailoverGapHistogram _gaps = FailoverGapHistogram.None;
+    private long _lastOutside;
 
     public AdminActor(ServiceSettings settings, LocalStatus status, TimeProvider time)
     {
         (_settings, _status, _time) = (settings, status, time);
+        _lastOutside = time.GetTimestamp();
         _stalls = new StallDetector(status.Wire, time);
 
         Receive<ClusterSnapshot>(OnSnapshot);
@@ -68,7 +73,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             {
                 Servers = HaproxyServerDetails.BuildAll(_settings, _backends),
             }));
-        Receive<TrafficMessages.ClusterTraffic>(traffic => _clusterTraffic = traffic);
+        Receive<TrafficMessages.ClusterTraffic>(OnClusterTraffic);
 
         Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(BuildVipRows()) { Gaps = _gaps }));
         Receive<AdminMessages.GetNodes>(_ => Sender.Tell(ClusterTables.BuildNodeTable(_settings, _snapshot, time)));
@@ -95,6 +100,14 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
 
     private ImmutableArray<string> CutOff => _snapshot is null ? [] : UnreachedNodes.FindRunning(Observe(_snapshot));
 
+    private bool IsJoining => _snapshot switch
+    {
+        null => true,
+        { View.SelfIsUp: true } =>
+            _time.GetElapsedTime(_lastOutside) < MaxJoinTime && !_snapshot.View.ReachablePeers.All(_snapshot.HasReported),
+        _ => _settings.Seeds.Length > 1 && _status.Membership.TimeOutside < MaxJoinTime && !_snapshot.IsStopping(_settings.Node.Name),
+    };
+
     public static Props Props(ServiceSettings settings, LocalStatus status, TimeProvider time) =>
         Akka.Actor.Props.Create(() => new AdminActor(settings, status, time));
 
@@ -108,6 +121,9 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         _snapshot = snapshot;
         _stalls.OnSnapshot();
         _status.Membership.Update(snapshot.View.SelfIsUp);
+        if (!snapshot.View.SelfIsUp)
+            _lastOutside = _time.GetTimestamp();
+        _status.Requests.Recoveries.OnSnapshot(_settings, snapshot);
         _conflicts.Update(snapshot, _time.GetTimestamp());
         foreach (var (node, request) in _configs.Update(Observe(snapshot)))
             Context.SelectOnNode(snapshot.View.Nodes[node].Address).Tell(request);
@@ -115,6 +131,12 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         _drained.Update(Observe(snapshot));
         if (!Timers.IsTimerActive(nameof(PingDue)))
             SendPings();
+    }
+
+    private void OnClusterTraffic(TrafficMessages.ClusterTraffic traffic)
+    {
+        _clusterTraffic = traffic;
+        _status.Requests.Recoveries.OnTraffic(TrafficResults.Read(traffic));
     }
 
     private void SendPings()
@@ -161,7 +183,12 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     {
         var snapshot = _snapshot ?? ClusterSnapshot.Empty(Self.Path.Address);
         var owners = BuildVipRows().Where(vip => vip.Owner.Length > 0).ToDictionary(vip => vip.Name, vip => vip.Owner);
-        return new ServiceSurvey(_settings, snapshot, _backends, owners).Build() with
+        var survey = new ServiceSurvey(_settings, snapshot, _backends, owners)
+        {
+            Recoveries = _status.Requests.Recoveries,
+            IsJoining = IsJoining,
+        };
+        return survey.Build() with
         {
             CutOff = CutOff,
             Trends = _status.Requests.Trends,
@@ -234,7 +261,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             _gaps = _gaps.With(changed.GapMs / 1000);
         }
 
-        // The requests that could show a recovery now go to another node.
+        // The requests that could show a recovery now go to another node. RecoveryWatch waits for them.
         if (changed.State != VipState.Master && _vips.GetValueOrDefault(changed.Vip)?.State == VipState.Master)
             _status.Requests.Forget(_settings.Backends.Select(backend => backend.Name));
         if (changed.State != VipState.Master)

@@ -17,6 +17,14 @@ public static class StatusMessages
         /// <summary>For the problem that counts omitted ones: their subjects, one per line, if they decide what is served.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? OmittedSubjects { get; init; }
+
+        /// <summary>See <see cref="Problem.Share"/>. Null from release 0.5.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public FailureShare? Share { get; init; }
+
+        /// <summary>Returns this problem, or one for each omitted subject.</summary>
+        public IEnumerable<ReportedProblem> Expand() =>
+            OmittedSubjects?.Split('\n').Select(subject => this with { Subject = subject }) ?? [this];
     }
 
     /// <summary>The part of a node's <see cref="SegmentSnapshot"/> that its peers need.</summary>
@@ -67,7 +75,7 @@ public static class StatusMessages
     /// <summary>Asks for <see cref="ServiceReport"/>.</summary>
     public sealed record GetService : ITableQuery;
 
-    /// <summary>The snapshot of what is served, per VIP, site, backend and node. Status, metrics, the page and rollouts read it.</summary>
+    /// <summary>The snapshot of what is served, per VIP, entry, backend and node. Findings and rollouts read it.</summary>
     /// <param name="Unserved">The faults that affect clients now.</param>
     /// <param name="Faults">The faults of all reachable nodes, including those that own no affected VIP.</param>
     public sealed record ServiceReport(ImmutableArray<ServiceFault> Unserved, ImmutableArray<ServiceFault> Faults) : INodeMessage
@@ -78,11 +86,18 @@ public static class StatusMessages
         /// <summary>That node and the reachable members.</summary>
         public ImmutableArray<string> Nodes { get; init; } = [];
 
-        /// <summary>In configuration order.</summary>
-        public ImmutableArray<SiteView> Sites { get; init; } = [];
+        /// <summary>True while that node starts or rejoins, and may not know the owners and the faults of the others.</summary>
+        public bool IsJoining { get; init; }
 
-        /// <summary>The entries of <c>ha.services</c>, in configuration order.</summary>
-        public ImmutableArray<SiteView> Services { get; init; } = [];
+        /// <summary>The sites, then the services and other frontends, in configuration order.</summary>
+        public ImmutableArray<EntryView> Entries { get; init; } = [];
+
+        public ImmutableArray<EntryView> Sites => Entries.RemoveAll(entry => entry.Kind != EntryKind.Site);
+
+        public ImmutableArray<EntryView> Services => Entries.RemoveAll(entry => entry.Kind != EntryKind.Service);
+
+        /// <summary>The failed requests of all reachable nodes, and the earlier ones that no success has followed.</summary>
+        public ImmutableArray<RequestFailure> Requests { get; init; } = [];
 
         /// <summary>In configuration order, including those of the sites.</summary>
         public ImmutableArray<BackendView> Backends { get; init; } = [];
@@ -117,8 +132,11 @@ public static class StatusMessages
         /// <summary>The VIPs that the status counts as not served because of this problem.</summary>
         public ImmutableArray<string> Vips { get; init; } = [];
 
-        /// <summary>The backend, if the problem is that it has no usable server or folder; otherwise empty.</summary>
-        public string EmptyBackend { get; init; } = "";
+        /// <summary>True if it only says what another cause means for the VIPs. Metrics show it, but it is not a finding.</summary>
+        public bool IsConsequence { get; init; }
+
+        /// <summary>True if it counts the problems of its kind that a report has omitted.</summary>
+        public bool IsSummary { get; init; }
 
         /// <summary>True if the owner accepts the clients of <see cref="Vips"/>, but fails some backends or certificates.</summary>
         public bool IsPartial { get; init; }

@@ -11,14 +11,23 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
     /// <summary>The name of the site that it belongs to, or empty.</summary>
     public string Site { get; init; } = "";
 
+    /// <summary>The names of the sites, services and frontends that need it.</summary>
+    public ImmutableArray<string> Entries { get; init; } = [];
+
     /// <summary>For a login service, the backends of the sites and paths that depend on it.</summary>
     public ImmutableArray<string> Guards { get; init; } = [];
 
     /// <summary>True for a path that only repeats the servers of its site.</summary>
     public bool SharesServers { get; init; }
 
-    /// <summary>True if a site or service needs it, and the nodes at which its clients arrive can all serve it.</summary>
+    /// <summary>False if clients that need it arrive at a node that has no server or folder for it.</summary>
     public bool ServesClients { get; init; }
+
+    /// <summary>True if all its servers have a check.</summary>
+    public bool IsChecked { get; init; }
+
+    /// <summary>True if this node has seen a request succeed on any node, after the last failures.</summary>
+    public bool IsWorking { get; init; }
 
     /// <summary>True if it has a server for its clients even if all fail their checks: by <c>fail-open</c>, or a slow one.</summary>
     public bool FailsOpen { get; init; }
@@ -35,6 +44,16 @@ public sealed record ServerView(string Name, string Address, HealthState Health,
     /// <inheritdoc cref="ServerSettings.Node"/>
     public string? Node { get; init; }
 
+    /// <summary>One for each reachable node that sees it down.</summary>
+    public ImmutableArray<FailedCheck> FailedChecks { get; init; } = [];
+
+    /// <summary>True if it is down on any node, and has not been taken out of service.</summary>
+    public bool IsDead => Condition == ServerCondition.Down
+        || (!FailedChecks.IsEmpty && Condition is not (ServerCondition.Draining or ServerCondition.Maintenance));
+
     /// <summary>True if the operator wrote only its address, and the name is generated.</summary>
     public bool IsNamedByAddress => ServerSettings.IsGeneratedName(Name, Address);
 }
+
+/// <summary>The check by which one node has found a server down.</summary>
+public sealed record FailedCheck(string Node, string Detail, DateTimeOffset Since);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Runtime.CompilerServices;
 using HaActors.Net.Model;
@@ -21,6 +22,8 @@ public sealed class ServiceMap
     private readonly ILookup<string, string> _logins;
     private readonly ILookup<string, string> _guarded;
     private readonly Lazy<ILookup<string, VipSettings>> _vips;
+    private readonly Lazy<ImmutableArray<Entry>> _entries;
+    private readonly Lazy<ILookup<string, Entry>> _entriesByBackend;
     private readonly Lazy<Dictionary<(string Backend, string Server), ServerSettings>> _servers;
     private readonly Lazy<ILookup<string, (string Backend, ServerSettings Server)>> _addresses;
 
@@ -38,9 +41,16 @@ public sealed class ServiceMap
         _vips = new(() => settings.Frontends
             .SelectMany(frontend => settings.Vips.Where(vip => Accepts(frontend, vip)), (frontend, vip) => (frontend.Name, vip))
             .ToLookup(each => each.Name, each => each.vip));
+        _entries = new(() => [.. settings.Sites.Select(ToEntry), .. settings.Frontends.Select(ToEntry).OfType<Entry>()]);
+        _entriesByBackend = new(() => Entries
+            .SelectMany(entry => entry.Backends.Union(entry.Backends.SelectMany(LoginsOf)), (entry, backend) => (entry, backend))
+            .ToLookup(each => each.backend, each => each.entry));
         _servers = new(() => AllServers.ToDictionary(each => (each.Backend, each.Server.Name), each => each.Server));
         _addresses = new(() => AllServers.ToLookup(each => each.Server.Address));
     }
+
+    /// <summary>The sites, then the services and other frontends.</summary>
+    public ImmutableArray<Entry> Entries => _entries.Value;
 
     private IEnumerable<(string Backend, ServerSettings Server)> AllServers =>
         _settings.Backends.SelectMany(backend => backend.Servers, (backend, server) => (backend.Name, server));
@@ -49,6 +59,11 @@ public sealed class ServiceMap
     public static ServiceMap Of(ServiceSettings settings) => Maps.GetValue(settings, each => new ServiceMap(each));
 
     public BackendSettings? FindBackend(string name) => _backends.GetValueOrDefault(name);
+
+    public FrontendSettings? FindFrontend(string name) => _settings.Frontends.FirstOrDefault(frontend => frontend.Name == name);
+
+    /// <summary>The entries that need a backend, also as their login service.</summary>
+    public IEnumerable<Entry> EntriesOf(string backend) => _entriesByBackend.Value[backend];
 
     public ServerSettings? FindServer(string backend, string server) => _servers.Value.GetValueOrDefault((backend, server));
 
@@ -145,4 +160,16 @@ public sealed class ServiceMap
 
     private static bool Accepts(FrontendSettings frontend, VipSettings vip) => frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? [])
         .Any(bind => vip.Addresses.Any(prefix => bind.Overlaps(new IPEndPoint(prefix.Address, bind.Port))));
+
+    private Entry ToEntry(SiteSettings site) => new(EntryKind.Site, site.Name, [.. FrontendsOf(site.Id)], [.. BackendsOf(site)]);
+
+    // The sites stand for a frontend that has no servers of its own.
+    private Entry? ToEntry(FrontendSettings frontend)
+    {
+        var own = frontend.ServedBackends().Distinct().Where(name => _backends.ContainsKey(name) && !_sites.ContainsKey(name))
+            .OrderBy(name => name == frontend.Backend).ToList();
+        if (frontend.Disabled || (frontend.Http is { Sites.IsEmpty: false } && !own.Exists(name => _backends[name].NeedsServers)))
+            return null;
+        return new(frontend.ServiceProtocol is null ? EntryKind.Frontend : EntryKind.Service, frontend.Name, [frontend], [.. own]);
+    }
 }

@@ -89,7 +89,7 @@ internal static class OwnerProblems
             Nodes = [.. nodes],
             Vips = [.. vips],
             IsPartial = faults[0].DisablesBackend || kind is FaultKind.Requests or FaultKind.Certificate,
-            EmptyBackend = faults[0].DisablesBackend ? faults[0].Backend : "",
+            IsConsequence = faults[0].DisablesBackend || kind is FaultKind.Requests or FaultKind.Certificate or FaultKind.Listener,
         };
     }
 }

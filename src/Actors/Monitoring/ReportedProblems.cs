@@ -16,7 +16,7 @@ internal static class ReportedProblems
     /// <summary>The limit on the problems of one kind in a report, which must fit in a cluster message.</summary>
     public const int MaxPerKind = 16;
 
-    private const int MaxOmittedSubjectsLength = 4000;
+    private const int MaxOmittedSubjectsLength = 64_000;
 
     /// <summary>Converts problems for the node report. Returns null if there are none.</summary>
     public static ImmutableArray<StatusMessages.ReportedProblem>? ToReported(
@@ -29,8 +29,8 @@ internal static class ReportedProblems
 
         IEnumerable<string> ListSubjects(Problem[] omitted) => omitted[0].Kind switch
         {
-            ServiceProblems.Listen or ServiceProblems.Forwarding or ServiceProblems.FailedRequests =>
-                omitted.Select(each => each.Subject),
+            ServiceProblems.Listen or ServiceProblems.Forwarding or ServiceProblems.Folder
+                or ServiceProblems.FailedRequests or ServiceProblems.OnlyErrors => omitted.Select(each => each.Subject),
             ServiceProblems.Certificate or ServiceProblems.Acme =>
                 from frontend in frontends
                 where frontend.Tls is not null && omitted.Any(each => certificates.Affects(Convert(each), frontend))
@@ -43,7 +43,9 @@ internal static class ReportedProblems
     public static IEnumerable<StatusMessages.ProblemRow> BuildRows(ClusterSnapshot snapshot) =>
         from report in snapshot.Reports.Values
         from problem in report.Problems ?? []
-        group (report.Node, problem.Subject, problem.SinceUnixMs) by (problem.Kind, problem.IsBad, problem.Text) into same
+        let isSummary = problem.Subject.Length == 0 && report.Problems!.Value.Count(each => each.Kind == problem.Kind) == MaxPerKind
+        group (report.Node, problem.Subject, problem.SinceUnixMs, IsSummary: isSummary)
+            by (problem.Kind, problem.IsBad, problem.Text) into same
         let nodes = same.Select(each => each.Node).Distinct().ToImmutableArray()
         select new StatusMessages.ProblemRow(
             same.Key.Kind,
@@ -53,6 +55,7 @@ internal static class ReportedProblems
         {
             Nodes = nodes,
             Subject = same.First().Subject,
+            IsSummary = same.Any(each => each.IsSummary),
         };
 
     /// <summary>If a kind has too many problems, keeps the most severe and the newest, and counts the others in a last one.</summary>
@@ -81,5 +84,8 @@ internal static class ReportedProblems
     }
 
     private static StatusMessages.ReportedProblem Convert(Problem problem) =>
-        new(problem.Kind, problem.Subject, problem.Severity == ProblemSeverity.Bad, problem.Text, problem.Since.ToUnixTimeMilliseconds());
+        new(problem.Kind, problem.Subject, problem.Severity == ProblemSeverity.Bad, problem.Text, problem.Since.ToUnixTimeMilliseconds())
+        {
+            Share = problem.Share,
+        };
 }

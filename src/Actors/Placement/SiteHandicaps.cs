@@ -8,11 +8,11 @@ using HaActors.Net.Model.Vips;
 
 namespace HaActors.Actors.Placement;
 
-/// <summary>Makes a VIP without <c>requires</c> prefer the nodes that serve more of its sites. Pure.</summary>
+/// <summary>Makes a VIP without <c>requires</c> prefer the nodes that serve more of its sites and services. Pure.</summary>
 internal static class SiteHandicaps
 {
     /// <summary>
-    /// Adds a handicap to each node if another possible owner serves all the sites that it serves, and more. For the owner, only
+    /// Adds a handicap to each node if another possible owner serves all the entries that it serves, and more. For the owner, only
     /// settled losses count. Any other node is avoided immediately, which moves nothing.
     /// </summary>
     /// <param name="settled">See <see cref="SiteLosses.Settled"/>.</param>
@@ -23,7 +23,7 @@ internal static class SiteHandicaps
         IReadOnlyDictionary<string, string> owners,
         IReadOnlySet<(string Node, string Backend)> settled)
     {
-        if (settings.Sites.IsEmpty || settings.Vips.IsEmpty)
+        if (!SiteComparison.Applies(settings))
             return nodes;
 
         var sites = new SiteComparison(settings, snapshot);
@@ -31,7 +31,7 @@ internal static class SiteHandicaps
 
         PlannerNode AddFor(PlannerNode node, VipSettings vip)
         {
-            if (!sites.FailsAnySite(node.Name, vip))
+            if (!sites.FailsAnyEntry(node.Name, vip))
                 return node;
 
             var isOwner = owners.GetValueOrDefault(vip.Name) == node.Name;
@@ -42,7 +42,7 @@ internal static class SiteHandicaps
                 return node;
 
             // A pin holds as long as the node serves anything.
-            var fitness = sites.FailsAllSites(node.Name, vip) ? Fitness.Unhealthy : Fitness.Doubtful;
+            var fitness = sites.FailsAllEntries(node.Name, vip) ? Fitness.Unhealthy : Fitness.Doubtful;
             return node.Handicaps.GetValueOrDefault(vip.Name)?.Fitness >= fitness
                 ? node
                 : node with { Handicaps = node.Handicaps.SetItem(vip.Name, new(fitness, $"cannot serve {NameList.Format(gain, 3)}")) };

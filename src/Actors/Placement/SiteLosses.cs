@@ -6,9 +6,10 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Placement;
 
 /// <summary>
-/// Times how long a node has been unable to serve a backend of a site that another node serves. Nodes detect the failure and the return of
-/// a server at different moments, so a difference counts against an owner only after every node's check has had time to agree. Every node
-/// keeps its own times, so a new leader does not start from zero. Owned by the planner actor.
+/// Times how long a node has been unable to serve a backend of a site or service that another node serves. Nodes detect the failure and
+/// the return of a server, and a database's switchover, at different moments. So a difference counts against an owner only after every
+/// node's check has had time to agree. Every node keeps its own times, so a new leader does not start from zero.
+/// Owned by the planner actor.
 /// </summary>
 internal sealed class SiteLosses(TimeProvider time)
 {
@@ -33,7 +34,7 @@ internal sealed class SiteLosses(TimeProvider time)
         var now = time.GetElapsedTime(0);
         var map = ServiceMap.Of(settings);
         var before = _settled.Select(loss => loss.Node).ToHashSet();
-        var losses = settings.Sites.IsEmpty || settings.Vips.IsEmpty ? [] : new SiteComparison(settings, snapshot).FindLosses();
+        var losses = SiteComparison.Applies(settings) ? new SiteComparison(settings, snapshot).FindLosses() : [];
         _settlesAt = losses.ToDictionary(
             loss => loss, loss => _settlesAt.TryGetValue(loss, out var due) ? due : now + SettleTimeOf(map.FindBackend(loss.Backend)!));
         _settled = [.. _settlesAt.Where(loss => loss.Value <= now).Select(loss => loss.Key)];

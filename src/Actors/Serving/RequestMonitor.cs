@@ -16,6 +16,8 @@ public sealed class RequestMonitor
     private Dictionary<string, RequestWindow> _frontends = [];
     private Dictionary<string, VisitHistory> _backends = [];
 
+    public RecoveryWatch Recoveries { get; } = new();
+
     /// <summary>By frontend name.</summary>
     public ImmutableDictionary<string, SuccessTrend> Trends => _frontends.ToImmutableDictionary(each => each.Key, each => each.Value.Trend);
 
@@ -35,20 +37,20 @@ public sealed class RequestMonitor
                       join read in counters.Frontends on frontend.Name equals read.Frontend
                       select (frontend.Name, AddReading(frontend, read))).ToDictionary();
 
-        var failing = _backends.Where(each => each.Value.Verdict == VisitVerdict.Failing)
-            .ToDictionary(each => $"backend {each.Key}", each => DescribeShare(each.Value.FailedPercent, Describe(map, each.Key)));
+        ShareRecoveries(map);
+        var failing = ListBackends(VisitVerdict.Failing, map);
         // Without a default backend, a frontend refuses every unknown name by design.
         foreach (var frontend in settings.Frontends.Where(frontend => _backends.ContainsKey(frontend.Backend)))
         {
             if (_frontends.GetValueOrDefault(frontend.Name) is { IsFailing: true } window && !frontend.ServedBackends().Any(isEmpty))
-                failing[$"frontend {frontend.Name}"] = DescribeShare(window.FailedPercent, $"frontend {frontend.Name}");
+            {
+                var share = new FailureShare((int)window.FailedPercent, 0);
+                failing[RequestProblems.SubjectOfFrontend(frontend.Name)] = ($"frontend {frontend.Name}", share);
+            }
         }
 
-        var doubtful = _backends.Where(each => each.Value.Verdict == VisitVerdict.Doubtful).ToDictionary(
-            each => $"backend {each.Key}",
-            each => $"the servers of {Describe(map, each.Key)} failed all recent requests. See haactors lb errors.");
-        problems.Replace(ServiceProblems.FailedRequests, failing, ProblemSeverity.Bad);
-        problems.Replace(ServiceProblems.OnlyErrors, doubtful, ProblemSeverity.Warning);
+        Report(ServiceProblems.FailedRequests, ProblemSeverity.Bad, failing, problems);
+        Report(ServiceProblems.OnlyErrors, ProblemSeverity.Warning, ListBackends(VisitVerdict.Doubtful, map), problems);
     }
 
     /// <summary>Discards the history of backends whose past requests no longer say anything about the next ones.</summary>
@@ -62,8 +64,29 @@ public sealed class RequestMonitor
     internal static string Describe(ServiceMap map, string backend) =>
         map.SiteOf(backend) is null ? $"backend {backend}" : map.TitleOf(backend);
 
-    private static string DescribeShare(long percent, string title) =>
-        $"{percent}% of the recent requests to {title} failed. See haactors lb errors.";
+    // The text is for the nodes of release 0.5.
+    private static void Report(
+        string kind, ProblemSeverity severity, Dictionary<string, (string Title, FailureShare Share)> failures, NodeProblems problems)
+    {
+        problems.Clear(kind, subject => !failures.ContainsKey(subject));
+        foreach (var (subject, (title, share)) in failures)
+        {
+            var text = $"{share.Percent}% of the recent requests to {title} failed. See haactors errors.";
+            problems.Raise(kind, subject, text, severity, share: share);
+        }
+    }
+
+    private void ShareRecoveries(ServiceMap map)
+    {
+        var siblings = _backends.Where(each => each.Value.HasJustRecovered).SelectMany(each => map.FindBackend(each.Key)!.Servers)
+            .Select(server => server.Address).Distinct().SelectMany(map.ServersAt);
+        foreach (var (backend, _) in siblings)
+            _backends.GetValueOrDefault(backend)?.ExpectRecovery();
+    }
+
+    private Dictionary<string, (string Title, FailureShare Share)> ListBackends(VisitVerdict verdict, ServiceMap map) =>
+        _backends.Where(each => each.Value.Verdict == verdict)
+            .ToDictionary(each => RequestProblems.SubjectOfBackend(each.Key), each => (Describe(map, each.Key), each.Value.Share));
 
     private VisitHistory AddReading(BackendCounters read)
     {

@@ -37,14 +37,17 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
     {
         var report = snapshot.Reports[node];
         var certificates = new CertificateFaults(report.Problems ?? []);
+        var problems = (report.Problems ?? []).SelectMany(problem => problem.Expand()).ToList();
+        var folders = problems.Where(problem => problem.Kind == ServiceProblems.Folder).Select(problem => problem.Subject).ToHashSet();
         return FindRouteFaults(report)
             .Concat(FindMissingItems(node))
-            .Concat(FindBackendsWithoutServers(report))
-            .Concat((report.Problems ?? []).SelectMany(Expand).Select(each => Interpret(node, each, certificates)).OfType<ServiceFault>());
-
-        static IEnumerable<StatusMessages.ReportedProblem> Expand(StatusMessages.ReportedProblem problem) =>
-            problem.OmittedSubjects?.Split('\n').Select(subject => problem with { Subject = subject }) ?? [problem];
+            .Concat(FindBackendsWithoutServers(report, folders))
+            .Concat(problems.Select(each => Interpret(node, each, certificates)).OfType<ServiceFault>())
+            .Concat(RequestProblems.Read(report, _map).Where(failure => failure.Verdict == RequestVerdict.Failing).Select(Interpret));
     }
+
+    /// <summary>Returns the failed requests that the reachable nodes report.</summary>
+    public IEnumerable<RequestFailure> FindFailedRequests() => Nodes.SelectMany(node => RequestProblems.Read(snapshot.Reports[node], _map));
 
     /// <summary>False for a frontend that an operator has drained. It is not expected to serve.</summary>
     public bool IsOpen(FrontendSettings frontend) => snapshot.Intent.Overrides.StateOf("", frontend.Name) == AdminState.Ready;
@@ -78,14 +81,15 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
                select new ServiceFault(kind, node, $"lacks {vips.Key.Text}", [.. vips]);
     }
 
-    private IEnumerable<ServiceFault> FindBackendsWithoutServers(ClusterMessages.NodeReport report)
+    /// <param name="folders">The backends whose folder the node cannot read. A site with PHP has both a folder and servers.</param>
+    private IEnumerable<ServiceFault> FindBackendsWithoutServers(ClusterMessages.NodeReport report, HashSet<string> folders)
     {
         var backends = report.EmptyBackends
             ?? settings.Backends.Select(backend => backend.Name).Where(name => snapshot.Health.AreAllServersDown(report.Node, name));
         var locked = backends.SelectMany(_map.GuardedBy).Distinct()
             .Select(name => ForBackend(new(FaultKind.Login, report.Node, $"has no login service for {_map.TitleOf(name)}", []), name));
         return backends.Select(name => ForBackend(
-            _map.FindBackend(name)?.Http.Folder is null
+            !folders.Contains(name) && _map.FindBackend(name) is not { Http.Folder: not null, NeedsServers: false }
                 ? new(FaultKind.Servers, report.Node, $"has no usable server in {_map.TitleOf(name)}", [])
                 : new(FaultKind.Folder, report.Node, $"cannot read the folder of {_map.TitleOf(name)}", []),
             name)).Concat(locked);
@@ -108,14 +112,19 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
                 ForFrontends(Fault(FaultKind.Certificate, "has no certificate yet"), each => certificates.Affects(problem, each)),
             ServiceProblems.OutdatedRevision =>
                 new(FaultKind.Revision, node, "does not run the cluster's revision", [.. settings.Vips.Select(vip => vip.Name)]),
-            ServiceProblems.FailedRequests when subject.Split(' ') is ["backend", var backend] =>
-                ForBackend(Fault(FaultKind.Requests, $"fails requests to {RequestMonitor.Describe(_map, backend)}"), backend),
-            ServiceProblems.FailedRequests =>
-                ForFrontends(Fault(FaultKind.Requests, $"fails requests to {subject}"), each => subject == $"frontend {each.Name}"),
             _ => null,
         };
 
         ServiceFault Fault(FaultKind kind, string text) => new(kind, node, text, []);
+    }
+
+    private ServiceFault Interpret(RequestFailure failure)
+    {
+        var target = failure.Frontend.Length > 0 ? $"frontend {failure.Frontend}" : RequestMonitor.Describe(_map, failure.Backend);
+        var fault = new ServiceFault(FaultKind.Requests, failure.Node, $"fails requests to {target}", []);
+        return failure.Frontend.Length > 0
+            ? ForFrontends(fault, each => each.Name == failure.Frontend)
+            : ForBackend(fault, failure.Backend);
     }
 
     private ServiceFault ForBackend(ServiceFault fault, string backend) =>

@@ -9,6 +9,9 @@ public static class ServiceProblems
     /// <summary>Subject: the frontend's name.</summary>
     public const string Forwarding = "forwarding";
 
+    /// <summary>Subject: the backend's name.</summary>
+    public const string Folder = "folder";
+
     /// <summary>Subject: the configuration key, a space, and the file.</summary>
     public const string Certificate = "certificate";
 

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 
@@ -45,7 +47,14 @@ internal sealed class ServiceSurvey
         _faultsOf = _faults.ToLookup(fault => (fault.Node, fault.Backend));
     }
 
+    public RecoveryWatch Recoveries { get; init; } = new();
+
+    /// <inheritdoc cref="StatusMessages.ServiceReport.IsJoining"/>
+    public bool IsJoining { get; init; }
+
     private string Self => _settings.Node.Name;
+
+    private HashSet<string> UnconfirmedBackends => field ??= [.. Recoveries.Unconfirmed.Select(failure => failure.Backend)];
 
     public StatusMessages.ServiceReport Build()
     {
@@ -55,81 +64,112 @@ internal sealed class ServiceSurvey
         {
             Node = Self,
             Nodes = [.. _nodes],
+            IsJoining = IsJoining,
             Owners = _snapshot.Owners(),
             Backends = backends,
-            Sites = [.. _settings.Sites.Select(site => ViewOf(site.Name, [.. _map.BackendsOf(site).Select(backend => byName[backend])]))],
-            Services = [.. _settings.Frontends.Where(IsService).Select(service => ViewOf(service, byName[service.Backend]))],
+            Entries = [.. _map.Entries.Select(entry => ViewOf(entry, [.. entry.Backends.Select(backend => byName[backend])]))],
+            Requests = [.. _check.FindFailedRequests(), .. Recoveries.Unconfirmed],
         };
     }
-
-    private static bool IsService(FrontendSettings frontend) => frontend.ServiceProtocol is not null;
 
     private BackendView ViewOf(string backend)
     {
-        var servers = (_own.GetValueOrDefault(backend)?.Servers ?? [])
-            .Select(server => new ServerView(server.Server, server.Address, server.State, server.Condition, server.Since)
-            {
-                Node = _map.FindServer(backend, server.Server)?.Node,
-            });
-        var site = _map.SiteOf(backend);
-        List<string> dependents = site is null && !_map.FrontendsOf(backend).Any(IsService) ? [.. _map.GuardedBy(backend)] : [backend];
-        return new BackendView(backend, _map.TitleOf(backend), [.. servers])
+        var settings = _map.FindBackend(backend)!;
+        var own = _own.GetValueOrDefault(backend);
+        return new BackendView(backend, settings.Title, [.. (own?.Servers ?? []).Select(server => ViewOf(backend, server))])
         {
-            Site = site?.Name ?? "",
+            Site = _map.SiteOf(backend)?.Name ?? "",
+            Entries = [.. _map.EntriesOf(backend).Select(entry => entry.Name)],
             Guards = [.. _map.GuardedBy(backend)],
             SharesServers = _map.SharesServers(backend),
-            FailsOpen = _own.GetValueOrDefault(backend) is { Failed: false } own
-                && (own.UsesSlowServers || _map.FindBackend(backend)!.Balancing.FailOpen),
-            ServesClients = dependents.Count > 0 && !dependents.SelectMany(EntryNodesOf).Any(node => Fails(node, backend)),
+            FailsOpen = own is { Failed: false } && (own.UsesSlowServers || settings.Balancing.FailOpen),
+            ServesClients = !NodesThatNeed(backend).Any(node => Fails(node, backend)),
+            IsChecked = settings.Servers.All(settings.IsChecked),
+            IsWorking = Recoveries.Working.Contains(backend),
         };
     }
 
-    private SiteView ViewOf(FrontendSettings service, BackendView backend)
+    private ServerView ViewOf(string backend, HealthMessages.BackendServer server)
     {
-        var lacksCertificate = EntryNodesOf(service).SelectMany(node => _faultsOf[(node, "")])
-            .Any(fault => fault.Kind == FaultKind.Certificate && fault.Frontends.Contains(service.Name));
-        var view = ViewOf(service.Name, [backend]);
-        return lacksCertificate ? view with { Certificate = CertificateCondition.Unusable } : view;
+        var failures = from node in _nodes
+                       where node != Self && !_snapshot.IsStopping(node)
+                       let health = _snapshot.Health.Find(node, backend, server.Server)
+                       where health is not null && (health.Address ?? server.Address) == server.Address
+                       where IsDown(DisplayText.ParseHealthState(health.State))
+                       select new FailedCheck(node, Describe(health.Check, health.Detail), FromUnixTime(health.SinceUnixMs));
+        if (IsDown(server.State))
+            failures = failures.Prepend(new(Self, Describe($"{server.Last.Code}", server.Last.Detail), server.Since));
+        return new ServerView(server.Server, server.Address, server.State, server.Condition, server.Since)
+        {
+            Node = _map.FindServer(backend, server.Server)?.Node,
+            FailedChecks = [.. failures],
+        };
+
+        static bool IsDown(HealthState? state) => state is HealthState.Down or HealthState.GoingUp;
+
+        static string Describe(string code, string? detail) => string.IsNullOrEmpty(detail) ? code : detail;
+
+        static DateTimeOffset FromUnixTime(long milliseconds) => DateTimeOffset.FromUnixTimeMilliseconds(milliseconds);
     }
 
-    private SiteView ViewOf(string name, ImmutableArray<BackendView> backends) => new(
-        name,
-        backends.IsEmpty ? SiteState.Up : StateOf(backends),
-        backends,
-        [.. _nodes.Where(node => !_snapshot.IsStopping(node) && backends.Any(backend => Fails(node, backend.Name)))]);
-
-    private SiteState StateOf(ImmutableArray<BackendView> backends)
+    private EntryView ViewOf(Entry entry, ImmutableArray<BackendView> backends)
     {
-        var root = backends[^1].Name;
-        if (_map.FrontendsOf(root).Any() && !_map.FrontendsOf(root).Any(_check.IsOpen))
-            return SiteState.Closed;
+        List<string> nodes = [.. entry.Frontends.SelectMany(EntryNodesOf).Distinct().DefaultIfEmpty(Self)];
+        var failsOn = _nodes.Where(node => !_snapshot.IsStopping(node) && FailsAnyPart(node, entry));
 
-        var nodes = EntryNodesOf(root).ToList();
-        if (nodes.TrueForAll(node => Fails(node, root)))
-            return SiteState.Down;
-        if (backends.Any(backend => !backend.ServesClients || nodes.Exists(node => _faultsOf.Contains((node, backend.Name)))))
-            return SiteState.Partial;
+        // A site has its own certificate, which the certificate table shows.
+        var lacksCertificate = entry.Kind != EntryKind.Site && nodes.Exists(node => HasFault(node, entry, FaultKind.Certificate));
+        return new EntryView(entry.Name, StateOf(entry, backends, nodes), backends, [.. failsOn])
+        {
+            Kind = entry.Kind,
+            Frontends = [.. entry.Frontends.Select(frontend => frontend.Name)],
+            Vips = [.. entry.Frontends.SelectMany(_map.VipsOf).Select(vip => vip.Name).Distinct()],
+            Nodes = [.. nodes.Where(node => node != NoNode)],
+            Certificate = lacksCertificate ? CertificateCondition.Unusable : CertificateCondition.Usable,
+            IsUnconfirmed = entry.Backends.Any(UnconfirmedBackends.Contains),
+        };
+    }
+
+    private EntryState StateOf(Entry entry, ImmutableArray<BackendView> backends, List<string> nodes)
+    {
+        if (!entry.Frontends.IsEmpty && !entry.Frontends.Any(_check.IsOpen))
+            return EntryState.Closed;
+        if (nodes.TrueForAll(node => FailsAsAWhole(node, entry)))
+            return EntryState.Down;
+        if (nodes.Exists(node => FailsAnyPart(node, entry) || FailsRequests(node, entry)))
+            return EntryState.Partial;
         return backends.Any(backend => backend.Servers.Any(server => server.Condition == ServerCondition.Down))
-            ? SiteState.Degraded
-            : SiteState.Up;
+            ? EntryState.Degraded
+            : EntryState.Up;
     }
+
+    private bool FailsAsAWhole(string node, Entry entry) =>
+        node == NoNode || HasFault(node, entry, FaultKind.Listener) || (entry.Backends is [.., var own] && Fails(node, own));
+
+    private bool FailsAnyPart(string node, Entry entry) =>
+        FailsAsAWhole(node, entry) || entry.Backends.Any(backend => Fails(node, backend));
+
+    private bool FailsRequests(string node, Entry entry) => HasFault(node, entry, FaultKind.Requests)
+        || entry.Backends.Any(backend => _faultsOf[(node, backend)].Any(fault => fault.Kind == FaultKind.Requests));
+
+    private bool HasFault(string node, Entry entry, FaultKind kind) =>
+        _faultsOf[(node, "")].Any(fault => fault.Kind == kind && entry.Frontends.Any(frontend => fault.Frontends.Contains(frontend.Name)));
 
     private bool Fails(string node, string backend)
     {
         // This node's report lags behind its own checks.
         if (node == NoNode || (node == Self && _own.GetValueOrDefault(backend)?.Failed == true))
             return true;
-
-        return _faultsOf[(node, backend)].Any(fault => fault.DisablesBackend) || _faultsOf[(node, "")].Any(fault => fault.Kind switch
-        {
-            FaultKind.Listener => _map.FrontendsOf(backend).Any(frontend => fault.Frontends.Contains(frontend.Name)),
-            FaultKind.Incomplete => node != Self && !_snapshot.Health.HasReport(node, backend),
-            _ => false,
-        });
+        if (_faultsOf[(node, backend)].Any(fault => fault.DisablesBackend))
+            return true;
+        var isIncomplete = node != Self && _faultsOf[(node, "")].Any(fault => fault.Kind == FaultKind.Incomplete);
+        return isIncomplete && !_snapshot.Health.HasReport(node, backend);
     }
 
-    /// <summary>Where the clients of a backend arrive: at the owners of its VIPs or, without VIPs, at all nodes in service.</summary>
-    private IEnumerable<string> EntryNodesOf(string backend) => _map.FrontendsOf(backend).SelectMany(EntryNodesOf).DefaultIfEmpty(Self);
+    /// <summary>The nodes at which clients would notice that a backend fails.</summary>
+    private IEnumerable<string> NodesThatNeed(string backend) => _map.EntriesOf(backend).SelectMany(entry => entry.Frontends)
+        .Concat(_map.FrontendsOf(backend)).Where(_check.IsOpen).SelectMany(frontend => EntryNodesOf(frontend).DefaultIfEmpty(Self))
+        .Concat(_settings.Vips.Where(vip => vip.Requires.Contains(backend)).Select(OwnerOf));
 
     private List<string> EntryNodesOf(FrontendSettings frontend)
     {
@@ -141,12 +181,13 @@ internal sealed class ServiceSurvey
         return _entryNodes[frontend.Name] = _map.VipsOf(frontend).Any() ? [.. nodes.Distinct()] : inService;
     }
 
-    // An owner that sends no reports is assumed to reach the same servers as this node.
+    // An owner that sends no reports, or that this node has not heard of yet, is assumed to reach the same servers as this node.
     private string OwnerOf(VipSettings vip)
     {
-        var isUnrouted = _unserved.Any(fault => fault.Kind == FaultKind.Unrouted && fault.Vips.Contains(vip.Name));
-        if (isUnrouted || !_owners.TryGetValue(vip.Name, out var owner))
+        if (_unserved.Any(fault => fault.Kind == FaultKind.Unrouted && fault.Vips.Contains(vip.Name)))
             return NoNode;
+        if (!_owners.TryGetValue(vip.Name, out var owner))
+            return IsJoining ? Self : NoNode;
         return _nodes.Contains(owner) ? owner : Self;
     }
 }

@@ -1,3 +1,4 @@
+using HaActors.Net.Status;
 using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Serving;
@@ -27,6 +28,9 @@ internal sealed class VisitHistory(ExchangeCounters first)
     // Longer than the five minutes between the requests of a typical uptime monitor.
     private const int MaxIdleSeconds = 360;
 
+    // A site that has visitors and still fails shows it within this time.
+    private const int ShortIdleSeconds = 10;
+
     // A scanner's burst is usually over by then.
     private const int DoubtSeconds = 30;
 
@@ -35,12 +39,21 @@ internal sealed class VisitHistory(ExchangeCounters first)
     private ExchangeCounters _previous = first;
     private long _now;
     private long _lastFailureAt;
+    private int _idleLimit = MaxIdleSeconds;
     private long _successesInARow;
     private (long Count, long Since) _failuresInARow;
 
     public VisitVerdict Verdict { get; private set; }
 
-    public long FailedPercent => 100 * _seconds.Sum(each => each.Failed) / Math.Max(1, _seconds.Sum(each => each.Good + each.Failed));
+    /// <summary>True if the last reading has ended the failures with successes.</summary>
+    public bool HasJustRecovered { get; private set; }
+
+    public FailureShare Share => new(Verdict == VisitVerdict.Doubtful ? 100 : (int)FailedPercent, (int)_previous.FailedStatus);
+
+    private long FailedPercent => 100 * _seconds.Sum(each => each.Failed) / Math.Max(1, _seconds.Sum(each => each.Good + each.Failed));
+
+    /// <summary>Another site of the same servers has recovered, so only new failures prove that this one has not.</summary>
+    public void ExpectRecovery() => _idleLimit = ShortIdleSeconds;
 
     public void Add(ExchangeCounters reading)
     {
@@ -51,9 +64,12 @@ internal sealed class VisitHistory(ExchangeCounters first)
         var outages = reading.OutageVisits - _previous.OutageVisits;
         _previous = reading;
         _now++;
+        HasJustRecovered = false;
+        if (failed + stale > 0)
+            _idleLimit = MaxIdleSeconds;
 
         // The counters start again if a reload has recreated the backend.
-        if (visits < 0 || (_lastFailureAt > 0 && _now - _lastFailureAt > MaxIdleSeconds))
+        if (visits < 0 || (_lastFailureAt > 0 && _now - _lastFailureAt > _idleLimit))
             Clear();
         if (visits <= 0)
             return;
@@ -85,7 +101,8 @@ internal sealed class VisitHistory(ExchangeCounters first)
     {
         if (Verdict == VisitVerdict.Failing)
         {
-            if (_successesInARow >= SuccessesToRecover || FailedPercent < RecoveredPercent)
+            HasJustRecovered = _successesInARow >= SuccessesToRecover || FailedPercent < RecoveredPercent;
+            if (HasJustRecovered)
                 Clear();
         }
         else if (_successesInARow == 0 && _seconds.Sum(each => each.Failed) >= MinFailures && FailedPercent >= FailingPercent)

@@ -60,7 +60,8 @@ public sealed class NodeProblems(TimeProvider time)
         string text,
         ProblemSeverity severity = ProblemSeverity.Warning,
         TimeSpan? lifetime = null,
-        DateTimeOffset? deadline = null)
+        DateTimeOffset? deadline = null,
+        FailureShare? share = null)
     {
         var key = (kind, Subject: Truncate(subject));
         Problem? before;
@@ -71,19 +72,11 @@ public sealed class NodeProblems(TimeProvider time)
                 return;
 
             var problem = new Problem(kind, key.Subject, severity, Truncate(text), before?.Since ?? time.GetUtcNow());
-            _entries[key] = new Entry(problem with { Deadline = deadline }, time.GetTimestamp(), lifetime);
+            _entries[key] = new Entry(problem with { Deadline = deadline, Share = share }, time.GetTimestamp(), lifetime);
         }
 
         if (before?.Severity != severity)
             Changed?.Invoke();
-    }
-
-    /// <summary>Raises these problems, given as texts by subject, and clears the others of their kind.</summary>
-    public void Replace(string kind, IReadOnlyDictionary<string, string> texts, ProblemSeverity severity)
-    {
-        Clear(kind, subject => !texts.ContainsKey(subject));
-        foreach (var (subject, text) in texts)
-            Raise(kind, subject, text, severity);
     }
 
     /// <summary>Clears a problem. Does nothing if it is not raised.</summary>

@@ -19,4 +19,11 @@ public sealed record Problem(string Kind, string Subject, ProblemSeverity Severi
 {
     /// <summary>When a warning will turn into an outage, such as the expiry of a certificate; null if that is unknown.</summary>
     public DateTimeOffset? Deadline { get; init; }
+
+    /// <summary>Set if the problem is that requests fail.</summary>
+    public FailureShare? Share { get; init; }
 }
+
+/// <summary>How the recent requests to a backend have failed.</summary>
+/// <param name="Status">The HTTP status of the last failure; 0 if there was none.</param>
+public sealed record FailureShare(int Percent, int Status);

@@ -241,6 +241,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         if (HasFailed(outcome))
         {
             route.Counters.Add(ExchangeCounter.FailedVisits, 1);
+            var status = _record.Status >= 500 ? _record.Status : 0;
+            route.Counters.Set(ExchangeCounter.LastFailure, (Loop.Now * ExchangeCounter.StatusRange) + status);
             if (!isSuccess && (urls.OnFailure(_url, route.Name) || _isHomePage || IsIndependentOfUrl(outcome)))
                 route.Counters.Add(ExchangeCounter.OutageVisits, 1);
         }

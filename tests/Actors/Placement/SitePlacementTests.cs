@@ -42,6 +42,37 @@ public sealed class SitePlacementTests : VirtualTimeTest
         Assert.All(Received<GossipMessages.PlanMade>(), made => Assert.Equal("h1", made.Plan.Rankings["v1"].Nodes[0]));
     }
 
+    [Theory]
+    [InlineData("postgres", "h2")]
+    [InlineData(null, "h1")]
+    public void Service_moves_the_vip_but_a_plain_frontend_does_not(string? protocol, string owner) =>
+        Assert.Equal(owner, OwnerAfter(Healthy.Failing("h1", "a"), SampleSites.OnlyFrontend(protocol)));
+
+    [Fact]
+    public void Vip_stays_if_the_move_would_trade_a_site_for_a_service()
+    {
+        var service = SampleSites.OnlyFrontend("postgres").Frontends[0] with { Name = "db" };
+        var sites = SampleSites.Settings.Frontends[0] with { Backend = "b" };
+        var settings = SampleSites.Settings with { Frontends = [sites, service], Sites = SampleSites.Settings.Sites[1..] };
+
+        Assert.Equal("h1", OwnerAfter(Healthy.Failing("h1", "a").Failing("h2", "b"), settings));
+    }
+
+    [Fact]
+    public void Switchover_moves_nothing_although_the_owner_notices_last()
+    {
+        var planner = StartPlanner(SampleSites.OnlyFrontend("postgres"));
+
+        planner.Tell(Healthy.Failing("h1", "a").Failing("h2", "a"));
+        Advance(Settled);
+        planner.Tell(Healthy.Failing("h1", "a"));
+        Advance(TimeSpan.FromSeconds(4));
+        planner.Tell(Healthy);
+        Advance(Settled);
+
+        Assert.All(Received<GossipMessages.PlanMade>(), made => Assert.Equal("h1", made.Plan.Rankings["v1"].Nodes[0]));
+    }
+
     [Fact]
     public void Node_that_has_not_checked_the_site_is_no_better() =>
         Assert.Equal("h1", OwnerAfter(Snapshots.Of(2, Healthy.Plan).Failing("h1", "a")));

@@ -1,6 +1,7 @@
 using HaActors.Actors.Model;
 using HaActors.Actors.Serving;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Fakes;
 
@@ -73,6 +74,31 @@ public sealed class RequestMonitorTests
         Run(2);
 
         Assert.Empty(_problems.Current);
+    }
+
+    [Theory]
+    [InlineData(0, "")]
+    [InlineData(1, "backend b")]
+    public void Recovery_of_one_site_ends_the_wait_for_the_quiet_sites_of_its_server(int failuresOfB, string subjects)
+    {
+        Dictionary<string, ExchangeCounters> counts = new() { ["a"] = new(), ["b"] = new() };
+        for (var second = 0; second < 20; second++)
+        {
+            counts["a"] = second < 5 ? Add(counts["a"], 0, 5) : Add(counts["a"], 5, 0);
+            counts["b"] = Add(counts["b"], 0, second < 5 ? 5 : failuresOfB);
+            DataPlaneCounters read = new([], [.. counts.Select(each => new BackendCounters(each.Key, 0) { Exchanges = each.Value })]);
+            _monitor.Update(SampleSites.Settings, read, _ => false, _problems);
+        }
+
+        Assert.Equal(subjects, string.Join(' ', _problems.Current.Select(problem => problem.Subject)));
+
+        static ExchangeCounters Add(ExchangeCounters before, int good, int failed) => new()
+        {
+            Visits = before.Visits + good + failed,
+            GoodVisits = before.GoodVisits + good,
+            FailedVisits = before.FailedVisits + failed,
+            OutageVisits = before.OutageVisits + failed,
+        };
     }
 
     [Fact]

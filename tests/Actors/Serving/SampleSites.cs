@@ -24,6 +24,10 @@ internal static class SampleSites
         Sites = [.. Names.Select(name => new SiteSettings([$"{name}.test"], false, [new("", name)]))],
     };
 
+    /// <summary>One frontend for the backend a, which is a service if it has a protocol.</summary>
+    public static ServiceSettings OnlyFrontend(string? protocol) =>
+        Settings with { Sites = [], Frontends = [Samples.Frontend with { Backend = "a", ServiceProtocol = protocol }] };
+
     /// <summary>The node has checked all backends, and found no usable server in those that are named by the letters.</summary>
     public static ClusterSnapshot Failing(this ClusterSnapshot snapshot, string node, string backends)
     {

@@ -17,11 +17,11 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
     private static readonly ClusterSnapshot Healthy = Snapshots.Of(2).Owning("h2", "v1").Failing("h1", "").Failing("h2", "");
 
     [Theory]
-    [InlineData("", "", SiteState.Up, "")]
-    [InlineData("a", "", SiteState.Up, "h1")]
-    [InlineData("", "a", SiteState.Down, "h2")]
-    [InlineData("", "b", SiteState.Up, "")]
-    public void Owner_of_the_vip_decides_the_state(string first, string second, SiteState state, string failsOn)
+    [InlineData("", "", EntryState.Up, "")]
+    [InlineData("a", "", EntryState.Up, "h1")]
+    [InlineData("", "a", EntryState.Down, "h2")]
+    [InlineData("", "b", EntryState.Up, "")]
+    public void Owner_of_the_vip_decides_the_state(string first, string second, EntryState state, string failsOn)
     {
         var site = Survey(Healthy.Failing("h1", first).Failing("h2", second));
 
@@ -29,9 +29,9 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
     }
 
     [Theory]
-    [InlineData("h1", SiteState.Up)]
-    [InlineData("h2", SiteState.Down)]
-    public void Service_is_judged_like_a_site(string failing, SiteState state)
+    [InlineData("h1", EntryState.Up)]
+    [InlineData("h2", EntryState.Down)]
+    public void Service_is_judged_like_a_site(string failing, EntryState state)
     {
         var frontend = Samples.Frontend with { Backend = "a", ServiceProtocol = "tcp" };
         var settings = SampleSites.Settings with { Sites = [], Frontends = [frontend] };
@@ -48,22 +48,22 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
         var http = new HttpPoolSettings { Route = new(RouteTarget.Servers) { Login = new("b", "/", []) } };
         var backends = SampleSites.Settings.Backends.Select(backend => backend.Name == "a" ? backend with { Http = http } : backend);
 
-        Assert.Equal(SiteState.Down, Survey(Healthy.Failing("h2", "b"), SampleSites.Settings with { Backends = [.. backends] }).State);
+        Assert.Equal(EntryState.Down, Survey(Healthy.Failing("h2", "b"), SampleSites.Settings with { Backends = [.. backends] }).State);
     }
 
     [Fact]
     public void Every_node_counts_without_a_vip() =>
-        Assert.Equal(SiteState.Partial, Survey(Healthy.Failing("h1", "a"), SampleSites.Settings with { Vips = [] }).State);
+        Assert.Equal(EntryState.Partial, Survey(Healthy.Failing("h1", "a"), SampleSites.Settings with { Vips = [] }).State);
 
     [Fact]
-    public void Site_is_down_while_its_vip_has_no_owner() => Assert.Equal(SiteState.Down, Survey(Healthy.Owning("h2")).State);
+    public void Site_is_down_while_its_vip_has_no_owner() => Assert.Equal(EntryState.Down, Survey(Healthy.Owning("h2")).State);
 
     [Theory]
-    [InlineData("listen", "www", SiteState.Down)]
-    [InlineData("no-worker", "", SiteState.Down)]
-    [InlineData("failed-requests", "backend a", SiteState.Partial)]
-    [InlineData("failed-requests", "backend b", SiteState.Up)]
-    public void Problem_of_the_owner_counts_for_the_sites_that_it_affects(string kind, string subject, SiteState state) =>
+    [InlineData("listen", "www", EntryState.Down)]
+    [InlineData("no-worker", "", EntryState.Down)]
+    [InlineData("failed-requests", "backend a", EntryState.Partial)]
+    [InlineData("failed-requests", "backend b", EntryState.Up)]
+    public void Problem_of_the_owner_counts_for_the_sites_that_it_affects(string kind, string subject, EntryState state) =>
         Assert.Equal(state, Survey(Healthy.Reporting("h2", report => report with { Problems = [new(kind, subject, true, "", 0)] })).State);
 
     [Fact]
@@ -89,14 +89,14 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
 
     [Fact]
     public void Site_behind_a_drained_frontend_is_closed() => Assert.Equal(
-        SiteState.Closed, Survey(Healthy with { Intent = OperatorIntent.Empty.With(IntentKey.FrontendState, "www", "drain") }).State);
+        EntryState.Closed, Survey(Healthy with { Intent = OperatorIntent.Empty.With(IntentKey.FrontendState, "www", "drain") }).State);
 
     [Fact]
     public void Dead_server_degrades_its_site()
     {
         HealthMessages.BackendServer dead = new(SampleSites.First, "10.0.0.21:80", 100, HealthState.Down, default, default);
 
-        Assert.Equal(SiteState.Degraded, Survey(Healthy, servers: [dead, dead with { State = HealthState.Up }]).State);
+        Assert.Equal(EntryState.Degraded, Survey(Healthy, servers: [dead, dead with { State = HealthState.Up }]).State);
     }
 
     [Theory]
@@ -112,7 +112,7 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
         Assert.Equal(!failsOpen, site.Backends[0].IsEmpty);
     }
 
-    private static SiteView Survey(
+    private static EntryView Survey(
         ClusterSnapshot snapshot, ServiceSettings? settings = null, HealthMessages.BackendServer[]? servers = null)
     {
         var own = new Dictionary<string, HealthMessages.BackendChanged> { ["a"] = new("a", false, [.. servers ?? []]) };

@@ -65,11 +65,11 @@ public sealed class DetailConsoleTests : IDisposable
             var backends = from backend in settings.Backends
                            let servers = backend.Servers.Select(server => Views.Server(server.Name, server.Address))
                            select new BackendView(backend.Name, backend.Title, [.. servers]);
-            var sites = settings.Sites.Select(site => new SiteView(site.Name, SiteState.Up, [], []));
+            var sites = settings.Sites.Select(site => new EntryView(site.Name, EntryState.Up, [], []));
             var rows = from backend in backends
                        from server in backend.Servers
                        select new AdminMessages.ServerRow(backend.Name, server.Name, server.Address, "up", "ready", "", 1, 0, 0);
-            Receive<StatusMessages.GetService>(_ => Sender.Tell(Views.Of([.. backends]) with { Sites = [.. sites] }));
+            Receive<StatusMessages.GetService>(_ => Sender.Tell(Views.Of([.. backends]) with { Entries = [.. sites] }));
             Receive<AdminMessages.GetServers>(_ => Sender.Tell(new AdminMessages.ServerTable([.. rows])));
             Receive<AdminMessages.GetTraffic>(_ => Sender.Tell(new AdminMessages.TrafficTable([])));
             Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(new AdminMessages.CertificateTable([])));

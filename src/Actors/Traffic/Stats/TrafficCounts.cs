@@ -14,8 +14,9 @@ public static class TrafficCounts
 
     public static readonly ImmutableArray<long> None = [];
 
-    /// <summary>The counts of <see cref="VisitsEntry"/>. All failures count as 5xx.</summary>
-    public static ImmutableArray<long> FromVisits(ExchangeCounters read) => [0, 0, read.Visits, 0, 0, 0, 0, read.FailedVisits];
+    /// <summary>The counts of <see cref="VisitsEntry"/>. All successes count as 2xx, and all failures as 5xx.</summary>
+    public static ImmutableArray<long> FromVisits(ExchangeCounters read) =>
+        [0, 0, read.Visits, 0, read.GoodVisits, 0, 0, read.FailedVisits];
 
     public static ImmutableArray<long> From(FrontendCounters read) => TrimTrailingZeros(
     [

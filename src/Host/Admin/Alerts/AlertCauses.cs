@@ -1,9 +1,9 @@
 using System.Text.RegularExpressions;
 using HaActors.Actors.Common;
+using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Serving;
-using HaActors.Host.Admin.Commands;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Alerts;
@@ -37,7 +37,7 @@ internal sealed partial class AlertCauses(
     }
 
     private static bool NeedsOperator(StatusMessages.ProblemRow problem) =>
-        StatusSummary.LevelOf(problem) >= StatusLevel.Warning && !problem.IsPartial;
+        StatusReport.LevelOf(problem) >= StatusLevel.Warning && !problem.IsPartial;
 
     private IEnumerable<AlertCause> FindLostNodes() =>
         from node in nodes

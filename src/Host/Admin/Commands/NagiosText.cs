@@ -1,3 +1,4 @@
+using HaActors.Actors.Findings;
 using HaActors.Net.Common;
 
 namespace HaActors.Host.Admin.Commands;
@@ -9,7 +10,7 @@ internal static class NagiosText
 {
     /// <summary>Formats the overall state and the worst finding on the first line, followed by one line for each other finding.</summary>
     /// <param name="findings">Worst first.</param>
-    public static string Format(IReadOnlyList<Finding> findings)
+    public static string Format(IReadOnlyList<StatusLine> findings)
     {
         if (findings is not [var worst, ..])
             return "OK: no problems";
@@ -20,11 +21,10 @@ internal static class NagiosText
             StatusLevel.Warning => "WARNING",
             _ => "OK",
         };
-        return string.Join(
-            '\n',
-            findings.Skip(1).Select(finding => $"{finding.Level.ToDisplayName()}: {TextOf(finding)}").Prepend($"{state}: {TextOf(worst)}"));
+        var others = findings.Skip(1).Select(finding => $"{StatusLine.NameOf(finding.Level)}: {TextOf(finding)}");
+        return string.Join('\n', others.Prepend($"{state}: {TextOf(worst)}"));
     }
 
     // Nagios reads everything after a vertical bar as performance data.
-    private static string TextOf(Finding finding) => PrintableText.From(finding.Text).Replace('|', '/');
+    private static string TextOf(StatusLine finding) => PrintableText.From(finding.Text).Replace('|', '/');
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using HaActors.Actors.Admin.Haproxy;
+using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Config.Routing;
@@ -70,7 +71,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// </param>
     public Task<CommandResult> ShowAsync(string subject, RowFormat format) => ExecuteAsync(async () => subject switch
     {
-        "status" => Render(StatusRow.From(await GetFindingsAsync(), format), format),
+        "status" => Render(StatusRow.From(await GetStatusLinesAsync(), format), format),
         "site" => Render(await SiteTable.ReadAsync(this), format),
         "service" => Render(await ServiceTable.ReadAsync(this), format),
         "server" => Render(await AddressTable.ReadAsync(this), format),
@@ -96,33 +97,42 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     public Task<CommandResult> ShowStatusAsync(string check, string output) => (check, output) switch
     {
         ("no", _) => ShowAsync("status", output),
-        ("yes", "table") => ExecuteAsync(async () => new CommandResult(true, NagiosText.Format(await GetFindingsAsync()))),
+        ("yes", "table") => ExecuteAsync(async () => new CommandResult(true, NagiosText.Format(await GetStatusLinesAsync()))),
         ("yes", _) => FailureTask($"-o {output}: cannot be combined with -check yes"),
         _ => FailureTask($"-check {check}: must be yes or no"),
     };
 
-    private async Task<IReadOnlyList<Finding>> GetFindingsAsync()
+    private async Task<IReadOnlyList<StatusLine>> GetStatusLinesAsync()
     {
         try
         {
-            return [.. await GetObservedFindingsAsync(), .. StatusSummary.CheckSources(await GetSourcesAsync()), .. GetNotices()];
+            return [.. StatusLine.From((await GetStatusAsync()).Findings), .. StatusLine.From(await GetSourcesAsync()), .. GetNotices()];
         }
         catch (RejoiningException e)
         {
-            return [new Finding(StatusLevel.Warning, "node", e.Message, "", reloader.Current.Services.Node.Name)];
+            return [new StatusLine(StatusLevel.Warning, "node", e.Message, "", reloader.Current.Services.Node.Name)];
         }
     }
 
     // The level is good because a cluster may rely on its firewall, and monitoring must not alert on a permanent choice.
-    private Finding[] GetNotices() =>
-        ClusterPort?.Notice is { } text ? [new Finding(StatusLevel.Good, "node", text, "", reloader.Current.Services.Node.Name)] : [];
+    private StatusLine[] GetNotices() =>
+        ClusterPort?.Notice is { } text ? [new StatusLine(StatusLevel.Good, "node", text, "", reloader.Current.Services.Node.Name)] : [];
 
-    private async Task<IReadOnlyList<Finding>> GetObservedFindingsAsync() => StatusSummary.CollectFindings(
-        (await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows,
-        (await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows,
-        await GetServiceWithCertificatesAsync(),
-        (await Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows,
-        (await Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows);
+    /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
+    public async Task<StatusReport> GetStatusAsync()
+    {
+        var vips = await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance);
+        var service = await GetServiceAsync();
+        return StatusReport.Evaluate(new Observations(service)
+        {
+            Vips = vips.Rows,
+            Nodes = (await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows,
+            Traffic = (await Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows,
+            Problems = (await Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows,
+            Certificates =
+                service.Sites.IsEmpty ? new([]) : await Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance),
+        });
+    }
 
     /// <summary>The settings that the actors use, including the servers that were discovered or added at run time.</summary>
     public ServiceSettings Settings => reloader.Active.Effective;
@@ -297,15 +307,6 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
     public Task<StatusMessages.ServiceReport> GetServiceAsync() => Ask<StatusMessages.ServiceReport>(new StatusMessages.GetService());
-
-    /// <summary>Like <see cref="GetServiceAsync"/>, with the condition of each site's certificate.</summary>
-    public async Task<StatusMessages.ServiceReport> GetServiceWithCertificatesAsync()
-    {
-        var service = await GetServiceAsync();
-        return service.Sites.IsEmpty
-            ? service
-            : SiteTable.AddCertificates(service, await Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance));
-    }
 
     /// <summary>Explains a VIP's placement: the deciding rule, why each other node was not chosen, and recent events.</summary>
     public Task<CommandResult> ExplainVipAsync(string vip, string output) => ExecuteAsync(output, async format =>

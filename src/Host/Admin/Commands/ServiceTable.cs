@@ -34,7 +34,7 @@ internal static class ServiceTable
            select new ServiceRow(
                view.Name,
                frontend.ServiceProtocol ?? "",
-               SiteTable.Format(view.Certificate == CertificateCondition.Usable ? view.State : SiteState.Down),
+               SiteTable.Format(view.Certificate == CertificateCondition.Usable ? view.State : EntryState.Down),
                CountServers(view.Backends[0]),
                nodes.Sum(node => node.Sessions),
                nodes.Sum(node => node.Total),

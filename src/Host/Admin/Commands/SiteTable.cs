@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
@@ -52,7 +53,7 @@ internal static class SiteTable
         IEnumerable<AdminMessages.TrafficRow> traffic,
         AdminMessages.CertificateTable certificates)
     {
-        var views = AddCertificates(service, certificates).Sites.ToDictionary(site => site.Name);
+        var views = StatusReport.AddCertificates(service, certificates).Sites.ToDictionary(site => site.Name);
         var trafficOf = traffic.Where(row => row.Type == "backend").ToLookup(row => row.Backend);
         return [.. sites.Where(site => views.ContainsKey(site.Name)).Select(BuildRow)];
 
@@ -81,25 +82,10 @@ internal static class SiteTable
         }
     }
 
-    /// <summary>Completes a snapshot with this node's certificates, which another actor keeps.</summary>
-    public static StatusMessages.ServiceReport AddCertificates(
-        StatusMessages.ServiceReport service, AdminMessages.CertificateTable certificates)
+    public static string Format(EntryState state) => state switch
     {
-        var sites = service.Sites.Select(site => site with { Certificate = ConditionOf(certificates.Sites.GetValueOrDefault(site.Name)) });
-        return service with { Sites = [.. sites] };
-    }
-
-    private static CertificateCondition ConditionOf(AdminMessages.CertificateRow? certificate) => certificate switch
-    {
-        { State: "expired" } or { Ends: "", Failures: > 0 } => CertificateCondition.Unusable,
-        { Ends: "" } => CertificateCondition.Pending,
-        _ => CertificateCondition.Usable,
-    };
-
-    public static string Format(SiteState state) => state switch
-    {
-        SiteState.Up => "up",
-        SiteState.Degraded or SiteState.Partial => "degraded",
+        EntryState.Up => "up",
+        EntryState.Degraded or EntryState.Partial => "degraded",
         _ => "down",
     };
 }

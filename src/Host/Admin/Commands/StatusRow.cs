@@ -1,14 +1,18 @@
+using HaActors.Actors.Findings;
+
 namespace HaActors.Host.Admin.Commands;
 
-/// <summary>A <see cref="Finding"/> as a row of <c>status show</c>.</summary>
+/// <summary>A <see cref="StatusLine"/> as a row of <c>status show</c>.</summary>
 /// <param name="Level">One of "bad", "warning", "wanted" (requested by an operator, or transient) and "good".</param>
 /// <param name="About">Names of the affected objects, separated by spaces.</param>
-internal sealed record StatusRow(string Level, string Text, string Since, string About)
+/// <param name="Command">What to run next; empty if nothing is wrong.</param>
+internal sealed record StatusRow(string Level, string Text, string Since, string About, string Command)
 {
-    /// <summary>A table begins with sites and services. JSON stays worst first and keeps the generated names, for scripts.</summary>
-    public static StatusRow[] From(IEnumerable<Finding> findings, RowFormat format) => format == RowFormat.Json
-        ? [.. findings.Select(finding => From(finding, finding.Subjects))]
-        : [.. findings.OrderByDescending(finding => finding.IsCount()).Select(each => From(each, each.Titles))];
+    /// <summary>A table has the counts directly after an outage. JSON stays worst first and keeps the generated names.</summary>
+    public static StatusRow[] From(IEnumerable<StatusLine> lines, RowFormat format) => format == RowFormat.Json
+        ? [.. lines.Select(line => From(line, line.Subjects))]
+        : [.. lines.OrderByDescending(line => line.Level == StatusLevel.Bad || line.IsCount).Select(line => From(line, line.Titles))];
 
-    private static StatusRow From(Finding finding, string about) => new(finding.Level.ToDisplayName(), finding.Text, finding.Since, about);
+    private static StatusRow From(StatusLine line, string about) =>
+        new(StatusLine.NameOf(line.Level), line.Text, line.Since, about, line.Command);
 }

@@ -46,7 +46,12 @@ internal static class ExchangeCounter
     public const int StaleVisits = Visits + 2;
     public const int FailedVisits = Visits + 3;
     public const int OutageVisits = Visits + 4;
-    public const int Count = Visits + 5;
+
+    /// <summary>The loop's time of the last failed visit, times <see cref="StatusRange"/>, plus its status.</summary>
+    public const int LastFailure = Visits + 5;
+    public const int Count = Visits + 6;
+
+    public const int StatusRange = 1000;
 
     public const int TimesCount = 4;
 

@@ -63,6 +63,10 @@ public sealed record ExchangeCounters
     [Counter(CounterKind.Total, Cell = ExchangeCounter.OutageVisits)]
     public long OutageVisits { get; init; }
 
+    /// <summary>The status of the last failed visit; 0 if that was not a 5xx response.</summary>
+    [Counter(CounterKind.Setting)]
+    public long FailedStatus { get; init; }
+
     /// <summary>The <see cref="Environment.TickCount64"/> of the last session or request; 0 if none is known.</summary>
     [Counter(CounterKind.Setting)]
     public long LastAt { get; init; }
@@ -96,6 +100,7 @@ public sealed record ExchangeCounters
         var counters = new ExchangeCounters
         {
             Answers = [.. Enumerable.Range(0, ExchangeCounter.StatusClasses).Select(each => Sum(ExchangeCounter.Responses + each))],
+            FailedStatus = Max(ExchangeCounter.LastFailure) % ExchangeCounter.StatusRange,
             LastAt = Max(ExchangeCounter.LastSession),
             Latencies = [.. Enumerable.Range(ExchangeCounter.Latency, ExchangeCounter.LatencyBuckets).Select(Sum)],
             Times =

@@ -45,6 +45,10 @@ public sealed partial class MetricsTests : IDisposable
             """
             haactors_status 2
             haactors_problem{kind="disk",level="warning",node="h1"} 1
+            haactors_finding{cause="vip mail",kind="no-owner",level="bad"} 1
+            haactors_finding{cause="node h2",kind="member",level="warning"} 1
+            haactors_finding{cause="node h3",kind="member",level="warning"} 1
+            haactors_finding{cause="disk h1",kind="disk",level="warning"} 1
             haactors_vip_owned{vip="mail",node=""} 0
             haactors_vip_owned{vip="web",node="h1"} 1
             haactors_vip_master{vip="mail"} 0

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
@@ -26,15 +27,16 @@ public sealed class SiteStatusTests
     private static readonly AdminMessages.VipRow Web = new("web", "10.77.0.101/24", "h1", "master", 254, "h1", "", "");
 
     private static readonly StatusMessages.ServiceReport Outage = Service(
-        Site(SiteState.Down, Backend("shop.test", false, DeadA)),
-        Site(SiteState.Partial, Backend("blog.test/api", false, DeadA), Backend("blog.test", true, DeadA, B)),
-        Site(SiteState.Up, Backend("docs.test", true)));
+        Site(EntryState.Down, Backend("shop.test", false, DeadA)),
+        Site(EntryState.Partial, Backend("blog.test/api", false, DeadA), Backend("blog.test", true, DeadA, B)),
+        Site(EntryState.Up, Backend("docs.test", true)));
 
     [Fact]
     public void Services_are_counted_and_listed_beside_sites()
     {
         var settings = TestConfig.ReadValid("ha.services.db { protocol = mysql, to = a }").Services;
-        var report = Outage with { Services = [new SiteView("db", SiteState.Degraded, [new BackendView("db", "db", [DeadA, B])], [])] };
+        var service = new EntryView("db", EntryState.Degraded, [new BackendView("db", "db", [DeadA, B])], []) { Kind = EntryKind.Service };
+        var report = Outage with { Entries = Outage.Entries.Add(service) };
 
         Assert.Contains(Findings(report), finding => finding is { Level: StatusLevel.Good, Text: "1 of 1 service served" });
         Assert.Equal(
@@ -45,7 +47,7 @@ public sealed class SiteStatusTests
     [Fact]
     public void Healthy_site_without_a_vip_is_reported_as_served()
     {
-        var finding = Assert.Single(Findings(Service(Site(SiteState.Up, Backend("shop.test", true, A)))));
+        var finding = Assert.Single(Findings(Service(Site(EntryState.Up, Backend("shop.test", true, A)))));
 
         Assert.Equal((StatusLevel.Good, "1 of 1 site served"), (finding.Level, finding.Text));
     }
@@ -53,10 +55,10 @@ public sealed class SiteStatusTests
     [Fact]
     public void Dead_server_is_one_finding_with_its_address_and_the_affected_sites()
     {
-        var findings = StatusSummary.CollectFindings([Web], [], Outage, [], [NoServer("site-shop_test"), NoServer("site-blog_test_api")]);
+        var findings = Views.Lines([Web], [], Outage, [], [NoServer("site-shop_test"), NoServer("site-blog_test_api")]);
 
         Assert.Equal(
-            ["1 of 3 sites served", "a:80 down (shop.test, blog.test/api unavailable; blog.test degraded)"],
+            ["a:80 down (shop.test, blog.test/api unavailable; blog.test degraded)", "1 of 3 sites served"],
             findings.Select(finding => finding.Text));
         Assert.All(findings, finding => Assert.Equal(StatusLevel.Bad, finding.Level));
     }
@@ -64,7 +66,7 @@ public sealed class SiteStatusTests
     [Fact]
     public void Table_begins_with_the_sites_while_json_stays_worst_first_and_keeps_generated_names()
     {
-        var findings = Findings(Service(Site(SiteState.Degraded, Backend("blog.test", true, DeadA, B))));
+        var findings = Findings(Service(Site(EntryState.Degraded, Backend("blog.test", true, DeadA, B))));
 
         Assert.Equal([("good", ""), ("warning", "a:80")], StatusRow.From(findings, RowFormat.Table).Select(row => (row.Level, row.About)));
         Assert.Equal(
@@ -77,24 +79,24 @@ public sealed class SiteStatusTests
     {
         var maintained = Views.Server("a_80", "a:80", admin: AdminState.Maint);
         var service = Service(
-            Site(SiteState.Down, Backend("shop.test", false, maintained)), Site(SiteState.Down, Backend("blog.test", false, maintained)));
+            Site(EntryState.Down, Backend("shop.test", false, maintained)), Site(EntryState.Down, Backend("blog.test", false, maintained)));
 
         Assert.Equal(
-            ["0 of 2 sites served", "h1 has no usable server in app", "shop.test, blog.test have no server", "a:80 in maintenance"],
-            StatusSummary.CollectFindings([], [], service, [], [NoServer("app")]).Select(finding => finding.Text));
+            ["shop.test, blog.test have no server", "0 of 2 sites served", "a:80 in maintenance"],
+            Findings(service).Select(finding => finding.Text));
     }
 
     [Fact]
     public void Node_that_gets_no_clients_and_cannot_serve_a_site_is_a_warning_on_every_node()
     {
-        var here = Service(Site(SiteState.Degraded, Backend("shop.test", true, DeadA)));
-        var elsewhere = Service(Site(SiteState.Up, Backend("shop.test", true, A))) with
+        var here = Service(Site(EntryState.Degraded, Backend("shop.test", true, DeadA)));
+        var elsewhere = Service(Site(EntryState.Up, Backend("shop.test", true, A))) with
         {
             Faults = [new(FaultKind.Servers, "h2", "", []) { Backend = "site-shop_test" }],
         };
 
-        Assert.StartsWith("WARNING: a:80 down (shop.test unavailable on this node)", NagiosText.Format(Findings(here)));
-        Assert.StartsWith("WARNING: h2 has no usable server for shop.test.", NagiosText.Format(Findings(elsewhere)));
+        Assert.StartsWith("WARNING: a:80 down (shop.test unavailable on h1)", NagiosText.Format(Findings(here)));
+        Assert.StartsWith("WARNING: shop.test has no server on h2", NagiosText.Format(Findings(elsewhere)));
     }
 
     [Theory]
@@ -105,7 +107,7 @@ public sealed class SiteStatusTests
     internal void Site_is_served_only_with_a_certificate(string state, string ends, int failures, StatusLevel level)
     {
         var certificates = Certificates("shop.test", new("", "", "", ends) { State = state, Failures = failures });
-        var service = SiteTable.AddCertificates(Service(Site(SiteState.Up, Backend("shop.test", true, A))), certificates);
+        var service = StatusReport.AddCertificates(Service(Site(EntryState.Up, Backend("shop.test", true, A))), certificates);
 
         Assert.Equal(level, Assert.Single(Findings(service)).Level);
     }
@@ -168,6 +170,7 @@ public sealed class SiteStatusTests
     [Theory]
     [InlineData("haactors_site_served{site=\"shop.test\"} 0")]
     [InlineData("haactors_site_served{site=\"docs.test\"} 1")]
+    [InlineData("haactors_entry_served{kind=\"site\",name=\"shop.test\"} 0")]
     [InlineData("haactors_site_node_up{site=\"blog.test\",node=\"h1\"} 0")]
     [InlineData("haactors_backend_usable_servers{backend=\"site-blog_test\",site=\"blog.test\"} 1")]
     public void Snapshot_is_exported_as_metrics(string line)
@@ -178,8 +181,7 @@ public sealed class SiteStatusTests
         Assert.Contains(line, text.ToString().Split('\n'));
     }
 
-    private static IReadOnlyList<Finding> Findings(StatusMessages.ServiceReport service) =>
-        StatusSummary.CollectFindings([], [], service, [], []);
+    private static List<StatusLine> Findings(StatusMessages.ServiceReport service) => Views.Lines([], [], service, [], []);
 
     private static AdminMessages.CertificateTable Certificates(string site, AdminMessages.CertificateRow row) =>
         new([]) { Sites = ImmutableDictionary<string, AdminMessages.CertificateRow>.Empty.Add(site, row) };
@@ -191,17 +193,17 @@ public sealed class SiteStatusTests
             ServesClients = servesClients,
         };
 
-    private static SiteView Site(SiteState state, params BackendView[] backends) =>
+    private static EntryView Site(EntryState state, params BackendView[] backends) =>
         new(backends[0].Site, state, [.. backends], backends.Any(backend => backend.IsEmpty) ? ["h1"] : []);
 
-    private static StatusMessages.ServiceReport Service(params SiteView[] sites) =>
-        Views.Of([.. sites.SelectMany(site => site.Backends)]) with { Sites = [.. sites] };
+    private static StatusMessages.ServiceReport Service(params EntryView[] sites) =>
+        Views.Of([.. sites.SelectMany(site => site.Backends)]) with { Entries = [.. sites] };
 
     private static StatusMessages.ProblemRow NoServer(string backend) =>
         new("owner-without-servers", ProblemSeverity.Bad, $"h1 has no usable server in {backend}", "")
         {
             Vips = ["web"],
-            EmptyBackend = backend,
+            IsConsequence = true,
             IsPartial = true,
         };
 }

@@ -1,3 +1,4 @@
+using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
@@ -17,15 +18,17 @@ public sealed class StatusSummaryTests
     [Fact]
     public void Healthy_cluster_reports_only_that_all_vips_are_served()
     {
-        var finding = Assert.Single(StatusSummary.CollectFindings([Web, Web with { Name = "mail" }], [Node], App, [], []));
+        var finding = Assert.Single(Views.Lines([Web, Web with { Name = "mail" }], [Node], App, [], []));
         Assert.Equal((StatusLevel.Good, "2 of 2 addresses served"), (finding.Level, finding.Text));
     }
 
     [Fact]
     public void Vip_without_an_owner_sets_the_status_to_bad()
     {
-        var finding = Assert.Single(StatusSummary.CollectFindings([Web with { Owner = "" }], [Node], App, [], []));
-        Assert.Equal((StatusLevel.Bad, "0 of 1 address served", "web"), (finding.Level, finding.Text, finding.Subjects));
+        var lines = Views.Lines([Web with { Owner = "" }], [Node], App, [], []);
+
+        Assert.Equal(["VIP web has no owner", "0 of 1 address served"], lines.Select(line => line.Text));
+        Assert.All(lines, line => Assert.Equal((StatusLevel.Bad, "web"), (line.Level, line.Subjects)));
     }
 
     [Theory]
@@ -39,7 +42,7 @@ public sealed class StatusSummaryTests
         string status, bool drained, string unreachable, StatusLevel level, string text)
     {
         var finding = Assert.Single(
-            StatusSummary.CollectFindings(
+            Views.Lines(
                 [], [Node with { Status = status, Drained = drained, Unreachable = unreachable }], App, [], []));
         Assert.Equal((level, text, "h1"), (finding.Level, finding.Text, finding.Subjects));
     }
@@ -54,14 +57,14 @@ public sealed class StatusSummaryTests
     {
         var finding =
             Assert.Single(
-                StatusSummary.CollectFindings([], [Node], Views.App(Server, Views.Server("s2", Server.Address, state, admin)), [], []));
+                Views.Lines([], [Node], Views.App(Server, Views.Server("s2", Server.Address, state, admin)), [], []));
         Assert.Equal((level, text, "app/s2"), (finding.Level, finding.Text, finding.Subjects));
     }
 
     [Fact]
     public void Backend_whose_servers_all_have_weight_0_is_bad()
     {
-        var finding = Assert.Single(StatusSummary.CollectFindings([], [Node], Views.App(Views.Server("s1", "a:80", weight: 0)), [], []));
+        var finding = Assert.Single(Views.Lines([], [Node], Views.App(Views.Server("s1", "a:80", weight: 0)), [], []));
         Assert.Equal((StatusLevel.Bad, "app has no server with a weight above 0"), (finding.Level, finding.Text));
     }
 
@@ -70,7 +73,7 @@ public sealed class StatusSummaryTests
     {
         var closed = new AdminMessages.TrafficRow("frontend", "", "www", "h1", "closed", 0, 0, 0, 0, 0, 0, 0);
         var finding = Assert.Single(
-            StatusSummary.CollectFindings(
+            Views.Lines(
                 [], [Node], App, [closed, closed with { Node = "h2" }, closed with { Name = "mail", State = "open" }], []));
         Assert.Equal((StatusLevel.Wanted, "1 frontend closed", "www"), (finding.Level, finding.Text, finding.Subjects));
     }
@@ -80,23 +83,23 @@ public sealed class StatusSummaryTests
     {
         var closed = new AdminMessages.TrafficRow("frontend", "", "www", "h2", "closed", 0, 0, 0, 0, 0, 0, 0);
 
-        Assert.Empty(StatusSummary.CollectFindings([], [Node], App, [closed], []));
+        Assert.Empty(Views.Lines([], [Node], App, [closed], []));
         Assert.Equal(
             "h2 missing",
-            Assert.Single(StatusSummary.CollectFindings([], [Node with { Name = "h2", Status = "down" }], App, [closed], [])).Text);
+            Assert.Single(Views.Lines([], [Node with { Name = "h2", Status = "down" }], App, [closed], [])).Text);
     }
 
     [Fact]
     public void Backend_without_a_usable_server_is_listed_before_other_findings()
     {
-        var findings = StatusSummary.CollectFindings(
+        var findings = Views.Lines(
             [Web],
             [Node with { Drained = true }],
             Views.App(Views.Server("s1", Server.Address, HealthState.Down), Views.Server("s2", Server.Address, admin: AdminState.Drain)),
             [],
             []);
         Assert.Equal(
-            ["10.0.0.21:80 down (app unavailable)", "h1 drained", "1 server draining", "1 of 1 address served"],
+            ["10.0.0.21:80 down (app unavailable)", "1 server draining", "h1 drained", "1 of 1 address served"],
             findings.Select(finding => finding.Text));
     }
 
@@ -104,22 +107,22 @@ public sealed class StatusSummaryTests
     public void Node_problem_is_listed_before_the_count_of_served_vips()
     {
         var findings =
-            StatusSummary.CollectFindings(
+            Views.Lines(
                 [Web], [Node], App, [], [new("disk", ProblemSeverity.Warning, "h1: full", "") { Nodes = ["h1"] }]);
         Assert.Equal([(StatusLevel.Warning, "h1"), (StatusLevel.Good, "")], findings.Select(finding => (finding.Level, finding.Subjects)));
     }
 
     [Theory]
-    [InlineData(ProblemSeverity.Bad, "CRITICAL: 0 of 1 address served\nbad: a / b?c")]
+    [InlineData(ProblemSeverity.Bad, "CRITICAL: a / b?c\nbad: 0 of 1 address served")]
     [InlineData(ProblemSeverity.Warning, "WARNING: 0 of 1 address served\nwarning: a / b?c")]
     public void Vip_with_a_reported_problem_does_not_count_as_served(ProblemSeverity severity, string text) =>
         Assert.Equal(
             text,
             NagiosText.Format(
-                StatusSummary.CollectFindings([Web], [Node], App, [], [new("owner", severity, "a | b\nc", "") { Vips = ["web"] }])));
+                Views.Lines([Web], [Node], App, [], [new("owner", severity, "a | b\nc", "") { Vips = ["web"] }])));
 
     [Fact]
     public void Drained_node_gives_Nagios_status_OK() => Assert.Equal(
         "OK: h1 drained\ngood: 1 of 1 address served",
-        NagiosText.Format(StatusSummary.CollectFindings([Web], [Node with { Drained = true }], App, [], [])));
+        NagiosText.Format(Views.Lines([Web], [Node with { Drained = true }], App, [], [])));
 }

@@ -1,5 +1,7 @@
+using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Host.Admin.Commands;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 
@@ -17,4 +19,12 @@ internal static class Views
 
     public static StatusMessages.ServiceReport Of(params BackendView[] backends) =>
         new([], []) { Node = "h1", Nodes = ["h1"], Backends = [.. backends] };
+
+    public static List<StatusLine> Lines(
+        AdminMessages.VipRow[] vips,
+        AdminMessages.NodeRow[] nodes,
+        StatusMessages.ServiceReport service,
+        AdminMessages.TrafficRow[] traffic,
+        StatusMessages.ProblemRow[] problems) => StatusLine.From(
+        StatusReport.Evaluate(new(service) { Vips = vips, Nodes = nodes, Traffic = traffic, Problems = problems }).Findings);
 }

@@ -18,20 +18,18 @@ internal static class NodeMetrics
     public static async Task AddAsync(PrometheusText text, NodeConsole node)
     {
         var vips = await node.Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance);
-        var nodes = (await node.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;
         var servers = (await node.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows;
-        var traffic = (await node.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows;
-        var problems = (await node.Ask<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows;
-        var service = await node.GetServiceWithCertificatesAsync();
-        StatusMetrics.AddMetrics(text, StatusSummary.CollectFindings(vips.Rows, nodes, service, traffic, problems), problems);
-        StatusMetrics.AddMetrics(text, service);
-        StatusMetrics.AddMetrics(text, service.Sites, traffic);
+        var status = await node.GetStatusAsync();
+        var seen = status.Observations;
+        StatusMetrics.AddMetrics(text, status);
+        StatusMetrics.AddMetrics(text, seen.Service);
+        StatusMetrics.AddMetrics(text, seen.Service.Sites, seen.Traffic);
         text.AddGauge(
             "haactors_build_info",
             "Always 1. The labels identify the running program.",
             [new Sample(1, ("version", VersionInfo.Product), ("commit", VersionInfo.Commit))]);
         AddVipMetrics(text, vips);
-        AddNodeMetrics(text, nodes);
+        AddNodeMetrics(text, [.. seen.Nodes]);
         AddServerMetrics(text, servers);
         var tracks = (await node.Ask<AdminMessages.TrackTable>(AdminMessages.GetTracks.Instance)).Rows;
         var certificates = (await node.Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance)).Rows;
@@ -47,7 +45,7 @@ internal static class NodeMetrics
         text.AddCounter("haactors_limit_refused_total", "Connections and requests that exceeded a frontend limit on this node.",
             (await node.Ask<ClientMessages.LimitTable>(ClientMessages.GetLimits.Instance)).Rows.Select(row =>
                 new Sample(row.Refused, ("frontend", row.Frontend), ("limit", row.Limit))));
-        TrafficMetrics.AddMetrics(text, [.. StatusSummary.WithoutStaleStates(traffic, nodes)]);
+        TrafficMetrics.AddMetrics(text, [.. seen.CurrentTraffic]);
         var statistics = await node.Ask<AdminMessages.TrafficCsv>(AdminMessages.GetTrafficCsv.Instance);
         DeclaredMetrics.AddMetrics(text, statistics.Counters);
         ProcessMetrics.AddMetrics(text, ProcessUsage.Read(), statistics.Counters.Process);

@@ -1,3 +1,4 @@
+using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using Sample = HaActors.Host.Admin.Commands.Metrics.PrometheusText.Sample;
@@ -7,13 +8,12 @@ namespace HaActors.Host.Admin.Commands.Metrics;
 /// <summary>Exports the status summary as metrics.</summary>
 internal static class StatusMetrics
 {
-    /// <param name="findings">Worst first.</param>
-    public static void AddMetrics(PrometheusText text, IReadOnlyList<Finding> findings, IEnumerable<StatusMessages.ProblemRow> problems)
+    public static void AddMetrics(PrometheusText text, StatusReport status)
     {
-        var worst = findings is [var first, ..] ? first.Level : StatusLevel.Good;
-        var labels = from problem in problems
+        var worst = status.Findings is [var first, ..] ? first.Level : StatusLevel.Good;
+        var labels = from problem in status.Observations.Problems
                      from node in problem.Nodes.DefaultIfEmpty("")
-                     select (problem.Kind, Level: StatusSummary.LevelOf(problem).ToDisplayName(), Node: node);
+                     select (problem.Kind, Level: StatusLine.NameOf(StatusReport.LevelOf(problem)), Node: node);
         text.AddGauge(
                 "haactors_status",
                 "The worst level of haactors status. 0: good or wanted, 1: warning, 2: bad.",
@@ -21,10 +21,15 @@ internal static class StatusMetrics
             .AddGauge(
                 "haactors_problem",
                 "1 while haactors status shows a problem of this kind.",
-                labels.Distinct().Select(each => new Sample(1, ("kind", each.Kind), ("level", each.Level), ("node", each.Node))));
+                labels.Distinct().Select(each => new Sample(1, ("kind", each.Kind), ("level", each.Level), ("node", each.Node))))
+            .AddGauge(
+                "haactors_finding",
+                "1 for each cause that needs an operator, however many sites it affects.",
+                from cause in status.Causes
+                select new Sample(1, ("cause", cause.Key.TrimEnd()), ("kind", cause.Kind), ("level", StatusLine.NameOf(cause.Level))));
     }
 
-    public static void AddMetrics(PrometheusText text, IEnumerable<SiteView> sites, IEnumerable<AdminMessages.TrafficRow> traffic)
+    public static void AddMetrics(PrometheusText text, IEnumerable<EntryView> sites, IEnumerable<AdminMessages.TrafficRow> traffic)
     {
         var rowsOf = traffic.Where(row => row.Type == "backend").ToLookup(row => row.Backend);
         text.AddCounter("haactors_site_requests_total", "Requests of the site's clients.", Sum(row => row.ClientRequests))
@@ -37,6 +42,12 @@ internal static class StatusMetrics
     }
 
     public static void AddMetrics(PrometheusText text, StatusMessages.ServiceReport service) => text
+        .AddGauge(
+            "haactors_entry_served",
+            "1 if all clients of the site, service or other frontend are served; absent while an operator has closed it.",
+            from entry in service.Entries
+            where entry.State != EntryState.Closed
+            select new Sample(entry.IsServed ? 1 : 0, ("kind", entry.Kind.ToString().ToLowerInvariant()), ("name", entry.Name)))
         .AddGauge(
             "haactors_site_served",
             "1 if all clients of the site are served.",

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
 using Akka.Actor;
+using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands;
 
@@ -38,11 +39,11 @@ internal sealed record LiveState(
             var (events, cursor) = await EventsAsync(console, before.Cursor);
             var certificates = await console.Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance);
             var sites = console.Settings.Sites;
-            var service = SiteTable.AddCertificates(overview.Service, certificates);
+            var status = StatusReport.Evaluate(Observations.From(overview) with { Certificates = certificates });
+            var service = status.Observations.Service;
             ImmutableArray<ILiveTable> tables =
             [
-                new LiveTable<Finding>(
-                    "verdict", StatusSummary.CollectFindings(vips, nodes, service, traffic, overview.Problems), finding => finding.Text),
+                new LiveTable<StatusLine>("verdict", StatusLine.From(status.Findings), line => line.Text),
                 new LiveTable<SiteRow>("sites", SiteTable.Build(sites, service, traffic, certificates), row => row.Site),
                 new LiveTable<ServiceRow>("services", ServiceTable.Build(console.Settings, service, traffic), row => row.Service),
                 new LiveTable<LiveBackend>("backends", LiveBackend.From(service), row => row.Name),
@@ -56,7 +57,7 @@ internal sealed record LiveState(
                 new LiveTable<AdminMessages.HealthRow>(
                     "health", health.Select(row => row with { DurationMs = 0 }), row => $"{row.Backend}/{row.Server}@{row.Node}"),
                 new LiveTable<LiveTraffic>(
-                    "traffic", LiveTraffic.FromRows(StatusSummary.WithoutStaleStates(traffic, nodes), lines, sites), row => row.Key),
+                    "traffic", LiveTraffic.FromRows(status.Observations.CurrentTraffic, lines, sites), row => row.Key),
                 new LiveTable<LiveCache>("caches", LiveCache.FromRows(overview.Caches, sites), row => row.Key),
                 new LiveTable<ServerMessages.SourceRow>(
                     "sources",

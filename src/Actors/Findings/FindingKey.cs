@@ -1,0 +1,36 @@
+using HaActors.Actors.Model;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Findings;
+
+/// <summary>The parts of <see cref="Finding.Key"/>. Alerts store keys and share them between nodes, so their format is fixed.</summary>
+/// <param name="Group">One of the constants, or the kind of a problem.</param>
+internal readonly record struct FindingKey(string Group, string Subject)
+{
+    public const string Server = "server", Backend = "backend", Frontend = "frontend", Node = "node", Vip = "vip";
+
+    /// <summary>Several servers that fail together. The subject is the first address.</summary>
+    public const string Servers = "servers";
+
+    public static FindingKey Parse(string key) => key.Split(' ', 2) is [var group, var subject] ? new(group, subject) : new(key, "");
+
+    /// <summary>The sites that use the same servers share a key.</summary>
+    public static FindingKey OfServers(BackendView backend) =>
+        backend.Servers.Select(server => server.Address).Distinct().Order(StringComparer.Ordinal).ToList() switch
+        {
+            [] => new(Backend, backend.Name),
+            [var only] => new(Server, only),
+            [var first, ..] => new(Servers, first),
+        };
+
+    public static FindingKey OfProblem(ProblemKind kind, string subject, string node) => kind.Subject switch
+    {
+        SubjectKind.Node => new(Node, node),
+        SubjectKind.Machine => new(kind.Name, node),
+        SubjectKind.Server => new(Server, subject),
+        SubjectKind.Certificate => new("certificate", subject),
+        _ => new(kind.Name, subject),
+    };
+
+    public override string ToString() => $"{Group} {Subject}";
+}

@@ -1,0 +1,89 @@
+using HaActors.Actors.Common;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Actors.Serving;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Findings;
+
+/// <summary>Finds the servers that pass their checks but fail requests. The sites that use the same servers share a finding.</summary>
+internal sealed class RequestFindings(StatusMessages.ServiceReport service, BackendEffects effects)
+{
+    private const string Command = "haactors errors";
+
+    private readonly HashSet<string> _guarded = [.. service.Backends.SelectMany(backend => backend.Guards)];
+
+    public IEnumerable<Finding> Find() => FindByServers().Concat(FindByFrontend());
+
+    private static string DescribeEvidence(List<RequestFailure> failures)
+    {
+        var nodes = NameList.Format(failures.Select(failure => failure.Node).Order(StringComparer.Ordinal));
+        var shares = failures.Select(failure => failure.Share).OfType<FailureShare>().ToList();
+        var statuses = shares.Select(share => share.Status).Where(status => status > 0).Order().Select(status => $"{status}").ToList();
+        var result = statuses.Count == 0 ? "failed" : $"got status {NameList.Format(statuses, Finding.MaxNames)}";
+        return failures[0].Verdict switch
+        {
+            RequestVerdict.Unconfirmed => $"the last ones {result} on {nodes}. Send a request to confirm the recovery",
+            RequestVerdict.Doubtful => $"all recent ones {result} on {nodes}",
+            _ when shares.Count == 0 => $"many recent ones failed on {nodes}",
+            _ => $"{shares.Max(share => share.Percent)}% {result} on {nodes}",
+        };
+    }
+
+    private static Finding Describe(FindingKey key, string target, List<RequestFailure> failures)
+    {
+        var (level, kind, cause) = failures[0].Verdict switch
+        {
+            RequestVerdict.Failing => (StatusLevel.Bad, ServiceProblems.FailedRequests, $"requests to {target} fail"),
+            RequestVerdict.Doubtful => (StatusLevel.Warning, ServiceProblems.OnlyErrors, $"requests to {target} fail"),
+            _ => (StatusLevel.Warning, FindingKinds.Unconfirmed, $"no requests to {target} since they failed"),
+        };
+        return new Finding(level, $"{key}", kind, cause)
+        {
+            Evidence = DescribeEvidence(failures),
+            Command = Command,
+            Since = DisplayText.Format(failures.Min(failure => failure.Since)),
+            Timing = ProblemKinds.Find(kind).Timing,
+        };
+    }
+
+    // A backend without a server or folder has a finding of its own.
+    private IEnumerable<Finding> FindByServers() =>
+        from failure in service.Requests
+        let backend = effects.Find(failure.Backend)
+        where backend is { ServesClients: true }
+        group (Failure: failure, Backend: backend) by (Servers: FindingKey.OfServers(backend), failure.Verdict) into same
+        select DescribeServers(same.Key.Servers, [.. same.Select(each => each.Failure)], [.. same.Select(each => each.Backend)]);
+
+    private Finding DescribeServers(FindingKey key, List<RequestFailure> failures, List<BackendView> backends)
+    {
+        var servers = backends.DistinctBy(backend => backend.Name)
+            .SelectMany(backend => backend.Servers, (backend, server) => (Key: $"{backend.Name}/{server.Name}", View: server))
+            .Where(server => server.View.Condition is not (ServerCondition.Maintenance or ServerCondition.Standby)).ToList();
+        var addresses = servers.Select(server => server.View.Address).Distinct().ToList();
+        var target = addresses.Count == 0 ? backends[0].Title : NameList.Format(addresses, Finding.MaxNames);
+        if (backends.TrueForAll(backend => _guarded.Contains(backend.Name)))
+            target += " or its login service";
+
+        var impact = failures[0].Verdict == RequestVerdict.Failing ? Impact.Unavailable : Impact.Unknown;
+        return Describe(key, target, failures) with
+        {
+            About = addresses.Count == 0 ? SubjectKind.Backend : SubjectKind.Server,
+            Subjects = addresses.Count == 0 ? [backends[0].Name] : [.. servers.Select(server => server.Key)],
+            Titles = [.. addresses.DefaultIfEmpty(backends[0].Title)],
+            Effects = effects.Describe(backends.OrderBy(each => each.Title, StringComparer.Ordinal).Select(backend => (backend, impact))),
+            NeedsRequest = failures.Exists(failure => failure.Frontend.Length == 0) || backends.Exists(backend => !backend.IsChecked),
+        };
+    }
+
+    private IEnumerable<Finding> FindByFrontend() =>
+        from failure in service.Requests
+        where failure.Backend.Length == 0
+        group failure by failure.Frontend into same
+        select Describe(new(FindingKey.Frontend, same.Key), $"frontend {same.Key}", [.. same]) with
+        {
+            About = SubjectKind.Frontend,
+            Subjects = [same.Key],
+            Effects = [new(same.Key, Impact.Unavailable, [same.Key])],
+        };
+}

@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Model;
+
+/// <summary>How an entry is configured.</summary>
+public enum EntryKind
+{
+    Site,
+    Service,
+
+    /// <summary>A frontend that is not a service, and that does more than serve sites.</summary>
+    Frontend,
+}
+
+/// <summary>What the clients of an entry get from the nodes at which they arrive, from best to worst.</summary>
+public enum EntryState
+{
+    Up,
+
+    /// <summary>All clients are served, but a server is down.</summary>
+    Degraded,
+
+    /// <summary>An operator has closed the frontend.</summary>
+    Closed,
+
+    /// <summary>A path, one of several nodes, or a large share of the requests fails.</summary>
+    Partial,
+
+    Down,
+}
+
+/// <summary>Whether clients can accept an entry's certificate.</summary>
+public enum CertificateCondition
+{
+    /// <summary>Also an entry without TLS.</summary>
+    Usable,
+
+    /// <summary>The first order is in progress.</summary>
+    Pending,
+
+    /// <summary>It has expired, or could not be obtained.</summary>
+    Unusable,
+}
+
+/// <summary>What clients use: a site, a service or any other frontend.</summary>
+/// <param name="Backends">Those of its paths or rules, and last its own.</param>
+public sealed record Entry(EntryKind Kind, string Name, ImmutableArray<FrontendSettings> Frontends, ImmutableArray<string> Backends);
+
+/// <summary>The state of an <see cref="Entry"/> in the whole cluster.</summary>
+/// <param name="FailsOn">The reachable nodes that cannot serve it or one of its paths, whether or not they own a VIP.</param>
+public sealed record EntryView(string Name, EntryState State, ImmutableArray<BackendView> Backends, ImmutableArray<string> FailsOn)
+{
+    public EntryKind Kind { get; init; }
+
+    public ImmutableArray<string> Frontends { get; init; } = [];
+
+    public ImmutableArray<string> Vips { get; init; } = [];
+
+    /// <summary>Where its clients arrive: at the owners of its VIPs or, without VIPs, at all nodes in service.</summary>
+    public ImmutableArray<string> Nodes { get; init; } = [];
+
+    public CertificateCondition Certificate { get; init; }
+
+    /// <summary>True if its last requests failed, and it has had none since.</summary>
+    public bool IsUnconfirmed { get; init; }
+
+    public bool IsServed => State <= EntryState.Degraded && Certificate == CertificateCondition.Usable;
+}

@@ -1,0 +1,39 @@
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Model;
+
+/// <summary>Whether a frontend's recent requests get a status below 400.</summary>
+public enum SuccessTrend
+{
+    /// <summary>There are too few requests, or their results are mixed.</summary>
+    Unknown,
+
+    MostSucceed,
+
+    /// <summary>None of the latest requests has succeeded, but they are too few for a conclusion.</summary>
+    Unclear,
+
+    NoneSucceed,
+}
+
+/// <summary>What the last requests to a backend prove, from least to most.</summary>
+public enum RequestVerdict
+{
+    /// <summary>They failed, but the node that saw it has had no further requests, has restarted, or has lost the VIP.</summary>
+    Unconfirmed,
+
+    /// <summary>All of them failed, but a scanner or one broken URL could be the cause.</summary>
+    Doubtful,
+    Failing,
+}
+
+/// <summary>A node's report that the requests to a backend fail.</summary>
+/// <param name="Backend">Empty for a frontend in mode tcp that has several backends.</param>
+public sealed record RequestFailure(string Node, string Backend, RequestVerdict Verdict, DateTimeOffset Since)
+{
+    /// <summary>In mode tcp, the frontend whose connections reach no server; otherwise empty.</summary>
+    public string Frontend { get; init; } = "";
+
+    /// <summary>Null from release 0.5, and for the failures that a report only lists.</summary>
+    public FailureShare? Share { get; init; }
+}

@@ -1,0 +1,81 @@
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Model;
+using HaActors.Net.Model;
+
+namespace HaActors.Actors.Serving;
+
+/// <summary>The cumulative results of one backend's requests on one node. Only their changes have a meaning.</summary>
+public readonly record struct BackendResults(string Node, string Backend, long Succeeded, long Failed);
+
+/// <summary>
+/// Remembers the backends whose requests have failed on any node, until a request succeeds on any node. A node stops reporting failures
+/// when it gets no more requests, which proves no recovery. One per process. Only the admin actor uses it.
+/// </summary>
+public sealed class RecoveryWatch
+{
+    private readonly Dictionary<string, RequestFailure> _failures = [];
+    private readonly HashSet<string> _working = [];
+    private HashSet<string> _reported = [];
+    private Dictionary<(string Node, string Backend), BackendResults> _previous = [];
+
+    /// <summary>The failures that no node reports any longer, and that no success has followed.</summary>
+    public IEnumerable<RequestFailure> Unconfirmed => _failures.Values
+        .Where(failure => failure.Verdict == RequestVerdict.Failing && !_reported.Contains(failure.Backend))
+        .Where(failure => !_working.Contains(failure.Backend))
+        .Select(failure => failure with { Verdict = RequestVerdict.Unconfirmed });
+
+    /// <summary>The backends that this process has seen succeed, after their last reported failure.</summary>
+    public IReadOnlySet<string> Working => _working;
+
+    public void OnSnapshot(ServiceSettings settings, ClusterSnapshot snapshot)
+    {
+        var map = ServiceMap.Of(settings);
+        var reported = new ServiceCheck(settings, snapshot).FindFailedRequests().Where(failure => NeedsRequest(failure, map)).ToList();
+        foreach (var failure in reported)
+            Remember(failure);
+        _reported = [.. reported.Select(failure => failure.Backend)];
+
+        foreach (var backend in _failures.Keys.Where(backend => !_reported.Contains(backend)).ToList())
+        {
+            // A failing check explains the failures, and will show their end.
+            if (map.LoginsOf(backend).Append(backend).Any(each => FailsChecks(each, map, snapshot)))
+                _working.Add(backend);
+            if (_working.Contains(backend) || map.FindBackend(backend) is null)
+                _failures.Remove(backend);
+        }
+
+        _working.RemoveWhere(backend => map.FindBackend(backend) is null);
+    }
+
+    public void OnTraffic(IEnumerable<BackendResults> results)
+    {
+        var current = results.ToDictionary(each => (each.Node, each.Backend));
+        foreach (var (key, now) in current)
+        {
+            if (!_previous.TryGetValue(key, out var before))
+                continue;
+            if (now.Succeeded > before.Succeeded)
+                _working.Add(key.Backend);
+            else if (now.Failed > before.Failed && _failures.ContainsKey(key.Backend))
+                _working.Remove(key.Backend);
+        }
+
+        _previous = current;
+    }
+
+    /// <summary>False in mode tcp if a check shows whether connections reach the servers.</summary>
+    internal static bool NeedsRequest(RequestFailure failure, ServiceMap map) => map.FindBackend(failure.Backend) is { } backend
+        && (failure.Frontend.Length == 0 || !backend.Servers.All(backend.IsChecked));
+
+    private static bool FailsChecks(string backend, ServiceMap map, ClusterSnapshot snapshot) => snapshot.Reports.Values.Any(report =>
+        report.EmptyBackends?.Contains(backend) == true
+        && (map.FindBackend(backend) is { NeedsServers: false } || snapshot.Health.AreAllServersDown(report.Node, backend)));
+
+    private void Remember(RequestFailure failure)
+    {
+        if (_failures.GetValueOrDefault(failure.Backend)?.Verdict >= failure.Verdict)
+            return;
+        _failures[failure.Backend] = failure;
+        _working.Remove(failure.Backend);
+    }
+}
