@@ -110,5 +110,6 @@ public sealed record LocalNodeState(
         server.Since.ToUnixTimeMilliseconds())
     {
         Address = server.Address,
+        Marks = server.Marks,
     };
 }

@@ -24,6 +24,9 @@ internal sealed record PrimaryCandidate(ServerSettings Server, HealthMessages.Se
     /// <summary>True if the server is usable and its last probe found a primary.</summary>
     public bool IsPrimary => Check is { Last: { Ok: true, Primary: not null } } && Check.State.IsUsable();
 
+    /// <inheritdoc cref="PrimaryClaim.IsShared"/>
+    public bool IsSharedWriter => Check?.Last.Primary?.IsShared == true;
+
     /// <summary>True if the failover manager responds, and does not name it.</summary>
     public bool IsDenied => Manager is ManagerOpinion.Denied or ManagerOpinion.Replaced;
 

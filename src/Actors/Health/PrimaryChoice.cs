@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Health;
@@ -9,7 +10,7 @@ namespace HaActors.Actors.Health;
 /// <summary>
 /// Chooses one of the servers that report being a backend's primary. With a failover manager, <see cref="ManagedPrimary"/> decides.
 /// Otherwise it is one whose promotion this node observes, or else the one that most nodes use. A replaced primary is then stale, because
-/// it will discard its writes when it is demoted. Immutable.
+/// it will discard its writes when it is demoted. Writers that share their data take turns instead: each stays until it fails. Immutable.
 /// </summary>
 internal sealed record PrimaryChoice
 {
@@ -91,14 +92,14 @@ internal sealed record PrimaryChoice
     /// <summary>Returns a server's check result as it counts for the backend.</summary>
     public HealthMessages.ServerChecked Apply(HealthMessages.ServerChecked result)
     {
-        if (!Claims.ContainsKey(result.Server))
+        if (!Claims.TryGetValue(result.Server, out var claim))
             return result;
 
         // The claim changes with every probe, and would make each result look new.
         var last = result.Last with { Primary = null };
         if (IsManaged && result.Server != Server)
             return result with { State = HealthState.Standby, Last = last.Ok ? last with { Code = ProbeCode.L7ROLE } : last };
-        // Peers recognize this node's choice by the word "primary".
+        // Peers of release 0.5 recognize this node's choice by the word "primary".
         if (last.IsRoleAssumed)
             last = last with { Detail = $"last primary; {last.Detail}" };
         if (Server is null && Stale.ContainsKey(result.Server))
@@ -108,12 +109,14 @@ internal sealed record PrimaryChoice
         if (result.Server != Server)
         {
             if (last.Ok)
-                last = last with { Code = ProbeCode.L7ROLE, Detail = $"second primary beside {Server}" };
+                last = last with { Code = ProbeCode.L7ROLE, Detail = claim.IsShared ? "spare writer" : $"second primary beside {Server}" };
             return result with { State = HealthState.Standby, Last = last };
         }
 
         if (Own!.IsSuccessor && last.Ok)
-            last = last with { Detail = last.Detail + PrimaryVote.SuccessorSuffix };
+            last = last with { Detail = last.Detail + Release05Texts.Successor };
+        if (last.Ok || last.IsLastResort)
+            last = last with { Standing = Own.IsSuccessor ? PrimaryStanding.Successor : PrimaryStanding.Chosen };
         return result with { Last = last, Since = DateTimeOffset.FromUnixTimeMilliseconds(Own.SinceUnixMs) };
     }
 
@@ -178,7 +181,9 @@ internal sealed record PrimaryChoice
 
         var chosen = appointed?.Name ?? elected ?? eligible.Where(each => Claims.ContainsKey(each.Name))
             .MinBy(each => (-Claims[each.Name].Seniority, each.Name != Preferred, each.Server.Backup, Claims[each.Name].StartedAt))?.Name;
-        var rivals = servers.FindAll(each => each.IsPrimary && each.Name != chosen);
+        // A node may follow its peers to a writer that it cannot reach.
+        var isShared = chosen is not null && Claims.GetValueOrDefault(chosen)?.IsShared != false;
+        var rivals = servers.FindAll(each => each.IsPrimary && each.Name != chosen && !(isShared && each.IsSharedWriter));
         var next = this with { Server = chosen, Rivals = [.. rivals.Select(each => each.Name)] };
         if (chosen is null || !Claims.TryGetValue(chosen, out var claim))
             return next;
@@ -248,13 +253,14 @@ internal sealed record PrimaryChoice
     private bool IsAwaited(PrimaryCandidate candidate) => candidate.Check is null or { Last.Code: ProbeCode.Unknown }
         || (candidate.Server.Name == Preferred && candidate.Check.State == HealthState.Starting);
 
-    private bool IsPromoted(PrimaryCandidate candidate) => candidate.IsPrimary && Promotable.Contains(candidate.Server.Name);
+    private bool IsPromoted(PrimaryCandidate candidate) =>
+        candidate is { IsPrimary: true, IsSharedWriter: false } && Promotable.Contains(candidate.Server.Name);
 
     // A failed probe says nothing about the role, so the last claim stands until the server is down.
     private PrimaryClaim? ClaimOf(PrimaryCandidate candidate)
     {
         if (candidate.Check is not { } result || !result.State.IsUsable())
             return null;
-        return result.Last.Ok ? result.Last.Primary : Claims.GetValueOrDefault(result.Server);
+        return result.Last.Ok ? result.Last.Primary : result.Last.Primary ?? Claims.GetValueOrDefault(result.Server);
     }
 }

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
+using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 
 namespace HaActors.Actors.Health;
 
@@ -11,9 +13,6 @@ namespace HaActors.Actors.Health;
 /// <param name="IsSuccessor">True if the node saw this server take over from another primary.</param>
 internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSuccessor)
 {
-    /// <summary>The end of a successor's check detail. Peers read it, so it must not change.</summary>
-    public const string SuccessorSuffix = " after a failover";
-
     /// <summary>The peer that has made the choice; empty for this node.</summary>
     public string Node { get; init; } = "";
 
@@ -22,17 +21,8 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
 
     public static ImmutableArray<PrimaryVote> OfPeers(ClusterSnapshot snapshot, string self, BackendSettings backend) =>
     [
-        .. from node in snapshot.Reports.Keys
-           where node != self && snapshot.HasCurrentReport(node)
-           from server in backend.Servers
-           let health = snapshot.Health.Find(node, backend.Name, server.Name)
-           where health is { Check: nameof(ProbeCode.L7OK) } && health.Address == server.Address
-           where DisplayText.ParseHealthState(health.State) == HealthState.Up && health.Detail.Contains("primary", StringComparison.Ordinal)
-           select new PrimaryVote(server.Name, health.SinceUnixMs, health.Detail.EndsWith(SuccessorSuffix, StringComparison.Ordinal))
-           {
-               Node = node,
-               IsConfirmed = health.Detail.Contains(ProbeResult.ConfirmedBy, StringComparison.Ordinal),
-           },
+        .. snapshot.Reports.Keys.Where(node => node != self && snapshot.HasCurrentReport(node))
+            .Select(node => OfPeer(snapshot, node, backend)).OfType<PrimaryVote>(),
     ];
 
     /// <summary>
@@ -45,4 +35,22 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
         .ThenBy(server => server.Min(vote => vote.SinceUnixMs))
         .ThenBy(server => server.Key, StringComparer.Ordinal)
         .FirstOrDefault()?.Key;
+
+    private static PrimaryVote? OfPeer(ClusterSnapshot snapshot, string node, BackendSettings backend)
+    {
+        var votes = (from server in backend.Servers
+                     where backend.RoleOf(server)?.Required == DatabaseRole.Primary
+                     let health = snapshot.Health.Find(node, backend.Name, server.Name)
+                     where health?.Address == server.Address && DisplayText.ParseHealthState(health.State) == HealthState.Up
+                     let marks = Release05Texts.MarksOf(health)
+                     where marks.HasFlag(CheckMarks.Primary)
+                     orderby server.Backup
+                     select new PrimaryVote(server.Name, health.SinceUnixMs, marks.HasFlag(CheckMarks.Successor))
+                     {
+                         Node = node,
+                         IsConfirmed = marks.HasFlag(CheckMarks.Confirmed),
+                     }).ToList();
+        // Release 0.5 reports every writer of Galera, and uses the first. It follows no votes there, so its choice must win a tie.
+        return votes.Count > 1 ? votes[0] with { SinceUnixMs = long.MaxValue, IsSuccessor = true } : votes.FirstOrDefault();
+    }
 }

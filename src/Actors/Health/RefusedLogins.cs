@@ -5,7 +5,7 @@ namespace HaActors.Actors.Health;
 
 /// <summary>
 /// Keeps the servers of one backend in service that refuse the check's login while no other server admits it. The cause is then the
-/// check's account or the load, and closing the port would help no client.
+/// check's account or the load, and closing the port would help no client. The same goes for a last resort, such as a Galera donor.
 /// </summary>
 internal sealed class RefusedLogins
 {
@@ -24,16 +24,15 @@ internal sealed class RefusedLogins
     public HealthMessages.ServerChecked Apply(HealthMessages.ServerChecked result) =>
         _excused.Contains(result.Server) ? result with { State = HealthState.Up } : result;
 
-    // A result that comes from a peer has its code in the detail.
-    private static bool Passes(HealthMessages.ServerChecked result) => result.State.IsUsable()
-        && (result.Last.Ok || (result.Last.Code == ProbeCode.Unknown && result.Last.Detail.Contains(": L7OK", StringComparison.Ordinal)));
+    private static bool Passes(HealthMessages.ServerChecked result) =>
+        result.State.IsUsable() && (result.Last.Ok || result.Last.PeerCode == ProbeCode.L7OK);
 
     private bool IsRising(HealthMessages.ServerChecked result) => result.State == HealthState.GoingUp && _excused.Contains(result.Server);
 
     // A database that was in service and is full has kept its sessions. A rejected account could hide a change of role for days.
     private bool MayServe(HealthMessages.ServerChecked result) => result.Last switch
     {
-        { Ok: false, Refusal.HidesRole: false } => true,
+        { Ok: false, Refusal.HidesRole: false } or { IsLastResort: true } => true,
         { Code: ProbeCode.L7STS, Refusal.Kind: RefusalKind.Full, Manager: ManagerOpinion.None } => _usable.Contains(result.Server),
         // A server may delay its verdict on a password beyond the timeout.
         { Late: not LateResponse.None } => _excused.Contains(result.Server),

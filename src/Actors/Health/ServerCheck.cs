@@ -28,9 +28,6 @@ internal sealed class ServerCheck(
     IActorContext context,
     ILoggingAdapter log) : IDisposable
 {
-    // The end of a slow server's check detail. Peers read it, so it must not change.
-    private const string SlowSuffix = " (only slow)";
-
     // A switch port can block for 50 s after its link has returned (IEEE 802.1D), and an unchanged result is reported every 10 s.
     private static readonly TimeSpan LinkRecoveryTime = TimeSpan.FromSeconds(70);
 
@@ -177,8 +174,7 @@ internal sealed class ServerCheck(
         report.Last.Ok ? report.State == HealthState.GoingUp : !ProvesReply(report.Last);
 
     private static bool ProvesReply(ProbeResult failure) =>
-        failure.Code is ProbeCode.L7STS or ProbeCode.L7ROLE or ProbeCode.L7RSP or ProbeCode.L6RSP
-        || failure.Detail.Contains("refused", StringComparison.Ordinal);
+        failure.Code is ProbeCode.L7STS or ProbeCode.L7ROLE or ProbeCode.L7RSP or ProbeCode.L6RSP || failure.IsPortClosed;
 
     /// <summary>The failure still counts, because new clients need another server or node. It must not end sessions.</summary>
     private ProbeResult AttributeToOwnLink(ProbeResult result)
@@ -193,7 +189,7 @@ internal sealed class ServerCheck(
     }
 
     private ProbeResult NameLoopbackListener(ProbeResult result) =>
-        result.Code == ProbeCode.L4CON && server.Node is not null && services.Probes.ListensOnlyOnLoopback(_check.TargetOf(server))
+        result.IsPortClosed && server.Node is not null && services.Probes.ListensOnlyOnLoopback(_check.TargetOf(server))
             ? result with { Detail = $"refused: the server listens only on loopback; bind it to {server.Host}" }
             : result;
 
@@ -241,13 +237,16 @@ internal sealed class ServerCheck(
     {
         if ((_running is null || _own.State == HealthState.Starting || _isAssumed) && _assignment.PeerHealth is { } relied)
         {
-            var late = relied.Check.EndsWith(SlowSuffix, StringComparison.Ordinal) ? LateResponse.Passed : LateResponse.None;
-            Publish(relied.State, new ProbeResult(ProbeCode.Unknown, $"{relied.Node}: {relied.Check}", TimeSpan.Zero) { Late = late });
+            Publish(relied.State, new ProbeResult(ProbeCode.Unknown, $"{relied.Node}: {relied.Check}", TimeSpan.Zero)
+            {
+                PeerCode = relied.Code,
+                Late = relied.IsSlow ? LateResponse.Passed : LateResponse.None,
+            });
         }
         else if (_own.Last.Code != ProbeCode.Unknown)
         {
             var last = _own.Last;
-            Publish(_own.State, IsSlow() ? last with { Late = LateResponse.Passed, Detail = last.Detail + SlowSuffix } : last);
+            Publish(_own.State, IsSlow() ? last with { Late = LateResponse.Passed, Detail = last.Detail + Release05Texts.Slow } : last);
         }
     }
 

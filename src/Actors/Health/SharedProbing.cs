@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
+using HaActors.Actors.Messages;
 using HaActors.Net.Common;
 using HaActors.Net.Health;
 using HaActors.Net.Model.Checks;
@@ -52,10 +53,15 @@ internal static class SharedProbing
                 continue;
             }
 
+            var result = new PeerCheckResult(state, node, $"{health.Check} {health.Detail}".TrimEnd())
+            {
+                Code = Enum.TryParse<ProbeCode>(health.Check, out var code) ? code : ProbeCode.Unknown,
+                IsSlow = Release05Texts.MarksOf(health).HasFlag(CheckMarks.Slow),
+            };
             if (state.IsUsable())
-                return new PeerCheckResult(state, node, $"{health.Check} {health.Detail}".TrimEnd());
+                return result;
 
-            best ??= new PeerCheckResult(state, node, $"{health.Check} {health.Detail}".TrimEnd());
+            best ??= result;
         }
 
         return best;
@@ -72,5 +78,11 @@ internal static class SharedProbing
 }
 
 /// <summary>Another node's check result for a server.</summary>
-/// <param name="Check">The code and detail of its last probe.</param>
-internal sealed record PeerCheckResult(HealthState State, string Node, string Check);
+/// <param name="Check">The code and detail of its last probe, for display.</param>
+internal sealed record PeerCheckResult(HealthState State, string Node, string Check)
+{
+    public ProbeCode Code { get; init; }
+
+    /// <inheritdoc cref="CheckMarks.Slow"/>
+    public bool IsSlow { get; init; }
+}

@@ -28,6 +28,9 @@ internal sealed class AddressStates(ServiceSettings settings, OperatorIntent int
         from each in FindOverridden().Concat(FindDrainedWithNode())
         let weight = intent.Overrides.WeightOf(each.Backend, each.Server.Name, TrafficOverride.AsConfigured)
         let entry = new TrafficOverride(each.Backend, each.Server.Name, each.By.Value, weight, each.By.Stamp, each.By.Node)
+        {
+            IsNodeDrain = IsDrainedWithNode(each.Backend, each.Server),
+        }
         select KeyValuePair.Create(entry.Key, entry)));
 
     /// <summary>The servers that have another state than their own entries give them.</summary>

@@ -213,6 +213,9 @@ public static class ClusterMessages
     {
         /// <summary>The host and port that were checked. Null if the node does not report them.</summary>
         public string? Address { get; init; }
+
+        /// <summary>Null from release 0.5, which has them only in the wording of <see cref="Detail"/>.</summary>
+        public CheckMarks? Marks { get; init; }
     }
 
     /// <summary>The traffic of one backend through one node.</summary>

@@ -94,8 +94,34 @@ public static class HealthMessages
 
         public ServerCondition Condition => ServerConditions.Of(State, Admin, Weight);
 
+        internal CheckMarks Marks => MarkIf(Last.Standing != PrimaryStanding.None, CheckMarks.Primary)
+            | MarkIf(Last.Standing == PrimaryStanding.Successor, CheckMarks.Successor)
+            | MarkIf(Last.Manager == ManagerOpinion.Confirmed, CheckMarks.Confirmed)
+            | MarkIf(Last.Late == LateResponse.Passed, CheckMarks.Slow);
+
+        private static CheckMarks MarkIf(bool applies, CheckMarks mark) => applies ? mark : CheckMarks.None;
+
         internal bool IsEquivalentTo(BackendServer other) =>
             (Server, Address, State, Since) == (other.Server, other.Address, other.State, other.Since)
             && Last == other.Last with { Duration = Last.Duration };
     }
+}
+
+/// <summary>What a node's peers need to know about a check result, besides its state and code. The numbers are sent to the peers.</summary>
+[Flags]
+public enum CheckMarks
+{
+    None = 0,
+
+    /// <summary>The node sends the backend's writes to this server.</summary>
+    Primary = 1,
+
+    /// <summary>The node saw this primary take over from another one.</summary>
+    Successor = 2,
+
+    /// <summary>The failover manager names this server.</summary>
+    Confirmed = 4,
+
+    /// <summary>The server passes its check, but only after the timeout.</summary>
+    Slow = 8,
 }

@@ -18,6 +18,10 @@ public sealed record TrafficOverride(string Backend, string Name, string State, 
     /// <summary>The <see cref="State"/> of a server that is disabled in the configuration and has only a weight override.</summary>
     public const string NoState = "configured";
 
+    /// <summary>True if the server is drained only because its node is. Each node derives such entries itself.</summary>
+    [JsonIgnore]
+    public bool IsNodeDrain { get; init; }
+
     /// <summary>Whether an entry received from a peer is usable.</summary>
     [JsonIgnore]
     public bool IsValid =>

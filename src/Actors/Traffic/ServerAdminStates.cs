@@ -35,20 +35,10 @@ internal sealed class ServerAdminStates
     /// <summary>Stores the agent state of a server that belongs to this backend or is tracked by it.</summary>
     public void SetAgentState(HealthMessages.AgentStateChanged changed) => _agents[(changed.Backend, changed.Server)] = changed.State;
 
-    public AdminState StateOf(ServerSettings server)
-    {
-        var strictest = StateOf(_pool, server.Name, server.Disabled);
-        if (_pool != _backend && StateOf(_backend, server.Name, isDisabled: false) is var own && own > strictest)
-            strictest = own;
-        foreach (var tracked in server.Health.Track)
-        {
-            var state = StateOf(tracked.Backend, tracked.Server, server.Health.TrackedDisabled.Contains(tracked));
-            if (state > strictest)
-                strictest = state;
-        }
+    public AdminState StateOf(ServerSettings server) => StateOf(server, countsNodeDrain: true);
 
-        return strictest;
-    }
+    /// <summary>The state that the server would have if its node were not drained.</summary>
+    public AdminState OwnStateOf(ServerSettings server) => StateOf(server, countsNodeDrain: false);
 
     /// <summary>Returns the reason why an agent has marked the server down, or null if none has.</summary>
     public string? AgentDownReason(ServerSettings server)
@@ -70,11 +60,27 @@ internal sealed class ServerAdminStates
 
     public int MaxConnectionsOf(ServerSettings server) => AgentStateOf(_backend, server.Name).MaxConnections ?? server.MaxConnections;
 
+    private AdminState StateOf(ServerSettings server, bool countsNodeDrain)
+    {
+        var strictest = StateOf(_pool, server.Name, server.Disabled, countsNodeDrain);
+        if (_pool != _backend && StateOf(_backend, server.Name, isDisabled: false, countsNodeDrain) is var own && own > strictest)
+            strictest = own;
+        foreach (var tracked in server.Health.Track)
+        {
+            var state = StateOf(tracked.Backend, tracked.Server, server.Health.TrackedDisabled.Contains(tracked), countsNodeDrain);
+            if (state > strictest)
+                strictest = state;
+        }
+
+        return strictest;
+    }
+
     // Both operators and the agent can take a server out of service. The stricter state wins.
-    private AdminState StateOf(string backend, string server, bool isDisabled)
+    private AdminState StateOf(string backend, string server, bool isDisabled, bool countsNodeDrain)
     {
         var fromAgent = AgentStateOf(backend, server).Admin;
-        var fromOperator = Overrides.StateOf(backend, server, isDisabled);
+        var isIgnored = !countsNodeDrain && Overrides.Entries.GetValueOrDefault((backend, server))?.IsNodeDrain == true;
+        var fromOperator = isIgnored ? AdminState.Ready : Overrides.StateOf(backend, server, isDisabled);
         return fromAgent > fromOperator ? fromAgent : fromOperator;
     }
 

@@ -1,3 +1,4 @@
+using HaActors.Config.Syntax;
 using HaActors.Net.Model.Checks;
 
 namespace HaActors.Config.Checks;
@@ -5,12 +6,15 @@ namespace HaActors.Config.Checks;
 /// <summary>Reads the <c>role</c> and <c>max-lag</c> keys of a check.</summary>
 internal static class RoleReader
 {
+    private const string SingleWriter = "single-writer";
+
     private static readonly Dictionary<string, DatabaseRole> Roles = new()
     {
         ["any"] = DatabaseRole.Any,
         ["primary"] = DatabaseRole.Primary,
         ["replica"] = DatabaseRole.Replica,
         ["writable"] = DatabaseRole.Writable,
+        [SingleWriter] = DatabaseRole.Primary,
     };
 
     /// <returns>Null if the check does not query the replication state.</returns>
@@ -19,6 +23,7 @@ internal static class RoleReader
         var role = new RoleSettings(check.GetChoice("role", Roles), check.GetDuration("max-lag", TimeSpan.Zero, TimeSpan.FromHours(24)))
         {
             Manager = manager,
+            IsSingleWriter = check.Find("role") is ConfigScalar { Text: SingleWriter },
         };
         if (!isDatabase || role is { Required: DatabaseRole.Any, MaxLag.Ticks: 0, Manager: null })
             return null;

@@ -95,6 +95,20 @@ public sealed record PrimaryClaim(long Seniority, DateTimeOffset StartedAt)
 
     /// <summary>Identifies a Redis process under any address; otherwise null.</summary>
     public string? RunId { get; init; }
+
+    /// <summary>True for one of several writers that have the same data, as in Galera. Any of them can replace any other.</summary>
+    public bool IsShared { get; init; }
+}
+
+/// <summary>Whether a node sends the writes of a backend to a server.</summary>
+public enum PrimaryStanding
+{
+    None,
+
+    Chosen,
+
+    /// <summary>Chosen, and the node saw it take over from another primary.</summary>
+    Successor,
 }
 
 /// <summary>What a probe that continued after its timeout has found. It distinguishes a slow server from a frozen one.</summary>
@@ -154,13 +168,25 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
     /// <summary>The prefix of the detail when a probe succeeded but found something that will need attention.</summary>
     public const string WarningPrefix = "warning: ";
 
-    /// <summary>Precedes the name of a failover manager in the detail. Peers read it, so it must not change.</summary>
+    /// <summary>Precedes the name of a failover manager in the detail. Peers of release 0.5 read it.</summary>
     public const string ConfirmedBy = "confirmed by ";
 
     /// <summary>Set if the server passed as the primary of a database that must have only one.</summary>
     public PrimaryClaim? Primary { get; init; }
 
     public ManagerOpinion Manager { get; init; }
+
+    /// <summary>Set once this node has chosen the server as its backend's primary.</summary>
+    public PrimaryStanding Standing { get; init; }
+
+    /// <summary>For a result that comes from a peer, the code of the peer's probe.</summary>
+    public ProbeCode PeerCode { get; init; }
+
+    /// <summary>True if the server's host replied that the port is closed.</summary>
+    public bool IsPortClosed { get; init; }
+
+    /// <summary>True if the server failed the check, but can serve clients while no other server passes it.</summary>
+    public bool IsLastResort { get; init; }
 
     /// <summary>
     /// Identifies the primary that a replica streams from, or a primary that has such replicas; otherwise null. Empty if the server does

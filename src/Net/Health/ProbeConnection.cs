@@ -34,6 +34,12 @@ internal sealed class ProbeProgress
 
     /// <inheritdoc cref="ProbeResult.IsRateLimited"/>
     public bool IsRateLimited { get; set; }
+
+    /// <inheritdoc cref="ProbeResult.IsPortClosed"/>
+    public bool IsPortClosed { get; set; }
+
+    /// <inheritdoc cref="ProbeResult.IsLastResort"/>
+    public bool IsLastResort { get; set; }
 }
 
 /// <summary>A probe's connection: a stream with a byte limit that can be upgraded to TLS. Records the probe's progress.</summary>

@@ -43,6 +43,8 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
             ReplicationSource = progress.ReplicationSource,
             Refusal = progress.Refusal,
             IsRateLimited = progress.IsRateLimited,
+            IsPortClosed = progress.IsPortClosed,
+            IsLastResort = progress.IsLastResort && check.Status == CheckStatus.Enabled,
             Late = isOverdue ? _late : LateResponse.None,
         };
     }
@@ -103,6 +105,7 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
         }
         catch (Exception error)
         {
+            progress.IsPortClosed = error is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
             // If the timeout has expired, report a timeout, because the cancellation itself may have caused the connection error.
             return linked.IsCancellationRequested ? TimedOut(progress.Layer) : Failed(progress.Layer, error);
         }

@@ -24,6 +24,7 @@ internal static class Errno
     public const int AddressNotAvailable = 99;      // EADDRNOTAVAIL
     public const int ConnectionReset = 104;         // ECONNRESET
     public const int NoBufferSpace = 105;           // ENOBUFS
+    public const int ConnectionRefused = 111;       // ECONNREFUSED
     public const int InProgress = 115;              // EINPROGRESS
 
     /// <summary>Whether a connection failed for lack of a local resource. EADDRNOTAVAIL means that no port is free (connect(2)).</summary>

@@ -14,15 +14,15 @@ public sealed class IsolatedCheckTests : VirtualTimeTest
     private readonly ManualChecks _checks = new();
 
     [Theory]
-    [InlineData(ProbeCode.L4TOUT, "", false)]
-    [InlineData(ProbeCode.L4CON, "No route to host", false)]
-    [InlineData(ProbeCode.L4CON, "Connection refused", true)]
-    [InlineData(ProbeCode.L7STS, "500", true)]
-    public void During_isolation_a_failure_counts_only_if_the_server_replied(ProbeCode code, string detail, bool counts)
+    [InlineData(ProbeCode.L4TOUT, false, false)]
+    [InlineData(ProbeCode.L4CON, false, false)]
+    [InlineData(ProbeCode.L4CON, true, true)]
+    [InlineData(ProbeCode.L7STS, false, true)]
+    public void During_isolation_a_failure_counts_only_if_the_server_replied(ProbeCode code, bool isClosed, bool counts)
     {
         StartWithHealthyServer().Tell(new HealthMessages.IsolationChanged(true));
 
-        _checks.Report(new CheckReport(HealthState.Down, new ProbeResult(code, detail, default)));
+        _checks.Report(new CheckReport(HealthState.Down, new ProbeResult(code, "", default) { IsPortClosed = isClosed }));
 
         Assert.Equal(counts, IsReportedDown());
     }

@@ -230,7 +230,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         Timers.Cancel(nameof(FirstResultsDelay));
         _roles.Update(_backend, _checks, _admin);
         var changes = _changes.Update(StateOf, _admin.StateOf);
-        var candidates = _backend.Servers.Select(CreateCandidate).ToList();
+        var candidates = ReserveServers.AdmitServersOfDrainedNodes([.. _backend.Servers.Select(CreateCandidate)], _admin.OwnStateOf);
         var eligible = candidates.ConvertAll(UncheckedServers.ApplyInitState);
         if (_pool is null && Timers.IsTimerActive(nameof(BackupWait)) && UncheckedServers.IsActiveServerPending(eligible))
             eligible.RemoveAll(server => server.Settings.Backup);

@@ -71,16 +71,18 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     /// <param name="checks">The latest results, by server.</param>
     public void Update(BackendSettings backend, Dictionary<string, HealthMessages.ServerChecked> checks, ServerAdminStates admin)
     {
-        var inService = backend.Servers.Where(server => admin.StateOf(server) == AdminState.Ready && !IsExcluded(server));
+        var inService = backend.Servers.Where(server => admin.OwnStateOf(server) == AdminState.Ready && !IsExcluded(server));
         _logins.Update([.. inService.Select(server => checks.GetValueOrDefault(server.Name)).OfType<HealthMessages.ServerChecked>()]);
         var writers = backend.Servers.Where(server => MayBePrimary(backend, server) || RoleOf(backend, server) == DatabaseRole.Writable)
             .Select(Describe).ToList();
         _writers = writers.ToDictionary(each => each.Name);
-        var candidates = writers.FindAll(each => MayBePrimary(backend, each.Server));
+        var candidates = SharedWriters.Enter(backend, writers.FindAll(each => MayBePrimary(backend, each.Server)), TakesNewClients);
         Primary = (Primary with { AwaitsPeers = !_hasPeerWaitEnded }).Next(candidates, services.Time.GetUtcNow());
         _warnings.Update(backend, checks.Values, Primary);
 
         bool IsExcluded(ServerSettings server) => admin.StateOf(server) == AdminState.Maint || admin.AgentDownReason(server) is not null;
+
+        bool TakesNewClients(ServerSettings server) => admin.StateOf(server) == AdminState.Ready && admin.WeightOf(server) > 0;
 
         PrimaryCandidate Describe(ServerSettings server) =>
             new(server, checks.TryGetValue(server.Name, out var result) ? _logins.Apply(result) : null, IsExcluded(server))

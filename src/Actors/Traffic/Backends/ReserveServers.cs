@@ -5,11 +5,22 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Actors.Traffic.Backends;
 
 /// <summary>
-/// Selects the servers that a backend may use although <see cref="PoolBuilder"/> would not. Admin states, agents, database roles and checks
-/// that end sessions are never overridden. Pure.
+/// Selects the servers that a backend may use although <see cref="PoolBuilder"/> would not. A server's own admin state, agents, database
+/// roles and checks that end sessions are never overridden. Pure.
 /// </summary>
 public static class ReserveServers
 {
+    /// <summary>If no other server is usable, keeps those of drained nodes in service, as the last node keeps the VIPs.</summary>
+    /// <param name="ownStateOf">Returns a server's state without the drain of its node.</param>
+    public static List<ServerCandidate> AdmitServersOfDrainedNodes(
+        List<ServerCandidate> servers, Func<ServerSettings, AdminState> ownStateOf)
+    {
+        if (servers.Exists(server => server is { IsUsable: true, AcceptsNewSessions: true }))
+            return servers;
+        return servers.ConvertAll(server =>
+            server.State == HealthState.Standby ? server : server with { Admin = ownStateOf(server.Settings) });
+    }
+
     /// <summary>True if no server is usable, and one is down only because it is slow.</summary>
     public static bool NeedsSlowServers(BackendSettings backend, List<ServerCandidate> servers) =>
         !servers.Exists(server => server is { IsUsable: true, AcceptsNewSessions: true })

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Config.Values;
@@ -29,6 +30,17 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
             FaultKind.Requests or FaultKind.Lagging => false,
             _ => moved.Overlaps(fault.Vips) && !service.Faults.Any(own => own.Node == node && own.Text == fault.Text),
         })?.Describe();
+    }
+
+    /// <summary>A drained node's server stays usable only where no other one is. Returns null if there is no such place.</summary>
+    public static string? DescribeNeededServers(string node, StatusMessages.ServiceReport service)
+    {
+        var titles = service.Backends.Where(backend => !backend.SharesServers)
+            .Where(backend => backend.Servers.Any(server => server.Node == node && server.Condition == ServerCondition.Usable))
+            .Select(backend => backend.Title).ToList();
+        return titles.Count == 0
+            ? null
+            : $"{node} is still needed: its server is the primary or the last usable one of {NameList.Format(titles)}";
     }
 
     public async Task<CommandResult> RunAsync(TimeSpan maxWait, CancellationToken stop)
@@ -66,7 +78,8 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
         {
             var nodes = (await console.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;
             var service = await console.GetServiceAsync();
-            var obstacle = FindObstacle(node, moved, service) ?? await DescribeServerSessionsAsync(service);
+            var needed = DescribeNeededServers(node, service);
+            var obstacle = needed ?? FindObstacle(node, moved, service) ?? await DescribeServerSessionsAsync(service);
             // A node that is reloading or rejoining knows nothing about the others.
             if (nodes is [{ Status: "joining" }])
                 obstacle = "this node is not a member of the cluster now";
@@ -79,7 +92,7 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
             wasDrained |= row?.Drained == true;
 
             var isBusy = row is { Vips: > 0 } or { Sessions: > 0 };
-            var left = isBusy || obstacle is null ? $"{node}: {row!.Vips} VIPs, {row.Sessions} connections left" : obstacle;
+            var left = needed ?? (isBusy || obstacle is null ? $"{node}: {row!.Vips} VIPs, {row.Sessions} connections left" : obstacle);
             if (left != last)
                 progress(left);
             last = left;

@@ -60,10 +60,12 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
         if (reply[0] != Ok)
             throw ProbeFailure.Malformed("not a MySQL login response");
         connection.QuitMessage = MysqlPackets.QuitMessage;
-        if (role is null)
-            return (ProbeCode.L7OK, greeting.Version);
-        var state = await new MysqlReplication(packets, greeting.Version).QueryStateAsync(role, cancel).ConfigureAwait(false);
-        return role.Evaluate(state, connection.Progress);
+        var replication = new MysqlReplication(packets, greeting.Version);
+        if (role is not null)
+            return role.Evaluate(await replication.QueryStateAsync(role, cancel).ConfigureAwait(false), connection.Progress);
+        return replication.MayBeGalera && await replication.IsPartitionedAsync(cancel).ConfigureAwait(false)
+            ? (ProbeCode.L7STS, "Galera node is not in the primary component")
+            : (ProbeCode.L7OK, greeting.Version);
     }
 
     /// <summary>An error packet: 0xff, two bytes of number, the message.</summary>

@@ -16,7 +16,8 @@ internal sealed class MysqlReplication(MysqlPackets packets, string version)
     // A column definition starts with catalog, schema, table, original table and name.
     private const int ColumnNameField = 4;
 
-    // The value of wsrep_local_state on a Galera node that is in sync.
+    // Values of wsrep_local_state. A node that an operator has desynchronized also reports being a donor.
+    private const string GaleraDonor = "2";
     private const string GaleraSynced = "4";
 
     private const string Variables =
@@ -24,6 +25,9 @@ internal sealed class MysqlReplication(MysqlPackets packets, string version)
 
     private const string Status =
         "'Uptime', 'wsrep_local_state', 'wsrep_cluster_status', 'Binlog_snapshot_file', 'Binlog_snapshot_position', 'Slaves_connected'";
+
+    /// <summary>MariaDB, Percona and Codership add a suffix to the version. Oracle's plain builds have no Galera.</summary>
+    public bool MayBeGalera => version.Contains('-');
 
     private bool IsMariadb => version.Contains("MariaDB", StringComparison.Ordinal);
 
@@ -39,11 +43,15 @@ internal sealed class MysqlReplication(MysqlPackets packets, string version)
         var status = await ShowGlobalAsync("STATUS", Status, cancel).ConfigureAwait(false);
         if (isGalera)
         {
-            if (status("wsrep_local_state") != GaleraSynced || status("wsrep_cluster_status") != "Primary")
+            if (status("wsrep_local_state") is not (GaleraSynced or GaleraDonor) || status("wsrep_cluster_status") != "Primary")
                 throw ProbeFailure.Refused("Galera node is not synced with the primary component");
             if (variables("wsrep_reject_queries") is not (null or "NONE"))
                 throw ProbeFailure.Refused("Galera node rejects queries (wsrep_reject_queries)");
-            return new(isReplica ? ReportedRole.Replica : ReportedRole.SharedWriter) { LagSeconds = 0 };
+            return new(isReplica ? ReportedRole.Replica : ReportedRole.SharedWriter)
+            {
+                LagSeconds = 0,
+                IsDonor = status("wsrep_local_state") == GaleraDonor,
+            };
         }
 
         // Only MariaDB and Percona Server have the position in their status.
@@ -57,6 +65,20 @@ internal sealed class MysqlReplication(MysqlPackets packets, string version)
             Source = IsMariadb ? anonymousSource : variables("server_id"),
             UptimeSeconds = ReplicationState.ParseNumber(status("Uptime")) ?? 0,
         };
+    }
+
+    /// <summary>True for a Galera node that has lost its quorum, and therefore rejects queries. Other servers pass.</summary>
+    public async Task<bool> IsPartitionedAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var status = await ShowGlobalAsync("STATUS", "'wsrep_cluster_status'", cancel).ConfigureAwait(false);
+            return status("wsrep_cluster_status") == "non-Primary";
+        }
+        catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS)
+        {
+            return false;
+        }
     }
 
     /// <summary>Finds out whether a replica streams from a primary. Only MariaDB reveals that without a privilege.</summary>

@@ -17,6 +17,13 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
     /// <summary>The detail omits the measured lag, because every change of that text is sent to all nodes.</summary>
     public (ProbeCode Code, string Detail) Evaluate(ReplicationState state, ProbeProgress progress)
     {
+        var result = EvaluateRole(state, progress);
+        progress.IsLastResort = state.IsDonor && result.Code == ProbeCode.L7OK;
+        return progress.IsLastResort ? (ProbeCode.L7STS, "Galera node is a donor or desynchronized") : result;
+    }
+
+    private (ProbeCode Code, string Detail) EvaluateRole(ReplicationState state, ProbeProgress progress)
+    {
         progress.ReplicationSource = state.Source;
         if (state.Role is ReportedRole.Replica or ReportedRole.EmptyReplica)
             return EvaluateReplica(state);

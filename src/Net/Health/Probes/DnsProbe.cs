@@ -62,6 +62,7 @@ internal sealed class DnsProbe(CheckSettings check, DnsProbeSettings dns, ProbeT
         catch (SocketException error) when (error.SocketErrorCode != SocketError.OperationAborted)
         {
             // An ICMP error reported that the server is unreachable.
+            progress.IsPortClosed = error.SocketErrorCode == SocketError.ConnectionRefused;
             throw new ProbeFailure(ProbeCode.L4CON, error.Message);
         }
     }

@@ -119,6 +119,8 @@ internal sealed class ConnectCheck : ScheduledCheck
     {
         if (error == 0)
             CompleteProbe(ProbeCode.L4OK, "");
+        else if (error == Errno.ConnectionRefused)
+            CompleteProbe(ProbeCode.L4CON, Marshal.GetPInvokeErrorMessage(error), isPortClosed: true);
         else
             CompleteProbe(Errno.IsOutOfResources(error) ? ProbeCode.SOCKERR : ProbeCode.L4CON, Marshal.GetPInvokeErrorMessage(error));
     }

@@ -120,8 +120,8 @@ internal abstract class ScheduledCheck(
 
     protected bool IsRunning => _isRunning && !_isDisposed;
 
-    protected void CompleteProbe(ProbeCode code, string detail, LateResponse late = LateResponse.None) =>
-        CompleteProbe(new ProbeResult(code, detail, Stopwatch.GetElapsedTime(_startedAt)) { Late = late });
+    protected void CompleteProbe(ProbeCode code, string detail, LateResponse late = LateResponse.None, bool isPortClosed = false) =>
+        CompleteProbe(new ProbeResult(code, detail, Stopwatch.GetElapsedTime(_startedAt)) { Late = late, IsPortClosed = isPortClosed });
 
     /// <summary>Records the result of the running probe.</summary>
     protected void CompleteProbe(ProbeResult result)

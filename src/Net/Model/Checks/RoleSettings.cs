@@ -5,7 +5,7 @@ public enum DatabaseRole
 {
     Any,
 
-    /// <summary>The one server that takes writes, or each writer of a cluster that coordinates several.</summary>
+    /// <summary>The one server that takes writes, or each writer of Galera, unless all but one are backups.</summary>
     Primary,
 
     Replica,
@@ -20,6 +20,9 @@ public sealed record RoleSettings(DatabaseRole Required, TimeSpan MaxLag)
 {
     /// <summary>Null if the servers' own reports decide.</summary>
     public FailoverManagerSettings? Manager { get; init; }
+
+    /// <summary>True if only one writer of a cluster that coordinates several gets clients, even if none is a backup.</summary>
+    public bool IsSingleWriter { get; init; }
 
     public bool NeedsWrites => Required is DatabaseRole.Primary or DatabaseRole.Writable;
 }

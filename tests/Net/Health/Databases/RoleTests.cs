@@ -39,6 +39,32 @@ public sealed class RoleTests
         string column, string? lag, ProbeCode expected) =>
         Assert.Equal(expected, await ProbeMysqlAsync(Result("Value", ["read_only", "ON"]), Result(column, ["a", "0"], ["b", lag])));
 
+    [Theory]
+    [InlineData("2", "Primary", DatabaseRole.Primary, true)]
+    [InlineData("2", "Primary", DatabaseRole.Replica, false)]
+    [InlineData("2", "non-Primary", DatabaseRole.Primary, false)]
+    [InlineData("1", "Primary", DatabaseRole.Primary, false)]
+    public async Task Only_a_donor_with_the_right_role_is_a_last_resort(string state, string component, DatabaseRole role, bool expected)
+    {
+        var result = await ProbeMysqlAsync(
+            new RoleSettings(role, TimeSpan.Zero),
+            Result("Value", ["read_only", "OFF"], ["wsrep_on", "ON"]),
+            Result("Value", ["wsrep_local_state", state], ["wsrep_cluster_status", component]));
+
+        Assert.Equal((false, expected), (result.Ok, result.IsLastResort));
+    }
+
+    [Theory]
+    [InlineData("non-Primary", ProbeCode.L7STS)]
+    [InlineData("Disconnected", ProbeCode.L7OK)]
+    public async Task Check_without_a_role_notices_a_partitioned_galera_node(string component, ProbeCode expected)
+    {
+        var status = Result("Value", ["wsrep_cluster_status", component]);
+        using var server = ScriptedServer.Replying([.. Packet([10, .. "10.11-MariaDB"u8, 0], 0), .. Packet([0], 2), .. status]);
+
+        Assert.Equal(expected, (await server.ProbeAsync(new MysqlProbeSettings("monitor"))).Code);
+    }
+
     [Fact]
     public async Task Galera_node_that_rejects_queries_fails() => Assert.Equal(
         ProbeCode.L7STS,
