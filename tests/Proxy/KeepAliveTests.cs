@@ -34,14 +34,33 @@ public sealed class KeepAliveTests
             SpinWait.SpinUntil(() => HasKeepAliveTimer(client) == isEnabled && HasKeepAliveTimer(server) == isEnabled, TestTimeout));
     }
 
+    [Fact]
+    public void Client_gets_its_first_probe_after_the_idle_time_of_the_frontend()
+    {
+        const int TicksPerSecond = 100;
+        using var plane = new ProxyFixture(loops: 1);
+        plane.Plane.CloseFrontend("www");
+        plane.Plane.OpenFrontend(plane.Frontend with { TcpKeepAlive = true, TcpKeepAliveIdle = TimeSpan.FromMinutes(1) });
+        using var listener = plane.Listen();
+        plane.Plane.ReplacePool(Pool(0, listener));
+        using var client = plane.Connect();
+        using var server = Accept(listener);
+
+        Assert.True(SpinWait.SpinUntil(() => HasKeepAliveTimer(client), TestTimeout));
+        Assert.InRange(Convert.ToInt64(ReadTimer(client)![1], 16), 1, 60 * TicksPerSecond);
+    }
+
     /// <summary>Whether the proxy's end of a connection has the timer.</summary>
-    private static bool HasKeepAliveTimer(Socket other)
+    private static bool HasKeepAliveTimer(Socket other) => ReadTimer(other)?[0] == KeepAliveTimer;
+
+    /// <summary>Returns the type and the remaining ticks of the timer at the proxy's end of a connection.</summary>
+    private static string[]? ReadTimer(Socket other)
     {
         var (own, peer) = (Shown(other.RemoteEndPoint!), Shown(other.LocalEndPoint!));
         var line = File.ReadLines("/proc/net/tcp")
             .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             .FirstOrDefault(words => words[1] == own && words[2] == peer);
-        return line?[5].Split(':')[0] == KeepAliveTimer;
+        return line?[5].Split(':');
 
         static string Shown(EndPoint end) => $"0100007F:{((IPEndPoint)end).Port.ToString("X4", CultureInfo.InvariantCulture)}";
     }

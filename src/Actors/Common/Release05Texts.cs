@@ -4,7 +4,7 @@ using HaActors.Net.Health;
 namespace HaActors.Actors.Common;
 
 /// <summary>Reads the values that release 0.5 reports only in its wording. Nodes also send that wording, for their peers of 0.5.</summary>
-public static class Release05Texts
+public static partial class Release05Texts
 {
     /// <summary>The end of the check detail for <see cref="CheckMarks.Successor"/>.</summary>
     public const string Successor = " after a failover";

@@ -18,6 +18,9 @@ internal static partial class DnsCheckReader
 
     private static readonly Dictionary<string, bool> Transports = new() { ["udp"] = false, ["tcp"] = true };
 
+    // Without any of these, the check asks for localhost, which a resolver answers without the Internet (RFC 6761 section 6.3).
+    private static readonly string[] QuestionKeys = ["query", "query-type", "expect-rcode", "expect-answer"];
+
     public static DnsProbeSettings Read(Section section)
     {
         var query = section.GetMatchingText("query", DnsNamePattern(),
@@ -28,9 +31,11 @@ internal static partial class DnsCheckReader
         var rcodes = section.GetList("expect-rcode");
         if (rcodes.IsEmpty && section.Find("expect-rcode") is ConfigList empty)
             section.Reading.Fail(empty, "must name at least one response code");
-        return new DnsProbeSettings(
-            query, type, [.. rcodes.Select(text => ParseRcode(section, text))], ReadExpectedAnswer(section, type),
-            section.GetChoice("transport", Transports));
+        var answer = ReadExpectedAnswer(section, type);
+        var isOverTcp = section.GetChoice("transport", Transports);
+        if (QuestionKeys.All(key => ReferenceConf.IsDefault(section.Find(key))))
+            return new DnsProbeSettings("localhost", DnsType.A, [DnsRcode.NoError, DnsRcode.NxDomain], "", isOverTcp) { IsGeneric = true };
+        return new DnsProbeSettings(query, type, [.. rcodes.Select(text => ParseRcode(section, text))], answer, isOverTcp);
     }
 
     private static DnsRcode ParseRcode(Section section, ConfigScalar text)

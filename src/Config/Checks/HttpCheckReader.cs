@@ -28,6 +28,7 @@ internal static partial class HttpCheckReader
             ExpectedText = section.GetText("expect-string"),
             ExpectedPattern = ReadBodyRegex(section),
             BodyTests = [.. section.GetList("expect-body").Select(text => ReadBodyTest(section, text)).OfType<BodyTest>()],
+            DetectsTls = section.GetBool("detect-tls"),
             DrainsOn404 = section.GetBool("disable-on-404"),
             AcceptsInvalidResponse = section.GetBool("accept-invalid-response"),
         };

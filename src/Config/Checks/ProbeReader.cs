@@ -61,6 +61,7 @@ internal static partial class ProbeReader
         ["uri"] = Http,
         ["host"] = Http,
         ["expect-status"] = Http,
+        ["detect-tls"] = [CheckType.Http],
         ["disable-on-404"] = Http,
         ["accept-invalid-response"] = Http,
         ["headers"] = Http,

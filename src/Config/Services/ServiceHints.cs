@@ -7,20 +7,23 @@ namespace HaActors.Config.Services;
 /// <summary>Leads from other ways of writing a TCP or UDP service to the right one.</summary>
 internal static class ServiceHints
 {
+    private const string TlsExample = "ha.services.api { listen = 6443, to = [\"10.0.0.21\"], health = \"/readyz\" }";
+
     /// <summary>Returns an addition to the error about an address that is written as a URL, or empty.</summary>
     public static string FindForUrl(string path, string value) => (path.Split('.'), value.Split("://")) switch
     {
-        (["ha", "services", ..], [var scheme, _]) => FindForProtocol(scheme),
+        (["ha", "services", ..], [var scheme, _]) => FindForUnknownProtocol(scheme),
         (["ha", "sites" or "frontends" or "backends", ..], [not ("http" or "https") and var scheme, _]) => FindForProtocol(scheme),
         _ => "",
     };
 
-    public static string FindForProtocol(string name) => name switch
+    /// <summary>Returns an addition to the error about a protocol or a URL in a service.</summary>
+    public static string FindForUnknownProtocol(string name) => name switch
     {
-        "udp" or "dns" => $"; for UDP, write {ForeignKeys.UdpExample}",
-        "tcp" or "ssh" => $"; for TCP, write {ForeignKeys.TcpExample}",
-        "http" or "https" => "; for HTTP, write ha.sites.\"www.example.com\".to = \"10.0.0.21:8080\"",
-        _ => ServiceProtocol.Find(name) is { } protocol ? $"; for {protocol.Name}, write {FormatExample(protocol)}" : "",
+        "http" => "; for HTTP, write ha.sites.\"www.example.com\".to = \"10.0.0.21:8080\"",
+        "https" or "tls" or "kubernetes" or "k8s" => $"; to pass TLS through, write {TlsExample}; to end it, use ha.sites",
+        _ when FindForProtocol(name) is { Length: > 0 } hint => hint,
+        _ => $"; any other protocol over TCP needs only its port, as in {ForeignKeys.TcpExample}",
     };
 
     public static IEnumerable<string> FindWarnings(ServiceSettings settings)
@@ -43,6 +46,13 @@ internal static class ServiceHints
                 yield return $"ha.services.{service.Name}: MySQL blocks a host whose checks only connect; set protocol = mysql";
         }
     }
+
+    private static string FindForProtocol(string name) => name switch
+    {
+        "udp" => $"; for UDP, write {ForeignKeys.UdpExample}",
+        "tcp" or "ssh" => $"; for TCP, write {ForeignKeys.TcpExample}",
+        _ => ServiceProtocol.Find(name) is { } protocol ? $"; for {protocol.Name}, write {FormatExample(protocol)}" : "",
+    };
 
     private static IEnumerable<int> PortsOf(BackendSettings backend) =>
         backend.Servers.Select(server => server.Port).Append((backend.Discovery as NodeDiscovery)?.Port ?? 0);

@@ -3,7 +3,7 @@ namespace HaActors.Config.Services;
 /// <summary>The defaults that the <c>protocol</c> of a service selects.</summary>
 /// <param name="Port">0 if it has no standard port.</param>
 /// <param name="Check">The type of its health check.</param>
-/// <param name="IdleTime">How long a session may be silent.</param>
+/// <param name="IdleTime">How long a session may be silent; empty with UDP.</param>
 internal sealed record ServiceProtocol(string Name, int Port, string Check, string IdleTime)
 {
     // An SMTP client waits up to 10 minutes for a reply (RFC 5321 section 4.5.3.2). Servers log idle clients out after at least 10 minutes
@@ -19,10 +19,19 @@ internal sealed record ServiceProtocol(string Name, int Port, string Check, stri
         new("postgresql", 5432, "postgresql", "8h"),
         new("mysql", 3306, "mysql", "8h"),
         .. WithTls(new("redis", 6379, "redis", "8h"), 6379),
+        new("dns", 53, "dns", "") { UsesUdp = true },
+        new("udp", 0, "icmp", "") { UsesUdp = true, UsesTcp = false },
     ];
 
     /// <summary>For a protocol that begins with a TLS handshake, the protocol inside; otherwise null.</summary>
     public ServiceProtocol? Inner { get; private init; }
+
+    public bool UsesTcp { get; private init; } = true;
+
+    /// <summary>True for a protocol that the kernel forwards, because the proxy has no UDP.</summary>
+    public bool UsesUdp { get; private init; }
+
+    public bool IsDatabase => Check is "postgresql" or "mysql" or "redis";
 
     public bool IsMail => Check is "smtp" or "imap" or "pop3";
 

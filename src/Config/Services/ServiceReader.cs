@@ -40,7 +40,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         if (ReadProtocol() is not { } protocol)
             return null;
         var listen = ReadListen(protocol);
-        if (!HasServers() || listen.Count == 0)
+        if (!HasServers() || listen.Count == 0 || (protocol.UsesUdp && !SuitsKernel(protocol, access)))
             return null;
 
         var ports = listen.SelectMany(PortsOf).Distinct().ToList();
@@ -48,6 +48,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
             Reading.Fail(certificate, $"clients of port {plain.Port} use STARTTLS with the server; remove this key or that port");
         var atServers = Certificate is null ? protocol : protocol.Inner ?? protocol;
         var backend = CreateBackend(atServers, atServers.Port == 0 && ports is [var only] ? only : atServers.Port);
+        WarnOfOtherProtocols(protocol, ports);
         if (atServers.Check == "smtp" && IsServerLocal() && !DecidesOnProxyHeader(name))
         {
             Reading.Warnings.Add($"{block.Path}: the mail server sees this machine's address for every client, and relays all mail if it "
@@ -80,6 +81,34 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         return host.Contains(':') ? server : server with { Text = $"{host}:{port}{options}" };
     }
 
+    private bool SuitsKernel(ServiceProtocol protocol, AccessReader access)
+    {
+        List<ConfigValue?> values = [block.Find("timeout"), block.Find("key")];
+        if (_section.GetBool("proxy-protocol"))
+            values.Add(_section.Find("proxy-protocol"));
+        if (access.ReadNetworks(_section, "allow") is not null)
+            values.Add(_section.Find("allow"));
+        if (access.ReadNetworks(_section, "deny") is { IsEmpty: false })
+            values.Add(_section.Find("deny"));
+        var unsupported = values.OfType<ConfigValue>().ToList();
+        foreach (var value in unsupported)
+            Reading.Fail(value, $"cannot apply to {block.Path}: the kernel forwards {protocol.Name} without inspection");
+        return unsupported.Count == 0;
+    }
+
+    private void WarnOfOtherProtocols(ServiceProtocol protocol, List<int> ports)
+    {
+        var others = ports.Where(port => port != protocol.Port).Select(ServiceProtocol.FindByPort).OfType<ServiceProtocol>().ToList();
+        if (protocol.Port > 0 && ports.Count > 1 && others.Find(each => (each.Inner is null) != (protocol.Inner is null)) is { } other)
+        {
+            Reading.Warnings.Add($"{block.Path}: all its ports lead to the same port of the servers. Give port {other.Port} a service of "
+                + $"its own, with protocol = {other.Name}.");
+        }
+
+        if (protocol.Port == 0 && others.Exists(each => each.Name == "dns"))
+            Reading.Warnings.Add($"{block.Path}: port 53 is served only over {protocol.Name.ToUpperInvariant()}; set protocol = dns");
+    }
+
     private bool IsServerLocal() => UsesNodes || SiteEntries.ItemsOf(block.Find("to")).OfType<ConfigScalar>()
         .Any(server => LoopbackHosts.Any(host => server.Text.StartsWith(host, StringComparison.Ordinal)));
 
@@ -96,12 +125,18 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         if (ServiceProtocol.Find(name.Text) is not { } protocol)
         {
             var names = string.Join(", ", ServiceProtocol.All.Select(each => each.Name));
-            Reading.Fail(name, $"must be one of: {names}{ServiceHints.FindForProtocol(name.Text)}");
+            Reading.Fail(name, $"must be one of: {names}{ServiceHints.FindForUnknownProtocol(name.Text)}");
             return null;
         }
 
         if (Certificate is not { } certificate)
             return protocol;
+        if (protocol.UsesUdp)
+        {
+            Reading.Fail(certificate, $"cannot apply to {protocol.Name}, which the kernel forwards without inspection");
+            return null;
+        }
+
         if (protocol.FindEncrypted() is null)
             Reading.Fail(certificate, $"clients of {protocol.Name} negotiate TLS with the server; install the certificate there");
         return protocol.FindEncrypted();
@@ -140,9 +175,22 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
             .Set("key", block.Find("key") ?? Derive(block, ""))
             .Set("acme", block.Find("acme") ?? new BlockBuilder(block).SetList("names", []).Build())
             .Set("acme-certificates", new BlockBuilder(block)).SetList("internal-names", []);
-        var frontend = new BlockBuilder(block).Set("mode", "tcp").SetList("bind", listen.Select(ToBind))
-            .Set("backend", ReadBackendName(name)).Set("tls", tls);
-        SetDefault(frontend, "frontend-defaults", "timeout-tunnel", protocol.IdleTime);
+        var tcp = listen.Where(_ => protocol.UsesTcp).Select(ToBind);
+        var udp = listen.Where(_ => protocol.UsesUdp).Select(ToBind).Select(bind => bind with { Text = $"udp {bind.Text}" });
+        var frontend = new BlockBuilder(block).Set("mode", protocol.UsesUdp ? "kernel" : "tcp").SetList("bind", [.. tcp, .. udp])
+            .Set("backend", ReadBackendName(name));
+        // Mode kernel refuses the block, so it gets one only if there are certificates to keep out.
+        if (!protocol.UsesUdp || ha.Find(["frontend-defaults", "tls"]) is not null)
+            frontend.Set("tls", tls);
+        if (!protocol.UsesUdp)
+            SetDefault(frontend, "frontend-defaults", "timeout-tunnel", protocol.IdleTime);
+        // The node answers the server's own keepalives, so the session of a vanished client would keep its locks.
+        if (protocol.IsDatabase)
+        {
+            SetDefault(frontend, "frontend-defaults", "tcpka", "on");
+            SetDefault(frontend, "frontend-defaults", "tcpka-idle", "1m");
+        }
+
         return frontend.Build();
     }
 
@@ -153,6 +201,9 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
             servers = list with { Items = [.. list.Items.Select(item => AddPort(item, port))] };
         var backend = new BlockBuilder(block).Set("servers", servers).Set("check", CreateCheck(protocol));
         TargetReader.AddNodes(backend, block);
+        if (protocol.UsesUdp)
+            return SiteEntries.Customize(backend.Set("balance", "source").Build(), Inherit("backend"), defaults: null);
+
         SetDefault(backend, "backend-defaults", "server-failover", "on");
         // A mail client opens several connections to one mailbox.
         if (protocol.Check is "imap" or "pop3")
@@ -175,6 +226,8 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         var check = new BlockBuilder(block).Set("type", protocol.Check);
         if (block.Find("health") is { } uri)
             check.Set("type", "http").Set("uri", uri);
+        if (block.Find("health") is not null && own?.Find("type") is null)
+            SetCheckDefault(check, "detect-tls", "on");
         if (ReadPatroniPort() is { } patroni)
             SetCheckDefault(check.Set("patroni-port", patroni), "role", "primary");
         check.Set("role", block.Find("role"));

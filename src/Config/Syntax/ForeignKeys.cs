@@ -6,7 +6,7 @@ internal static class ForeignKeys
     public const string TcpExample = "ha.services.ssh { listen = 2222, to = [\"10.0.0.21:22\"] }";
 
     public const string UdpExample =
-        "ha.frontends.dns { mode = kernel, bind = \"udp *:53\", backend = dns }, ha.backends.dns.servers = [\"10.0.1.21:53\"]";
+        "ha.services.dns { protocol = dns, to = [\"10.0.1.21\"] } (for other UDP services, protocol = udp and listen = PORT)";
 
     // The first entry whose key is valid in the block applies. An example is configuration text for that block, or for the top level if
     // it starts with "ha.". Alternatives follow ", or ", and a remark stands in parentheses. HintTests applies each one.

@@ -157,6 +157,7 @@ internal static class TrafficReader
             InspectTimeout = section.GetDuration("inspect-timeout", MinTimeout, MaxTimeout),
             DeferAccept = section.GetBool("defer-accept"),
             TcpKeepAlive = section.GetBool("tcpka"),
+            TcpKeepAliveIdle = section.GetDuration("tcpka-idle", TimeSpan.Zero, TimeSpan.FromHours(9)),
             Log = section.GetBool("log"),
             LogFormat = ReadLogFormat(section),
             Disabled = section.GetBool("disabled"),

@@ -52,6 +52,14 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
             reading.Fail(value, rule);
     }
 
+    /// <summary>Reports an error if a backend has the key from the <c>backend</c> block of its service.</summary>
+    public void RejectIfSetInService(string backendPath, string key, string rule)
+    {
+        var value = FindValueOrParent($"{backendPath}.{key}");
+        if (value.Path.Split('.') is ["ha", "services", _, "backend", var written] && written == key)
+            reading.Fail(value, rule);
+    }
+
     /// <summary>The key's effective value as written, or empty if it is not a scalar.</summary>
     public string TextOf(string path) => (reading.EffectiveValue(path) as ConfigScalar)?.Text ?? "";
 

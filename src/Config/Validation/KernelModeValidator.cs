@@ -19,7 +19,7 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
     [
         "tls", "maxconn", "timeout-connect", "timeout-client", "timeout-server", "timeout-tunnel", "accept-proxy", "server-names",
         "connection-rules", "limits",
-        "inspect-timeout", "greeting-delay", "defer-accept", "tcpka", "log", "log-format", "acls",
+        "inspect-timeout", "greeting-delay", "defer-accept", "tcpka", "tcpka-idle", "log", "log-format", "acls",
     ];
 
     private static readonly string[] BackendKeys =
@@ -83,7 +83,11 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
         // Allow the proxy-only keys if a frontend in another mode uses the same backend.
         var isShared = All.Any(other => other.Kernel is null && other.Serves(backend.Name));
         foreach (var key in isShared ? [] : BackendKeys)
+        {
             context.RejectIfSet($"{path}.{key}", rule);
+            context.RejectIfSetInService(path, key, rule);
+        }
+
         if (backend.Tls is not null && (isShared || !context.IsSetExplicitly($"{path}.tls")))
             context.Fail($"{path}.tls.enabled", "true", rule);
         ValidateStick(frontend, backend, path, isShared);

@@ -11,7 +11,7 @@ internal sealed class LoopValidator(ConfigValidationContext context)
     public void Validate()
     {
         var backends = context.Services.Backends.ToLookup(backend => backend.Name);
-        foreach (var frontend in context.Services.Frontends.Where(frontend => frontend is { Disabled: false, Kernel: null }))
+        foreach (var frontend in context.Services.Frontends.Where(MayLoop))
         {
             foreach (var backend in frontend.ServedBackends().Distinct().SelectMany(name => backends[name]))
             {
@@ -24,6 +24,10 @@ internal sealed class LoopValidator(ConfigValidationContext context)
         }
     }
 
+    // A released file may forward a port to itself in mode kernel, which works on a single node.
+    private static bool MayLoop(FrontendSettings frontend) =>
+        !frontend.Disabled && (frontend.Kernel is null || frontend.ServiceProtocol is "dns" or "udp");
+
     // A node on loopback reaches its own server at one of the machine's other addresses, which may not exist yet.
     private IEnumerable<IPAddress> ListOwnAddresses() => IPAddress.IsLoopback(context.Services.Node.Address)
         ? context.Interfaces.ByName.Values.SelectMany(prefixes => prefixes, (_, prefix) => prefix.Address)
@@ -35,7 +39,8 @@ internal sealed class LoopValidator(ConfigValidationContext context)
         && Accepts(frontend, address, server.Port);
 
     private bool Accepts(FrontendSettings frontend, IPAddress address, int port) =>
-        frontend.Binds.Any(bind => bind.Overlaps(new IPEndPoint(address, port)) && (!bind.IsOnAllAddresses() || IsOfCluster(address)));
+        frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? [])
+            .Any(bind => bind.Overlaps(new IPEndPoint(address, port)) && (!bind.IsOnAllAddresses() || IsOfCluster(address)));
 
     private bool IsOfCluster(IPAddress address) => IPAddress.IsLoopback(address) || address.Equals(context.Services.Node.Address)
         || context.Settings.Cluster.Seeds.Any(seed => seed.Host == $"{address}")

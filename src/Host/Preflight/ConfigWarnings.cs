@@ -4,6 +4,7 @@ using HaActors.Config.Values;
 using HaActors.Host.Logging;
 using HaActors.Net.Forwarding.Diagnosis;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 using HaActors.Net.Model.Tls;
 using HaActors.Proxy.Tls;
 
@@ -29,6 +30,7 @@ internal static class ConfigWarnings
         .. CheckCertificateExpiry(settings, now),
         .. FindUnusedCertificates(settings.Services),
         .. FindCoveredNames(settings.Services),
+        .. FindEqualWriters(settings.Services),
         .. AcmeWarnings.Find(settings.Services),
         .. ExpiredRevocationLists.FindWarnings(settings.Services, now),
     ];
@@ -44,6 +46,14 @@ internal static class ConfigWarnings
             .Select(name => $"there is no interface {name} on this machine, so its addresses were not checked"
                 + (name == settings.Node.Interface ? "" : "; the node can start here, but the VIPs on that interface stay down until it "
                     + "appears"));
+
+    // Only a running server shows whether it is part of Galera.
+    private static IEnumerable<string> FindEqualWriters(ServiceSettings settings) =>
+        from backend in settings.Backends
+        where backend.Check?.Probe is MysqlProbeSettings { Role: { Required: DatabaseRole.Primary, IsSingleWriter: false } }
+        where backend.Discovery is not null || backend.Servers.Count(server => !server.Backup) > 1
+        select $"if the servers of {backend.Title} run Galera, all of them get writes. For one writer, set role = single-writer or make "
+            + "the others backups. To keep them all, set role = writable.";
 
     private static IEnumerable<string> FindUnusedCertificates(ServiceSettings settings) =>
         from frontend in settings.Frontends

@@ -31,10 +31,20 @@ internal sealed class ReleaseChanges(ConfigResult read)
     private Change[] ListSecurityFixes() =>
     [
         .. _services.Sites.SelectMany(site => new PathChanges(site).List()).Select(each => new Change([each.Subject], each.Text)),
+        new(
+            Backends(backend => backend.Discovery is NodeDiscovery && _services.Node.Interface == "lo"),
+            "to-nodes connects to the machine's address, not 127.0.0.1; let the server listen there, or write to = \"127.0.0.1:PORT\""),
     ];
 
     private Change[] ListDisruptiveChanges() =>
     [
+        new(
+            Backends(backend => backend.Check?.Probe is MysqlProbeSettings { Role.Required: DatabaseRole.Primary }
+                && backend.Servers.Any(server => server.Backup) && backend.Servers.Count(server => !server.Backup) <= 1),
+            "Galera keeps one writer until it fails or is drained, and then closes its sessions; a returning server does not take over"),
+        new(
+            Checks(check => check.Probe is DnsProbeSettings { IsGeneric: true }),
+            "the DNS check asks for localhost, and passes without the Internet; check.query = \".\" restores the former query"),
     ];
 
     private Change[] ListOtherChanges() =>

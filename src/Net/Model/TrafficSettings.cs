@@ -109,6 +109,9 @@ public sealed record FrontendSettings(
     /// <summary>Enables TCP keep-alive on client connections (HAProxy <c>option clitcpka</c>).</summary>
     public bool TcpKeepAlive { get; init; }
 
+    /// <summary>The silence before the first keepalive probe, 1 s-9 h. Zero for the system's timing.</summary>
+    public TimeSpan TcpKeepAliveIdle { get; init; }
+
     /// <summary>True if the frontend's sessions are written to the session log. Has no effect unless a session log is configured.</summary>
     public bool Log { get; init; } = true;
 

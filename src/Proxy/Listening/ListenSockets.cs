@@ -50,6 +50,8 @@ internal static class ListenSockets
     {
         Sockets.SetDeferAccept(socket, frontend.DeferAccept ? DeferSeconds : 0);
         Sockets.SetKeepAlive(socket, frontend.TcpKeepAlive);
+        if (frontend.TcpKeepAlive)
+            Sockets.SetKeepAliveTiming(socket, frontend.TcpKeepAliveIdle);
     }
 
     /// <summary>

@@ -75,7 +75,8 @@ public sealed class CheckReaderTests
     public void Send_expect_script_is_parsed_into_its_steps()
     {
         var script = Assert.IsType<ScriptProbeSettings>(Good("""
-            type = send-expect, script = ["expect string 220 ", "send QUIT\r\n", "send-binary 0d 0a", "expect binary ff00", "expect rstring ^2[0-9]+"]
+            type = send-expect, script = ["expect string 220 ", "send QUIT\r\n", "send-binary 0d 0a",
+                "expect binary ff00", "expect rstring ^2[0-9]+"]
             """));
 
         Assert.Equal("220 ", Assert.IsType<ExpectStep>(script.Steps[0]).Text);
@@ -125,7 +126,9 @@ public sealed class CheckReaderTests
 
         Assert.Equal(("www.example.org", DnsType.AAAA, "2001:db8::1", true), (dns.Query, dns.Type, dns.Answer, dns.OverTcp));
         Assert.Equal([DnsRcode.NoError, DnsRcode.NxDomain], dns.Rcodes.ToArray());
-        var root = Assert.IsType<DnsProbeSettings>(Good("type = dns"));
+        var local = Assert.IsType<DnsProbeSettings>(Good("type = dns"));
+        Assert.Equal(("localhost", DnsType.A, true), (local.Query, local.Type, local.IsGeneric));
+        var root = Assert.IsType<DnsProbeSettings>(Good("type = dns, expect-rcode = NOERROR"));
         Assert.Equal(("", DnsType.NS, "", false), (root.Query, root.Type, root.Answer, root.OverTcp));
         Assert.IsType<IcmpProbeSettings>(Good("type = icmp"));
     }
@@ -173,7 +176,8 @@ public sealed class CheckReaderTests
     {
         var backends = TestConfig.ReadValid(TestConfig.Node + TestConfig.App + """
             ha.backends.app { check { }, notify-up = ["/bin/up", "a b"], notify-down = "/bin/down", notify-timeout = 3s }
-            ha.backends.app.servers.s1 { slowstart = 1m, on-marked-down = shutdown-sessions, agent-port = 9999, agent-inter = 5s, agent-send = "hi\n" }
+            ha.backends.app.servers.s1 { slowstart = 1m, on-marked-down = shutdown-sessions }
+            ha.backends.app.servers.s1 { agent-port = 9999, agent-inter = 5s, agent-send = "hi\n" }
             ha.backends.other.servers.t1 { address = "10.77.0.12:81", track = "app/s1", agent-port = 1, agent-addr = "10.77.0.13" }
             """).Services.Backends;
 
@@ -205,7 +209,8 @@ public sealed class CheckReaderTests
     [Fact]
     public void Rejects_servers_that_track_each_other() => Assert.Contains(
         TestConfig.Text(TestConfig.Node + TestConfig.App + """
-            ha.backends.tls.servers { t1 { address = "10.77.0.12:81", track = "tls/t2" }, t2 { address = "10.77.0.12:82", track = "tls/t1" } }
+            ha.backends.tls.servers { t1 { address = "10.77.0.12:81", track = "tls/t2" }
+                t2 { address = "10.77.0.12:82", track = "tls/t1" } }
             """).Errors,
         error => error is { Path: "ha.backends.tls.servers.t1.track", Rule: "must refer to a server that has its own health check" });
 

@@ -34,6 +34,41 @@ public sealed class ServiceEntryTests
         Assert.NotNull(backend.Balancing.Failover);
     }
 
+    [Theory]
+    [InlineData("dns", "0.0.0.0:53, udp 0.0.0.0:53", typeof(DnsProbeSettings))]
+    [InlineData("udp, listen = 514", "udp 0.0.0.0:514", typeof(IcmpProbeSettings))]
+    public void Protocol_with_udp_is_forwarded_by_the_kernel_and_has_a_check(string protocol, string endpoints, Type probe)
+    {
+        var (frontend, backend) = Read($"protocol = {protocol}, to = 10.77.0.21", "ha.backend-defaults.balance = leastconn");
+
+        Assert.NotNull(frontend.Kernel);
+        Assert.Equal(endpoints, string.Join(", ", frontend.Endpoints));
+        Assert.IsType(probe, backend.Check!.Probe);
+    }
+
+    [Theory]
+    [InlineData("protocol = postgresql", "", true)]
+    [InlineData("protocol = postgresql", "ha.frontend-defaults.tcpka = off", false)]
+    [InlineData("protocol = imap", "", false)]
+    public void Database_service_probes_its_idle_clients(string protocol, string more, bool probes)
+    {
+        var frontend = Read($"{protocol}, to = a", more).Frontend;
+
+        Assert.Equal(probes, frontend is { TcpKeepAlive: true, TcpKeepAliveIdle.TotalMinutes: 1 });
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("check { type = https, verify = none }", false)]
+    public void Health_path_detects_tls_unless_the_check_names_its_type(string keys, bool detects) => Assert.Equal(
+        detects,
+        Assert.IsType<HttpProbeSettings>(Read($"listen = 6443, to = a, health = \"/readyz\"\n{keys}").Backend.Check!.Probe).DetectsTls);
+
+    [Fact]
+    public void Role_single_writer_is_a_primary() => Assert.Equal(
+        new RoleSettings(DatabaseRole.Primary, default) { IsSingleWriter = true },
+        Read("protocol = mysql, to = [a, b], role = single-writer").Backend.Check!.Probe.Role);
+
     [Fact]
     public void Servers_have_weights_backups_and_the_port_of_the_protocol() => Assert.Equal(
         ["a:6379 5 False", "[2001:db8::1]:6379 100 False", "[2001:db8::2]:7 100 False", "b:6379 100 True"],
@@ -132,7 +167,15 @@ public sealed class ServiceEntryTests
     [InlineData("listen = 22, to = a, role = primary", ".role", "applies only to")]
     [InlineData("protocol = mysql, to = a, patroni = on", ".patroni", "applies only to postgresql")]
     [InlineData("protocol = mysql, to = a, certificate = /a.pem", ".certificate", "negotiate TLS with the server")]
-    [InlineData("protocol = udp, to = a", ".protocol", "mode = kernel")]
+    [InlineData("protocol = udp, to = a", "", "needs listen")]
+    [InlineData("protocol = mqtt, to = a", ".protocol", "needs only its port")]
+    [InlineData("protocol = https, to = a", ".protocol", "/readyz")]
+    [InlineData("protocol = dns, to = a, allow = 10.0.0.0/8", ".allow", "without inspection")]
+    [InlineData("protocol = dns, to = a, proxy-protocol = on", ".proxy-protocol", "without inspection")]
+    [InlineData("protocol = dns, to = a, timeout = 1m", ".timeout", "without inspection")]
+    [InlineData("protocol = dns, to = a, certificate = /a.pem", ".certificate", "without inspection")]
+    [InlineData("protocol = dns, to = a, backend.retries = 1", ".backend.retries", "mode kernel")]
+    [InlineData("protocol = dns, to-nodes = 53", ".to-nodes", "connect to itself")]
     [InlineData("protocol = http, to = a", ".protocol", "ha.sites")]
     [InlineData("protocol = imap, to-nodes = 143", ".to-nodes", "connect to itself")]
     [InlineData("listen = \"10.77.0.11:25\", to-nodes = 25", ".to-nodes", "connect to itself")]
@@ -155,7 +198,7 @@ public sealed class ServiceEntryTests
     [Theory]
     [InlineData("sites.\"tcp://:22\".to = \"a:22\"", "ha.services.ssh")]
     [InlineData("sites.\":22\".to = \"tcp://a:22\"", "ha.services.ssh")]
-    [InlineData("sites.\":53\".to = \"udp://a:53\"", "mode = kernel")]
+    [InlineData("sites.\":53\".to = \"udp://a:53\"", "protocol = dns")]
     [InlineData("sites.\":1\".to = \"postgres://u:hunter2@a/db\"", "protocol = postgresql")]
     [InlineData("services.x.to = \"postgres://u:hunter2@a/db\"", "without a scheme; for postgresql")]
     [InlineData("tcp.x.listen = 22", "ha.services.ssh")]
@@ -176,6 +219,8 @@ public sealed class ServiceEntryTests
     [InlineData("sites.\":81\".to = \"a:993\"", "protocol = imaps")]
     [InlineData("services.x { protocol = smtp, to-nodes = 26 }", "relays all mail")]
     [InlineData("services.x { protocol = submission, to = \"127.0.0.1:26\" }", "relays all mail")]
+    [InlineData("services.x { listen = 53, to = a }", "protocol = dns")]
+    [InlineData("services.x { protocol = imap, listen = [143, 993], to = a }", "protocol = imaps")]
     [InlineData("services.x { listen = 3306, to = a }", "protocol = mysql")]
     [InlineData("services.x { listen = 1, to = a }, backends.x.servers = \"b:1\"", "replaces the addresses of ha.services.x")]
     public void Likely_mistake_gets_a_warning(string text, string advice) =>

@@ -22,6 +22,13 @@ public sealed class ReleaseChangesTests
     public void Older_release_is_sent_to_the_previous_one(string release) =>
         Assert.Contains("to 0.5 first", Check(Plain, "--since", release));
 
+    [Theory]
+    [InlineData("to-nodes = 81, listen = 80", "not 127.0.0.1")]
+    [InlineData("protocol = mysql, to = a, backup = b, role = primary", "Galera keeps one writer")]
+    [InlineData("to = a, listen = 80, check.type = dns", "asks for localhost")]
+    public void Affected_service_is_named(string keys, string change) =>
+        Assert.Matches($"backend x: .*{change}", Check($"ha.services.x {{ {keys} }}", "--since", "0.5"));
+
     private static string Check(string text, params string[] options)
     {
         using var files = new TempFiles();

@@ -6,6 +6,7 @@ need_debian "the counterpart tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpc
     /usr/share/wordpress/index.php=wordpress /usr/share/wordpress/wp-content/themes/twentytwentythree=wordpress-theme-twentytwentythree \
     /usr/share/doc/dbconfig-no-thanks=dbconfig-no-thanks /usr/share/doc/roundcube-sqlite3=roundcube-sqlite3 \
     /usr/share/roundcube/index.php=roundcube-core \
+    /usr/lib/galera/libgalera_smm.so=galera-4 wsrep_sst_mariabackup=mariadb-server mariabackup=mariadb-backup socat=socat \
     named=bind9 nsupdate=bind9-dnsutils jq=jq certutil=libnss3-tools \
     || die "the counterpart tests need these packages"
 conda_packages=(mysql-server=8.4 mysql-client=8.4 consul oauth2-proxy)

@@ -40,7 +40,7 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
             .Select(backend => backend.Title).ToList();
         return titles.Count == 0
             ? null
-            : $"{node} is still needed: its server is the primary or the last usable one of {NameList.Format(titles)}";
+            : $"{node} is still needed as the primary or last usable server of {NameList.Format(titles)}";
     }
 
     public async Task<CommandResult> RunAsync(TimeSpan maxWait, CancellationToken stop)

@@ -43,6 +43,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
 
     private IProbe Create(string backend, CheckSettings check, ProbeTarget target) => check.Probe switch
     {
+        HttpProbeSettings { DetectsTls: true, Tls: null } http => new TlsDetectingProbe(check, http, target, _time),
         HttpProbeSettings http => new HttpProbe(check, http, target, _time),
         GrpcProbeSettings grpc => new GrpcProbe(check, grpc, target, _time),
         TlsProbeSettings tls => new TlsProbe(check, tls, target, _time),

@@ -41,6 +41,9 @@ internal sealed class HttpProbe : Probe
     /// <summary>Receives the status and the body of each response whose status is expected.</summary>
     public Action<int, string>? OnResponse { get; init; }
 
+    /// <summary>The status of the latest response; 0 before the first.</summary>
+    public int LastStatus { get; private set; }
+
     private bool UsesFastCgi => !_http.PhpVariables.IsEmpty;
 
     private bool ChecksBody =>
@@ -73,6 +76,7 @@ internal sealed class HttpProbe : Probe
 
             // The request has "Connection: close".
             connection.QuitMessage = [];
+            LastStatus = parsed.Status;
             if (!_http.AcceptsInvalidResponse && parsed.Error != HeadError.None)
                 return (ProbeCode.L7RSP, $"invalid response: {parsed.Error.DescribeResponse()}");
             if (_http.DrainsOn404 && parsed.Status == NotFound)

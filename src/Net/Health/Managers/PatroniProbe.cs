@@ -14,6 +14,9 @@ internal sealed class PatroniProbe : IProbe
 {
     private const int Confirms = 200, Denies = 503;
 
+    // PostgreSQL starts a process for every connection, so a reachable port is not tried with every probe.
+    private static readonly TimeSpan PortInterval = TimeSpan.FromSeconds(2);
+
     private readonly IProbe? _login;
     private readonly HttpProbe _api;
     private readonly PortProbe _port;
@@ -23,6 +26,7 @@ internal sealed class PatroniProbe : IProbe
     private readonly TimeProvider _time;
     private readonly string _path;
     private (int Status, string Body) _response = (0, "");
+    private long? _portPassedAt;
 
     /// <param name="login">Null if the check has no account.</param>
     public PatroniProbe(IProbe? login, RoleCheck role, CheckSettings check, PatroniSettings patroni, ProbeTarget server, TimeProvider time)
@@ -64,7 +68,9 @@ internal sealed class PatroniProbe : IProbe
         if (!api.Ok)
             return EvaluateWithoutPatroni(own).LeaveUnconfirmed(ManagerOpinion.Unavailable, $"Patroni: {api.Detail}");
 
-        if (_login is null || own.Refusal is not null)
+        if (_login is null)
+            own = await VerifyPortAsync(EvaluateResponse() with { Duration = api.Duration }, own, cancel).ConfigureAwait(false);
+        else if (own.Refusal is not null)
             own = EvaluateResponse() with { Duration = api.Duration, Refusal = own.Refusal };
         return _response.Status == Confirms ? own.Confirm("Patroni") : own.Deny(ManagerOpinion.Denied, $"Patroni denies {_path}");
     }
@@ -76,6 +82,17 @@ internal sealed class PatroniProbe : IProbe
         return query.IsCompleted && await query.ConfigureAwait(false) is { Ok: true } api
             ? api
             : await _port.RunAsync(cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Patroni reaches its database locally, so it cannot know whether this node does.</summary>
+    /// <param name="earlier">The API's result, or that of the port if the API was slow.</param>
+    private async Task<ProbeResult> VerifyPortAsync(ProbeResult reported, ProbeResult earlier, CancellationToken cancel)
+    {
+        if (!reported.Ok || _response.Status != Confirms || (_portPassedAt is { } passed && _time.GetElapsedTime(passed) < PortInterval))
+            return reported;
+        var port = earlier.Code == ProbeCode.L7OK ? await _port.RunAsync(cancel).ConfigureAwait(false) : earlier;
+        _portPassedAt = port.Ok ? _time.GetTimestamp() : null;
+        return port.Ok ? reported : port with { Detail = ProbeText.Shorten($"database port: {port.Detail}") };
     }
 
     // Patroni confirms the holder of the leader key also while its server is stopped or not yet promoted, so the body counts too.

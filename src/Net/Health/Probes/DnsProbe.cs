@@ -18,10 +18,12 @@ internal sealed class DnsProbe(CheckSettings check, DnsProbeSettings dns, ProbeT
     protected override async Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel)
     {
         var query = DnsMessage.BuildQuery((ushort)RandomNumberGenerator.GetInt32(1 << 16), dns.Query, dns.Type);
-        if (dns.OverTcp)
-            return Evaluate(await QueryTcpAsync(query, progress, cancel).ConfigureAwait(false));
-        var reply = await QueryUdpAsync(query, progress, cancel).ConfigureAwait(false);
-        return Evaluate(reply.IsTruncated ? await QueryTcpAsync(query, progress, cancel).ConfigureAwait(false) : reply);
+        var reply = await (dns.OverTcp ? QueryTcpAsync(query, progress, cancel) : QueryUdpAsync(query, progress, cancel))
+            .ConfigureAwait(false);
+        if (reply.IsTruncated && !dns.OverTcp)
+            reply = await QueryTcpAsync(query, progress, cancel).ConfigureAwait(false);
+        progress.IsLastResort = dns.IsGeneric && (DnsRcode)reply.Rcode == DnsRcode.Refused;
+        return progress.IsLastResort ? (ProbeCode.L7STS, "REFUSED; allow this node, or set check.query to a served name") : Evaluate(reply);
     }
 
     private (ProbeCode Code, string Detail) Evaluate(DnsMessage.Reply reply)

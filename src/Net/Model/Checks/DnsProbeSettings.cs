@@ -9,7 +9,11 @@ namespace HaActors.Net.Model.Checks;
 /// <param name="Answer">Record data that must be in the answer: an address, a name or a text. Empty accepts any answer.</param>
 /// <param name="OverTcp">False to use UDP, with TCP only after a truncated reply.</param>
 public sealed record DnsProbeSettings(string Query, DnsType Type, ImmutableArray<DnsRcode> Rcodes, string Answer, bool OverTcp)
-    : ProbeSettings;
+    : ProbeSettings
+{
+    /// <summary>True if the operator has not chosen the query. A server that refuses it may still answer for its own zones.</summary>
+    public bool IsGeneric { get; init; }
+}
 
 /// <summary>The record types that a check may ask for; the numbers are those on the wire (IANA "DNS Parameters").</summary>
 public enum DnsType

@@ -33,6 +33,9 @@ public sealed record HttpProbeSettings(
     /// <summary>Status 404 means that the server works but should get no new sessions (HAProxy <c>http-check disable-on-404</c>).</summary>
     public bool DrainsOn404 { get; init; }
 
+    /// <summary>True if a plain check changes to TLS, without verification, for a server that does not accept plain HTTP.</summary>
+    public bool DetectsTls { get; init; }
+
     /// <summary>True if the check tolerates a malformed response head that the proxy would reject.</summary>
     public bool AcceptsInvalidResponse { get; init; }
 

@@ -34,8 +34,31 @@ internal static unsafe partial class Sockets
             return;
 
         SetKeepAlive(fd, keepsDefault);
-        // The options have no value for "default", so they are copied from a new socket.
-        var fresh = keepsDefault ? Open(SocketName.FamilyIPv4) : -1;
+        if (keepsDefault)
+            RestoreKeepAliveTiming(fd);
+    }
+
+    /// <summary>Fails a connection a minute after its idle time if the peer misses all probes. Accepted sockets inherit this.</summary>
+    /// <param name="idle">Zero for the system's timing.</param>
+    public static void SetKeepAliveTiming(int fd, TimeSpan idle)
+    {
+        const int IntervalSeconds = 10, Probes = 6;
+        if (idle == TimeSpan.Zero)
+        {
+            RestoreKeepAliveTiming(fd);
+            return;
+        }
+
+        SetOption(fd, LevelTcp, KeepIdle, (int)Math.Ceiling(idle.TotalSeconds));
+        SetOption(fd, LevelTcp, KeepInterval, IntervalSeconds);
+        SetOption(fd, LevelTcp, KeepCount, Probes);
+    }
+
+    // The options have no value for "default", so they are copied from a new socket.
+    private static void RestoreKeepAliveTiming(int fd)
+    {
+        var value = 0;
+        var fresh = Open(SocketName.FamilyIPv4);
         if (fresh < 0)
             return;
         for (var option = KeepIdle; option <= KeepCount; option++)

@@ -28,10 +28,21 @@ public sealed class PatroniProbeTests
     public async Task Api_alone_is_a_check(DatabaseRole role, string path, int status, string body, ProbeCode code, ManagerOpinion opinion)
     {
         using var api = Api(path, status, body);
+        using var database = ScriptedServer.SendingAndStayingOpen("");
 
-        var result = await ScriptedServer.RunAsync(Settings(role, new PatroniSettings(api.Port, null)), ClosedPort);
+        var result = await database.ProbeAsync(Settings(role, new PatroniSettings(api.Port, null)));
 
         Assert.Equal((code, opinion), (result.Code, result.Manager));
+    }
+
+    [Fact]
+    public async Task Confirmed_primary_fails_if_its_port_is_unreachable()
+    {
+        using var api = Api("/primary", 200, Primary);
+
+        var result = await ScriptedServer.RunAsync(Settings(DatabaseRole.Primary, new PatroniSettings(api.Port, null)), ClosedPort);
+
+        Assert.Equal((ProbeCode.L4CON, ManagerOpinion.Confirmed, true), (result.Code, result.Manager, result.IsPortClosed));
     }
 
     [Fact]

@@ -149,6 +149,20 @@ public sealed class DnsProbeTests : IDisposable
 
     public void Dispose() => _server.Dispose();
 
+    [Theory]
+    [InlineData(0x8185, true, true)]
+    [InlineData(0x8185, false, false)]
+    [InlineData(0x8182, true, false)]
+    public async Task Server_that_refuses_the_generic_query_is_a_last_resort(ushort flags, bool isGeneric, bool expected)
+    {
+        var probe = ScriptedServer.RunAsync(QueryA with { IsGeneric = isGeneric }, Port);
+        await ReplyAsync(query => [Reply(query, 1, "c0000201", flags)]);
+
+        var result = await probe;
+
+        Assert.Equal((ProbeCode.L7STS, expected), (result.Code, result.IsLastResort));
+    }
+
     private async Task ReplyAsync(Func<byte[], IEnumerable<byte[]>> replies)
     {
         var query = new byte[512];

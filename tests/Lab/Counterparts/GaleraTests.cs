@@ -1,0 +1,98 @@
+using HaActors.Lab.Network;
+using static HaActors.Lab.Tests.Counterparts.CounterpartSite;
+
+namespace HaActors.Lab.Tests.Counterparts;
+
+/// <summary>Three Galera servers behind a pair, with the configuration of the manual. Clients have pooled sessions on both nodes.</summary>
+[Collection(LabCollection.Name)]
+[Trait("Tier", "Release")]
+public sealed class GaleraTests : IDisposable
+{
+    private const string Client = "client";
+
+    private readonly GaleraServer[] _servers = [new(1), new(2), new(3)];
+    private readonly MysqlSession[] _pool = [new(Client, Address), new(Client, Address), new(Client, SecondAddress)];
+    private readonly LabCluster _cluster = LabCluster.Numbered(Programs.Folder, 2);
+
+    private int Logins => _pool.Sum(session => session.Logins);
+
+    [SkippableFact]
+    public void Only_one_server_gets_writes_through_a_partition_a_return_and_a_state_transfer()
+    {
+        Skip.IfNot(File.Exists(GaleraServer.Library), "needs Galera: ./ha test counterparts installs it");
+        var hosts = _servers.Select(server => (server.Name, $"{server.Address}/24"));
+        using var lab = LabFixture.Hosts(_cluster, [(Client, "10.77.0.50/24"), .. hosts]);
+        var (first, second, third) = (_servers[0], _servers[1], _servers[2]);
+        StartServersAndNodes();
+        AwaitStates("up standby standby");
+        AssertAllWritesReach(first);
+
+        first.SetCutOff(true);
+        AwaitStates("down up standby");
+        // Each session finds itself closed once.
+        Array.ForEach(_pool, session => session.Write());
+        AssertAllWritesReach(second);
+
+        var logins = Logins;
+        first.SetCutOff(false);
+        Await("^Synced$", first.ReadState);
+        AwaitStates("standby up standby");
+        AssertAllWritesReach(second);
+        Assert.All(_cluster.Nodes, node => Assert.DoesNotContain("primar", node.Pbm("status", "show").Output));
+
+        // The writer is the only server left, and must serve while it is the donor.
+        first.Stop();
+        third.Stop();
+        AwaitStates("down up down");
+        third.JoinEmpty();
+        var writerStates = new HashSet<string>();
+        Await("^Synced$", third.ReadState, meanwhile: () =>
+        {
+            writerStates.Add(second.ReadState());
+            AssertAllWritesReach(second, rounds: 1);
+        });
+        Assert.Contains("Donor/Desynced", writerStates);
+        AwaitStates("down up standby");
+        AssertAllWritesReach(second);
+        Assert.Equal(logins, Logins);
+    }
+
+    public void Dispose()
+    {
+        foreach (var each in (IDisposable[])[.. _pool, .. _servers, _cluster])
+            each.Dispose();
+    }
+
+    private void StartServersAndNodes()
+    {
+        _servers[0].Found();
+        Await("^Synced$", _servers[0].ReadState);
+        foreach (var server in _servers[1..])
+        {
+            server.JoinEmpty();
+            Await("^Synced$", server.ReadState);
+        }
+
+        _cluster.Start($$"""
+            ha.cluster.seeds = ["{{Address}}:4053", "{{SecondAddress}}:4053"]
+            ha.services.db {
+              protocol = mysql, to = ["10.77.0.21"], backup = ["10.77.0.22", "10.77.0.23"], role = primary
+              check { user = monitor, password = secret, timeout = 20s }
+            }
+            """);
+    }
+
+    private void AwaitStates(string states)
+    {
+        foreach (var node in _cluster.Nodes)
+            Await($"^{states}$", () => Column(node, "lb", "state"));
+    }
+
+    /// <summary>Writes one row over the pooled sessions and over a new session on each node.</summary>
+    private void AssertAllWritesReach(GaleraServer writer, int rounds = 10)
+    {
+        using MysqlSession onFirst = new(Client, Address), onSecond = new(Client, SecondAddress);
+        for (var round = 0; round < rounds; round++)
+            Assert.All([.. _pool, onFirst, onSecond], session => Assert.Equal(writer.Name, session.Write()));
+    }
+}
