@@ -51,6 +51,9 @@ public sealed record ConfigResult(
 /// <summary>Converts a configuration file to settings, or to a list of all its errors.</summary>
 public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 {
+    private const string EmptyRule = "must be given, but the file has no settings. Run haactors init or haactors import, or write "
+        + "ha.sites.\"www.example.com\".to = \"10.0.0.21:8080\"";
+
     private FindOverlay? _findOverlay;
     private ConfigDraft? _draft;
 
@@ -124,6 +127,9 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         if (file.Length > 0 && FindEnrollment?.Invoke(own) is { } enrollment)
             own = enrollment.ApplyTo(own, hostName);
+        if (own.Root.Fields.IsEmpty)
+            return new ConfigResult(null, [new ConfigError("ha", null, EmptyRule, file)], [], []);
+
         string? failure = null;
         var overlay = ApplyReader.FindCluster(own.Root) is { } cluster ? _findOverlay?.Invoke(cluster, out failure) : null;
         if (failure is not null)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using HaActors.Config.Reference;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 
@@ -41,7 +42,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
     {
         var value = Find(key);
         if (value is not (null or ConfigObject))
-            reading.Fail(value, $"must be a block {{ … }}{(ForeignKeys.FindExample(key, [key]) is { } text ? $"; write {text}" : "")}");
+            reading.Fail(value, $"must be a block {{ … }}{ExampleOf(key)}");
         return value as ConfigObject;
     }
 
@@ -70,7 +71,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
             if (value is ConfigObject entry)
                 yield return KeyValuePair.Create(name, entry);
             else
-                reading.Fail(value, "must be a block { … }");
+                reading.Fail(value, $"must be a block {{ … }}{KeyAdvice.ForWrongEntry(kind)}");
         }
     }
 
@@ -85,7 +86,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
                 reading.Fail(PathOf(key), null, "must be given", block.Source);
                 return null;
             case var other:
-                reading.Fail(other, "must be a single value");
+                reading.Fail(other, $"must be a single value{ExampleOf(key)}");
                 return null;
         }
     }
@@ -164,7 +165,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
                 reading.Fail(PathOf(key), null, "must be given", block.Source);
                 return [];
             case var other:
-                reading.Fail(other, "must be a list of values");
+                reading.Fail(other, $"must be a list of values{ExampleOf(key)}");
                 return [];
         }
     }
@@ -179,7 +180,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
             if (key.Split([' ', '\t'], 2) is [var first, _])
                 reading.Fail($"{PathOf(first)} ...", null, "unknown key; a key has no spaces: write '=' before the value", value.Source);
             else
-                reading.Fail(value.Path, null, UnknownKeyMessage(key), value.Source);
+                reading.Fail(value.Path, null, $"unknown key; {KeyAdvice.ForUnknownKey(key, _read)}", value.Source);
         }
     }
 
@@ -205,13 +206,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
 
     private string PathOf(string key) => block.Path.Length == 0 ? key : $"{block.Path}.{key}";
 
-    private string UnknownKeyMessage(string key)
-    {
-        if (ForeignKeys.FindExample(key, _read) is { } example)
-            return $"unknown key; write {example}";
-        var known = _read.Order(StringComparer.Ordinal);
-        return Names.FindMostSimilar(key, known) is not { } nearest
-            ? $"unknown key; valid keys: {string.Join(", ", known)}"
-            : $"unknown key; did you mean {nearest}?";
-    }
+    private string ExampleOf(string key) => ForeignKeys.FindExample(key, [key]) is { } example
+        ? $"; write {example}"
+        : KeyAdvice.ForWrongShape(key, block.Path, fallbacks.OfType<ConfigObject>().Select(defaults => defaults.Path));
 }

@@ -13,6 +13,9 @@ internal sealed record ImportOptions(string? Keepalived, ImmutableArray<string> 
 {
     /// <summary>The name of the node that has the highest priority in the instances that are not MASTER in the file.</summary>
     public string? Home { get; init; }
+
+    /// <summary>The systemd services that the node replaces, separated by spaces.</summary>
+    public string Services => $"{(Keepalived is null ? "" : "keepalived")} {(Haproxy.IsEmpty ? "" : "haproxy")}".Trim();
 }
 
 /// <summary>
@@ -21,10 +24,13 @@ internal sealed record ImportOptions(string? Keepalived, ImmutableArray<string> 
 /// </summary>
 internal static class ImportCommand
 {
-    /// <summary>The first line of the output.</summary>
-    public const string Header = "# Written by haactors import.";
+    private const string Header = "# Written by haactors import", Replaces = $"{Header}, to replace: ";
 
     private const string Guides = "/usr/share/doc/haactors/docs/migrate";
+
+    /// <summary>Returns the <see cref="ImportOptions.Services"/> that the first line of an output names, or null.</summary>
+    public static string? FindServices(string firstLine) =>
+        firstLine.Split(Replaces) is ["", ("keepalived" or "haproxy" or "keepalived haproxy") and var services] ? services : null;
 
     /// <returns>Whether the import succeeded.</returns>
     public static bool Run(ImportOptions options, TextWriter output, TextWriter errors, Interfaces? interfaces = null)
@@ -56,7 +62,7 @@ internal static class ImportCommand
         if (ha.GetOrAddBlock("node").IsEmpty)
             ha.Remove("node");
         warnings.Comments.WriteTo(root);
-        output.WriteLine(Header);
+        output.WriteLine(options.Services.Length > 0 ? Replaces + options.Services : $"{Header}.");
         output.Write(root);
         output.Write(suggestions);
         warnings.Write(errors);

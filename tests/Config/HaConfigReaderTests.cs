@@ -23,7 +23,8 @@ public sealed class HaConfigReaderTests
               frontends { www { bind = ["*:80"], mode = tcp, backend = app } }
               backends  { app { balance = roundrobin, prefer-local = false
                                 check { type = tcp, inter = 2s, fastinter = 500ms, rise = 2, fall = 3, timeout = 1s }
-                                servers { s1 { address = "10.77.0.12:8080", weight = 100 }, s2 { address = "10.77.0.13:8080", backup = true } } } }
+                                servers { s1 { address = "10.77.0.12:8080", weight = 100 }
+                                          s2 { address = "10.77.0.13:8080", backup = true } } } }
               admin { pbm { host = "127.0.0.1", port = 9110 } }
             }
             """);
@@ -70,7 +71,7 @@ public sealed class HaConfigReaderTests
     [InlineData("ha.admin.pbm.colour = red", "ha.admin.pbm.colour", "valid keys: group, host, others, port")]
     [InlineData("ha.backends.app.check.interval = 1s", "ha.backends.app.check.interval", "did you mean inter")]
     [InlineData("ha.backends.app.servers.s1.wait = 1", "ha.backends.app.servers.s1.wait", "valid keys")]
-    [InlineData("ha.admin.http.port = 9000", "ha.admin.http.port", "valid keys: aliases, auth, bind")]
+    [InlineData("ha.admin.http.port = 9000", "ha.admin.http.port", "bind = ")]
     public void Unknown_key_is_rejected_with_the_closest_valid_key_as_a_suggestion(string line, string path, string rule)
     {
         var error = TestConfig.ReadSingleError(TestConfig.Node + TestConfig.App + line);

@@ -39,9 +39,9 @@ public sealed partial class ReferenceConfTests
     }
 
     [Fact]
-    public void Empty_configuration_reports_only_the_missing_node_interface()
+    public void Empty_configuration_reports_only_that_it_is_empty()
     {
-        Assert.Equal("ha.node.interface", TestConfig.ReadSingleError("").Path);
+        Assert.Equal("ha", TestConfig.ReadSingleError("").Path);
     }
 
     private static string LastKey(string path) => path[(path.LastIndexOf('.') + 1)..];

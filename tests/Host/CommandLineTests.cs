@@ -40,6 +40,19 @@ public sealed class CommandLineTests : CommandTest
     }
 
     [Fact]
+    public void Check_counts_sites_and_services_instead_of_what_they_generate()
+    {
+        var file = Files.Write("node.conf", TestConfig.Node + """
+
+            ha.sites."a.test" { to = "10.0.0.21:80", https = off, paths."/api".to = "10.0.0.22:80" }
+            ha.services.ssh { listen = 2222, to = "10.0.0.21:22" }
+            """);
+
+        Assert.Equal(ExitStatus.Success, CheckCommand.Run(file, TestConfig.Machine, Output, Errors));
+        Assert.EndsWith("is good: 0 VIPs, 1 site, 1 service", Output.ToString().TrimEnd());
+    }
+
+    [Fact]
     public void Check_confirms_a_valid_file_and_exits_with_0()
     {
         Files.Write("cluster.key", ClusterKey.GenerateFileText());

@@ -105,7 +105,11 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
         var digests = _others.Where(node => node.Reachable)
             .ToImmutableDictionary(node => node.Name, node => _digests.GetValueOrDefault(IdOf(node)));
         var since = orderDelay == _table.Peers.OrderDelay ? _table.Peers.Since : _time.GetTimestamp();
-        _table.Peers = new AcmePeers(digests, orderDelay, since) { IsUnauthenticated = !_isAuthenticated && _others.Count > 0 };
+        _table.Peers = new AcmePeers(digests, orderDelay, since)
+        {
+            IsUnauthenticated = !_isAuthenticated && _others.Count > 0,
+            IsStarting = _ownId is null,
+        };
     }
 
     private sealed record TableChanged(ImmutableArray<AcmeEntry> Entries) : INodeMessage;

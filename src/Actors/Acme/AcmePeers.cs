@@ -17,15 +17,19 @@ namespace HaActors.Actors.Acme;
 public sealed record AcmePeers(ImmutableDictionary<string, AcmeDigest?> Digests, TimeSpan OrderDelay, long Since)
 {
     /// <summary>The view before the actors have started.</summary>
-    public static readonly AcmePeers None = new([], TimeSpan.MaxValue, 0);
+    public static readonly AcmePeers None = new([], TimeSpan.MaxValue, 0) { IsStarting = true };
 
     /// <summary>True if there are peers, but the cluster connections are not authenticated, so private keys cannot be shared.</summary>
     public bool IsUnauthenticated { get; init; }
+
+    /// <summary>True until this node is a member of a cluster, even of its own.</summary>
+    public bool IsStarting { get; init; }
 
     /// <summary>Returns the reason why this node may not order a certificate now, or null if it may.</summary>
     public string? ReasonNotToOrder(TimeProvider time) => this switch
     {
         { IsUnauthenticated: true } => "the cluster has no key; create one with haactors cluster-key and restart the nodes",
+        { IsStarting: true } when time.GetElapsedTime(Since) < OrderDelay => "waiting for this node to start or join its cluster",
         _ when time.GetElapsedTime(Since) < OrderDelay => "waiting for a majority of the nodes",
         _ => null,
     };

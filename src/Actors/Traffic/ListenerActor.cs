@@ -62,7 +62,12 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
 
     private void OnOpened(FrontendSettings frontend)
     {
-        var target = frontend.Backend.Length == 0 ? "its rules" : $"backend {frontend.Backend}";
+        var target = frontend.Backend switch
+        {
+            "" => "its rules",
+            SiteSettings.UnknownBackend => "its sites",
+            var backend => $"backend {backend}",
+        };
         var endpoints = $"{string.Join(' ', frontend.Endpoints)} for {target}";
         if (endpoints != _loggedEndpoints)
             _log.Info("Frontend {0} listens on {1}", _name, _loggedEndpoints = endpoints);

@@ -1,6 +1,9 @@
 namespace HaActors.Config.Syntax;
 
-/// <summary>Shows the equivalent of a word from nginx, Caddy or HAProxy.</summary>
+/// <summary>
+/// Shows the equivalent of a word from nginx, Caddy or HAProxy where that is more than one key with its usual example. For a plain
+/// renaming, name the foreign word in the key's description in reference.conf instead, where the search finds it.
+/// </summary>
 internal static class ForeignKeys
 {
     public const string TcpExample = "ha.services.ssh { listen = 2222, to = [\"10.0.0.21:22\"] }";
@@ -26,52 +29,39 @@ internal static class ForeignKeys
         ("udp", "frontends", UdpExample),
         ("udp", "to", UdpExample),
         ("bind port from", "listen", "listen = 2222"),
-        ("send-proxy send-proxy-v2", "proxy-protocol", "proxy-protocol = on"),
         ("listen port", "accept-proxy", "bind = [\":80\"]"),
         ("ssl-certificate-key", "https", "key = \"/etc/ssl/private/site.key\""),
         ("tls ssl cert crt ssl-certificate", "https",
             "certificate = \"/etc/ssl/site.pem\" (with the key in it, or in site.pem.key), or https = off "
             + "(the default is ACME; a private name needs certificate = internal)"),
         ("ssl cert crt certificate ssl-certificate ssl-certificate-key", "accept-proxy", "tls.certificates = [\"/etc/ssl/site.pem\"]"),
-        ("email", "acme", "acme.email = \"ops@example.com\""),
         ("email acme", "frontends", "site-defaults.acme.email = \"ops@example.com\""),
         ("server http hosts vhosts", "frontends", "sites { \"www.example.com\" { to = \"10.0.0.21:8080\" } }"),
         ("upstream upstreams", "frontends", "backends.app.servers = [\"10.0.0.21:8080\"]"),
         ("sites", "ha", "ha.sites.\"www.example.com\".to = \"10.0.0.21:8080\" (this block belongs inside ha { ... })"),
         ("frontends backends", "ha", "ha.backends.app.servers = [\"10.0.0.21:8080\"] (this block belongs inside ha { ... })"),
         ("file-server document-root static", "root", "root = \"/srv/www\""),
-        ("fastcgi fastcgi-pass php-fastcgi php-fpm fpm", "php", "php = \"unix:/run/php/php-fpm.sock\" (beside root)"),
         ("try-files spa", "fallback", "fallback = index.html"),
+        ("fastcgi fastcgi-pass php-fastcgi php-fpm fpm", "php", "php = \"unix:/run/php/php-fpm.sock\" (beside root)"),
         ("auth auth-basic auth-basic-user-file basic-auth basicauth users", "password-file", "password-file = \"/etc/haactors/htpasswd\""),
         ("auth auth-basic auth-basic-user-file basic-auth basicauth", "rules", "rules = [\"basic-auth /etc/haactors/htpasswd\"]"),
-        ("limit-req limits", "rate-limit", "rate-limit = \"100/10s\""),
         ("limit-req rate-limit", "limits", "limits.requests { over = \"src http-req-rate 100/10s\", then = \"deny 429\" }"),
         ("add-header header header-down hsts", "sticky", "headers { Strict-Transport-Security = \"max-age=31536000\" }"),
         ("add-header header headers header-down http-response", "response-rules", "response-rules = [\"set-header X-Frame-Options DENY\"]"),
-        ("proxy-set-header header-up", "request-headers", "request-headers { X-Tenant = shop }"),
-        ("auth-request", "forward-auth", "forward-auth = \"http://10.0.0.5:9091/api/authz/forward-auth\""),
         ("trusted-proxies set-real-ip-from real-ip-header", "rules", "ha.clients.trusted-proxies = [\"10.0.0.0/8\"] (outside this block)"),
+        ("proxy-set-header header-up", "request-headers", "request-headers { X-Tenant = shop }"),
         ("proxy-set-header header-up request-headers http-request", "rules", "rules = [\"set-header X-Tenant shop\"]"),
         ("check health-check healthcheck health-uri httpchk", "health", "health = \"/health\""),
         ("health health-check healthcheck health-uri httpchk", "check", "check { type = http, uri = \"/health\" }"),
         ("cookie", "sticky", "sticky = on"),
-        ("ip-hash", "sticky", "backend.balance = source"),
+        ("ip-hash sticky", "backend-name", "backend.balance = source"),
         ("sticky", "stick", "cookie.name = SERVER"),
-        ("balance lb-policy least-conn", "sticky", "backend.balance = leastconn"),
-        ("lb-policy least-conn algorithm", "balance", "balance = leastconn"),
         ("ip-hash", "balance", "balance = source"),
-        ("gzip encode compression", "compress", "compress = on"),
         ("gzip encode", "compression", "compression.algo = [gzip]"),
-        ("client-max-body-size max-body-size request-body", "sticky", "backend.max-body-size = 100MiB"),
-        ("client-max-body-size request-body", "max-body-size", "max-body-size = 100MiB"),
-        ("proxy-request-buffering request-buffers http-buffer-request", "buffer-requests", "buffer-requests = on"),
-        ("proxy-read-timeout read-timeout timeout-server", "sticky", "timeout = 5m"),
-        ("proxy-read-timeout", "timeout-server", "timeout-server = 5m"),
         ("cache proxy-cache proxy-cache-path cache-use cache-store", "cache", "cache { }, or cache.enabled = off"),
         ("ttl proxy-cache-valid", "default-max-age", "default-max-age = 5m (for responses that state no lifetime)"),
         ("size total-max-size", "max-object-size", "max-size = 256MiB"),
         ("grace stale proxy-cache-use-stale", "stale-if-down", "stale-if-down = 1d, or stale-if-error = 1h"),
-        ("forwardfor", "forwarded-for", "forwarded-for = on"),
         ("redir", "redirect", "redirect = \"https://www.example.com\""),
         ("redir redirect", "rules",
             "rules = [\"redirect scheme https code 308 unless { ssl-fc }\"] (for another host, use redirect prefix URL)"),
@@ -89,6 +79,10 @@ internal static class ForeignKeys
     ];
 
     public static IEnumerable<string> Examples => Entries.Select(entry => entry.Example);
+
+    /// <summary>Returns the equivalents of a word in all blocks.</summary>
+    public static IEnumerable<string> FindExamples(string word) =>
+        Entries.Select(entry => FindExample(word, [entry.Key])).OfType<string>().Distinct();
 
     /// <summary>Returns null if the word has no equivalent in a block with these keys.</summary>
     public static string? FindExample(string word, ICollection<string> validKeys) => Entries

@@ -122,10 +122,18 @@ internal static class CheckCommand
 
     private static int ReportSuccess(string file, HostSettings settings, TextWriter output)
     {
-        output.WriteLine(
-            $"{file} is good: {FormatCount(settings.Services.Vips.Length, "VIP")}, "
-            + $"{FormatCount(settings.Services.Frontends.Length, "frontend")}, "
-            + $"{FormatCount(settings.Services.Backends.Length, "backend")}");
+        var all = settings.Services;
+        var services = all.Frontends.Where(frontend => frontend.ServiceProtocol is not null).ToList();
+        var frontends = all.Frontends.Except(services).Select(frontend => frontend.Name)
+            .Count(name => !all.Sites.Any(site => site.IsKnownTo(name)));
+        var backends = all.Backends.Select(backend => backend.Name).Except(all.Sites.SelectMany(site => site.Backends))
+            .Except([SiteSettings.RedirectBackend, SiteSettings.UnknownBackend, .. services.Select(service => service.Backend)]).Count();
+        (int Count, string Noun)[] counts =
+            [(all.Sites.Length, "site"), (services.Select(service => service.Backend).Distinct().Count(), "service"),
+                (frontends, "frontend"), (backends, "backend")];
+        var shown = counts[0].Count + counts[1].Count > 0 ? counts.Where(each => each.Count > 0) : counts[2..];
+        var texts = shown.Prepend((Count: all.Vips.Length, Noun: "VIP")).Select(each => FormatCount(each.Count, each.Noun));
+        output.WriteLine($"{file} is good: {string.Join(", ", texts)}");
         return ExitStatus.Success;
     }
 

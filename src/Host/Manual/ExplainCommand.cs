@@ -1,5 +1,7 @@
 using System.CommandLine;
+using HaActors.Config.Reference;
 using HaActors.Config.Routing;
+using HaActors.Config.Syntax;
 using HaActors.Host.Common;
 using HaActors.Net.Common;
 using HaActors.Net.Syntax;
@@ -26,8 +28,10 @@ internal static class ExplainCommand
         {
             var similar = KeyReference.All.Where(entry => entry.Path.Contains(key, StringComparison.OrdinalIgnoreCase));
             errors.WriteLine($"{PrintableText.From(key)}: no such key or keyword. \"haactors explain ha\" lists the top-level blocks.");
-            foreach (var entry in similar)
-                errors.WriteLine($"  similar: {entry.Path}");
+            foreach (var path in KeySearch.FindAnywhere(key).Select(match => match.Key).Union(similar.Select(entry => entry.Path)))
+                errors.WriteLine($"  similar: {path}");
+            foreach (var example in ForeignKeys.FindExamples(key))
+                errors.WriteLine($"  example: {example}");
             return ExitStatus.Usage;
         }
 

@@ -1,7 +1,7 @@
 using HaActors.Config;
+using HaActors.Config.Reference;
 using HaActors.Config.Syntax;
 using HaActors.Host.Cli;
-using HaActors.Host.Manual;
 
 namespace HaActors.Host.Tests.Manual;
 
@@ -29,6 +29,16 @@ public sealed class ExplainCommandTests : CommandTest
     {
         Assert.Equal(2, HostCommands.Run(["explain", "garp"], Output, Errors));
         Assert.Contains("ha.vip-defaults.garp-delay", Errors.ToString());
+    }
+
+    [Theory]
+    [InlineData("client_max_body_size", "similar: ha.backend-defaults.max-body-size")]
+    [InlineData("nbthread", "similar: ha.node.threads")]
+    [InlineData("proxy_pass", "example: to = ")]
+    public void Word_of_another_program_leads_to_its_key(string word, string text)
+    {
+        Assert.Equal(2, HostCommands.Run(["explain", word], Output, Errors));
+        Assert.Contains(text, Errors.ToString());
     }
 
     [Fact]

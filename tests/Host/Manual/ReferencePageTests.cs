@@ -1,12 +1,12 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
+using HaActors.Config.Reference;
 using HaActors.Config.Routing;
 using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli;
 using HaActors.Host.Cli.Remote;
 using HaActors.Host.Cli.Syntax;
-using HaActors.Host.Manual;
 using HaActors.Net.Syntax;
 using HaActors.Proxy.Log;
 

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Runtime.CompilerServices;
 using HaActors.Config;
+using HaActors.Config.Reference;
 using HaActors.Config.Syntax;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli;
-using HaActors.Host.Manual;
 
 namespace HaActors.Lab.Tests.Contract;
 

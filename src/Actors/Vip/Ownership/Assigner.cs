@@ -71,7 +71,8 @@ internal sealed class Assigner(
             };
         }
 
-        var cause = $"plan {epoch}: rank {rank} of {nodes}, {ranking.Reason}";
+        // The plan's reason is about the first node. It would mislead as the cause of another node's takeover.
+        var cause = $"plan {epoch}: rank {rank} of {nodes}, {(rank == 0 ? ranking.Reason : $"after {ranking.Nodes[rank - 1]}")}";
         if (rank > 0)
         {
             // A weighted track may keep the priority of the first node too low for a planned move.

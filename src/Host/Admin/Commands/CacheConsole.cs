@@ -38,7 +38,7 @@ internal sealed partial class CacheConsole(NodeConsole console)
         if (given.Count(value => value.Length > 0) != 1)
             throw new FormatException("give exactly one of a URL, -prefix, -site, -backend and -all");
         if (url.Length > 0)
-            return ParseUrl("-url", url);
+            return url.AsSpan().ContainsAny('/', '?') ? ParseUrl("-url", url) : ParseSite(url);
         if (prefix.Length > 0)
             return ParseUrl("-prefix", prefix) with { IsPrefix = true };
         if (site.Length > 0)

@@ -14,7 +14,7 @@ internal static class CachePalette
             run => run.Console.ShowAsync("cache", run.Output)),
         new("cache", "purge", PbmLevel.Admin, "Removes stored responses on all nodes. A node that is away does so when it returns.",
             [
-                Optional("url", "One URL with all its variants. A path without a host applies to all hosts.") with { IsPositional = true },
+                Optional("url", "One URL with all its variants, a path on all hosts, or a whole site.") with { IsPositional = true },
                 Optional("prefix", "Every URL that begins with this one."),
                 Optional("site", "Every URL of this host name, or of all names below *.DOMAIN."),
                 Optional("backend", "Every response of this backend."),

@@ -75,6 +75,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
         _aliases = [.. settings.Aliases];
         var port = _port = new PageListener(settings.Endpoint);
         Address = new Uri($"{(settings.Certificate is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps)}://{port.Endpoint}");
+        LogAddress(_logger, Address);
         var history = new TrafficHistory(() => _console, TimeProvider.System);
         _ = history.RunAsync(_stop.Token);
         _server = Task.Run(() => ServeAsync(settings, port, history));
@@ -316,6 +317,9 @@ internal sealed partial class StatusPages : IAsyncDisposable
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
+
+    [LoggerMessage(LogLevel.Information, "The status page is at {Address}")]
+    private static partial void LogAddress(ILogger logger, Uri address);
 
     [LoggerMessage(LogLevel.Error, "Cannot serve the status pages on {Endpoint}: {Reason}")]
     private static partial void LogStartFailed(ILogger logger, EndPoint endpoint, string reason);

@@ -10,6 +10,7 @@ using HaActors.Host.Joining;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
+using HaActors.Import;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.PbmProtocol;
@@ -50,10 +51,17 @@ internal sealed class InviteCommand(string file, string stateFolder, TextWriter 
         errors.WriteLine("Members of a cluster are root on each other, so keep the token secret.");
         errors.WriteLine($"To withdraw it, run: haactors cluster revoke {JoinToken.Parse(token)?.Id}");
         errors.WriteLine($"It admits one machine within {expires}. Run this there as root:");
+        if (isAlone && !settings.Services.Vips.IsEmpty && FormatStopCommand() is { } stop)
+            errors.WriteLine(stop);
         var port = settings.Cluster.Port;
         output.WriteLine($"haactors join {(port == JoinCommand.DefaultPort ? own.Address : new IPEndPoint(own.Address, port))} {token}");
         return ExitStatus.Success;
     }
+
+    /// <summary>Returns null unless the node's file was imported.</summary>
+    private string? FormatStopCommand() => ImportCommand.FindServices(File.ReadLines(file).FirstOrDefault() ?? "") is { } services
+        ? $"systemctl disable --now {services}"
+        : null;
 
     private ConfigResult Load()
     {

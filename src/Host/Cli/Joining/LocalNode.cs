@@ -26,7 +26,8 @@ internal sealed class LocalNode(string socketPath)
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {
-            throw new RevisionException($"no node is running at {socketPath}. Start it with: systemctl enable --now haactors");
+            throw new RevisionException($"no node is running at {socketPath}. Start it with: systemctl enable --now haactors. "
+                + "A node without root has no socket there: set ha.admin.pbm.socket in its file, and name that file with --config.");
         }
 
         using var stream = new FrameStream(socket);

@@ -70,8 +70,7 @@ internal sealed class ImportInstaller(string file, string stateFolder, TextWrite
 
     private void PrintNextCommands(ImportOptions options)
     {
-        string?[] services = [options.Keepalived is null ? null : "keepalived", options.Haproxy.IsEmpty ? null : "haproxy"];
-        var old = string.Join(' ', services.OfType<string>());
+        var old = options.Services;
         var start = file == CommonOptions.DefaultConfig
             ? "systemctl enable --now haactors"
             : $"STATE_DIRECTORY={stateFolder} haactors run --config {file}";

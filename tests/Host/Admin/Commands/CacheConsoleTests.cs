@@ -29,7 +29,8 @@ public sealed class CacheConsoleTests : IDisposable
 
     [Theory]
     [InlineData("-url https://Shop.example:8443/a/../b?c=%41#top", "", "shop.example", "/a/../b?c=%41", false)]
-    [InlineData("-url shop.example", "", "shop.example", "/", false)]
+    [InlineData("-url shop.example/", "", "shop.example", "/", false)]
+    [InlineData("-url shop.example", "", "shop.example", "", false)]
     [InlineData("-url http://bücher.example?a", "", "xn--bcher-kva.example", "/?a", false)]
     [InlineData("-url /logo.png", "", "", "/logo.png", false)]
     [InlineData("-prefix shop.example/news/", "", "shop.example", "/news/", true)]

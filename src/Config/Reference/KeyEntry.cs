@@ -1,7 +1,6 @@
-using HaActors.Config;
 using HaActors.Config.Values;
 
-namespace HaActors.Host.Manual;
+namespace HaActors.Config.Reference;
 
 /// <summary>The reference entry of a configuration key or block.</summary>
 /// <param name="Path">The full path. NAME stands for a name that the operator chooses.</param>
@@ -12,6 +11,9 @@ internal sealed record KeyEntry(string Path, string Description, string? Default
     public string Properties =>
         (Default is not null ? $"Type: {TypeOf(Default)}. Default: `{Default}`. " : IsRequired ? "Required. " : "")
         + EffectOfChange(Path.Split('.'));
+
+    /// <summary>The last part of the path.</summary>
+    public string Name => Path[(Path.LastIndexOf('.') + 1)..];
 
     public bool IsBlock { get; init; }
 

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
-using HaActors.Config;
 
-namespace HaActors.Host.Manual;
+namespace HaActors.Config.Reference;
 
 /// <summary>
 /// Reads the reference entries from the comments of reference.conf. A comment describes the key or block below it. Within a comment, <c>key
