@@ -6,6 +6,7 @@ using HaActors.Lab.Loopback;
 using HaActors.Lab.Mail;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Lab.Operations;
 using HaActors.Lab.Routed;
 using HaActors.Lab.Scenarios;
 using HaActors.Lab.Sites;
@@ -29,6 +30,7 @@ internal static class Program
         ["https"] = new(HttpsScenario.Nodes, HttpsScenario.Addresses, false, HttpsScenario.Run),
         ["cache"] = new(CacheScenario.Nodes, CacheScenario.Addresses, false, CacheScenario.Run),
         ["mail"] = new(MailScenario.Nodes, MailScenario.Addresses, false, MailScenario.Run),
+        ["operations"] = new(OperationsScenario.Nodes, OperationsScenario.Addresses, false, OperationsScenario.Run),
         ["partitions"] = new(Partitions.Nodes, Partitions.Addresses, true, Partitions.Run),
         ["cold-start"] = new(ColdStart.Nodes, ColdStart.Addresses, false, ColdStart.Run),
         ["pool"] = new(Pool.Nodes, Pool.Addresses, false, Pool.Run),

@@ -128,6 +128,10 @@ need_scenario_tools() {
         [ $namespaces = root ] || die "mail needs root with CAP_SYS_ADMIN, because Postfix and Dovecot switch to their own accounts"
         need_debian mail postfix=postfix /usr/lib/dovecot/imap=dovecot-imapd /usr/lib/dovecot/pop3=dovecot-pop3d
         ;;
+    operations)
+        [ $namespaces = root ] || die "operations needs root with CAP_SYS_ADMIN, because the nodes read static files as their owner"
+        need_debian operations '/usr/sbin/php-fpm*=php-fpm' redis-server=redis-server
+        ;;
     explore) (need_debian "clock steps" "$faketime") || true ;;
     chaos) (need_debian "some steps of chaos" keepalived=keepalived "$faketime") || true ;;
     esac
