@@ -24,6 +24,7 @@ namespace HaActors.Proxy.Protocol;
         typeof(AcmeIdentityConverter),
     ])]
 [JsonSerializable(typeof(WorkerRequest))]
+[JsonSerializable(typeof(ProxyConfiguration))]
 [JsonSerializable(typeof(RequestFailure))]
 [JsonSerializable(typeof(LimitAction.Deny), TypeInfoPropertyName = "LimitDeny")]
 [JsonSerializable(typeof(LimitAction.Reject), TypeInfoPropertyName = "LimitReject")]

@@ -69,7 +69,9 @@ internal abstract record WorkerRequest
 
     /// <summary>A whole configuration. Carries sockets like <see cref="Listen"/>, but closes none.</summary>
     internal sealed record Apply(
-        ProxyConfiguration Configuration, FileSnapshot Files, ImmutableArray<FrontendEndpoint> Endpoints) : Command;
+        [property: JsonConverter(typeof(ConfigurationConverter))] ProxyConfiguration Configuration,
+        FileSnapshot Files,
+        ImmutableArray<FrontendEndpoint> Endpoints) : Command;
 
     /// <summary>All endpoints to listen on. Carries the sockets of those that are new.</summary>
     internal sealed record Listen(ImmutableArray<FrontendEndpoint> Endpoints) : Command;

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
@@ -179,10 +178,7 @@ internal abstract class CompiledCondition
 
     private sealed class SourceAddressCondition(HttpCondition.Source test) : CompiledCondition
     {
-        // All loops compile the same instance of a condition, and share its list.
-        private static readonly ConditionalWeakTable<HttpCondition.Source, AddressRanges> Shared = [];
-
-        private readonly AddressRanges _ranges = Shared.GetValue(test, static test => new AddressRanges(test.Networks));
+        private readonly AddressRanges _ranges = AddressRanges.Of(test.Networks);
 
         public override bool Evaluate(in MessageView message)
         {

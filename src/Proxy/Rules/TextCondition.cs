@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
@@ -18,8 +20,8 @@ internal sealed class TextCondition : CompiledCondition
     private static readonly string[] DotsInLiteral = ["..", "/./", "%2e"];
     private static readonly string[] DotsInRegex = [@"\.\.", @"/\./", @"\.{2", "[.][.]", "%2e"];
 
-    // All loops compile the same instance of a condition, and share its values.
-    private static readonly ConditionalWeakTable<HttpCondition.Text, ValueForms> SharedForms = [];
+    // By the list of values, which the loops and the routes with the same condition share.
+    private static readonly ConditionalWeakTable<object, ConcurrentDictionary<HttpCondition.Text, ValueForms>> SharedForms = [];
 
     private readonly HttpSubject _subject;
     private readonly byte[] _name;
@@ -46,7 +48,9 @@ internal sealed class TextCondition : CompiledCondition
             _ => test.Name.ToLowerInvariant(),
         });
         _isHost = _subject is HttpSubject.Host or HttpSubject.Header or HttpSubject.FullHeader && _name.AsSpan().SequenceEqual("host"u8);
-        var forms = SharedForms.GetValue(test, CreateForms);
+        // The empty list lives for ever, so it cannot own an entry.
+        object owner = test.Values.IsEmpty ? test : ImmutableCollectionsMarshal.AsArray(test.Values)!;
+        var forms = SharedForms.GetOrCreateValue(owner).GetOrAdd(test, CreateForms);
         _asWritten = new TextMatcher(test, forms.AsWritten, buffer);
         _normalized = forms.Normalized is null ? _asWritten : new TextMatcher(test, forms.Normalized, buffer);
         _upperEscapes = forms.UpperEscapes is null ? null : new TextMatcher(test, forms.UpperEscapes, buffer);

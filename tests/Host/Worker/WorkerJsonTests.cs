@@ -33,6 +33,7 @@ public sealed class WorkerJsonTests
     {
         var types = new HashSet<Type>();
         Visit(typeof(WorkerRequest));
+        Visit(typeof(ProxyConfiguration));
         Visit(typeof(WorkerReport));
 
         var skipped = from type in types
@@ -78,6 +79,35 @@ public sealed class WorkerJsonTests
 
         Assert.Equal(acme.Id, received.Configuration.Frontends[0].Tls!.Acme.Single().Id);
         Assert.DoesNotContain("secret", json);
+    }
+
+    [Fact]
+    public void Equal_lists_and_password_files_are_sent_once_and_shared_across_reloads()
+    {
+        var first = Send(CreateRequest(), out var json).Configuration.Frontends.Select(ReadRule).ToList();
+        var reloaded = ReadRule(Send(CreateRequest(), out _).Configuration.Frontends[0]);
+
+        Assert.Equal(2, json.Split("10.0.99.0/24").Length);
+        Assert.Equal(2, json.Split("hash-of-99").Length);
+        Assert.Equal(100, reloaded.Networks.Length);
+        Assert.All(first, each => Assert.True(each.Networks == reloaded.Networks && ReferenceEquals(each.Users, reloaded.Users)));
+
+        static WorkerRequest.Apply CreateRequest() =>
+            new(new([CreateFrontend("a"), CreateFrontend("b"), CreateFrontend("c")], [], ClientLists.None), FileSnapshot.Empty, []);
+
+        static FrontendSettings CreateFrontend(string name)
+        {
+            var networks = new HttpCondition.Source([.. Enumerable.Range(0, 100).Select(i => IPNetwork.Parse($"10.0.{i}.0/24"))]);
+            var users = new UserList(Enumerable.Range(0, 100).ToDictionary(i => $"user{i}", i => $"hash-of-{i}"));
+            return new(name, [], "app", 1, new(default, default, default))
+            {
+                ConnectionRules = [new HttpRule(networks, new HttpAction.BasicAuth(users, "realm"))],
+            };
+        }
+
+        static (ImmutableArray<IPNetwork> Networks, UserList Users) ReadRule(FrontendSettings frontend) => (
+            ((HttpCondition.Source)frontend.ConnectionRules[0].When!).Networks,
+            ((HttpAction.BasicAuth)frontend.ConnectionRules[0].Action).Users);
     }
 
     [Fact]

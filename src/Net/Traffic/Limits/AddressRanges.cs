@@ -1,5 +1,8 @@
 using System.Buffers.Binary;
+using System.Collections.Immutable;
 using System.Net;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace HaActors.Net.Traffic.Limits;
 
@@ -13,6 +16,8 @@ internal sealed class AddressRanges
     private const int Bits4 = 32;
     private const int Bits16 = 16;
 
+    private static readonly ConditionalWeakTable<IPNetwork[], AddressRanges> Compiled = [];
+
     // The first address of each range. IPv4 and IPv6 ranges are sorted together, with IPv4 stored as IPv4-mapped addresses (RFC 4291
     // section 2.5.5.2).
     private readonly UInt128[] _first;
@@ -23,17 +28,20 @@ internal sealed class AddressRanges
 
     public AddressRanges(IEnumerable<IPNetwork> networks)
     {
-        var merged = new List<(UInt128 First, UInt128 Last)>();
-        foreach (var range in networks.Select(Range).OrderBy(range => range.First))
+        var ranges = networks.Select(Range).ToArray();
+        Array.Sort(ranges, (one, other) => one.First.CompareTo(other.First));
+        var count = 0;
+        foreach (var range in ranges)
         {
-            if (merged.Count > 0 && range.First <= merged[^1].Last)
-                merged[^1] = (merged[^1].First, UInt128.Max(range.Last, merged[^1].Last));
+            if (count > 0 && range.First <= ranges[count - 1].Last)
+                ranges[count - 1].Last = UInt128.Max(range.Last, ranges[count - 1].Last);
             else
-                merged.Add(range);
+                ranges[count++] = range;
         }
 
-        (_first, _last) = ([.. merged.Select(range => range.First)], [.. merged.Select(range => range.Last)]);
-        if (merged.Count < MinIndexedCount)
+        _first = [.. ranges.Take(count).Select(range => range.First)];
+        _last = [.. ranges.Take(count).Select(range => range.Last)];
+        if (count < MinIndexedCount)
             return;
         _prefixIndex = new int[(1 << Bits16) + 1];
         for (var (i, at) = (0, 0); i < _prefixIndex.Length; i++)
@@ -43,6 +51,10 @@ internal sealed class AddressRanges
             _prefixIndex[i] = at;
         }
     }
+
+    /// <summary>Compiles a list once, however many rules and loops use it.</summary>
+    public static AddressRanges Of(ImmutableArray<IPNetwork> networks) =>
+        Compiled.GetValue(ImmutableCollectionsMarshal.AsArray(networks)!, static list => new AddressRanges(list));
 
     /// <param name="address">4 or 16 bytes.</param>
     public bool Contains(ReadOnlySpan<byte> address)
@@ -64,7 +76,9 @@ internal sealed class AddressRanges
 
     private static (UInt128 First, UInt128 Last) Range(IPNetwork network)
     {
-        var address = network.BaseAddress.GetAddressBytes();
+        Span<byte> address = stackalloc byte[16];
+        network.BaseAddress.TryWriteBytes(address, out var length);
+        address = address[..length];
         var hostBits = (address.Length * 8) - network.PrefixLength;
         var first = ToUInt128(address);
         return (first, hostBits == 128 ? UInt128.MaxValue : first + ((UInt128.One << hostBits) - 1));

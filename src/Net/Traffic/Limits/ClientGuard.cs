@@ -48,6 +48,6 @@ public sealed class ClientGuard
 
         public AddressRanges TrustedProxies { get; } = new(source.TrustedProxies);
 
-        public AddressRanges Banned { get; } = new(source.Banned);
+        public AddressRanges Banned { get; } = AddressRanges.Of(source.Banned);
     }
 }
