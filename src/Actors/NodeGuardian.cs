@@ -66,6 +66,9 @@ public sealed class NodeGuardian : UntypedActor, IWithTimers
             case GuardianMessages.Reconfigure reconfigure:
                 _reload.OnReconfigure(reconfigure.Next, Sender);
                 break;
+            case GuardianMessages.ReloadAbandoned:
+                _reload.OnReloadAbandoned();
+                break;
             case Terminated terminated:
                 _recovery.OnTerminated(terminated);
                 break;

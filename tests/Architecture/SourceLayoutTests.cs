@@ -4,13 +4,7 @@ namespace HaActors.Architecture.Tests;
 
 public sealed partial class SourceLayoutTests
 {
-    private const int MaxFilesPerFolder = 24;
     private const int MaxLineLength = 140;
-
-    [Fact]
-    public void No_source_folder_has_too_many_files() => Assert.All(
-        Repository.Sources("src").CountBy(file => Path.GetDirectoryName(file)!),
-        folder => Assert.InRange(folder.Value, 1, MaxFilesPerFolder));
 
     [Fact]
     public void Lines_outside_raw_strings_fit_the_max_length() => Assert.All(

@@ -10,13 +10,15 @@ namespace HaActors.Actors.Guardian;
 
 /// <summary>
 /// Applies reloads, discovered servers and operator commands to the active settings, and publishes the differences. Runs in the guardian's
-/// context. The reply to a reload is sent once the traffic follows the new settings.
+/// context. The reply to a reload is sent once the traffic follows the new settings, or after a rejection the previous ones again.
 /// </summary>
 internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings settings, NodeServices services)
 {
     private readonly List<IActorRef> _startRequesters = [];
     private GuardianMessages.StartResult? _startResult;
     private IActorRef? _requester;
+    private ServiceSettings? _previous;     // until the data plane has replied to a reload
+    private string? _rejection;             // while the previous settings are restored
 
     /// <summary>Set when a graceful stop has begun; reloads are refused from then on.</summary>
     public bool IsShuttingDown { get; set; }
@@ -37,25 +39,34 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
             return;
         }
 
-        (_requester, _startResult) = (requester, null);
-        var (before, overrides) = (settings.Effective, services.Overrides.Last);
-        settings.Current = next;
-        UpdateServers();
-        services.Tracks.Reconfigure(next.Tracks);
-        services.HealthStates.Prune(settings.Effective, changed: null);
-        children.OnSettingsChanged(new SettingsChanged(before, settings.Effective));
-        PublishOverrides(overrides);
+        _requester = requester;
+        _previous = settings.Current;
+        Activate(next);
     }
+
+    /// <summary>The requester no longer waits, and counts the new settings as active. They are retried instead of undone.</summary>
+    public void OnReloadAbandoned() => _previous = null;
 
     public void OnListenersReady(TrafficMessages.ListenersReady ready)
     {
-        _startResult = new GuardianMessages.StartResult(ready.Failures.IsEmpty ? null : string.Join("; ", ready.Failures));
+        var failure = ready.Failures.IsEmpty ? null : string.Join("; ", ready.Failures);
+        var previous = _previous;
+        _previous = null;
+        if (ready.IsRejected && previous is not null)
+        {
+            _rejection = failure;
+            Activate(previous);
+            return;
+        }
+
+        _startResult = new GuardianMessages.StartResult(failure);
         foreach (var requester in _startRequesters)
             requester.Tell(_startResult);
 
         _startRequesters.Clear();
-        _requester?.Tell(new GuardianMessages.Reconfigured(_startResult.Failure));
+        _requester?.Tell(_rejection is null ? new(failure) : GuardianMessages.Reconfigured.Refused(_rejection));
         _requester = null;
+        _rejection = null;
     }
 
     public void OnGetStartResult(IActorRef requester)
@@ -77,6 +88,18 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
             children.Route(new ServerMessages.ServersReplaced(settings.Effective, changed));
         }
 
+        PublishOverrides(overrides);
+    }
+
+    private void Activate(ServiceSettings next)
+    {
+        _startResult = null;
+        var (before, overrides) = (settings.Effective, services.Overrides.Last);
+        settings.Current = next;
+        UpdateServers();
+        services.Tracks.Reconfigure(next.Tracks);
+        services.HealthStates.Prune(settings.Effective, changed: null);
+        children.OnSettingsChanged(new SettingsChanged(before, settings.Effective));
         PublishOverrides(overrides);
     }
 

@@ -23,6 +23,9 @@ public static class GuardianMessages
     /// </summary>
     public sealed record Reconfigure(ServiceSettings Next) : INodeMessage;
 
+    /// <summary>The sender of <see cref="Reconfigure"/> has stopped waiting for the reply.</summary>
+    public sealed record ReloadAbandoned : INodeMessage;
+
     /// <summary>The reply to <see cref="Reconfigure"/>.</summary>
     /// <param name="Failure">Null if everything was applied; otherwise describes what was not.</param>
     public sealed record Reconfigured(string? Failure) : INodeMessage

@@ -32,6 +32,9 @@ public static class TrafficMessages
     {
         /// <summary>The revision of the settings that the traffic now follows.</summary>
         public int Revision { get; init; }
+
+        /// <summary>True if the data plane has rejected those settings, and the traffic still follows the previous ones.</summary>
+        public bool IsRejected { get; init; }
     }
 
     /// <summary>Closes every frontend. Open sessions continue.</summary>

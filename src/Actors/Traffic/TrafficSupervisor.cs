@@ -270,13 +270,18 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             if (result.Rejection != _rejection)
                 _log.Error("This node: {0}", text);
             _services.Problems.Raise(RejectedProblem, "", text);
+            // The guardian undoes a reload. Otherwise these are the accepted settings, and a disk or the worker has failed.
             Timers.StartSingleTimer(nameof(ApplyAgain), new ApplyAgain(), RetryDelay);
             failures = [text];
         }
 
         _rejection = result.Rejection;
         RequestCounters();
-        Context.Parent.Tell(new TrafficMessages.ListenersReady(failures) { Revision = _settings.Revision });
+        Context.Parent.Tell(new TrafficMessages.ListenersReady(failures)
+        {
+            Revision = _settings.Revision,
+            IsRejected = result.Rejection is not null,
+        });
     }
 
     /// <summary>Forwards an agent's state to its backend and to the backends whose servers track that server.</summary>

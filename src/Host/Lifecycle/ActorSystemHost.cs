@@ -113,6 +113,7 @@ internal sealed class ActorSystemHost
         if (reply.IsCompletedSuccessfully)
             return await reply;
 
+        _guardian.Tell(new GuardianMessages.ReloadAbandoned());
         await abandon.CancelAsync();
         _ = reply.ContinueWith(failed => failed.Exception, TaskContinuationOptions.OnlyOnFaulted);
         var isAccepted = ReferenceEquals(_active.Current, next);

@@ -48,7 +48,11 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
         Grant(next);
         try
         {
-            listeners.Assign(plan, worker, endpoints => new WorkerRequest.Apply(next, files, endpoints));
+            listeners.Assign(plan, (endpoints, sockets) =>
+            {
+                RequireChangedBinds(next, plan);
+                worker?.Confirm(new WorkerRequest.Apply(next, files, endpoints), sockets);
+            });
         }
         catch (ListenException)
         {
@@ -68,7 +72,7 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
     {
         _active = Active.WithOpen(frontend);
         var plan = listeners.Plan(Active);
-        listeners.Assign(plan, worker, endpoints => new WorkerRequest.Listen(endpoints));
+        listeners.Assign(plan, (endpoints, sockets) => worker?.Apply(new WorkerRequest.Listen(endpoints), sockets));
         listeners.Retain(plan.Binds, worker: null);
         if (plan.Failures.TryGetValue(frontend, out var failure))
             throw failure;
@@ -96,6 +100,13 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
     public void Replay(WorkerProcess worker) => worker.Apply(new WorkerRequest.Apply(Active, _files ?? FileSnapshot.Empty, []));
 
     private static string?[] TrustFilesOf(ServerPool pool) => [pool.Tls?.CaFile, pool.Tls?.CrlFile];
+
+    // A frontend that could not listen before either does not block other changes.
+    private void RequireChangedBinds(ProxyConfiguration next, BindPlan plan)
+    {
+        if (Exists && plan.Failures.FirstOrDefault(failure => !next.HasSameEndpoints(failure.Key, Active)).Value is { } error)
+            throw error;
+    }
 
     private void Grant(ProxyConfiguration configuration) => grants.Set(GrantOwner, BrokerGrants.Of(configuration.Pools.Values));
 }

@@ -28,13 +28,13 @@ internal sealed partial class ListenerState(int loops, ImmutableArray<HeldListen
         select frontend with { Binds = frontend.Binds.RemoveRange(frontend.OptionalBinds.Where(bind => !CanOpen(frontend, bind))) },
         OpenSockets);
 
-    /// <summary>Sends a request with the planned endpoints, and records them.</summary>
-    /// <exception cref="ListenException">The worker has rejected the request. The new sockets are closed.</exception>
-    public void Assign(BindPlan plan, WorkerProcess? worker, Func<ImmutableArray<FrontendEndpoint>, WorkerRequest.Command> createRequest)
+    /// <summary>Sends the planned endpoints and their new sockets to the worker, and records them.</summary>
+    /// <exception cref="ListenException">The worker has rejected them. The new sockets are closed.</exception>
+    public void Assign(BindPlan plan, Action<ImmutableArray<FrontendEndpoint>, int[]> send)
     {
         try
         {
-            worker?.Apply(createRequest(Describe(plan.Binds, plan.Opened.Contains)), [.. plan.Opened.SelectMany(bind => bind.Sockets)]);
+            send(Describe(plan.Binds, plan.Opened.Contains), [.. plan.Opened.SelectMany(bind => bind.Sockets)]);
             Binds.Assign(plan.Binds);
         }
         catch (ListenException)

@@ -97,6 +97,14 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
             TryStartWorker();
     });
 
+    /// <summary>Replaces a worker that has ended without waiting for the actors, so that a worker can confirm a configuration.</summary>
+    public void ReplaceEndedWorker()
+    {
+        Workers.RemoveCurrentIfEnded();
+        if (Workers.Current is null && _failure is not null)
+            TryStartWorker();
+    }
+
     /// <summary>Starts a worker and makes it the current one. The previous one accepts clients until <see cref="RetireOld"/>.</summary>
     /// <exception cref="WorkerStartException">Nothing has changed.</exception>
     public void StartWorker(bool isTransparent) => Promote(Launch(isTransparent));

@@ -222,6 +222,20 @@ internal sealed partial class WorkerProcess : IDisposable
         }
     }
 
+    /// <summary>Sends a configuration. The worker's end is a rejection, because the configuration may have caused it.</summary>
+    /// <exception cref="ListenException">The worker keeps its previous configuration, or has ended.</exception>
+    public void Confirm(WorkerRequest.Apply configuration, ReadOnlySpan<int> descriptors)
+    {
+        try
+        {
+            Call(configuration, descriptors);
+        }
+        catch (WorkerEndedException)
+        {
+            throw new ListenException($"worker {Id} {Ended.Result} while it loaded the configuration; is memory short?", Errno.Invalid);
+        }
+    }
+
     /// <summary>Sends a command that cannot fail. A worker that rejects it is killed, because its state is then wrong.</summary>
     public void Send(WorkerRequest.Command command)
     {

@@ -251,6 +251,7 @@ public sealed class WorkerProxy : IDataPlane
 
     private ImmutableDictionary<string, string> Apply(ProxyConfiguration next)
     {
+        _proxy.ReplaceEndedWorker();
         if (Current is { HasTransparentSockets: false } && next.Pools.Values.FirstOrDefault(one => one.Balancing.SourceClient) is { } pool)
             ReplaceWorkerFor(pool);
         var previous = _proxy.Configuration.Active;

@@ -97,6 +97,12 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
         Current = worker;
     }
 
+    public void RemoveCurrentIfEnded()
+    {
+        if (Current is { Ended.IsCompleted: true } worker)
+            OnEnded(worker, worker.Ended.Result);
+    }
+
     /// <summary>Makes the old workers stop accepting, and gives their stick tables and limit counts to the current one.</summary>
     /// <returns>The workers that this call has retired.</returns>
     public List<WorkerProcess> RetireOld()

@@ -42,22 +42,23 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
     // A frontend whose mode changes opens in its new data plane before it closes in the old one, so no client is refused.
     public async Task<ImmutableDictionary<string, string>> ApplyAsync(ProxyConfiguration configuration)
     {
-        lock (_order)
-        {
-            foreach (var pool in configuration.Pools.Values.Where(pool => pool != _wanted.Pools.GetValueOrDefault(pool.Name)))
-                kernel.ReplacePool(pool);
-            _wanted = configuration;
-        }
-
+        var previous = Configuration;
+        SetWanted(_ => configuration);
         var unforwarded = await Task.Run(() => OpenForwarded(only: null));
-        Task<ImmutableDictionary<string, string>> applying;
-        lock (_order)
-            applying = proxy.ApplyAsync(_wanted with { Frontends = _wanted.Frontends.RemoveAll(frontend => frontend.Kernel is not null) });
-        var failures = (await applying).SetItems(unforwarded.Select(each => KeyValuePair.Create(each.Key, each.Value.Message)));
-        CloseForwarded(frontend => !failures.ContainsKey(frontend));
-        lock (_order)
-            kernel.RetainPools(_wanted.Pools.Keys);
-        return failures;
+        try
+        {
+            if (previous is not null && unforwarded.FirstOrDefault(each => IsChanged(each.Key, previous, configuration)).Value is { } error)
+                throw error;
+            var failures = await ApplyToProxyAsync();
+            failures = failures.SetItems(unforwarded.Select(each => KeyValuePair.Create(each.Key, each.Value.Message)));
+            RemoveUnwanted(frontend => !failures.ContainsKey(frontend));
+            return failures;
+        }
+        catch (ListenException) when (previous is not null)
+        {
+            Restore(previous);
+            throw;
+        }
     }
 
     public async Task OpenFrontendAsync(string frontend)
@@ -143,6 +144,42 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
     {
         kernel.Dispose();
         proxy.Dispose();
+    }
+
+    private static bool IsChanged(string frontend, ProxyConfiguration previous, ProxyConfiguration next) =>
+        !new SettingsComparer().AreEqual(
+            previous.Frontends.FirstOrDefault(each => each.Name == frontend), next.Frontends.First(each => each.Name == frontend));
+
+    private void SetWanted(Func<ProxyConfiguration, ProxyConfiguration> change)
+    {
+        lock (_order)
+        {
+            var next = change(_wanted);
+            foreach (var pool in next.Pools.Values.Where(pool => pool != _wanted.Pools.GetValueOrDefault(pool.Name)))
+                kernel.ReplacePool(pool);
+            _wanted = next;
+        }
+    }
+
+    private Task<ImmutableDictionary<string, string>> ApplyToProxyAsync()
+    {
+        lock (_order)
+            return proxy.ApplyAsync(_wanted with { Frontends = _wanted.Frontends.RemoveAll(frontend => frontend.Kernel is not null) });
+    }
+
+    /// <summary>Undoes the changes to the kernel. The health of the servers may have changed meanwhile.</summary>
+    private void Restore(ProxyConfiguration previous)
+    {
+        SetWanted(rejected => rejected.Pools.Values.Aggregate(previous, (restored, pool) => restored.WithServers(pool)));
+        OpenForwarded(only: null);
+        RemoveUnwanted(_ => true);
+    }
+
+    private void RemoveUnwanted(Func<string, bool> mayClose)
+    {
+        CloseForwarded(mayClose);
+        lock (_order)
+            kernel.RetainPools(_wanted.Pools.Keys);
     }
 
     private IEnumerable<FrontendSettings> ListForwarded() => _wanted.Listening().Where(frontend => frontend.Kernel is not null);

@@ -16,8 +16,10 @@ public interface IDataPlane : IDisposable
     ProxyConfiguration? Configuration { get; }
 
     /// <summary>Replaces the whole configuration at once, and frees what the new one does not name.</summary>
-    /// <returns>The reason for each frontend that cannot bind an endpoint. Such a frontend keeps the endpoints that it had.</returns>
-    /// <exception cref="ListenException">A file or a setting cannot be used. The previous configuration stays active.</exception>
+    /// <returns>The reason for each frontend that cannot bind endpoints that the first or the previous configuration has too.</returns>
+    /// <exception cref="ListenException">
+    /// A file, a setting or a changed endpoint cannot be used, or the worker has ended. The previous configuration stays active.
+    /// </exception>
     Task<ImmutableDictionary<string, string>> ApplyAsync(ProxyConfiguration configuration);
 
     /// <summary>Makes a frontend of the active configuration listen on all of its endpoints.</summary>

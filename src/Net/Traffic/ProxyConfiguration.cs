@@ -15,6 +15,13 @@ public sealed record ProxyConfiguration(
 
     public IEnumerable<FrontendSettings> Listening() => Frontends.Where(frontend => !Closed.Contains(frontend.Name));
 
+    /// <summary>True if both configurations have this frontend, with the same endpoints in the same data plane.</summary>
+    public bool HasSameEndpoints(string frontend, ProxyConfiguration other) =>
+        Find(frontend) is { } own
+        && other.Find(frontend) is { } theirs
+        && own.Endpoints.SequenceEqual(theirs.Endpoints)
+        && (own.Kernel is null) == (theirs.Kernel is null);
+
     public ProxyConfiguration WithOpen(string frontend) => this with { Closed = Closed.Remove(frontend) };
 
     public ProxyConfiguration WithClosed(string frontend) => this with { Closed = Closed.Add(frontend) };
@@ -23,4 +30,6 @@ public sealed record ProxyConfiguration(
     public ProxyConfiguration WithServers(ServerPool pool) => Pools.TryGetValue(pool.Name, out var own)
         ? this with { Pools = Pools.SetItem(pool.Name, own.Revision == pool.Revision ? pool : own.WithHealthOf(pool)) }
         : this;
+
+    private FrontendSettings? Find(string frontend) => Frontends.FirstOrDefault(each => each.Name == frontend);
 }

@@ -152,6 +152,26 @@ public sealed class BackendReloadTests
     }
 
     [Fact]
+    public async Task Rejected_reload_restores_the_previous_settings_in_all_actors()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(1);
+        var node = cluster["h1"];
+        var next = Samples.Settings("h1", cluster.Vips) with { Revision = 2, Backends = [Samples.Backend, Other] };
+        node.DataPlane.Rejection = new ListenException("the worker was killed", 22);
+
+        var reply = await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next));
+
+        Assert.True(reply.IsRefused);
+        Assert.EndsWith("the worker was killed", reply.Failure);
+        var added = new AdminMessages.SetServer(Other.Name, Other.Servers[0].Name, AdminState.Maint, null);
+        Assert.False((await node.AskAsync<AdminMessages.ChangeResult>(added)).Accepted);
+        node.DataPlane.Rejection = null;
+        Assert.Null(await ReloadAsync(node, 2, Samples.Backend, Other));
+        Assert.True((await node.AskAsync<AdminMessages.ChangeResult>(added)).Accepted);
+    }
+
+    [Fact]
     public async Task Stop_during_a_reload_drains_the_changed_backend()
     {
         await using var cluster = new TestCluster();

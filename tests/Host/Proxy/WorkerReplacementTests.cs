@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using HaActors.Host.Worker;
 using HaActors.Net.Model;
@@ -71,13 +72,42 @@ public sealed class WorkerReplacementTests : WorkerTest
     }
 
     [Fact]
-    public async Task Frontend_that_cannot_open_a_new_endpoint_gets_its_new_rules_on_the_old_one()
+    public async Task Frontend_that_cannot_open_a_new_endpoint_keeps_its_old_endpoint_and_rules()
     {
         Configure();
 
         Assert.Throws<ListenException>(() => Configure("""ha.frontends.www.rules = ["set-header X-Note 2"]""", endpoint: App.Endpoint));
 
-        Assert.Equal("app2", await GetAsync());
+        Assert.Equal("app", await GetAsync());
+    }
+
+    [Fact]
+    public async Task Worker_that_ends_while_it_loads_rejects_the_configuration()
+    {
+        Configure();
+        using var worker = Process.GetProcessById(Proxy.WorkerId!.Value);
+        using (var stop = Process.Start("sh", ["-c", $"kill -STOP {worker.Id}"]))
+            await stop.WaitForExitAsync();
+        var reload = Task.Run(() => Configure("""ha.frontends.www.rules = ["set-header X-Note 2"]"""));
+        await UntilAsync(() => Proxy.OpenSteps == 3 && Proxy.Silence.IsCompleted);
+
+        worker.Kill();
+
+        Assert.Contains("while it loaded the configuration", (await Assert.ThrowsAsync<ListenException>(() => reload)).Message);
+        Proxy.Worker.Restart();
+        Assert.Equal("app", await GetAsync());
+    }
+
+    [Fact]
+    public async Task Reload_without_a_worker_is_confirmed_by_a_new_one()
+    {
+        Configure();
+        await KillWorkerAsync();
+        var tls = new TlsBindSettings([new("broken.pem", "", [], "") { Pem = new("", "") }], [], TlsVersion.Tls12, null, false);
+
+        Assert.Throws<ListenException>(() => Proxy.OpenFrontend(Proxy.Configuration!.Frontends[0] with { Tls = tls }));
+
+        Assert.Equal("app", await GetAsync());
     }
 
     [Fact]
