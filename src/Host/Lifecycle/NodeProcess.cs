@@ -13,6 +13,7 @@ using HaActors.Host.Preflight;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
 using HaActors.Host.Worker;
+using HaActors.Net.Common;
 using HaActors.Net.Connections;
 using HaActors.Net.Deferred;
 using HaActors.Net.Folders;
@@ -54,7 +55,8 @@ internal static partial class NodeProcess
         LogStarting(logger, VersionInfo.Product, VersionInfo.Commit);
         CrashReport.Install(logger, errors);
         using var signals = new StopSignals(logger);
-        using var trim = MemoryTrimmer.Start();
+        // A pause would stop the redundancy thread for longer than a heartbeat may be late.
+        using var trim = new MemoryTrimmer(mayPause: () => false);
         using var supervisor = new ProxySupervisor(logs.CreateLogger("proxy"));
         IRedundancyEngine? redundancy = null;
         IDataPlane? dataPlane = null;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using HaActors.Net.Certificates;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Traffic;
@@ -19,9 +20,6 @@ internal sealed class RequestHandler : IDisposable
 {
     private static readonly TimeSpan SocketBufferInterval = TimeSpan.FromMilliseconds(100);
 
-    // By then the JIT has compiled the hot paths and freed memory that malloc would otherwise keep forever.
-    private static readonly TimeSpan TrimAfter = TimeSpan.FromSeconds(90);
-
     // By then most requests of a retired worker have ended. It then allocates too little to trigger a collection by itself.
     private static readonly TimeSpan CollectAfter = TimeSpan.FromSeconds(3);
 
@@ -32,11 +30,10 @@ internal sealed class RequestHandler : IDisposable
     private readonly DataPlane _plane;
     private readonly string _sandbox;
     private readonly PeriodicThread? _socketBuffers;
-    private readonly Timer _trim = new(_ => HeapTrimmer.Trim(), null, TrimAfter, Timeout.InfiniteTimeSpan);
-    private readonly HeapTrimmer _trimmer = new(TimeProvider.System, HeapTrimmer.Trim);
+    private readonly MemoryTrimmer _trimmer;
     private CounterChanges _counters = new();
-    private Timer? _collect;
-    private bool _isConfigured;
+    private volatile bool _isRetired;
+    private long _sessionsAtLastCollection;
 
     public RequestHandler(Start start, int broker, string sandbox, IWatchdogListener watchdog)
     {
@@ -47,6 +44,7 @@ internal sealed class RequestHandler : IDisposable
         _broker = new BrokerClient(broker);
         _plane = new DataPlane(start.Loops, _log, limits.BufferSize, descriptors, limits.Http2MemoryMegabytes, memory, _broker);
         _plane.StartWatchdog(watchdog);
+        _trimmer = new MemoryTrimmer(MayPause);
         if (_memory.SocketStatistics is null)
             return;
         MeasureSocketBuffers();
@@ -59,18 +57,15 @@ internal sealed class RequestHandler : IDisposable
     {
         if (request is not Command command)
             return Query(request);
-        if (_isConfigured && command is Apply or SetCertificates)
+        if (command is Apply or SetCertificates)
             _trimmer.OnChange();
-        _isConfigured |= command is Apply;
         Execute(command, descriptors);
         return true;
     }
 
     public void Dispose()
     {
-        _trim.Dispose();
         _trimmer.Dispose();
-        _collect?.Dispose();
         _socketBuffers?.Dispose();
         _plane.Dispose();
         _log.Dispose();
@@ -166,7 +161,8 @@ internal sealed class RequestHandler : IDisposable
             case Retire:
                 _plane.Listen(_ => []);
                 _plane.CloseCaches();
-                _collect = new Timer(_ => ReturnMemory(), null, CollectAfter, Timeout.InfiniteTimeSpan);
+                _isRetired = true;
+                _trimmer.OnChange(CollectAfter);
                 break;
             case Stop:
                 Dispose();
@@ -176,10 +172,13 @@ internal sealed class RequestHandler : IDisposable
         }
     }
 
-    private static void ReturnMemory()
+    /// <summary>True if the worker has had no client since the last call. A retired one must return its memory to its successor.</summary>
+    private bool MayPause()
     {
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        NativeHeap.Trim();
+        var frontends = _plane.ReadCounters().Frontends;
+        var before = _sessionsAtLastCollection;
+        _sessionsAtLastCollection = frontends.Sum(frontend => frontend.Total);
+        return _isRetired || (_sessionsAtLastCollection == before && frontends.All(frontend => frontend.Sessions == 0));
     }
 
     private void SetLoad(SetOldLoad load)
