@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using HaActors.Net.Upgrade;
 
 namespace HaActors.Host.Cli;
@@ -13,26 +14,21 @@ internal static class BareNodeCommand
             return true;
         if (Environment.GetEnvironmentVariable(ProgramSwitch.Variable) is not null)
             return true;
-        return File.Exists(CommonOptions.DefaultConfig) && !(IsNamedByShell() && IsForegroundJob(File.ReadAllText("/proc/self/stat")));
+        return File.Exists(CommonOptions.DefaultConfig) && !IsListening(CommonOptions.DefaultSocket);
     }
 
-    /// <summary>
-    /// An interactive shell makes each command the leader of the terminal's foreground group. A script's command leads no group, and that
-    /// of a container or of tmux leads the whole session.
-    /// </summary>
-    /// <param name="stat">proc_pid_stat(5): pid (comm) state ppid pgrp session tty_nr tpgid …</param>
-    public static bool IsForegroundJob(string stat)
+    /// <summary>False for a socket file that a killed node has left behind.</summary>
+    public static bool IsListening(string path)
     {
-        var process = stat[..stat.IndexOf(' ')];
-        return stat[(stat.LastIndexOf(')') + 2)..].Split(' ') is [_, var parent, _, var session, _, var foreground, ..]
-            && foreground == process
-            && session != process
-            // A container's init process also puts its command in the foreground.
-            && parent != "1";
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { Blocking = false };
+        try
+        {
+            socket.Connect(new UnixDomainSocketEndPoint(path));
+            return true;
+        }
+        catch (SocketException error)
+        {
+            return error.SocketErrorCode is SocketError.AccessDenied or SocketError.WouldBlock;
+        }
     }
-
-    // A wrapper script that ends with exec is a foreground job too. Bash, zsh and sudo pass on which program the operator has named.
-    private static bool IsNamedByShell() =>
-        Path.GetFileName(Environment.GetEnvironmentVariable("_")) == "haactors"
-        || Path.GetFileName(Environment.GetEnvironmentVariable("SUDO_COMMAND")) == "haactors node";
 }

@@ -7,6 +7,7 @@ namespace HaActors.Host.Cli;
 internal static class CommonOptions
 {
     public const string DefaultConfig = "/etc/haactors/node.conf", DefaultState = "/var/lib/haactors";
+    public const string DefaultSocket = "/run/haactors/pbm.sock";
 
     public static string State => StateFolder.PathOf("") ?? DefaultState;
 

@@ -9,7 +9,6 @@ namespace HaActors.Host.Cli;
 /// <summary><c>haactors upgrade</c>: asks the running node to become this program, and waits for the result.</summary>
 internal static class UpgradeCommand
 {
-    private const string DefaultSocket = "/run/haactors/pbm.sock";
 
     // The limit between two lines of progress. It is longer than the upgrade of one node.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
@@ -20,7 +19,7 @@ internal static class UpgradeCommand
         {
             Description = "The node's ha.admin.pbm.socket.",
             HelpName = "PATH",
-            DefaultValueFactory = _ => DefaultSocket,
+            DefaultValueFactory = _ => CommonOptions.DefaultSocket,
         };
         var all = new Option<bool>("--all")
         {

@@ -1,8 +1,10 @@
+using System.Net.Sockets;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli;
 using HaActors.Host.Cli.Remote;
 using HaActors.Host.Cli.Syntax;
 using HaActors.Host.Common;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Cli;
 
@@ -89,14 +91,20 @@ public sealed class CommandCatalogTests : CommandTest
     public void Line_selects_its_command(string line, string command) =>
         Assert.Equal((command, null), (Parse(line).Command.GetPath(), Parse(line).FindMistake()));
 
-    [Theory]
-    [InlineData("70 (haactors) R 60 70 60 34816 70 0", true)] // typed
-    [InlineData("70 (haactors) R 65 65 60 34816 65 0", false)] // in a script
-    [InlineData("70 (haactors) R 60 70 60 34816 60 0", false)] // in the background
-    [InlineData("70 (haactors) R 60 70 70 34816 70 0", false)] // the command of tmux
-    [InlineData("7 (haactors) R 1 7 1 34816 7 0", false)] // below a container's init
-    public void Only_the_job_of_a_shell_counts_as_typed(string stat, bool expected) =>
-        Assert.Equal(expected, BareNodeCommand.IsForegroundJob(stat));
+    [Fact]
+    public void Node_counts_as_running_only_while_its_socket_listens()
+    {
+        using var files = new TempFiles();
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        var path = Path.Combine(files.Folder, "pbm.sock");
+        Assert.False(BareNodeCommand.IsListening(path));
+        socket.Bind(new UnixDomainSocketEndPoint(path));
+        Assert.False(BareNodeCommand.IsListening(path));
+
+        socket.Listen();
+
+        Assert.True(BareNodeCommand.IsListening(path));
+    }
 
     [Theory]
     [InlineData("se", "server service")]
