@@ -167,6 +167,8 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         var ha = top.GetSection("ha");
         var akka = top.GetBlock("akka");
         top.RejectUnknownKeys();
+        if (akka?.Find("scheduler") is not null)
+            reading.Warnings.Add("akka.scheduler: selects Akka's own scheduler and turns off the gossip throttle; idle CPU use rises");
 
         var nodeSection = ha.GetSection("node");
         reading.ScriptUser = ScriptUserReader.Read(nodeSection);
