@@ -12,6 +12,7 @@ internal static class GrowthBench
     [
         ("connections", ConnectionGrowth.Measure),
         ("rules", RuleGrowth.Measure),
+        ("lists", ListGrowth.Measure),
         ("certificates", CertificateGrowth.Measure),
         ("servers", ServerGrowth.Measure),
         ("nodes", ClusterGrowth.Measure),

@@ -42,8 +42,12 @@ internal sealed class SizedNode : IDisposable
     }
 
     /// <summary>Changes one key of the frontend and waits until the node has applied it.</summary>
-    public void Reload()
+    public void Reload() => Reload("");
+
+    /// <summary>Also adds a line to the configuration.</summary>
+    public void Reload(string line)
     {
+        File.AppendAllLines(_site, [line]);
         WriteNextRevision();
         LabNative.Signal(Node.ProcessId, LabNative.SigHangUp);
         Wait.Until(
