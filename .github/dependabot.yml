@@ -1,0 +1,14 @@
+version: 2
+updates:
+  - package-ecosystem: nuget
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      # The modules of Akka.NET must have one version.
+      akka:
+        patterns: ["Akka*"]
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
