@@ -95,7 +95,8 @@ public sealed class InternalRoot
     public TlsCertificate Sign(ImmutableArray<string> names, DateTime now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = CreateRequest("CN=HaActors internal certificate", key, X509KeyUsageFlags.DigitalSignature);
+        // Without a DNS name, GnuTLS would check a common name against the root's name constraints.
+        var request = CreateRequest("O=HaActors internal certificate", key, X509KeyUsageFlags.DigitalSignature);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerAuthOid)], critical: false));
         request.CertificateExtensions.Add(BuildAlternativeNames(names));

@@ -27,6 +27,14 @@ public sealed class InternalRootTests
     }
 
     [Fact]
+    public void Certificate_has_no_common_name_that_GnuTls_would_check_against_the_limits()
+    {
+        using var leaf = X509Certificate2.CreateFromPem(_root.Sign(["10.0.0.1"], Created).Pem!.Chain);
+
+        Assert.DoesNotContain("CN=", leaf.Subject);
+    }
+
+    [Fact]
     public void Two_roots_have_different_subjects()
     {
         using var first = X509Certificate2.CreateFromPem(_root.PublicPem);

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Counterparts;
 
-/// <summary>Internal certificates with curl and Chromium, which trusts the root in a temporary home folder.</summary>
+/// <summary>Internal certificates with curl, GnuTLS and Chromium, which trusts the root in a temporary home folder.</summary>
 [Trait("Tier", "Release")]
 public sealed class PrivateHttpsTests(ITestOutputHelper log)
 {
@@ -113,6 +113,8 @@ public sealed class PrivateHttpsTests(ITestOutputHelper log)
             AwaitPage(address);
             Assert.Equal(Page, Curl(address, address));
             Assert.Contains(Page, Browse(address));
+            var gnutls = Programs.RunIn("client", "sh", "-c", $"gnutls-cli --x509cafile {Folder}/root.crt {address} </dev/null");
+            Assert.True(gnutls.Status == 0, gnutls.Output + gnutls.Error);
         }
 
         string[] status = [.. CommandOn("b"), $"{Disk}/pbm", "status", "--check"];
