@@ -22,6 +22,7 @@ using HaActors.Proxy.Http2.FlowControl;
 using HaActors.Proxy.Limits;
 using HaActors.Proxy.Listening;
 using HaActors.Proxy.Log;
+using HaActors.Proxy.Relay;
 using HaActors.Proxy.Stick;
 using HaActors.Proxy.Supervision;
 using HaActors.Proxy.Tracing;
@@ -93,6 +94,7 @@ public sealed partial class DataPlane : IDisposable
             Broker = broker,
         };
         _caches = factory.Caches;
+        Spool = factory.Spool;
         _files = factory.Files;
         _loops = new LoopGroup([.. Enumerable.Range(0, count).Select(factory.Create)]);
         _pools = new PoolRegistry(_loops, _caches, _stick, Certificates);
@@ -273,6 +275,8 @@ public sealed partial class DataPlane : IDisposable
         lock (_lock)
             return _stick.Describe();
     }
+
+    internal SpoolSpace Spool { get; }
 
     public int PurgeCache(CachePurge purge) => _caches.Purge(purge);
 

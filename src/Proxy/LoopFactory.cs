@@ -15,6 +15,7 @@ using HaActors.Proxy.Limits;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Relay;
 using HaActors.Proxy.Rules;
 using HaActors.Proxy.Stages;
 using HaActors.Proxy.Tcp;
@@ -43,6 +44,8 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
 
     public FileCache Files => field ??= new FileCache(Caches);
 
+    public SpoolSpace Spool => field ??= new SpoolSpace(budget, Broker);
+
     public EventLoop Create(int index)
     {
         var loop = new EventLoop(index, budget, bufferSize) { Faults = Faults };
@@ -57,6 +60,8 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
             IsNodeStopping = () => loop.Frontends.IsNodeStopping,
         });
         loop.Layers.Add(Caches);
+        loop.Layers.Add(Spool);
+        loop.Layers.Add(Files.Scripts);
         loop.Layers.Add(new RequestPipeline(loop, StageList.Create(loop, Certificates, new FileLoader(Files, Broker))));
         loop.Layers.Add(new LoopPool<Http2ClientConnection>(loop, MemoryCost.Multiplexer, () => new Http2ClientConnection(loop)));
         loop.Layers.Add(new BackendLoopState(loop) { Broker = Broker });

@@ -28,6 +28,7 @@ internal sealed partial class RouteReader(
     [
         ("health", "to"), ("sticky", "to"), ("cache", "to"), ("timeout", "to"), ("request-headers", "to"), ("index", "root"),
         ("fallback", "root"), ("buffer-requests", "to"), ("link-targets", "root"), ("php-root", "php"), ("php-env", "php"),
+        ("php-scripts", "php"),
     ];
 
     private static readonly (string[] Key, GuardKinds Kind)[] GuardKeys =
@@ -145,6 +146,7 @@ internal sealed partial class RouteReader(
         var part = new SitePath(path.Text, Name)
         {
             Pattern = path.Pattern,
+            RunsScripts = Owner == this && (RunsPhp || Target == "root") ? RunsPhp : null,
             Role = Role,
             HasRateLimit = rate is not null,
             Keys = Role == PathRole.Merged ? [] : EntryKeys.List(block),
@@ -280,7 +282,11 @@ internal sealed partial class RouteReader(
         .Set("fallback", section.Find("fallback") ?? Derive(block, "index.php"))
         .Set("buffer-requests", backend.Find("buffer-requests") ?? Derive(block, "on"))
         .Set("php-root", Levels.Except(FolderOwner.Levels.Skip(1)).Select(level => level.Block.Find("php-root")).Reverse().Aggregate(Merge))
+        .Set("php-scripts", Levels.TakeWhile(SharesRoot).Select(level => level.Block.Find("php-scripts")).Reverse().Aggregate(Merge))
         .Set("php-env", Levels.Select(level => level.Block.Find("php-env")).Reverse().Aggregate(Merge));
+
+    private bool SharesRoot(RouteReader level) => level.Block.Find("root") is not ConfigScalar root
+        || root.Text.TrimEnd('/') == (FolderOwner.Block.Find("root") as ConfigScalar)?.Text.TrimEnd('/');
 
     private ConfigScalar? CheckHost() =>
         SiteSettings.WithoutPort(host) is not SiteSettings.AnyHost and var name ? Derive(block, name.Replace("*", "www")) : null;

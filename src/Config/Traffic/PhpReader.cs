@@ -25,18 +25,19 @@ internal static partial class PhpReader
                 backend.Reading.Fail(value, $"must be a name of letters, digits and _, with a text of at most {MaxValueLength} characters");
         }
 
+        var scripts = ReadScripts(backend);
         if (backend.Path == "ha.backend-defaults")
             return null;
         if (!IsUsedBy(backend))
         {
-            if ((backend.FindOwn("php-root") ?? backend.FindOwn("php-env")) is { } unused)
+            if ((backend.FindOwn("php-root") ?? backend.FindOwn("php-env") ?? backend.FindOwn("php-scripts")) is { } unused)
                 backend.Reading.Fail(unused, "needs proto = fastcgi");
             return null;
         }
 
         if (backend.GetText("root").Length == 0 || (backend.FindOwn("servers") ?? backend.FindOwn("discovery")) is null)
             backend.Reading.Fail(backend.Find("proto")!, "needs servers and root, the folder with the scripts");
-        return new PhpSettings(root, [.. variables], (int)backend.GetSize("request-buffer-size", 1 << 10, 1 << 30));
+        return new PhpSettings(root, [.. variables], (int)backend.GetSize("request-buffer-size", 1 << 10, 1 << 30)) { Scripts = scripts };
     }
 
     /// <summary>Makes the HTTP checks of FastCGI servers run a script. A check with its own port stays HTTP.</summary>
@@ -53,6 +54,23 @@ internal static partial class PhpReader
         CheckSettings? Adapt(CheckSettings? check) => check is { Probe: HttpProbeSettings http, Port: 0 }
             ? check with { Probe = http with { PhpVariables = [.. SelectScript(http.Uri, php, folder), .. php.Variables] } }
             : check;
+    }
+
+    private static string ReadScripts(Section backend)
+    {
+        var entries = backend.GetList("php-scripts");
+        foreach (var invalid in entries.Where(entry => !ScriptPattern().IsMatch(entry.Text)))
+            backend.Reading.Fail(invalid, "must be a script or a folder below the root, such as \"/index.php\", \"/*.php\" or \"/admin\"");
+        var pattern = string.Join('|', entries.Select(entry => ToPattern(entry.Text.Trim('/'))));
+        var fallback = backend.GetText("fallback").TrimStart('/');
+        if (pattern.Length > 0 && IsScript(fallback) && !Regex.IsMatch($"/{fallback}", pattern))
+            backend.Reading.Fail(backend.Find("php-scripts")!, $"must include the fallback /{fallback}; or write fallback = \"\"");
+        return pattern;
+
+        static bool IsScript(string path) => path.EndsWith(".php", StringComparison.Ordinal);
+
+        static string ToPattern(string path) =>
+            $"^/{string.Join("[^/]*", path.Split('*').Select(Regex.Escape))}{(IsScript(path) ? @"\z" : "/")}";
     }
 
     private static PhpVariable[] SelectScript(string uri, PhpSettings php, StaticFolder folder)
@@ -72,6 +90,10 @@ internal static partial class PhpReader
 
     [GeneratedRegex(@"^(/\P{Cc}{0,4095})?\z")]
     private static partial Regex RootPattern();
+
+    // In paths, "*.php" and "~REGEX" have meanings that they would not have here.
+    [GeneratedRegex(@"^(?![*~])/?[^/.\p{Cc}][^/\p{Cc}]{0,254}(/[^/.\p{Cc}][^/\p{Cc}]{0,254}){0,32}/?\z")]
+    private static partial Regex ScriptPattern();
 
     [GeneratedRegex(@"^[A-Za-z_][A-Za-z0-9_]{0,255}\z")]
     private static partial Regex NamePattern();

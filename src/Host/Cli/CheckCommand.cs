@@ -72,7 +72,8 @@ internal static class CheckCommand
             ? checkKernel(settings.Services)
             : KernelCheck.Skipped;
         foreach (var note in ConfigWarnings.Find(settings, interfaces, DateTime.UtcNow).Concat(kernel.Warnings)
-            .Concat(ExposedFiles.FindWarnings(settings, result.Written)).Concat(result.Warnings))
+            .Concat(ExposedFiles.FindWarnings(settings, result.Written)).Concat(result.Warnings)
+            .Concat(new FolderCheck(settings.Services).FindWarnings()))
         {
             errors.WriteLine($"note: {note}");
         }

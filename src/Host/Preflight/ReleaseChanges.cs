@@ -34,6 +34,14 @@ internal sealed class ReleaseChanges(ConfigResult read)
         new(
             Backends(backend => backend.Discovery is NodeDiscovery && _services.Node.Interface == "lo"),
             "to-nodes connects to the machine's address, not 127.0.0.1; let the server listen there, or write to = \"127.0.0.1:PORT\""),
+        new(
+            from site in _services.Sites
+            where site.Paths.Any(path => path.RunsScripts == true) && site.Paths[..^1].Any(path => path.RunsScripts == false)
+            select site.Name,
+            "no rewrite or pattern runs a script in a path with only root; give such a script an entry with php"),
+        new(
+            Backends(backend => backend.Http.Folder is not null),
+            "names that contain .php are hidden unless they end like an asset, and links out of the root get 403"),
     ];
 
     private Change[] ListDisruptiveChanges() =>
@@ -45,10 +53,16 @@ internal sealed class ReleaseChanges(ConfigResult read)
         new(
             Checks(check => check.Probe is DnsProbeSettings { IsGeneric: true }),
             "the DNS check asks for localhost, and passes without the Internet; check.query = \".\" restores the former query"),
+        new(
+            Backends(backend => backend.Http.Php?.Root.Split('/').Contains("current") == true),
+            "FPM gets the target of the link current, so it must see the folder around that link"),
     ];
 
     private Change[] ListOtherChanges() =>
     [
+        new(
+            Backends(backend => backend.Http.Php is not null),
+            "large uploads and slow downloads use temporary files in the state folder, and X-Accel-Redirect gets 502"),
     ];
 
     private IEnumerable<string> Vips(Func<VipSettings, bool> isAffected) =>

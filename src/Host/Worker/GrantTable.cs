@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Model;
 
 namespace HaActors.Host.Worker;
 
@@ -18,6 +19,9 @@ internal sealed class GrantTable(TimeProvider time)
 
     public BrokerGrants All =>
         new([.. _byOwner.Values.SelectMany(each => each.Sockets)], [.. _byOwner.Values.SelectMany(each => each.Folders)]);
+
+    /// <summary>True if a folder runs PHP, whose bodies may need temporary files.</summary>
+    public bool AllowsTemporaryFiles => _items.Any(item => item.Key is StaticFolder { RunsPhp: true } && !HasExpired(item.Value));
 
     /// <param name="item">The path of a socket, or a folder.</param>
     public bool Allows(object item) => _items.TryGetValue(item, out var revoked) && !HasExpired(revoked);

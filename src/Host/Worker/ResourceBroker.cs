@@ -129,7 +129,10 @@ internal sealed class ResourceBroker : IDisposable
                 ConnectServer(path, reply);
                 return true;
             case BrokerRequest.StaticFile when FileLookup.Parse(argument, out var knowsCodings) is { } file && Grants.Allows(file.Folder):
-                QueueLookup(file, knowsCodings, reply);
+                QueueOnDisk(file.Folder.Root, reply, () => OpenFile(file, knowsCodings, reply));
+                return true;
+            case BrokerRequest.TemporaryFile when Grants.AllowsTemporaryFiles:
+                QueueOnDisk("", reply, () => CreateTemporaryFile(reply));
                 return true;
             case BrokerRequest.Syslog when NodeQueue < 0:
                 using (var socket = Syslog?.Connect())
@@ -140,17 +143,17 @@ internal sealed class ResourceBroker : IDisposable
         }
     }
 
-    private void QueueLookup(FileLookup lookup, bool knowsCodings, int reply)
+    private void QueueOnDisk(string folder, int reply, Action operation)
     {
-        if (!_folders.TryGetValue(lookup.Folder.Root, out var queue))
+        if (!_folders.TryGetValue(folder, out var queue))
         {
-            foreach (var (root, _) in _folders.Where(folder => folder.Value.IsIdle))
+            foreach (var (root, _) in _folders.Where(each => each.Value.IsIdle))
                 _folders.Remove(root);
-            _folders[lookup.Folder.Root] = queue = new DiskQueue(MaxFolderBacklog);
+            _folders[folder] = queue = new DiskQueue(MaxFolderBacklog);
         }
 
         Interlocked.Increment(ref _openFiles);
-        if (queue.TryRun(() => OpenFile(lookup, knowsCodings, reply)))
+        if (queue.TryRun(operation))
             return;
         Interlocked.Decrement(ref _openFiles);
         Reply(reply, (byte)FileMatch.Unreadable, -1);
@@ -160,8 +163,16 @@ internal sealed class ResourceBroker : IDisposable
     {
         var found = lookup.Open();
         var (match, file, siblings) = found;
+        var text = lookup.WantsReason && found.Reason is { } reason ? Encoding.UTF8.GetBytes(reason) : found.ScriptRoot;
         using (file)
-            Reply(reply, (byte)((int)match | (knowsCodings ? (int)siblings : 0)), file, found.ScriptRoot);
+            Reply(reply, (byte)((int)match | (knowsCodings ? (int)siblings : 0)), file, text);
+        Interlocked.Decrement(ref _openFiles);
+    }
+
+    private void CreateTemporaryFile(int reply)
+    {
+        using (var file = TemporaryFile.Create())
+            Reply(reply, 0, file);
         Interlocked.Decrement(ref _openFiles);
     }
 }

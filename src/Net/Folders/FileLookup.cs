@@ -38,6 +38,9 @@ internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File 
 {
     /// <summary>The real path of the root if the match is a script, which is never opened. Otherwise null.</summary>
     public byte[]? ScriptRoot { get; init; }
+
+    /// <summary>For <see cref="FileMatch.Forbidden"/>: why, and what would allow it. The folder's owner chose the names in it.</summary>
+    public string? Reason { get; init; }
 }
 
 /// <summary>
@@ -50,6 +53,12 @@ internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File 
 internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool IsFolder, FileCodings Coding = FileCodings.None)
 {
     private const string Hidden = ".";
+
+    // Marks the coding in the request of a worker that reads a reason. A broker of release 0.5 takes it for the sign of the number.
+    private const char ReasonMark = '+';
+
+    /// <summary>False for a worker of release 0.5, which takes any text in a reply for the root of a script.</summary>
+    public bool WantsReason { get; init; } = true;
 
     /// <summary>See <see cref="ThreadRights"/>.</summary>
     public bool MaySwitch { get; init; } = true;
@@ -87,14 +96,17 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         if (!byte.TryParse(coding, out var wanted) || (relative is not ("" or Hidden) && !relative.Split('/').All(IsPublic)))
             return null;
         var folder = new StaticFolder(root, index, fallback, user, siblings == "on", php == "on", links);
-        return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted);
+        return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted)
+        {
+            WantsReason = coding[0] == ReasonMark,
+        };
     }
 
     public byte[] ToRequest() => Encoding.UTF8.GetBytes(string.Join(
         '\0',
         [
             Folder.Root, Folder.Index, Folder.Fallback, Relative ?? Hidden, IsFolder ? "/" : "", Folder.User,
-            Folder.Precompressed ? "on" : "", $"{(int)Coding}", Folder.RunsPhp ? "on" : "", Folder.LinkTargets,
+            Folder.Precompressed ? "on" : "", $"{ReasonMark}{(int)Coding}", Folder.RunsPhp ? "on" : "", Folder.LinkTargets,
         ]));
 
     /// <summary>Returns the name of the file that a match stands for, relative to the root.</summary>
@@ -109,11 +121,13 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
 
     public FoundFile Open()
     {
+        if (Folder.RunsPhp && FindKnownScript() is { } script)
+            return script;
         if (FileAccount.Find(Folder.User) is not { } account)
             return new FoundFile(FileMatch.Unreadable);
         using var walk = new PathWalk(account, MaySwitch && ThreadRights.CanSwitch);
         if (walk.FindRoot(Folder.Root) is not { } root)
-            return new FoundFile(walk.Error == Errno.AccessDenied ? FileMatch.Forbidden : FileMatch.Unreadable);
+            return walk.Error == Errno.AccessDenied ? DescribeFailure(walk) : new FoundFile(FileMatch.Unreadable);
         var found = Folder.RunsPhp && ScriptLength > 0 ? Open(walk, root, FileMatch.ScriptWithPath) : default;
         if (found.Match == FileMatch.None && Relative is not null)
             found = OpenPath(walk, root, walk.Find(root, Relative));
@@ -123,23 +137,45 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     }
 
     // An encoded slash is refused, because rules may not have read it as a separator.
-    private static bool IsPublic(string segment) => segment is [not '.', ..] or ".well-known" && segment.AsSpan().IndexOfAny('/', '\0') < 0;
+    public static bool IsPublic(string segment) => segment is [not '.', ..] or ".well-known" && segment.AsSpan().IndexOfAny('/', '\0') < 0;
 
-    // A link may lead through a hidden folder, as in a Kubernetes volume, but not to a hidden file.
-    private bool IsReachable(PathWalk walk, PathEntry root, PathEntry file) =>
-        file.Status.IsRegular && IsPublic(file.Name) && (file.IsWithin(root) || IsInLinkTarget(walk, file));
+    /// <summary>True if an entry is in the root or in one of its link targets.</summary>
+    public bool IsInside(PathWalk walk, PathEntry root, PathEntry entry) => entry.IsWithin(root)
+        || Folder.LinkTargets.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Any(path => walk.Find(null, path) is { } target && entry.IsWithin(target));
 
-    private bool IsInLinkTarget(PathWalk walk, PathEntry file) => Folder.LinkTargets.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-        .Any(path => walk.Find(null, path) is { } target && file.IsWithin(target));
+    /// <summary>True if a file is neither sent nor run, wherever it is.</summary>
+    /// <param name="name">The name under which it was found, which differs from its own after a link.</param>
+    public bool IsHidden(string name, PathEntry file) =>
+        // A link may lead through a hidden folder, as in a Kubernetes volume, but not to a hidden file.
+        !file.Status.IsRegular || !IsPublic(file.Name) || (!IsScript(name) && (IsSource(name) || IsSource(file.Name)));
 
-    private bool IsServable(PathWalk walk, PathEntry root, PathEntry file) =>
-        !PhpFiles.IsSource(file.Name) && IsReachable(walk, root, file);
-
-    private static FileMatch Classify(int error) => error switch
+    // In the order of the walk.
+    private FoundFile? FindKnownScript()
     {
-        Errno.NoEntry or Errno.NotAFolder or Errno.NameTooLong or Errno.TooManyLinks or Errno.Invalid => FileMatch.None,
-        Errno.AccessDenied => FileMatch.Forbidden,
-        _ => FileMatch.Unreadable,
+        if (Relative is null)
+            return KnownScripts.Find(this, FileMatch.Fallback);
+        if (ScriptLength > 0)
+            return KnownScripts.Find(this, FileMatch.ScriptWithPath);
+        if (PhpFiles.IsScript(Relative))
+            return KnownScripts.Find(this, FileMatch.File);
+        return KnownScripts.Find(this, FileMatch.Index) ?? KnownScripts.Find(this, FileMatch.Fallback);
+    }
+
+    private bool IsScript(string name) => Folder.RunsPhp && PhpFiles.IsScript(name);
+
+    private bool IsSource(string name) => PhpFiles.IsSource(name) || (Folder.RunsPhp && PhpFiles.IsInclude(name));
+
+    private static FoundFile DescribeFailure(PathWalk walk) => walk.Error switch
+    {
+        Errno.NoEntry or Errno.NotAFolder or Errno.NameTooLong or Errno.TooManyLinks or Errno.Invalid => new(FileMatch.None),
+        Errno.AccessDenied => new(FileMatch.Forbidden) { Reason = $"The file is not readable: {walk.Denial}. {walk.Remedy}." },
+        _ => new(FileMatch.Unreadable),
+    };
+
+    private FoundFile DescribeLink(OutsideLink link) => new(FileMatch.Forbidden)
+    {
+        Reason = $"The link {link.Path} leads out of the root. To follow it, write {OutsideLink.ToSetting(Folder, [link])}.",
     };
 
     private FoundFile OpenPath(PathWalk walk, PathEntry root, PathEntry? entry) => entry switch
@@ -154,12 +190,22 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     /// <param name="entry">Null if the walk has failed.</param>
     private FoundFile Open(PathWalk walk, PathEntry root, FileMatch match, PathEntry? entry)
     {
-        if (entry is not null && Folder.RunsPhp && PhpFiles.IsScript(NameOf(match)) && IsReachable(walk, root, entry))
-            return new FoundFile(match) { ScriptRoot = Encoding.UTF8.GetBytes(root.Path) };
-        if (entry is not null && (PhpFiles.IsSource(NameOf(match)) || !IsServable(walk, root, entry)))
+        if (entry is null)
+            return DescribeFailure(walk);
+        var name = NameOf(match);
+        if (IsHidden(name, entry))
             return new FoundFile(FileMatch.None);
-        if (entry is null || walk.OpenRead(entry) is not { } file)
-            return new FoundFile(Classify(walk.Error));
+        if (!IsInside(walk, root, entry))
+            return DescribeLink(OutsideLink.Find(walk, root, entry));
+        if (IsScript(name))
+        {
+            var realRoot = Encoding.UTF8.GetBytes(root.Path);
+            KnownScripts.Add(Folder, name, root.Status, entry.Status, realRoot);
+            return new FoundFile(match) { ScriptRoot = realRoot };
+        }
+
+        if (walk.OpenRead(entry) is not { } file)
+            return DescribeFailure(walk);
         var found = new FoundFile(match, file);
         if (!Folder.Precompressed)
             return found;
@@ -169,7 +215,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         // An older sibling was probably made from an earlier version of the file.
         FoundFile AddSibling(FoundFile known, FileCodings coding, string suffix)
         {
-            if (walk.Find(root, NameOf(match) + suffix) is not { } sibling || !IsServable(walk, root, sibling)
+            if (walk.Find(root, name + suffix) is not { } sibling || IsHidden(name + suffix, sibling) || !IsInside(walk, root, sibling)
                 || sibling.Status.ModifiedSeconds < entry.Status.ModifiedSeconds || walk.OpenRead(sibling) is not { } opened)
             {
                 return known;

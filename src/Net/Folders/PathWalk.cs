@@ -43,6 +43,12 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
     /// <summary>Names the account and the file if <see cref="Error"/> is EACCES.</summary>
     public string Denial { get; private set; } = "";
 
+    /// <summary>A sentence with the change that would end the <see cref="Denial"/>.</summary>
+    public string Remedy { get; private set; } = "";
+
+    /// <summary>The links that the walk has followed, in that order.</summary>
+    public List<PathEntry> Links { get; } = [];
+
     /// <summary>Finds the configured folder, and checks that it may be entered.</summary>
     public PathEntry? FindRoot(string path)
     {
@@ -90,9 +96,13 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         _handles.ForEach(handle => handle.Dispose());
     }
 
-    private PathEntry? Follow(PathEntry link) => PathCalls.ReadLink(link.Handle) is { } target
-        ? Find(link.Parent! with { Owners = link.Owners }, target)
-        : Fail(Marshal.GetLastPInvokeError());
+    private PathEntry? Follow(PathEntry link)
+    {
+        if (PathCalls.ReadLink(link.Handle) is not { } target)
+            return Fail(Marshal.GetLastPInvokeError());
+        Links.Add(link);
+        return Find(link.Parent! with { Owners = link.Owners }, target);
+    }
 
     private PathEntry? Step(PathEntry folder, string name)
     {
@@ -161,6 +171,9 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         {
             var role = ReferenceEquals(denied, account) ? "the file-user" : "which owns a folder or link on the path";
             Denial = $"{denied.Name}, {role}, may not {action} {entry.Path}";
+            Remedy = $"To publish it, run chmod o+{(entry.Status.IsFolder ? 'x' : 'r')} on it";
+            if (ReferenceEquals(denied, account) && entry.Status.User != 0)
+                Remedy += $", or write backend.file-user = \"{FindOwner(entry.Status.User).Name}\"";
         }
 
         return null;

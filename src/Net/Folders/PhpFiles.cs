@@ -8,15 +8,14 @@ internal static partial class PhpFiles
 {
     private const int MaxSearchedEntries = 1000;
 
-    // A word precedes those that it starts with, because the pattern does not backtrack.
-    private const string CopyWords =
-        "gz|br|zst|bz2|xz|backup|back|bak|bkp|bk|copy|disabled|dist|new|old|original|orig|rej|saved|save|swp|swo|tmp|dpkg-[a-z]+|ucf|rpm";
-
     /// <summary>Only this exact spelling runs, because an application's upload filter may know no other.</summary>
     public static bool IsScript(string name) => name.EndsWith(".php", StringComparison.Ordinal);
 
-    /// <summary>True for any spelling of a PHP file, and for its compressed and backup copies.</summary>
-    public static bool IsSource(string name) => SourcePattern().IsMatch(name);
+    /// <summary>True for any spelling of a PHP file and for its copies: a name that contains .php and is not that of an asset.</summary>
+    public static bool IsSource(string path) => HasMark(path, SourcePattern());
+
+    /// <summary>Like <see cref="IsSource"/>, for the ending .inc. That is PHP only in a folder that runs PHP.</summary>
+    public static bool IsInclude(string path) => HasMark(path, IncludePattern());
 
     /// <summary>Returns the path of a PHP file among the first entries of a folder and its subfolders, or null. May block.</summary>
     public static string? FindAny(string folder)
@@ -36,8 +35,17 @@ internal static partial class PhpFiles
         }
     }
 
-    [GeneratedRegex(
-        $@"\.(php|phtml)(?>{CopyWords}|[-0-9_~#@.:() ])*\z",
-        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static bool HasMark(string path, Regex mark) => mark.IsMatch(Path.GetFileName(path.AsSpan())) && !AssetPattern().IsMatch(path);
+
+    [GeneratedRegex(@"\.(php|phtml)", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex SourcePattern();
+
+    [GeneratedRegex(@"\.inc(?![A-Za-z])")]
+    private static partial Regex IncludePattern();
+
+    // No editor or backup tool gives a copy one of these endings.
+    [GeneratedRegex(
+        @"\.(m?js|css|map|wasm|html?|pdf|png|jpe?g|gif|webp|avif|svg|ico|woff2?|[ot]tf|eot|mp[34]|webm|ogg)(\.(gz|br))?\z",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex AssetPattern();
 }

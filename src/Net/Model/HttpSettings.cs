@@ -162,8 +162,12 @@ public sealed record StaticFolder(
 
 /// <summary>How a backend's FastCGI servers are called.</summary>
 /// <param name="Root">The folder as the servers see it; empty if that is the node's path.</param>
-/// <param name="MaxBufferedBody">The limit for a body without a length, in bytes.</param>
-public sealed record PhpSettings(string Root, ImmutableArray<PhpVariable> Variables, int MaxBufferedBody);
+/// <param name="MaxBufferedBody">The bytes of a request body that are kept in memory. A larger body goes to a temporary file.</param>
+public sealed record PhpSettings(string Root, ImmutableArray<PhpVariable> Variables, int MaxBufferedBody)
+{
+    /// <summary>A regular expression for the paths below the root of the scripts that may run; empty for all.</summary>
+    public string Scripts { get; init; } = "";
+}
 
 /// <summary>An entry of <c>php-env</c>.</summary>
 public sealed record PhpVariable(string Name, string Value);

@@ -72,6 +72,9 @@ public sealed record SitePath(string Prefix, string Backend)
     /// <summary>The root of its folder, or null.</summary>
     public string? Folder { get; init; }
 
+    /// <summary>True for a part that has <c>php</c> itself, false for one whose own target is only a folder; otherwise null.</summary>
+    public bool? RunsScripts { get; init; }
+
     /// <summary>A regular expression for the normalized path; null if <see cref="Prefix"/> is a plain path.</summary>
     public string? Pattern { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Net.Native;
@@ -28,6 +29,7 @@ internal readonly record struct FileStatus(
 internal static unsafe partial class PathCalls
 {
     private const int CurrentFolder = -100;                     // AT_FDCWD, linux/fcntl.h
+    private const int KeepLink = 0x100;                         // AT_SYMLINK_NOFOLLOW
     private const int EmptyPath = 0x1000;                       // AT_EMPTY_PATH
     private const int DoNotSync = 0x4000;                       // AT_STATX_DONT_SYNC
     private const int PathOnly = 0x20_0000 | 0x8_0000;          // O_PATH | O_CLOEXEC
@@ -54,6 +56,27 @@ internal static unsafe partial class PathCalls
     public static SafeFileHandle? OpenRead(SafeFileHandle located) =>
         Own(openat(CurrentFolder, $"/proc/self/fd/{NumberOf(located)}", ReadOnly));
 
+    /// <summary>Creates a private file in a folder, and removes its name. Not every file system supports O_TMPFILE.</summary>
+    public static SafeFileHandle? CreateUnnamed(string folder)
+    {
+        const int closeOnExec = 0x8_0000;       // O_CLOEXEC
+        fixed (byte* name = Encoding.UTF8.GetBytes($"{folder}/.body-XXXXXX\0"))
+        {
+            var file = Own(mkostemp(name, closeOnExec));
+            if (file is not null)
+                _ = unlink(name);
+            return file;
+        }
+    }
+
+    /// <summary>Returns the bytes that an unprivileged account could still write to a file's file system; 0 after an error.</summary>
+    public static long ReadFreeSpace(SafeFileHandle file)
+    {
+        // f_bsize and f_bavail of struct statfs.
+        var system = stackalloc long[15];
+        return fstatfs(NumberOf(file), system) == 0 ? system[1] * system[4] : 0;
+    }
+
     public static string? ReadLink(SafeFileHandle link)
     {
         var target = stackalloc byte[MaxPathLength];
@@ -61,10 +84,17 @@ internal static unsafe partial class PathCalls
         return length < 0 ? null : Marshal.PtrToStringUTF8((nint)target, length);
     }
 
-    public static FileStatus? ReadStatus(SafeFileHandle file) => ReadStatus(file, EmptyPath);
+    public static FileStatus? ReadStatus(SafeFileHandle file) => ReadStatus(NumberOf(file), "", EmptyPath);
+
+    /// <summary>Follows all links of an absolute path.</summary>
+    public static FileStatus? ReadStatus(string path) => ReadStatus(CurrentFolder, path, flags: 0);
+
+    /// <summary>True if nothing has this absolute path, not even a broken link.</summary>
+    public static bool IsMissing(string path) =>
+        ReadStatus(CurrentFolder, path, KeepLink) is null && Marshal.GetLastPInvokeError() == Errno.NoEntry;
 
     /// <summary>Does not wait for the disk if <see cref="HasStatusInMemory"/> is true.</summary>
-    public static FileStatus? ReadCachedStatus(SafeFileHandle file) => ReadStatus(file, EmptyPath | DoNotSync);
+    public static FileStatus? ReadCachedStatus(SafeFileHandle file) => ReadStatus(NumberOf(file), "", EmptyPath | DoNotSync);
 
     /// <summary>Returns true for the local file systems that are known to keep the current status of an open file in memory.</summary>
     public static bool HasStatusInMemory(SafeFileHandle file)
@@ -88,12 +118,12 @@ internal static unsafe partial class PathCalls
         }
     }
 
-    private static FileStatus? ReadStatus(SafeFileHandle file, int flags)
+    private static FileStatus? ReadStatus(int at, string path, int flags)
     {
         const uint basic = 0x7ff;       // STATX_BASIC_STATS
         // struct statx has 256 bytes, and the same layout on every architecture.
         var status = stackalloc ulong[32];
-        if (statx(NumberOf(file), "", flags, basic, status) != 0)
+        if (statx(at, path, flags, basic, status) != 0)
             return null;
         var words = (uint*)status;
         return new FileStatus(
@@ -114,6 +144,12 @@ internal static unsafe partial class PathCalls
 
     [LibraryImport(FileDescriptor.Libc, SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int statx(int folder, string path, int flags, uint mask, ulong* status);
+
+    [LibraryImport(FileDescriptor.Libc, SetLastError = true)]
+    private static partial int mkostemp(byte* template, int flags);
+
+    [LibraryImport(FileDescriptor.Libc)]
+    private static partial int unlink(byte* path);
 
     [LibraryImport(FileDescriptor.Libc)]
     private static partial int fstatfs(int file, long* system);

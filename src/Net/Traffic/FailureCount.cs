@@ -7,13 +7,28 @@ namespace HaActors.Net.Traffic;
 /// </summary>
 public sealed record FailureCount(FailureKind Kind, long Count, string RequestId, string Request)
 {
-    /// <summary>The server's own text, for <see cref="FailureKind.IsPhpMessage"/>.</summary>
+    // The explanation is replicated to all nodes.
+    private const int MaxShownLength = 600;
+
+    /// <summary>The explanation of a refusal, or PHP's error stream for one request. Null if PHP's text was dropped.</summary>
     public string? Message { get; init; }
 
     /// <summary>Like <see cref="FailureKind.Explain"/>, with the message.</summary>
     public (string Cause, string Reason) Explain()
     {
         var (cause, reason) = Kind.Explain();
-        return (cause, Message is null ? reason : $"{reason} {PrintableText.From(Message.ReplaceLineEndings(" ").Trim())}");
+        if (Kind.IsPhpMessage && SplitPhpMessages() is [.., var last])
+            reason = $"PHP last reported: {last}";
+        else if (Message is not null)
+            reason = PrintableText.From(Message);
+        return (cause, string.Concat(reason.EnumerateRunes().Take(MaxShownLength)));
     }
+
+    /// <summary>Returns each message in PHP's error stream as one printable line.</summary>
+    public string[] SplitPhpMessages() =>
+    [
+        .. (Message ?? "").Split("PHP message: ")
+            .Select(text => PrintableText.From(text.ReplaceLineEndings(" ").Trim().TrimEnd(';')))
+            .Where(text => text.Length > 0),
+    ];
 }

@@ -2,6 +2,24 @@ using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Net.Traffic;
 
+/// <summary>What the proxy has refused to do for a request.</summary>
+public enum RefusalKind
+{
+    None,
+
+    /// <summary>To send or run a file that is unreadable, or outside its root.</summary>
+    File,
+
+    /// <summary>To run a script that the settings exclude.</summary>
+    Script,
+
+    /// <summary>To store a request's body.</summary>
+    NoSpace,
+
+    /// <summary>To forward a response that names a file instead of containing it.</summary>
+    InternalRedirect,
+}
+
 /// <summary>The key by which failed requests or connections are grouped.</summary>
 /// <param name="Backend">Empty if no backend was selected. Likewise, <paramref name="Server"/> is empty if no server was selected.</param>
 /// <param name="Status">The HTTP status that the client received, or 0.</param>
@@ -19,13 +37,18 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
     /// <summary>True if PHP has written to its error stream. The request may have succeeded.</summary>
     public bool IsPhpMessage { get; init; }
 
+    /// <summary>If set, <see cref="FailureCount.Message"/> has the explanation.</summary>
+    public RefusalKind Refusal { get; init; }
+
     /// <summary>Returns a stable keyword for scripts and an explanation for operators.</summary>
     public (string Cause, string Reason) Explain() => Outcome switch
     {
         _ when this == Other => ("other", "Too many different errors occurred within a second. The access log lists each of them."),
-        _ when IsPhpMessage => ("php-error", "PHP last reported:"),
-        _ when IsDenied && Status == 411 => ("length-required",
-            "PHP needs the length of a body. The client sent none, and the body exceeded request-buffer-size or the free memory."),
+        _ when IsPhpMessage => ("php-error", "PHP has sent messages to the node's log."),
+        _ when Refusal == RefusalKind.File => ("file-refused", ""),
+        _ when Refusal == RefusalKind.Script => ("script-refused", ""),
+        _ when Refusal == RefusalKind.NoSpace => ("no-space", ""),
+        _ when Refusal == RefusalKind.InternalRedirect => ("internal-redirect", ""),
         _ when IsDenied => ("denied", "A rule or limit rejected the request."),
         _ when IsLogin => ("login-service", $"The login service failed. {(this with { IsLogin = false, Server = "-" }).Explain().Reason}"),
         SessionOutcome.NoServer when Backend.Length == 0 =>

@@ -13,6 +13,9 @@ internal enum BrokerRequest : byte
 
     /// <summary>Connects to the syslog daemon.</summary>
     Syslog = 3,
+
+    /// <summary>Creates a file without a name, for the body of a PHP request or response.</summary>
+    TemporaryFile = 4,
 }
 
 /// <summary>

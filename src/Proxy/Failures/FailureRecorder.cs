@@ -16,10 +16,13 @@ internal sealed class FailureRecorder
     /// </summary>
     public const int MaxKinds = 63;
 
+    private const int MaxPhpMessages = 64, MaxPhpMessagesPerKind = 16;
+
     private readonly Dictionary<FailureKind, Entry> _entries = new(MaxKinds + 1);
+    private readonly List<FailureCount> _phpMessages = [];
 
     /// <summary>True if no failure has been recorded. May be read from any thread.</summary>
-    public bool IsEmpty => _entries.Count == 0;
+    public bool IsEmpty => _entries.Count == 0 && _phpMessages.Count == 0;
 
     /// <summary>
     /// True for a 5xx status and for anything that the proxy rejected or could not complete. A client disconnect is not a failure.
@@ -30,23 +33,31 @@ internal sealed class FailureRecorder
             or SessionOutcome.ClientTimeout);
 
     /// <param name="id">Empty in mode tcp.</param>
-    /// <param name="message">From the server. Only the first of each kind is kept, with its request, because it needs a string.</param>
-    public void Record(in FailureKind kind, Guid id, in RequestExcerpt request, ReadOnlySpan<byte> message = default)
+    /// <param name="message">See <see cref="FailureCount.Message"/>.</param>
+    public void Record(in FailureKind kind, Guid id, in RequestExcerpt request, string? message = null)
     {
-        var key = _entries.Count < MaxKinds || _entries.ContainsKey(kind) ? kind : FailureKind.Other;
-        ref var entry = ref CollectionsMarshal.GetValueRefOrAddDefault(_entries, key, out _);
-        if (entry.Message is null)
-            entry = new Entry(entry.Count, id, request, key.IsPhpMessage ? Encoding.UTF8.GetString(message) : null);
-        entry = entry with { Count = entry.Count + 1 };
+        var hasRoom = _entries.Count < MaxKinds || _entries.ContainsKey(kind);
+        ref var entry = ref CollectionsMarshal.GetValueRefOrAddDefault(_entries, hasRoom ? kind : FailureKind.Other, out _);
+        entry = new Entry(entry.Count + 1, id, request, hasRoom ? message : null);
     }
 
-    public IEnumerable<FailureCount> Read() =>
-        from pair in _entries
-        let entry = pair.Value
-        select new FailureCount(pair.Key, entry.Count, entry.Id == Guid.Empty ? "" : $"{entry.Id}", entry.Request.ToString())
-        {
-            Message = entry.Message,
-        };
+    /// <summary>Keeps the error stream of a request. That allocates, so above a limit the request is only counted.</summary>
+    public void RecordPhp(FailureKind kind, Guid id, in RequestExcerpt request, ReadOnlySpan<byte> text)
+    {
+        kind = kind with { IsPhpMessage = true };
+        var sameKind = 0;
+        foreach (var each in _phpMessages)
+            sameKind += each.Kind == kind ? 1 : 0;
+        if (sameKind < MaxPhpMessagesPerKind && _phpMessages.Count < MaxPhpMessages)
+            _phpMessages.Add(ToCount(kind, new Entry(1, id, request, Encoding.UTF8.GetString(text))));
+        else
+            Record(kind, id, request);
+    }
+
+    public IEnumerable<FailureCount> Read() => _entries.Select(pair => ToCount(pair.Key, pair.Value)).Concat(_phpMessages);
+
+    private static FailureCount ToCount(FailureKind kind, Entry entry) =>
+        new(kind, entry.Count, entry.Id == Guid.Empty ? "" : $"{entry.Id}", entry.Request.ToString()) { Message = entry.Message };
 
     private readonly record struct Entry(long Count, Guid Id, RequestExcerpt Request, string? Message);
 }

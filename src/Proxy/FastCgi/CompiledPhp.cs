@@ -1,16 +1,24 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using HaActors.Net.Model;
 
 namespace HaActors.Proxy.FastCgi;
 
 /// <summary>A backend's <see cref="PhpSettings"/> as bytes.</summary>
+/// <param name="folder">The configured root on the node.</param>
 /// <param name="prefix">See <see cref="RouteSettings.StrippedPrefix"/>.</param>
-internal sealed class CompiledPhp(PhpSettings settings, string prefix)
+internal sealed class CompiledPhp(PhpSettings settings, string folder, string prefix)
 {
-    public int MaxBufferedBody { get; } = settings.MaxBufferedBody;
+    private const string DeploymentLink = "/current/";
 
-    /// <summary>Null if the servers see the folder under the node's path.</summary>
-    public byte[]? Root { get; } = settings.Root.Length == 0 ? null : Encoding.UTF8.GetBytes(settings.Root.TrimEnd('/'));
+    private readonly Regex? _scripts = settings.Scripts.Length == 0 ? null : new Regex(settings.Scripts);
+    private readonly byte[]? _root = settings.Root.Length == 0 ? null : Encoding.UTF8.GetBytes(settings.Root.TrimEnd('/'));
+    private readonly (byte[] Own, byte[] Theirs)? _deployment = FindDeployment($"{folder.TrimEnd('/')}/", $"{settings.Root.TrimEnd('/')}/");
+
+    // The last result of MapRoot, which changes only with a deployment.
+    private (byte[] Resolved, byte[] Mapped) _last = ([], []);
+
+    public int MaxBufferedBody { get; } = settings.MaxBufferedBody;
 
     public byte[] Prefix { get; } = Encoding.UTF8.GetBytes(prefix);
 
@@ -20,4 +28,29 @@ internal sealed class CompiledPhp(PhpSettings settings, string prefix)
     /// <summary>The bytes that the prefix and the variables add to a request at most.</summary>
     public int Size { get; } = (2 * Encoding.UTF8.GetByteCount(prefix))
         + settings.Variables.Sum(each => Encoding.UTF8.GetByteCount(each.Name + each.Value) + (2 * sizeof(int)));
+
+    /// <summary>True if <c>php-scripts</c> lets a script run.</summary>
+    /// <param name="script">Its path below the root, with a leading slash.</param>
+    public bool Lists(string script) => _scripts?.IsMatch(script) != false;
+
+    /// <summary>Returns the root as the servers see it. PHP caches the target of a link, so it must get the path of the release.</summary>
+    /// <param name="resolved">The root on the node, with its links resolved.</param>
+    public byte[] MapRoot(byte[] resolved)
+    {
+        if (_deployment is not var (own, theirs) || !resolved.AsSpan().StartsWith(own))
+            return _root ?? resolved;
+        if (!resolved.AsSpan().SequenceEqual(_last.Resolved))
+            _last = (resolved, [.. theirs, .. resolved.AsSpan(own.Length)]);
+        return _last.Mapped;
+    }
+
+    /// <summary>Returns the folder around the link as both sides see it, if both paths lead through that link. Otherwise null.</summary>
+    private static (byte[] Own, byte[] Theirs)? FindDeployment(string own, string theirs)
+    {
+        var link = own.LastIndexOf(DeploymentLink, StringComparison.Ordinal);
+        if (link < 0 || !theirs.EndsWith(own[link..], StringComparison.Ordinal))
+            return null;
+        var rest = own.Length - link - 1;
+        return (Encoding.UTF8.GetBytes(own[..^rest]), Encoding.UTF8.GetBytes(theirs[..^rest]));
+    }
 }

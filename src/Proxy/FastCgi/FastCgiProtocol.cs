@@ -130,6 +130,8 @@ internal sealed class FastCgiProtocol(Connection connection)
             connection.Readable = false;
         else
             _isClosed = true;
+        if (received >= 0)
+            connection.Loop.Layers.Get<ScriptActivity>().OnOutput();
         if (_phase == Phase.Head && (_end > 0 || _records.State != RecordState.Open))
             ConvertHead();
     }

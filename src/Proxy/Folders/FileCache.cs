@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using HaActors.Net.Model;
 using HaActors.Proxy.Content;
+using HaActors.Proxy.FastCgi;
 
 namespace HaActors.Proxy.Folders;
 
@@ -34,6 +35,8 @@ internal sealed class FileCache
     }
 
     public IMemoryRoom Room { get; }
+
+    public ScriptActivity Scripts { get; } = new();
 
     public long Size => Volatile.Read(ref _size);
 

@@ -10,7 +10,8 @@ namespace HaActors.Proxy.Folders;
 /// A request that waits for a lookup. It stands in for the request's content until the stage responds. Used on the loop's thread, except
 /// for <see cref="Load"/>.
 /// </summary>
-internal sealed class FileFetch(EventLoop loop, RequestContext request, FileLoader loader, ServedFolder folder)
+/// <param name="mustBeFresh">See <see cref="StaticFile.IsFresh"/>.</param>
+internal sealed class FileFetch(EventLoop loop, RequestContext request, FileLoader loader, ServedFolder folder, bool mustBeFresh)
     : WheelTimer, IContentSource, IAwaitedWork
 {
     /// <summary>How many milliseconds a lookup may take before an expired file is served instead.</summary>
@@ -67,13 +68,13 @@ internal sealed class FileFetch(EventLoop loop, RequestContext request, FileLoad
     {
         if (_hasEnded)
             return;
-        var loaded = loader.Load(folder, key, lookup);
+        var loaded = loader.Load(folder, key, lookup, mustBeFresh);
         if (loaded.SelectCoding(accepted) is not FileCodings.None and var coding)
         {
             loaded.Open?.Release();
             byte[] siblingKey = [.. key];
             ServedFolder.SetCoding(siblingKey, coding);
-            loaded = loader.Load(folder, siblingKey, lookup with { Coding = coding });
+            loaded = loader.Load(folder, siblingKey, lookup with { Coding = coding }, mustBeFresh);
         }
 
         loop.PostUnlessStopped(_ => OnLoaded(loaded));

@@ -1,8 +1,11 @@
 using System.Buffers;
+using System.Text;
 using HaActors.Net.Folders;
 using HaActors.Net.Native;
+using HaActors.Net.Traffic;
 using HaActors.Proxy.Broker;
 using HaActors.Proxy.Content;
+using HaActors.Proxy.Pipeline;
 using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Proxy.Folders;
@@ -26,23 +29,32 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
     public FileCache Cache => cache;
 
     /// <summary>Returns the stored result if it needs no refresh, and otherwise looks the file up. Never throws.</summary>
+    /// <param name="mustBeFresh">See <see cref="StaticFile.IsFresh"/>.</param>
     /// <returns>The caller must release its <see cref="StaticFile.Open"/>.</returns>
-    public StaticFile Load(ServedFolder folder, byte[] key, FileLookup lookup)
+    public StaticFile Load(ServedFolder folder, byte[] key, FileLookup lookup, bool mustBeFresh = false)
     {
         var now = Environment.TickCount64;
+        var scriptCount = cache.Scripts.Count;
         var known = cache.Find(key);
-        if (known is not null && now - known.CheckedAt < RefreshAge && TryShare(known.Open))
+        if (known is not null && now - known.CheckedAt < RefreshAge && (!mustBeFresh || known.IsFresh(scriptCount))
+            && TryShare(known.Open))
+        {
             return known;
+        }
+
         known?.TryBeginRefresh(now);
         FoundFile found = default;
         try
         {
             found = broker is null ? lookup.Open() : OpenThrough(broker, lookup);
             if (found.File is not null)
-                return Prepare(folder, key, lookup, found, known, now);
+                return Prepare(folder, key, lookup, found, known, now, scriptCount);
             if (found.Match != FileMatch.Unreadable)
             {
-                var withoutContent = new StaticFile(lookup, found.Match, now, found.ScriptRoot);
+                var withoutContent = new StaticFile(lookup, found.Match, now, found.ScriptRoot)
+                {
+                    Refusal = found.Reason is null ? null : new Refusal(RefusalKind.File, found.Reason),
+                };
                 cache.Store(key, withoutContent);
                 return withoutContent;
             }
@@ -63,13 +75,15 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         var request = lookup.ToRequest();
         if (request.Length >= BrokerClient.MaxRequestLength)
             return new FoundFile(FileMatch.None);
-        if (broker.CallForBytes(BrokerRequest.StaticFile, request, out var descriptor) is not [var reply, .. var scriptRoot])
+        if (broker.CallForBytes(BrokerRequest.StaticFile, request, out var descriptor) is not [var reply, .. var text])
             return new FoundFile(FileMatch.Unreadable);
         var match = (FileMatch)(reply & ~(int)FileCodings.All);
-        if (scriptRoot.Length > 0)
-            return new FoundFile(match) { ScriptRoot = scriptRoot };
+        if (match == FileMatch.Forbidden)
+            return new FoundFile(match) { Reason = text.Length > 0 ? Encoding.UTF8.GetString(text) : null };
+        if (text.Length > 0)
+            return new FoundFile(match) { ScriptRoot = text };
         if (descriptor < 0)
-            return new FoundFile(match is FileMatch.None or FileMatch.Forbidden ? match : FileMatch.Unreadable);
+            return new FoundFile(match == FileMatch.None ? match : FileMatch.Unreadable);
         return new FoundFile(match, new SafeFileHandle(descriptor, ownsHandle: true), (FileCodings)reply & FileCodings.All);
     }
 
@@ -78,7 +92,8 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
     private static bool IsSettled(in FileStatus status) =>
         Int128.Abs(((Int128)(DateTime.UtcNow - DateTime.UnixEpoch).Ticks * 100) - status.Changed) >= SettleNanoseconds;
 
-    private StaticFile Prepare(ServedFolder folder, byte[] key, FileLookup lookup, in FoundFile found, StaticFile? known, long now)
+    private StaticFile Prepare(
+        ServedFolder folder, byte[] key, FileLookup lookup, in FoundFile found, StaticFile? known, long now, long scriptCount)
     {
         var handle = found.File!;
         var status = PathCalls.ReadStatus(handle) ?? throw new IOException("the file has no status");
@@ -90,6 +105,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
             body = TryRead(handle, (int)status.Length);
         var file = new StaticFile(lookup, found.Match, now)
         {
+            ScriptCount = scriptCount,
             Siblings = found.Siblings,
             Status = status,
             Head = head,

@@ -32,6 +32,13 @@ internal sealed class FileResponder(EventLoop loop)
         return conditions;
     }
 
+    /// <summary>Responds as if the script did not exist, but does not select the fallback.</summary>
+    public StageResult RefuseScript(RequestContext request, Refusal refusal)
+    {
+        request.Refusal = refusal;
+        return SendErrorPage(request, 404);
+    }
+
     /// <param name="file">The caller holds its <see cref="StaticFile.Open"/>.</param>
     public StageResult Respond(RequestContext request, StaticFile? file) => file?.Match switch
     {

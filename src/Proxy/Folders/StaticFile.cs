@@ -24,23 +24,24 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
 
     public FileMatch Match => match;
 
-    /// <summary>
-    /// The normalized path below the root of the content, if the request has named it differently: that of an index or fallback file, or
-    /// of the file that a compressed one was made from. A script always has it. Otherwise null.
-    /// </summary>
-    public byte[]? OwnPath { get; } = match switch
-    {
-        _ when scriptRoot is not null => ToPath(lookup.NameOf(match)),
-        FileMatch.Index or FileMatch.HtmlIndex or FileMatch.Fallback => ToPath(lookup.NameOf(match)),
-        FileMatch.File when Path.GetExtension(lookup.Relative) is ".gz" or ".br" or ".zst" =>
-            ToPath(Path.ChangeExtension(lookup.NameOf(match), null)),
-        _ => null,
-    };
+    /// <summary>The file's normalized path below the root, however the request has named it. Null if there is no file.</summary>
+    public byte[]? OwnPath { get; } =
+        match is FileMatch.None or FileMatch.Forbidden or FileMatch.Unreadable ? null : ToPath(lookup.NameOf(match));
+
+    /// <summary>The length of the ending that a compressed file has in addition to its original; 0 for any other file.</summary>
+    public int CodingSuffixLength { get; } =
+        match == FileMatch.File && Path.GetExtension(lookup.Relative) is (".gz" or ".br" or ".zst") and var suffix ? suffix.Length : 0;
+
+    /// <summary>Null unless the match is <see cref="FileMatch.Forbidden"/>.</summary>
+    public Refusal? Refusal { get; init; }
+
+    /// <summary>The <see cref="FastCgi.ScriptActivity.Count"/> when the lookup began; -1 for a result without content.</summary>
+    public long ScriptCount { get; init; } = -1;
 
     /// <summary>Null unless the file is to be run.</summary>
     public PhpScript? Script { get; } = scriptRoot is null
         ? null
-        : new(scriptRoot, Encoding.UTF8.GetBytes($"/{lookup.NameOf(match).TrimStart('/')}"), match == FileMatch.ScriptWithPath);
+        : new(scriptRoot, $"/{lookup.NameOf(match).TrimStart('/')}", match == FileMatch.ScriptWithPath);
 
     public long CheckedAt => checkedAt;
 
@@ -61,7 +62,7 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
     public long RefreshSince => Volatile.Read(ref _refreshSince);
 
     public int SizeWithoutBody => Bookkeeping + Head.Length + (OwnPath?.Length ?? 0) + (2 * (lookup.Relative?.Length ?? 0))
-        + (Script is null ? 0 : Script.Root.Length + Script.Name.Length);
+        + (Script is null ? 0 : Script.Root.Length + (3 * Script.Name.Length)) + (2 * (Refusal?.Message.Length ?? 0));
 
     public static byte[] CreateHead(FileLookup lookup, in FoundFile found, in FileStatus status)
     {
@@ -79,6 +80,12 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
             + (found.Siblings == FileCodings.None ? "" : "Vary: Accept-Encoding\r\n"));
     }
 
+    /// <summary>
+    /// True if no script has responded since the lookup. A site with PHP uses no other result unless its disk hangs, and so looks up
+    /// scripts and missing files for each request.
+    /// </summary>
+    public bool IsFresh(long scriptCount) => ScriptCount == scriptCount;
+
     /// <summary>Returns the sibling to send to a client, or None.</summary>
     public FileCodings SelectCoding(FileCodings accepted) =>
         (Siblings & accepted) == FileCodings.All ? FileCodings.Brotli : Siblings & accepted;
@@ -86,5 +93,5 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
     /// <summary>Returns true to the first caller only.</summary>
     public bool TryBeginRefresh(long now) => RefreshSince == 0 && Interlocked.CompareExchange(ref _refreshSince, now, 0) == 0;
 
-    private static byte[] ToPath(string name) => Encoding.ASCII.GetBytes(Patterns.PercentEncode($"/{name}"));
+    private static byte[] ToPath(string name) => Encoding.ASCII.GetBytes(Patterns.PercentEncode($"/{name.TrimStart('/')}"));
 }

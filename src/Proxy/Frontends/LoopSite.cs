@@ -28,6 +28,7 @@ internal sealed class LoopSite
         _environment = loop.Rules;
         _byBackend = settings.Paths.ToDictionary(path => path.Backend, path => new LoopPath(path, loop.Backends.Get(path.Backend), text));
         _paths = [.. settings.Paths.Where(path => path.Role != PathRole.Merged).Select(path => _byBackend[path.Backend])];
+        Scripts = new ScriptPermission(_paths);
         IsRedirectedToHttps = settings is { UsesTls: true, Port: 0 };
         _restricted = Array.FindAll(_paths[..^1], path => path.IsRestricted);
         foreach (var path in _byBackend.Values)
@@ -38,6 +39,8 @@ internal sealed class LoopSite
     }
 
     public SiteSettings Settings { get; }
+
+    public ScriptPermission Scripts { get; }
 
     /// <summary>True if a client without TLS is redirected.</summary>
     public bool IsRedirectedToHttps { get; }

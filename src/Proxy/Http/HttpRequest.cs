@@ -40,6 +40,9 @@ internal sealed class HttpRequest(HttpSession session)
     /// <summary>True from <see cref="BeginBuffering"/> until the next request.</summary>
     public bool IsBuffered => Body.Buffer is not null;
 
+    /// <summary>True until a script has received the body that was collected for it. PHP would also run with a part of it.</summary>
+    public bool OwesWholeBody => Context is { NeedsWholeBody: true } && !Body.IsDone;
+
     public bool IsHead => Context?.Head.Method == RequestMethod.Head;
 
     /// <summary>True while the client waits for 100 Continue before sending the body.</summary>
@@ -112,12 +115,14 @@ internal sealed class HttpRequest(HttpSession session)
         return head + Body.TakeByteCount();
     }
 
-    /// <summary>Starts to receive the body into memory, for <c>buffer-requests</c>.</summary>
+    /// <summary>Starts to receive the body before a server is selected, for <c>buffer-requests</c>.</summary>
     public void BeginBuffering()
     {
-        _buffer ??= new BodyBuffer(Loop.Memory);
+        _buffer ??= new BodyBuffer(Loop, readsAhead: false, session.ScheduleResume);
         _earlyLength = Body.BeginBuffering(_buffer, _earlyBody.Span[.._earlyLength]);
         _buffer.Capacity = Context!.BodyBufferSize - _earlyLength;
+        var maxLength = Context.MaxBodySize > 0 ? Context.MaxBodySize : long.MaxValue;
+        _buffer.FileCapacity = Context.NeedsWholeBody ? maxLength : 0;
         AwaitsContinue = false;
     }
 
@@ -145,9 +150,12 @@ internal sealed class HttpRequest(HttpSession session)
         AwaitsContinue = AwaitsContinue && context.Head.TryFind(FieldName.Expect, out _);
         if (context.MaxBodySize > 0)
             Body.Limit(context.MaxBodySize);
-        // Without a length, PHP would run the script with an empty body.
-        if (context is { Script: not null, Head.Body: BodyKind.Chunked } && length is null && StatusOf(Body.State) == 0)
-            return 411;
+        if (context.NeedsWholeBody && !Body.IsAllRead && StatusOf(Body.State) == 0)
+        {
+            context.Refusal = Refusal.NoSpace;
+            return 507;
+        }
+
         return context.Outgoing.IsEmpty ? 431 : StatusOf(Body.State);
     }
 

@@ -3,6 +3,7 @@ using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.FastCgi;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
@@ -38,6 +39,9 @@ internal enum ResponseState
 
     /// <summary>The head exceeds a limit of the proxy, before or after it was rewritten. The server is not at fault.</summary>
     TooLarge,
+
+    /// <summary>The response stands for a file that the proxy was meant to send. The server is not at fault.</summary>
+    InternalRedirect,
 }
 
 /// <summary>
@@ -51,7 +55,11 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     // The interim responses to process before yielding to other sessions. A server could send them endlessly.
     private const int TurnsBeforeYield = 8;
 
+    // The output of a script that may wait for its client. The default of nginx's fastcgi_max_temp_file_size.
+    private const long MaxSpooledBytes = 1L << 30;
+
     private PendingInput _pending = new(session.Client.Loop);
+    private BodyBuffer? _spool;         // created for the first response of a script
 
     /// <summary>Forwards the body.</summary>
     public Pump Body { get; } = new();
@@ -142,6 +150,11 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             ServerKeepAlive = false;
         if (state == PumpState.Yielded)
             session.ScheduleResume();
+        if (Body.IsDone)
+            _spool?.Clear();
+        // A process of PHP-FPM is free only when its connection has closed.
+        else if (Body.Buffer is not null && exchange.Connection is not null && request.Upstream.IsDone && Body.TryReleaseSource())
+            exchange.Release();
         return state;
     }
 
@@ -183,6 +196,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     public void Release()
     {
         _pending.Clear();
+        _spool?.Clear();
         Body.Release();
     }
 
@@ -252,6 +266,13 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             return ResponseState.Pending;
         }
 
+        if (!request.IsSubrequest && IsInternalRedirect(head, bytes))
+        {
+            responder.RecordResponse(status);
+            Context.Refusal = Refusal.InternalRedirect;
+            return ResponseState.InternalRedirect;
+        }
+
         if (Context.Interceptor is { } interceptor && !request.IsSubrequest)
             return Intercept(interceptor, server, head, bytes);
         if (!request.IsSubrequest)
@@ -260,6 +281,22 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             return Discard(server, head, bytes);
         Context.SelectBackend(server.Server.Backend);
         return ForwardFinal(server, head, bytes);
+    }
+
+    // A trusted proxy in front of the site, or the client of a hand-written frontend, may be the web server that the header is meant for.
+    private bool IsInternalRedirect(ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        if (head.Status is not (200 or 206) || (Context.Site is null && Context.Script is null) || session.Visitor is not null)
+            return false;
+        // Some applications send X-Sendfile together with the content.
+        var isEmpty = head is { Body: not BodyKind.Chunked, ContentLength: <= 0 } && !request.IsHead;
+        foreach (ref var field in head.Fields)
+        {
+            if (MessageHead.IsNamed(bytes, field, "x-accel-redirect"u8) || (isEmpty && MessageHead.IsNamed(bytes, field, "x-sendfile"u8)))
+                return true;
+        }
+
+        return false;
     }
 
     private ResponseState Intercept(IResponseInterceptor interceptor, ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
@@ -322,6 +359,8 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         Body.Begin(upgrades ? BodyKind.UntilClose : head.Body, head.ContentLength, server, session.Client);
         Body.SetOutput(framing, Context.ResponseFilters);
         Body.IsLast = !ClientKeepAlive && request.Upstream.IsDone;
+        if (server.Codec is FastCgiProtocol)
+            Body.ReadAheadInto(_spool ??= CreateSpool());
         var data = Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, bytes.Length - head.Length);
         if (Body.State == PumpState.Malformed)
             return ReportBadResponse(server, MalformedChunk);
@@ -333,6 +372,9 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         exchange.CountBytes(0, head.Length + Body.TakeByteCount());
         return upgrades ? ResponseState.Upgraded : ResponseState.Started;
     }
+
+    private BodyBuffer CreateSpool() =>
+        new(Loop, readsAhead: true, session.ScheduleResume) { Capacity = BodyFile.ChunkSize, FileCapacity = MaxSpooledBytes };
 
     /// <param name="server">Null if a stage responds in place of a server.</param>
     /// <returns>The framing of the body for the client, or null if the head does not fit.</returns>

@@ -100,7 +100,8 @@ internal class HttpSession : Session, IPipelineClient
     // A client cannot postpone its eviction by sending a head byte by byte.
     public override long WaitingSince => _phase == Phase.Idle && _headBegun ? _deadline - Http.RequestTimeout : base.WaitingSince;
 
-    public override int BufferedBytes => _transaction.Request.Body.Buffer?.Count ?? 0;
+    public override int BufferedBytes =>
+        (_transaction.Request.Body.Buffer?.BytesInMemory ?? 0) + (_transaction.Response.Body.Buffer?.BytesInMemory ?? 0);
 
     private long Deadline => _phase switch
     {

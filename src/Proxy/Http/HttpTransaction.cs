@@ -103,7 +103,7 @@ internal sealed class HttpTransaction : IExchangeOwner
 
     private RequestContext Context => Request.Context!;
 
-    /// <summary>Null if the proxy generates the response.</summary>
+    /// <summary>Null if the proxy generates the response, or holds all the rest of it.</summary>
     private ServerConnection? Server => Exchange.Connection;
 
     private bool WasHeld => Exchange.Failover is { WasHeld: true };
@@ -272,7 +272,7 @@ internal sealed class HttpTransaction : IExchangeOwner
     private bool HasClientLeft()
     {
         if (_phase is not (TransactionPhase.Connecting or TransactionPhase.AwaitingResponse or TransactionPhase.Responding)
-            || !Client.Protocol.IsPersistent || IsResponseComplete
+            || !Client.Protocol.IsPersistent || IsResponseComplete || (Server is not null && Request.OwesWholeBody)
             || Exchange.Backend?.Settings is not ({ Http.Route: not null } or { Balancing.AbortOnClose: true }))
         {
             return false;
@@ -454,6 +454,9 @@ internal sealed class HttpTransaction : IExchangeOwner
             case ResponseState.TooLarge:
                 Fail(502, SessionOutcome.HeadersTooLarge);
                 break;
+            case ResponseState.InternalRedirect:
+                Fail(502, SessionOutcome.BadResponse);
+                break;
             case ResponseState.ServerClosed:
                 _attempts.OnServerClosed();
                 break;
@@ -570,6 +573,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         {
             Accounting.Record.Id = context.Id;
             Accounting.User = context.User;
+            Accounting.Refusal = context.Refusal;
         }
 
         Request.Release();

@@ -39,12 +39,13 @@ internal sealed class PhpRequestWriter(EventLoop loop)
     public ReadOnlySpan<byte> Write(RequestContext request, PhpScript script, scoped ReadOnlySpan<byte> forwarded)
     {
         var php = request.BackendRules!.Php!;
-        var root = php.Root ?? script.Root;
+        var root = php.MapRoot(script.Root);
         var size = FixedSize + php.Size + request.Head.Length + (3 * (forwarded.Length + root.Length + script.Name.Length));
         var writer = new RecordWriter(loop.Layers.Get<EncodingBuffer>().GetSpan(size));
         writer.BeginRequest();
         writer.AddParam("GATEWAY_INTERFACE"u8, "CGI/1.1"u8);
-        writer.AddParam("SERVER_SOFTWARE"u8, "haactors"u8);
+        // WordPress offers permalinks without /index.php only if it finds the name of a server that has a fallback.
+        writer.AddParam("SERVER_SOFTWARE"u8, "haactors (like nginx)"u8);
         writer.AddParam("REDIRECT_STATUS"u8, "200"u8);
         writer.AddParam("DOCUMENT_ROOT"u8, root);
         writer.AddParam("SCRIPT_FILENAME"u8, root, script.Name);

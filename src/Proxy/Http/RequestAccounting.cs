@@ -8,6 +8,7 @@ using HaActors.Proxy.Failures;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Http2;
 using HaActors.Proxy.Log;
+using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Top;
 
 namespace HaActors.Proxy.Http;
@@ -44,6 +45,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
 
     /// <summary>The name that a basic-auth rule has verified, or null.</summary>
     public byte[]? User { private get; set; }
+
+    /// <summary>See <see cref="RequestContext.Refusal"/>.</summary>
+    public Refusal? Refusal { private get; set; }
 
     /// <summary>The backend that the request was for, even if a limit or a login service ended it. Null if none was selected.</summary>
     public LoopBackend? Route { private get; set; }
@@ -131,7 +135,10 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var backendStatus = _replacedStatus == 0 ? _record.Status : _replacedStatus;
         var backendOutcome = _replacedStatus == 0 ? outcome : _replacedOutcome;
         var statusClass = ExchangeCounter.StatusClassOf(backendStatus);
-        if (FailureRecorder.IsFailure(backendStatus, backendOutcome))
+        if (Refusal is not null)
+            RecordRefusal(backendStatus, Refusal);
+        // A request whose file was refused may go on to a server, and fail there too.
+        if (FailureRecorder.IsFailure(backendStatus, backendOutcome) && Refusal is null or { Kind: RefusalKind.File })
             RecordFailure(backendStatus, backendOutcome, isDenied);
         if (exchange.Errors is { Text.IsEmpty: false } errors)
             RecordPhpMessage(backendStatus, errors);
@@ -184,6 +191,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     {
         (_isOpen, LimitDecision) = (true, default);
         User = null;
+        Refusal = null;
         Route = null;
         _replacedStatus = 0;
         _headAt = _responseAt = -1;
@@ -202,8 +210,14 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     private void RecordPhpMessage(int status, ErrorStream errors)
     {
         var kind = session.Frontend.DescribeFailure(exchange, Math.Max(status, 0), SessionOutcome.ServerClosed, isDenied: false);
-        Loop.Frontends.Failures.Record(kind with { IsPhpMessage = true }, _record.Id.GetOrCreate(), _excerpt, errors.Text);
+        Loop.Frontends.Failures.RecordPhp(kind, _record.Id.GetOrCreate(), _excerpt, errors.Text);
         errors.Clear();
+    }
+
+    private void RecordRefusal(int status, Refusal refusal)
+    {
+        var kind = session.Frontend.DescribeFailure(exchange, Math.Max(status, 0), SessionOutcome.ServerClosed, isDenied: false);
+        Loop.Frontends.Failures.Record(kind with { Refusal = refusal.Kind }, _record.Id.GetOrCreate(), _excerpt, refusal.Message);
     }
 
     private void RecordFailure(int status, SessionOutcome outcome, bool isDenied)

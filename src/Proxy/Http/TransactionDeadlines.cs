@@ -24,7 +24,8 @@ internal readonly struct TransactionDeadlines(HttpTransaction transaction, HttpS
     // The client's timeout runs while data is waiting to be sent to the client, or while the client is expected to send and the proxy is
     // not waiting for the server to accept earlier data. The server's timeout works the same way.
     public long OfClient =>
-        Response.Body.IsBlocked || Response.Body.AwaitsContent || AwaitsUpload || Phase == TransactionPhase.Buffering
+        Response.Body is { IsBlocked: true } or { AwaitsContent: true } or { Buffer.Count: > 0 }
+        || AwaitsUpload || Phase == TransactionPhase.Buffering
             ? session.Client.LastActive + session.Frontend.ClientTimeout
             : long.MaxValue;
 

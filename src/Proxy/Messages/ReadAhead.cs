@@ -20,7 +20,9 @@ internal sealed class ReadAhead(LoopMemory memory, IBodyCopy copy) : IBodyFilter
 
     public bool ChangesLength => false;
 
-    public bool IsWanted => copy.IsReceiving && memory.Budget.Pressure == MemoryPressure.None;
+    public bool IsCopying => copy.IsReceiving;
+
+    public bool IsWanted => IsCopying && memory.Budget.Pressure == MemoryPressure.None;
 
     /// <summary>True until all that was added has been taken, including an end without data.</summary>
     public bool HasUnsent { get; private set; }

@@ -99,6 +99,12 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>The argument of <see cref="AwaitBody"/>; 0 if the body is streamed.</summary>
     public int BodyBufferSize { get; private set; }
 
+    /// <summary>True if what exceeds <see cref="BodyBufferSize"/> goes to a temporary file, and is never streamed.</summary>
+    public bool NeedsWholeBody { get; set; }
+
+    /// <summary>For the list of errors; null if the proxy has refused nothing.</summary>
+    public Refusal? Refusal { get; set; }
+
     /// <summary>Header lines that are added to the final response, whether a server or the proxy sends it.</summary>
     public FieldLines ResponseHeaders { get; } = new(loop.Rules);
 
@@ -310,6 +316,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         BackgroundReceiver = null;
         ResetRouting();
         BodyBufferSize = 0;
+        NeedsWholeBody = false;
+        Refusal = null;
         _id = default;
         _draw = null;
         Client = null!;

@@ -37,6 +37,7 @@ internal sealed class Pump
     private int _fullReads;
     private int _moved;
     private bool _promisedMore;         // the sink holds bytes back for the next read
+    private bool _isEndBuffered;        // the end was read into the Buffer, perhaps without data
 
     public PumpState State { get; private set; }
 
@@ -52,7 +53,7 @@ internal sealed class Pump
     /// <summary>True if neither the source nor the <see cref="Buffer"/> has more of the body.</summary>
     public bool IsDrained => _input.IsAllRead && Buffer is not { Count: > 0 };
 
-    /// <summary>Null unless <see cref="BeginBuffering"/> was called for this body.</summary>
+    /// <summary>Null unless <see cref="BeginBuffering"/> or <see cref="ReadAheadInto"/> was called for this body.</summary>
     public BodyBuffer? Buffer { get; private set; }
 
     /// <summary>True if the sink is shut down right after this body, in the same loop iteration. Set after <see cref="Begin"/>.</summary>
@@ -97,7 +98,7 @@ internal sealed class Pump
         _isOutputChunked = kind == BodyKind.Chunked;
         _fullReads = kind == BodyKind.Length ? BulkAfterFullReads : 0;
         _moved = ExcessLength = 0;
-        _promisedMore = false;
+        _promisedMore = _isEndBuffered = false;
         Replay = null;
         Buffer = null;
         State = PumpState.Waiting;
@@ -160,7 +161,7 @@ internal sealed class Pump
         for (var turn = 0; !IsDone && !IsAllRead && !Buffer!.IsFull; turn++)
         {
             State = turn < TurnsBeforeYield ? PumpState.Waiting : PumpState.Yielded;
-            if (!Source.Readable || State == PumpState.Yielded)
+            if (!Source.Readable || State == PumpState.Yielded || !Buffer.TryMakeRoom())
                 return false;
             var received = Source.Receive(Memory.Input[..Memory.BufferSize]);
             if (received > 0)
@@ -169,6 +170,19 @@ internal sealed class Pump
                 OnEmptyRead(received);
         }
 
+        return true;
+    }
+
+    /// <summary>Keeps reading while the sink is full. The source must not use chunked coding.</summary>
+    public void ReadAheadInto(BodyBuffer buffer) => Buffer = buffer;
+
+    /// <summary>Lets go of a source whose message has been read completely. Returns false if it has not.</summary>
+    public bool TryReleaseSource()
+    {
+        if (!_input.IsAllRead || _input.End != MessageEnd.Complete)
+            return false;
+        _input.Begin(BodyKind.None, 0, _sink!, _sink);
+        _input.UseContent();
         return true;
     }
 
@@ -216,7 +230,8 @@ internal sealed class Pump
     /// <param name="head">The message's head, with its first part.</param>
     public void Deliver(ReadOnlySpan<byte> data, ReadOnlySpan<byte> head = default)
     {
-        var isLastData = IsDrained && Replay is not { HasUnsent: true } && _filters?.ReadAhead is not { HasUnsent: true };
+        var isLastData = IsDrained && !_isEndBuffered && Replay is not { HasUnsent: true }
+            && _filters?.ReadAhead is not { HasUnsent: true };
         var protocol = _sink!.Protocol;
         // Chunked coding cannot add an end later, so it does not wait for trailers after a body of known length.
         var isEnd = isLastData && (protocol.UsesChunkedCoding || _input.End == MessageEnd.Complete);
@@ -317,12 +332,14 @@ internal sealed class Pump
                 continue;
             }
 
-            if (Buffer is { Count: > 0 })
+            if (Buffer is { Count: > 0 } || _isEndBuffered)
             {
                 if (turn >= TurnsBeforeYield)
                     return State = PumpState.Yielded;
-                SendBuffered();
-                continue;
+                if (TrySendBuffered())
+                    continue;
+                State = Buffer!.HasFailed ? PumpState.SourceBroken : PumpState.Waiting;
+                break;
             }
 
             if (_input.IsAllRead)
@@ -411,12 +428,17 @@ internal sealed class Pump
         return data;
     }
 
-    private void SendBuffered()
+    /// <summary>Returns false if the next part is still on the disk.</summary>
+    private bool TrySendBuffered()
     {
         var data = Buffer!.Take();
+        if (data.IsEmpty && Buffer.Count > 0)
+            return false;
         Replay?.Record(data);
         _promisedMore = Buffer.Count > 0;
+        _isEndBuffered = false;
         Deliver(data);
+        return true;
     }
 
     private void Copy()
@@ -453,10 +475,14 @@ internal sealed class Pump
             OnEmptyRead(0);
     }
 
-    /// <summary>Reads once while the sink is full, if a filter wants that. A failure of the source shows again at the next read.</summary>
+    /// <summary>Reads once while the sink is full, if that is wanted. A failure of the source shows again at the next read.</summary>
     private bool TryReadAhead()
     {
-        if (_filters?.ReadAhead is not { IsWanted: true } ahead || _input.IsAllRead || !Source.Readable)
+        if (_input.IsAllRead || !Source.Readable)
+            return false;
+        // A copy may go on without the sink, so it must have seen all that was read.
+        var ahead = _filters?.ReadAhead is { IsCopying: true } copying ? copying : null;
+        if (!(ahead?.IsWanted ?? (Buffer is { ReadsAhead: true, IsFull: false } && Buffer.TryMakeRoom())))
             return false;
         var received = Source.Receive(Memory.Input[..Memory.BufferSize]);
         if (received < 0 && Connection.WouldBlock())
@@ -465,8 +491,16 @@ internal sealed class Pump
             return false;
         var data = ConsumeInput(LoopMemory.BufferMargin, received);
         _input.IsAllRead |= received == 0;
-        if (!IsDone)
+        if (IsDone)
+            return true;
+        if (ahead is not null)
+        {
             ahead.Add(data, _input.IsAllRead);
+            return true;
+        }
+
+        Buffer!.Add(data);
+        _isEndBuffered = _input.IsAllRead;
         return true;
     }
 

@@ -14,7 +14,7 @@ namespace HaActors.Proxy.Rules;
 public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>> files)
 {
     private static readonly Dictionary<int, string> Reasons =
-        new[] { 400, 403, 404, 405, 408, 410, 411, 413, 414, 421, 429, 431, 500, 501, 502, 503, 504, 505 }
+        new[] { 400, 403, 404, 405, 408, 410, 411, 413, 414, 421, 429, 431, 500, 501, 502, 503, 504, 505, 507 }
             .ToDictionary(status => status, ReasonPhrases.Get);
 
     private static readonly FrozenDictionary<int, byte[]> BuiltIn =

@@ -34,8 +34,9 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     public bool FallsBackToServers { get; } = settings is HttpPoolSettings { Route.Target: RouteTarget.Servers, Php: null };
 
     /// <summary>Null unless the servers run the scripts of <see cref="Folder"/>.</summary>
-    public CompiledPhp? Php { get; } =
-        settings is HttpPoolSettings { Php: { } php, Route: var route } ? new CompiledPhp(php, route?.StrippedPrefix ?? "") : null;
+    public CompiledPhp? Php { get; } = settings is HttpPoolSettings { Php: { } php, Folder: { } folder, Route: var route }
+        ? new CompiledPhp(php, folder.Root, route?.StrippedPrefix ?? "")
+        : null;
 
     /// <summary>See <see cref="RouteSettings.SlotsOf"/>.</summary>
     public IRuleBackend? SlotsOf { get; } = settings is HttpPoolSettings { Route.SlotsOf: { } pool } ? environment.GetBackend(pool) : null;

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Immutable;
 using HaActors.Net.Native;
+using HaActors.Net.Folders;
 using HaActors.Net.Native.Processes;
 using HaActors.Net.Native.Sandbox;
 
@@ -44,6 +45,7 @@ internal static class WorkerLauncher
         ["DOTNET_GCgen0size"] = "100000",
         ["DOTNET_GCgen0MaxBudget"] = "100000",
         ["DOTNET_TieredCompilation"] = "0",
+        [TemporaryFile.FolderVariable] = Environment.GetEnvironmentVariable(TemporaryFile.FolderVariable) ?? "",
     };
 
     /// <param name="command">The program and its leading arguments.</param>

@@ -1,6 +1,5 @@
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Compressors;
-using HaActors.Proxy.FastCgi;
 using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Stages;
@@ -14,18 +13,18 @@ internal sealed class BufferStage() : RequestStage("buffer")
             return StageResult.Continue;
         var size = request.BackendRules?.RequestBufferSize ?? request.Backend!.Settings.Http.RequestBufferSize;
         if (request.BackendRules?.Php is { } php)
-            size = SizeForPhp(request.Head, size, php);
+        {
+            // FastCGI needs the length in advance.
+            request.NeedsWholeBody = size > 0 || request.Head.Body == BodyKind.Chunked;
+            if (request.NeedsWholeBody)
+                return request.AwaitBody(php.MaxBufferedBody);
+            // It also has no 100 Continue, which the proxy sends when it begins to buffer.
+            return request.Head.TryFind(FieldName.Expect, out _) ? request.AwaitBody(1) : StageResult.Continue;
+        }
+
         // A gRPC client may wait for a response before it ends its request.
-        if (size == 0 || (request.Script is null && StreamingContent.IsGrpc(request.Head, request.Bytes)))
+        if (size == 0 || StreamingContent.IsGrpc(request.Head, request.Bytes))
             return StageResult.Continue;
         return request.AwaitBody(request.MaxBodySize > 0 ? (int)Math.Min(size, request.MaxBodySize) : size);
-    }
-
-    /// <summary>FastCGI needs the length in advance. It also has no 100 Continue, which the proxy sends when it begins to buffer.</summary>
-    private static int SizeForPhp(RequestHead head, int configured, CompiledPhp php)
-    {
-        if (head.Body == BodyKind.Chunked)
-            return php.MaxBufferedBody;
-        return head.TryFind(FieldName.Expect, out _) ? Math.Max(configured, 1) : configured;
     }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using HaActors.Net.Folders;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
@@ -74,14 +75,15 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
         var key = folder.WriteKey(loop.Memory.HeadBuffer, path);
         if (key.IsEmpty)
             return request.BackendRules!.FallsBackToServers ? StageResult.Continue : _responder.SendErrorPage(request, 404);
+        var mustBeFresh = settings.RunsPhp || request.Site is { Scripts.HasPhp: true };
         var file = loader.Cache.Find(key);
-        var isUsable = file is not null && TryUse(folder, key, file);
+        var isUsable = file is not null && TryUse(folder, key, file, mustBeFresh);
         var coding = file is { Siblings: not FileCodings.None } ? file.SelectCoding(ReadAcceptedCodings(request)) : FileCodings.None;
         if (coding != FileCodings.None)
         {
             ServedFolder.SetCoding(key, coding);
             var sibling = loader.Cache.Find(key);
-            isUsable &= sibling is not null && TryUse(folder, key, sibling);
+            isUsable &= sibling is not null && TryUse(folder, key, sibling, mustBeFresh);
             file = sibling ?? file;
             ServedFolder.SetCoding(key, FileCodings.None);
         }
@@ -98,7 +100,7 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
             return Respond(request, file);
         }
 
-        var fetch = new FileFetch(loop, request, loader, folder);
+        var fetch = new FileFetch(loop, request, loader, folder, mustBeFresh);
         if (!fetch.TryStart(key.ToArray(), FileLookup.ForPath(settings, Encoding.UTF8.GetString(path)), ReadAcceptedCodings(request), file))
             return Respond(request, file);
         request.ContentSource = fetch;
@@ -117,32 +119,54 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
         }
     }
 
-    /// <summary>Responds once the request has also passed the limits and guards of the file's own path.</summary>
+    /// <summary>The file's own path selects its limits and guards, and whether it may run, however the request has reached it.</summary>
     private StageResult Respond(RequestContext request, StaticFile? file)
     {
-        if (file?.OwnPath is { } own && request is { Site: { } site, Paths.Selected: not null, BackendRules: { } rules })
+        request.Refusal = file?.Refusal;
+        if (file?.OwnPath is not { } own)
+            return _responder.Respond(request, file);
+        var rules = request.BackendRules!;
+        if (request is { Site: { } site, Paths.Selected: not null })
         {
             var path = new HeadWriter(loop.Memory.HeadBuffer[..(loop.Memory.BufferSize - 1)]);
             path.Add(rules.StrippedPrefix);
             path.Add(own);
             if (path.Overflowed)
                 return request.Fail(414, "the path of the file is too long");
-            site.AddFile(path.Written, request.Paths);
-            if (file.Match == FileMatch.Fallback)
-                site.GuardFallback(path.Written, request.Paths);
-            if (LimitStage.OnFile(request) is var limited and not StageResult.Continue)
-                return limited;
-            if (guards.OnRequest(request) is var result and not StageResult.Continue)
+            var refusal = file.Script is null ? null : site.Scripts.FindRefusal(path.Written, rules.Folder!.Root, file.Script.Path);
+            if (CheckOwnPath(request, file, path.Written) is var result and not StageResult.Continue)
                 return result;
+            if (refusal is not null)
+                return _responder.RefuseScript(request, new Refusal(RefusalKind.Script, refusal));
         }
 
+        if (file.Script is { } script && !rules.Php!.Lists(script.Path))
+            return _responder.RefuseScript(request, new Refusal(RefusalKind.Script, $"To run {script.Path}, add it to php-scripts."));
         return _responder.Respond(request, file);
     }
 
-    /// <summary>Returns false if the request must wait for a lookup. Refreshes a file that will soon expire.</summary>
-    private bool TryUse(ServedFolder folder, ReadOnlySpan<byte> key, StaticFile file)
+    private StageResult CheckOwnPath(RequestContext request, StaticFile file, ReadOnlySpan<byte> path)
     {
-        var age = loop.Now - file.CheckedAt;
+        var site = request.Site!;
+        var url = request.View().NormalizedPath;
+        if (!path.SequenceEqual(url))
+            site.AddFile(path, request.Paths);
+        if (file.CodingSuffixLength > 0)
+            site.AddFile(path[..^file.CodingSuffixLength], request.Paths);
+        if (file.Match == FileMatch.Fallback || IsRewritten(request, url))
+            site.GuardFallback(path, request.Paths);
+        return LimitStage.OnFile(request) is var limited and not StageResult.Continue ? limited : guards.OnRequest(request);
+    }
+
+    /// <summary>True if a rule has changed more of the path than its prefix.</summary>
+    private static bool IsRewritten(RequestContext request, ReadOnlySpan<byte> url) =>
+        request.ChangesIfAny is { HasTarget: true } changes
+        && !url[Math.Min(request.BackendRules!.StrippedPrefix!.Length, url.Length)..].SequenceEqual(request.View(changes).NormalizedPath);
+
+    /// <summary>Returns false if the request must wait for a lookup. Refreshes a file that will soon expire.</summary>
+    private bool TryUse(ServedFolder folder, ReadOnlySpan<byte> key, StaticFile file, bool mustBeFresh)
+    {
+        var age = mustBeFresh && !file.IsFresh(loader.Cache.Scripts.Count) ? FileLoader.MaxAge : loop.Now - file.CheckedAt;
         if (file.Open is { } open && (age >= FileLoader.MaxAge || !open.IsCurrent()))
             return false;
         if (age >= FileLoader.MaxAge)

@@ -57,6 +57,27 @@ public sealed class ResourceBrokerTests : IDisposable
     }
 
     [Fact]
+    public void Reason_of_a_refusal_is_not_sent_to_a_worker_of_release_0_5()
+    {
+        var request = Encoding.UTF8.GetBytes($"{_site.Root}\0index.html\0\0link\0\0\0on\00\0\0");
+
+        Assert.Equal([(byte)FileMatch.Forbidden], _client.CallForBytes(BrokerRequest.StaticFile, request, out _)!);
+        Assert.Contains("link-targets", FileLoader.OpenThrough(_client, new FileLookup(_site, "link", IsFolder: false)).Reason);
+    }
+
+    [Fact]
+    public void Temporary_file_needs_a_folder_that_runs_php()
+    {
+        Assert.Null(_client.Call(BrokerRequest.TemporaryFile, [], out _));
+
+        _broker.Grants.Set("php", new BrokerGrants([], [_site with { RunsPhp = true }]));
+
+        _client.Call(BrokerRequest.TemporaryFile, [], out var file);
+        Assert.EndsWith("(deleted)", new FileInfo($"/proc/self/fd/{file}").LinkTarget);
+        Assert.Equal(0, FileDescriptor.Close(file));
+    }
+
+    [Fact]
     public void Folder_must_be_exactly_a_configured_one()
     {
         Assert.Null(Read(_site with { Root = _files.Folder }, "cluster.key"));

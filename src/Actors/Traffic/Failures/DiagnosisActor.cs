@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Event;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
@@ -10,8 +11,8 @@ using HaActors.Net.Traffic;
 namespace HaActors.Actors.Traffic.Failures;
 
 /// <summary>
-/// Collects and replicates the proxy's failed requests, ranks its paths and clients, and traces routes. One per node, created by the
-/// guardian.
+/// Collects and replicates the proxy's failed requests, logs PHP's messages, ranks paths and clients, and traces routes. One per node,
+/// created by the guardian.
 /// </summary>
 internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
 {
@@ -20,6 +21,7 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
 
     private readonly FailureTable _table;
     private readonly TopTables _top;
+    private readonly PhpMessageLog _phpMessages;
     private readonly IDataPlane _plane;
     private readonly ReplicationContext _context;
     private Task _poll = Task.CompletedTask;
@@ -32,6 +34,7 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
     {
         (_table, _plane) = (new FailureTable(context.Node, context.Time), plane);
         _top = new TopTables(settings, context.Time);
+        _phpMessages = new PhpMessageLog(context.Time);
         _context = context;
         Receive<Poll>(_ => OnPoll());
         Receive<TopMessages.GetRanking>(query => Sender.Tell(new TopMessages.NodeRanking(context.Node, _top.Rank(query))));
@@ -100,7 +103,9 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
         Replies.Add(_plane.TakeFailuresAsync(), failures =>
         {
             if (!failures.IsEmpty)
-                Publish([.. failures.Select(_table.Add)]);
+                Publish([.. failures.Select(_table.Add).Reverse().DistinctBy(group => group.Key)]);
+            foreach (var line in _phpMessages.GetLines(failures))
+                Log.Warning("{0}", line);
             collected.SetResult();
         });
         return collected.Task;

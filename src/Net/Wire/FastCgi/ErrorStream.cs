@@ -1,30 +1,47 @@
+using System.Buffers;
+
 namespace HaActors.Net.Wire.FastCgi;
 
-/// <summary>Keeps the start of the last message in a request's error stream, because a fatal error follows any warnings.</summary>
+/// <summary>Collects a request's error stream. Of a long one it keeps the start and the end, where a fatal error would be.</summary>
 internal sealed class ErrorStream
 {
-    public const int MaxLength = 300;
+    public const int MaxLength = 16 * 1024;
+
+    private const int KeptLength = MaxLength / 4;
 
     private byte[]? _text;
     private int _length;
 
     public ReadOnlySpan<byte> Text => _text.AsSpan(0, _length);
 
-    private static ReadOnlySpan<byte> MessageStart => "PHP message: "u8;
+    private static ReadOnlySpan<byte> Gap => " [...] "u8;
 
     public void Add(ReadOnlySpan<byte> part)
     {
-        if (part.LastIndexOf(MessageStart) is >= 0 and var start)
+        _text ??= ArrayPool<byte>.Shared.Rent(MaxLength);
+        while (!part.IsEmpty)
         {
-            part = part[(start + MessageStart.Length)..];
-            Clear();
+            if (_length == MaxLength)
+                DropMiddle(_text);
+            var count = Math.Min(part.Length, MaxLength - _length);
+            part[..count].CopyTo(_text.AsSpan(_length));
+            part = part[count..];
+            _length += count;
         }
-
-        _text ??= new byte[MaxLength];
-        part = part[..Math.Min(part.Length, MaxLength - _length)];
-        part.CopyTo(_text.AsSpan(_length));
-        _length += part.Length;
     }
 
-    public void Clear() => _length = 0;
+    public void Clear()
+    {
+        if (_text is not null)
+            ArrayPool<byte>.Shared.Return(_text);
+        _text = null;
+        _length = 0;
+    }
+
+    private void DropMiddle(Span<byte> text)
+    {
+        Gap.CopyTo(text[KeptLength..]);
+        text[(MaxLength - KeptLength)..MaxLength].CopyTo(text[(KeptLength + Gap.Length)..]);
+        _length = (2 * KeptLength) + Gap.Length;
+    }
 }

@@ -17,17 +17,17 @@ public sealed class PhpFolderTests : PhpTest
         [
             "index.php", "a.PHP", "index.php.gz", "index.php.br", "a.php.bak", "a.php~", "a.phtml", "a.php5", "a.php.save.1", "a.php_old",
             "a.php.backup", "a.php.bak2", "a.php-2026-01-31", "a.php.dpkg-dist", "a.php.ucf-old", "a.php.rpmsave",
-            "a.php.812.2026-01-31@10:00:00~",
+            "a.php.812.2026-01-31@10:00:00~", "a.php.prod", "a.php.bak-before-upgrade", "a.php.txt", "a.php (ann's copy)", "a.phpx",
         ];
         Write(PrintScript, names);
-        Write("file", "mode.php.js");
+        Write("file", "mode.php.js", "a.php.png", "a.phpunit/a.txt");
         File.CreateSymbolicLink($"{Root}/link.txt", "index.php");
         Configure($"\"a.test\" {{ root = \"{Root}\", {keys.Replace("FPM", $"\"{Fpm}\"")} }}");
 
         foreach (var name in names.Concat(["", "x", "link.txt", "index.ph%70", "index%2Ephp", "index.php/", "index.php/.", "/index.php"]))
-            Assert.DoesNotContain("<?php", (await GetAsync($"a.test/{name}")).Body);
+            Assert.DoesNotContain("<?php", (await GetAsync($"a.test/{name.Replace(" ", "%20")}")).Body);
         Assert.Equal(statusOfHomePage, await StatusAsync("a.test/", "Accept-Encoding: gzip"));
-        await ExpectAsync("/mode.php.js = file");
+        await ExpectAsync("/mode.php.js = file", "/a.php.png = file", "/a.phpunit/a.txt = file");
     }
 
     [Theory]
@@ -62,7 +62,101 @@ public sealed class PhpFolderTests : PhpTest
 
         Configure(Site($"fallback = \"\", link-targets = \"{Files.Folder}/shared\""));
 
-        await ExpectAsync("/in/a = file", "/out/a = 404");
+        await ExpectAsync("/in/a = file", "/out/a = 403");
+        Assert.Equal(
+            $"The link {Root}/out leads out of the root. To follow it, write "
+            + $"link-targets = [\"{Files.Folder}/shared\", \"{Files.Folder}/shared-not\"].",
+            ReasonOf("file-refused"));
+    }
+
+    [SkippableFact]
+    public async Task Unreadable_file_is_listed_with_its_remedy()
+    {
+        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root");
+        Write("file", "a.png");
+        File.SetUnixFileMode($"{Root}/a.png", UnixFileMode.UserRead);
+        Configure(Site());
+
+        await ExpectAsync("/a.png = 403");
+
+        Assert.EndsWith($"may not read {Root}/a.png. To publish it, run chmod o+r on it.", ReasonOf("file-refused"));
+    }
+
+    [Fact]
+    public async Task Include_file_is_hidden_where_php_runs()
+    {
+        Write("file", "db.inc", "db.inc.old", "Acme.Inc.txt");
+
+        Configure(Site("fallback = \"\""));
+
+        await ExpectAsync("/db.inc = 404", "/db.inc.old = 404", "/Acme.Inc.txt = file");
+    }
+
+    [Fact]
+    public async Task Rewritten_request_passes_the_guards_of_its_file()
+    {
+        Write("file", "a.txt", "staff/a.txt", "data/a.txt", "open/a.txt");
+        const string rule = """rules = ["replace-path ^/en/(.*) /\\1"]""";
+        Configure(Site($$"""{{rule}}, paths { "/staff".password-file = "@USERS", "/data".respond = 404 }"""));
+        await ExpectAsync("/en/a.txt = file", "/en/staff/a.txt = 401", "/en/data/a.txt = 404", "/en//d%61ta/a.txt = 404");
+        Assert.Equal(200, await StatusAsync("a.test/en/staff/a.txt", Alice));
+
+        Configure(Site($$"""{{rule}}, password-file = "@USERS", paths { "/en".password-file = "", "/open".password-file = "" }"""));
+
+        await ExpectAsync("/en/a.txt = 401", "/en/open/a.txt = file");
+    }
+
+    [Theory]
+    [InlineData("/en/uploads/a.php = 404")]
+    [InlineData("/uploads/a.php = 404")]
+    [InlineData("/uploads/a.php/x = 404")]
+    [InlineData("/en/uploads/ = 404")]
+    [InlineData("/store/a.php = 404")]
+    [InlineData("/uploads/own.php = 503")]
+    [InlineData("/app/a.php = 503")]
+    [InlineData("/en/a.php = 503")]
+    public async Task Entry_with_only_root_runs_no_script_however_it_is_reached(string expected)
+    {
+        Write(PrintScript, "a.php", "uploads/a.php", "uploads/index.php", "uploads/own.php", "store/a.php", "app/a.php");
+
+        Configure(Site($$"""
+            backend { server-failover = off, retries = 0 }
+            rules = ["replace-path ^/en/(.*) /\\1"]
+            paths {
+              "/app/*.php" { root = "{{Root}}", php = "{{Fpm}}" }, "*.php".php = "{{Fpm}}"
+              "/uploads".root = "{{Root}}/uploads", "/files".root = "{{Root}}/store", "/app".root = "{{Root}}/app"
+              "/uploads/own.php".php = "{{Fpm}}"
+            }
+            """));
+
+        // An admitted request finds no FPM.
+        await ExpectAsync(expected);
+    }
+
+    [Fact]
+    public async Task Only_the_listed_scripts_run()
+    {
+        Write(PrintScript, "index.php", "a.php", "d/index.php", "admin/d/a.php", "admins/a.php", "api/v1.php", "api/d/v1.php");
+
+        Configure(Site($$"""
+            backend { server-failover = off, retries = 0 }, php-scripts = [index.php, "/admin", "/api/v*.php"]
+            paths."/a*.php" { root = "{{Root}}", php = "{{Fpm}}" }
+            """));
+
+        await ExpectAsync("/ = 503", "/pretty = 503", "/index.php/x = 503", "/admin/d/a.php = 503", "/api/v1.php = 503");
+        await ExpectAsync("/a.php = 404", "/d/ = 404", "/admins/a.php = 404", "/api/d/v1.php = 404");
+        Assert.EndsWith("add it to php-scripts.", ReasonOf("script-refused"));
+    }
+
+    [Theory]
+    [InlineData("/?h=X-Accel-Redirect:/a", "", 502)]
+    [InlineData("/?h=X-Accel-Redirect:/a", "ha.clients.trusted-proxies = [127.0.0.1]", 200)]
+    [InlineData("/?h=X-Accel-Buffering:no", "", 200)]
+    public async Task Internal_redirect_reaches_only_a_trusted_proxy(string target, string more, int status)
+    {
+        Configure("\"a.test\".to = @A", more);
+
+        Assert.Equal(status, await StatusAsync($"a.test{target}", "X-Forwarded-For: 192.0.2.1"));
     }
 
     [Theory]
@@ -72,6 +166,9 @@ public sealed class PhpFolderTests : PhpTest
     [InlineData("root = /srv, php-env.A = 1", "needs the key \"php\"")]
     [InlineData("root = /srv, php = @, php-root = www", "absolute path")]
     [InlineData("root = /srv, php = @, php-env.A = [1]", "must be a name")]
+    [InlineData("root = /srv, php-scripts = [index.php]", "needs the key \"php\"")]
+    [InlineData("root = /srv, php = @, php-scripts = [index.php, \"*.php\"]", "must be a script or a folder")]
+    [InlineData("root = /srv, php = @, php-scripts = [app.php]", "must include the fallback /index.php")]
     [InlineData("root = /srv, link-targets = [share]", "absolute path")]
     [InlineData("to = @, backend.proto = fastcgi", "needs servers and root")]
     public void Invalid_keys_are_rejected(string keys, string rule) =>
@@ -83,6 +180,8 @@ public sealed class PhpFolderTests : PhpTest
     [InlineData("Content-Length: 2\r\n\r\ntext", 1, "te")]
     [InlineData("Location: /a\r\n\r\n", 1, "302 /a")]
     [InlineData("A: b\r\nstatus: 404\r\n\r\n", 1, "404")]
+    [InlineData("X-Accel-Redirect: /a\r\n\r\n", 1, "502")]
+    [InlineData("X-Sendfile: /a\r\nContent-Length: 0\r\n\r\n", 1, "502")]
     [InlineData("Status: 101\r\n\r\n", 1, "502")]
     [InlineData("Status: x\r\n\r\n", 1, "502")]
     [InlineData("no head", 1, "502")]

@@ -33,7 +33,7 @@ public sealed class PhpSiteTests : PhpTest
 
         await ExpectAsync(
             "/a.jpg/x.php = 404", "/a.jpg%2Fx.php = 404", "/a.jpg/.php = 404", "/a.jpg%00.php = 400", "/b.PHP = 404", "/c.phtml = 404",
-            "/.d/a.php/x = 404", "/%2e%2e/outside.php = 404", "/link.php = 404", "/uploads/a.php = 404", "/x/..//uploads/a.php = 404");
+            "/.d/a.php/x = 404", "/%2e%2e/outside.php = 404", "/link.php = 403", "/uploads/a.php = 404", "/x/..//uploads/a.php = 404");
     }
 
     [SkippableFact]
@@ -53,6 +53,7 @@ public sealed class PhpSiteTests : PhpTest
 
     [SkippableTheory]
     [InlineData("buffer-requests = off")]
+    [InlineData("backend.request-buffer-size = 1KiB")]
     [InlineData("")]
     public async Task Large_bodies_arrive_whole_in_both_directions(string keys)
     {
@@ -71,19 +72,6 @@ public sealed class PhpSiteTests : PhpTest
     }
 
     [SkippableFact]
-    public async Task Body_that_exceeds_the_buffer_is_streamed_with_a_length_and_refused_without()
-    {
-        var file = Files.Write("body", new string('x', 300_000));
-        Write("<?php echo strlen(file_get_contents('php://input'));", "index.php");
-        await StartAsync("backend.request-buffer-size = 64KiB");
-
-        Assert.Equal("300000", await CurlAsync("/a", "-T", file));
-        Assert.EndsWith("411", await CurlAsync("/a", "-T", file, Chunked, "-w%{http_code}"));
-        // The failure is recorded after the response is sent.
-        Assert.True(SpinWait.SpinUntil(() => Plane.TakeFailures().Any(failure => failure.Explain().Cause == "length-required"), Timeout));
-    }
-
-    [SkippableFact]
     public async Task Last_message_of_php_is_listed_among_the_failures()
     {
         Write("<?php for ($i = 0; $i < 2000; $i++) error_log(str_repeat('x', 500)); missing();", "index.php");
@@ -91,7 +79,52 @@ public sealed class PhpSiteTests : PhpTest
 
         await ExpectAsync("/ = 500");
 
-        Assert.Contains("undefined function missing()", Plane.TakeFailures().Single(each => each.Kind.IsPhpMessage).Explain().Reason);
+        Assert.Contains("undefined function missing()", ReasonOf("php-error"));
+    }
+
+    [SkippableFact]
+    public async Task Every_message_of_each_request_is_collected()
+    {
+        Write("<?php error_log(\"first $_GET[n]\\nline\"); error_log(\"second $_GET[n]\"); echo 'ok';", "index.php");
+        await StartAsync();
+
+        await ExpectAsync("/?n=1 = ok", "/?n=2 = ok");
+
+        var messages = Plane.TakeFailures().SelectMany(each => each.SplitPhpMessages());
+        Assert.Equal(["first 1 line", "first 2 line", "second 1", "second 2"], messages.Order());
+    }
+
+    [SkippableTheory]
+    [InlineData("")]
+    [InlineData("paths.\"/d\".root = \"ROOT/d\"")]
+    public async Task Request_sees_the_files_that_php_has_written(string keys)
+    {
+        Write("<?php file_put_contents('d/a.css', $_GET['v']); echo 'saved';", "save.php");
+        Write("old", "d/a.css");
+        // Only a file that has not changed for a second is kept in memory.
+        await Task.WhenAll(StartAsync(keys.Replace("ROOT", Root)), Task.Delay(1100));
+
+        await ExpectAsync("/d/a.css = old", "/save.php?v=new = saved", "/d/a.css = new", "/d/b.css = 404");
+        Write("added", "d/b.css");
+        await ExpectAsync("/d/b.css = added");
+    }
+
+    [SkippableTheory]
+    [InlineData("")]
+    [InlineData("php-root = \"TEMP/mount/current/public\"")]
+    public async Task Next_request_runs_the_code_of_a_switched_link(string keys)
+    {
+        Files.Write("app/1/public/index.php", "one");
+        Files.Write("app/2/public/index.php", "two");
+        File.CreateSymbolicLink($"{Files.Folder}/mount", "app");
+        var link = File.CreateSymbolicLink($"{Files.Folder}/app/current", "1").FullName;
+        await StartAsync(keys.Replace("TEMP", Files.Folder), $"ha.sites.\"a.test\".root = \"{link}/public\"");
+        await ExpectAsync("/ = one");
+
+        File.Delete(link);
+        File.CreateSymbolicLink(link, "2");
+
+        await ExpectAsync("/ = two");
     }
 
     [SkippableFact]

@@ -84,6 +84,17 @@ public abstract class PhpTest : SiteProxyTest, IDisposable
         }
     }
 
+    /// <summary>Waits for a cause and returns its reason. A failure is recorded after the response has been sent.</summary>
+    private protected string ReasonOf(string cause)
+    {
+        string? reason = null;
+        Assert.True(SpinWait.SpinUntil(TryFind, Timeout), $"no failure has the cause {cause}");
+        return reason!;
+
+        bool TryFind() => (reason = Plane.TakeFailures().Select(each => each.Explain()).LastOrDefault(each => each.Cause == cause).Reason)
+            is not null;
+    }
+
     private protected Task<string> CurlAsync(string target, params string[] options) =>
         RunAsync("curl", ["-sS", "--noproxy", "*", "--connect-to", $"::{Endpoint}", $"http://a.test{target}", .. options]);
 

@@ -1,0 +1,49 @@
+using System.Collections.Concurrent;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+
+namespace HaActors.Net.Folders;
+
+/// <summary>
+/// The scripts that a <see cref="PathWalk"/> has found within the last second. A lookup that leads to one of them again costs two or three
+/// system calls instead of forty. It opens nothing, and only confirms that the root and the script are still the same. Thread-safe.
+/// </summary>
+internal static class KnownScripts
+{
+    // A change of the rights on the way to a script shows after this time.
+    private const long LifetimeMilliseconds = 900;
+
+    private static readonly ConcurrentDictionary<(StaticFolder Folder, string Name), Script> Known = [];
+    private static long _clearedAt;
+
+    /// <param name="name">The script's path below the root.</param>
+    /// <param name="realRoot">See <see cref="FoundFile.ScriptRoot"/>.</param>
+    public static void Add(StaticFolder folder, string name, in FileStatus root, in FileStatus script, byte[] realRoot)
+    {
+        var now = Environment.TickCount64;
+        if (now - Volatile.Read(ref _clearedAt) > LifetimeMilliseconds)
+        {
+            Volatile.Write(ref _clearedAt, now);
+            Known.Clear();
+        }
+
+        Known[(folder, name)] = new Script(root, script, realRoot, now);
+    }
+
+    /// <summary>Returns null if the lookup needs a walk. May block.</summary>
+    public static FoundFile? Find(FileLookup lookup, FileMatch match)
+    {
+        var name = lookup.NameOf(match);
+        var root = lookup.Folder.Root;
+        if (!Known.TryGetValue((lookup.Folder, name), out var known) || Environment.TickCount64 - known.FoundAt > LifetimeMilliseconds)
+            return null;
+        // Only the first name is tried, because a longer path could lead through a link that the account may not follow.
+        if (match == FileMatch.Fallback && lookup.Relative is { } path && !PathCalls.IsMissing(Path.Join(root, path.Split('/')[0])))
+            return null;
+        return PathCalls.ReadStatus(root) == known.Root && PathCalls.ReadStatus(Path.Join(root, name)) == known.Status
+            ? new FoundFile(match) { ScriptRoot = known.RealRoot }
+            : null;
+    }
+
+    private sealed record Script(FileStatus Root, FileStatus Status, byte[] RealRoot, long FoundAt);
+}

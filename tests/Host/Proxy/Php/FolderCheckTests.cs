@@ -1,0 +1,47 @@
+using HaActors.Host.Preflight;
+
+namespace HaActors.Host.Tests.Proxy.Php;
+
+public sealed class FolderCheckTests : PhpTest
+{
+    [Fact]
+    public void Links_out_of_the_root_are_named_with_the_line_that_allows_them()
+    {
+        Write("file", "d/a", "../lib/a.js", "../lib/sub/b.js", "../etc/config.php", "../shared/a");
+        File.CreateSymbolicLink($"{Root}/d/a.js", "../../lib/a.js");
+        File.CreateSymbolicLink($"{Root}/sub", "../lib/sub");
+        File.CreateSymbolicLink($"{Root}/config.php", "../etc/config.php");
+        File.CreateSymbolicLink($"{Root}/closed", "../shared");
+        File.CreateSymbolicLink($"{Root}/loop", ".");
+        const string keys = "php-scripts = [index.php], paths.\"/closed\".respond = 404";
+
+        var warning = Assert.Single(Check(keys));
+
+        var line = $"link-targets = [\"{Files.Folder}/lib\"]";
+        Assert.EndsWith($"get 403: {Root}/d/a.js, {Root}/sub. To follow them, write {line}", warning);
+        Assert.Empty(Check($"{keys}, {line}"));
+    }
+
+    [Theory]
+    [InlineData("Require all denied", "", true)]
+    [InlineData("<IfModule !mod_authz_core.c>\r\n  Order allow,deny\r\n  Deny from all\r\n</IfModule>", "", true)]
+    [InlineData("<Files *>\nRequire all denied\n</Files>", "", true)]
+    [InlineData("<FilesMatch \"[.]php$\">\nRequire all denied\n</FilesMatch>", "", false)]
+    [InlineData("# Require all denied", "", false)]
+    [InlineData("Require all denied", "paths.\"/a\".respond = 404", false)]
+    [InlineData("Require all denied", "paths.\"~/data/\".allow = [127.0.0.1]", false)]
+    [InlineData("Require all denied", "password-file = \"@USERS\"", false)]
+    [InlineData("Require all denied", "password-file = \"@USERS\", paths.\"/a\".password-file = \"\"", true)]
+    [InlineData("Require all denied", "paths.\"/a/data\".compress = on", true)]
+    public void Open_folder_whose_htaccess_denies_everyone_is_named(string rules, string keys, bool isNamed)
+    {
+        Write(rules, "a/data/.htaccess");
+
+        var warnings = Check(keys);
+
+        Assert.Equal(isNamed ? 1 : 0, warnings.Count);
+        Assert.All(warnings, text => Assert.EndsWith("/a/data/. Close each, as in paths.\"/a/data\".respond = 404", text));
+    }
+
+    private List<string> Check(string keys) => [.. new FolderCheck(Read(Site(keys))).FindWarnings()];
+}
