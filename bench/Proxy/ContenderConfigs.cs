@@ -223,14 +223,16 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
         """;
 
     /// <summary>Release 0.4 has no FastCGI.</summary>
+    private static string NodeScript => $"proto = fastcgi, fallback = \"{PhpOrigin.Script}\"";
+
     private string NodePhp => $$"""
         ha.frontends {
           php { bind = "{{AddressOf(Service.Php)}}", {{NodeHttp}}, backend = php }
           php-unix { bind = "{{AddressOf(Service.PhpUnix)}}", {{NodeHttp}}, backend = php-unix }
         }
         ha.backends {
-          php { root = "{{workspace.Files}}", proto = fastcgi, servers = "{{PhpOrigin.TcpAddress}}" }
-          php-unix { root = "{{workspace.Files}}", proto = fastcgi, servers = "unix:{{PhpOrigin.SocketOf(workspace)}}" }
+          php { root = "{{workspace.Files}}", {{NodeScript}}, servers = "{{PhpOrigin.TcpAddress}}" }
+          php-unix { root = "{{workspace.Files}}", {{NodeScript}}, servers = "unix:{{PhpOrigin.SocketOf(workspace)}}" }
         }
         """;
 
@@ -249,8 +251,8 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
     private static string FormatHaProxyServers(bool hasCookies = false) =>
         string.Join('\n', Endpoints.Web.Select((server, i) => $"    server s{i} {server}{(hasCookies ? $" cookie s{i}" : "")}"));
 
-    private string FormatNginxPhp(string server) => $"root {workspace.Files}; open_file_cache max=10; "
-        + $"location / {{ try_files $uri =404; include /etc/nginx/fastcgi.conf; fastcgi_pass {server}; }}";
+    private string FormatNginxPhp(string server) => $"root {workspace.Files}; location / {{ try_files $uri $uri/ {PhpOrigin.Script}; }} "
+        + $"location = {PhpOrigin.Script} {{ try_files $uri =404; include /etc/nginx/fastcgi.conf; fastcgi_pass {server}; }}";
 
     private string AddressOf(Service service) => $"{first.Address}:{first.Port + (int)service}";
 }

@@ -9,6 +9,14 @@ namespace HaActors.Bench.Proxy;
 /// </summary>
 internal sealed partial class LoadGenerator(Workspace workspace)
 {
+    private const string VaryingUrls = """
+        local number = 0
+        function request()
+          number = number + 1
+          return wrk.format(nil, wrk.path .. number)
+        end
+        """;
+
     private static readonly double[] Percentiles = [0.5, 0.99, 0.999];
 
     /// <summary>
@@ -84,10 +92,11 @@ internal sealed partial class LoadGenerator(Workspace workspace)
     private static RunResult PerRequest(double requests, int seconds, TimeSpan cpu, long packets) =>
         new(cpu.TotalMicroseconds / requests, requests / seconds, packets / requests, []);
 
-    private static long RunWrk(Scenario scenario, string url, int seconds, string[] wrapper)
+    private long RunWrk(Scenario scenario, string url, int seconds, string[] wrapper)
     {
         string[] close = scenario.Reconnects ? ["-H", "Connection: close"] : [];
-        string[] options = ["-t1", $"-c{scenario.Connections}", $"-d{seconds}s", "--timeout=10s", .. close];
+        string[] script = scenario.VariesUrl ? ["-s", workspace.WriteFile("urls.lua", VaryingUrls)] : [];
+        string[] options = ["-t1", $"-c{scenario.Connections}", $"-d{seconds}s", "--timeout=10s", .. close, .. script];
         var report = RunAndReadOutput([.. wrapper, "wrk", .. options, url]);
         // wrk prints its error counters only if there were errors, so a report without them means success.
         return WrkLineRegex().Match(report) is { Success: true } match && !report.Contains("Socket errors") && !report.Contains("Non-2xx")

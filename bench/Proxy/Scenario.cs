@@ -35,8 +35,8 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
         new("tls full handshake", Service.Https) { Reconnects = true, HasFixedRate = true, Target = 0.95 },
         new("tls resumed", Service.Https) { Reconnects = true, Resumes = true, Target = 0.95 },
         new("site", Service.Site, "/10k") { Streams = 4, HasFixedRate = true },
-        new("php 100 B", Service.Php, PhpOrigin.Script) { Target = 1 },
-        new("php 100 B, unix socket", Service.PhpUnix, PhpOrigin.Script) { Target = 1 },
+        new("php 100 B", Service.Php, "/article/") { VariesUrl = true, Target = null },
+        new("php 100 B, unix socket", Service.PhpUnix, "/article/") { VariesUrl = true, Target = null },
         new("cache hit 1 kB", Service.Cache, "/fresh/1k") { Target = 1 },
         new("cache hit 100 kB", Service.Cache, "/fresh/100k") { Target = 1 },
         new("file 1 kB", Service.Files, "/1k") { Target = 1 },
@@ -55,6 +55,9 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
 
     /// <summary>The concurrent HTTP/2 requests per connection at saturation; 0 for HTTP/1.1.</summary>
     public int Streams { get; init; }
+
+    /// <summary>True if each request appends another number to the path, so that no lookup can be remembered. Only for wrk.</summary>
+    public bool VariesUrl { get; init; }
 
     public bool HasRelay { get; init; }
 
