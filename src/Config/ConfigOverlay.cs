@@ -14,6 +14,9 @@ internal sealed record ConfigDocument(ConfigObject Root, string Folder)
     /// <summary>The record whose values were added to <see cref="Root"/>, or null.</summary>
     public Enrollment? Enrollment { get; init; }
 
+    /// <summary>The name that this machine has stored as a member. It takes the place of the host name. Null if there is none.</summary>
+    public string? StoredName { get; init; }
+
     /// <summary>False for a file that has only local keys, such as the one that <c>haactors join</c> writes.</summary>
     public bool HasSharedKeys => !WrittenValue.FromTree(Root).Select(value => value.Path).All(LocalKeys.Of(Root).ForPathsIn(Root));
 

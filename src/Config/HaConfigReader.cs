@@ -68,7 +68,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         return copy;
     }
 
-    /// <summary>For a reload: the node whose derived interface and address stay as they are.</summary>
+    /// <summary>For a reload: the node whose derived name, interface and address stay as they are.</summary>
     internal NodeSettings? RunningNode { get; init; }
 
     /// <inheritdoc cref="ConfigReadContext.IsOffline"/>
@@ -76,11 +76,15 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
     private Func<ConfigDocument, Enrollment?>? FindEnrollment { get; set; }
 
+    private string? StoredName { get; set; }
+
     /// <summary>Returns a reader that completes a node's file from the record of its membership.</summary>
-    internal HaConfigReader WithEnrollment(Func<ConfigDocument, Enrollment?>? find)
+    /// <param name="storedName">See <see cref="ConfigDocument.StoredName"/>.</param>
+    internal HaConfigReader WithEnrollment(Func<ConfigDocument, Enrollment?>? find, string? storedName = null)
     {
         var copy = (HaConfigReader)MemberwiseClone();
         copy.FindEnrollment = find;
+        copy.StoredName = storedName;
         return copy;
     }
 
@@ -124,9 +128,10 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         var own = new ConfigDocument(root, file.Length == 0 ? "" : Path.GetDirectoryName(Path.GetFullPath(file))!)
         {
             Files = [.. text.Paths.Where(path => path.Length > 0)],
+            StoredName = StoredName,
         };
         if (file.Length > 0 && FindEnrollment?.Invoke(own) is { } enrollment)
-            own = enrollment.ApplyTo(own, hostName);
+            own = enrollment.ApplyTo(own);
         if (own.Root.Fields.IsEmpty)
             return new ConfigResult(null, [new ConfigError("ha", null, EmptyRule, file)], [], []);
 
@@ -174,10 +179,11 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         reading.ScriptUser = ScriptUserReader.Read(nodeSection);
         reading.InternalCa = InternalCaReader.Read(ha, overlay?.InternalRoot);
         var localKeys = LocalKeys.Read(nodeSection);
-        var vips = VipReader.Read(
-            ha, nodeSection.Find("interface") is ConfigScalar i ? i.Text : "", nodeSection.Find("name") is ConfigScalar n ? n.Text : "");
+        var fixedName = nodeSection.Find("name") is ConfigScalar n ? n.Text : own.Enrollment?.Node ?? "";
+        var vips = VipReader.Read(ha, nodeSection.Find("interface") is ConfigScalar i ? i.Text : "", fixedName);
+        var defaultName = RunningNode?.Name ?? own.StoredName ?? hostName;
         var (node, shutdownTimeout) = NodeReader.Read(
-            nodeSection, hostName, interfaces, vips.SelectMany(v => v.Addresses).Select(a => a.Address).ToHashSet());
+            nodeSection, defaultName, interfaces, vips.SelectMany(v => v.Addresses).Select(a => a.Address).ToHashSet());
         var services = new ServiceSettings(
             revision, node, vips, TrafficReader.ReadFrontends(ha), TrackChains.Resolve(TrafficReader.ReadBackends(ha)))
         {

@@ -6,7 +6,7 @@ namespace HaActors.Cluster.Tests;
 public sealed class DuplicateNodeNameTests
 {
     [Fact]
-    public async Task Duplicate_node_name_is_reported_with_both_addresses()
+    public async Task Duplicate_node_name_is_reported_with_both_addresses_and_the_older_member_stays()
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
@@ -24,6 +24,9 @@ public sealed class DuplicateNodeNameTests
                             && row.Text.Contains($":{second.Address.Port} ", StringComparison.Ordinal)),
                     $"{queried.Address} tells of both");
             }
+
+            var rows = (await cluster["h1"].AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;
+            Assert.EndsWith($":{first.Port}", Assert.Single(rows, row => row.Name == "h2").Address);
         }
         finally
         {

@@ -12,7 +12,7 @@ namespace HaActors.Actors.Cluster;
 /// </summary>
 /// <param name="Leader">The leader's address, or null if there is no leader.</param>
 /// <param name="Self">This node's address.</param>
-/// <param name="Nodes">One entry per node name. If a restarted node is listed twice, the entry of its running actor system is used.</param>
+/// <param name="Nodes">One entry per node name. Of several members with one name, the oldest that is reachable and up counts.</param>
 public sealed record Membership(
     Address? Leader, Address Self, ImmutableSortedDictionary<string, NodeMember> Nodes) : INodeMessage
 {
@@ -73,6 +73,7 @@ public sealed record Membership(
     {
         var unreachable = state.Unreachable.Select(member => member.UniqueAddress).ToHashSet();
         var named = from member in state.Members
+                    orderby state.Members.Count(other => other.IsOlderThan(member))
                     let name = NameOf(member)
                     where name is not null
                     let node = new NodeMember(

@@ -8,7 +8,7 @@ namespace HaActors.Config.Nodes;
 /// How this machine takes part in a cluster that holds its configuration. It is kept in the state folder and supplies the keys that the
 /// node's file omits, so that a rewritten file does not take the node out of its cluster. Property names are JSON keys on disk.
 /// </summary>
-/// <param name="Node">The node's name. It applies only while the machine is called <paramref name="HostName"/>.</param>
+/// <param name="HostName">Only for a return to release 0.5, which uses the name in <paramref name="Node"/> while this one matches.</param>
 /// <param name="Address">The last address. The node selects another one if the machine no longer has it.</param>
 /// <param name="File">The absolute path of the node's file.</param>
 /// <param name="KeyFile">The absolute path of the cluster key, or empty.</param>
@@ -30,10 +30,10 @@ internal sealed record Enrollment(
         root.Find(["ha", "cluster", "seeds"]) is not (null or ConfigList { Items.IsEmpty: true });
 
     /// <summary>Adds the remembered values to a node's file. The file's own values win.</summary>
-    public ConfigDocument ApplyTo(ConfigDocument own, string hostName)
+    public ConfigDocument ApplyTo(ConfigDocument own)
     {
         // A value that equals its default is left out, because a reload would take it for a change that needs a restart.
-        var lines = from each in ListValues(own, hostName)
+        var lines = from each in ListValues(own)
                     where (ReferenceConf.Tree.Find(each.Key.Split('.')) as ConfigScalar)?.Text != each.Value
                     select $"{each.Key} = {HoconText.Quote(each.Value)}";
         var defaults = ConfigTree.Parse(ConfigLoader.FromText(FileName, string.Join('\n', lines)), []);
@@ -52,7 +52,7 @@ internal sealed record Enrollment(
         return found?.Prefix.Address.AddressFamily == last.AddressFamily ? found : null;
     }
 
-    private IEnumerable<(string Key, string Value)> ListValues(ConfigDocument own, string hostName)
+    private IEnumerable<(string Key, string Value)> ListValues(ConfigDocument own)
     {
         yield return ("ha.admin.apply.enabled", "on");
         if (HasSeeds(own.Root))
@@ -60,8 +60,6 @@ internal sealed record Enrollment(
 
         yield return ("ha.cluster.name", Cluster);
         yield return ("ha.cluster.port", $"{Port}");
-        if (hostName == HostName && Node != hostName)
-            yield return ("ha.node.name", Node);
         if (own.Root.Find(["ha", "cluster", "tls"]) is null && !Path.Exists(Path.Combine(own.Folder, ClusterKeyReader.DefaultFileName)))
             yield return ("ha.cluster.key", KeyFile);
     }

@@ -13,6 +13,8 @@ internal sealed partial class BackupRestorer(BackupArchive archive, string state
 {
     public const string ReplacedSuffix = ".before-restore";
 
+    public string HostName { get; init; } = Environment.MachineName;
+
     /// <summary>Returns a backup for another node of the same cluster, whose file overrides the given keys of <c>ha.node</c>.</summary>
     public static BackupArchive ForNode(BackupArchive archive, IEnumerable<(string Key, string Value)> overrides)
     {
@@ -74,7 +76,14 @@ internal sealed partial class BackupRestorer(BackupArchive archive, string state
             StoredState.WriteMembers(stateFolder, readmitted);
     }
 
-    private static MemberList Readmit(MemberList members) => members with { AdmittedAfter = null, IsRetired = false };
+    private MemberList Readmit(MemberList members)
+    {
+        var readmitted = members with { AdmittedAfter = null, IsRetired = false };
+        // One backup rebuilds all nodes. A machine that is called like a member replaces that member; any other replaces the backup's node.
+        if (members.Members.All(member => member.Name != HostName))
+            return readmitted;
+        return readmitted with { Name = HostName, Self = members.Self is { } self ? self with { Node = HostName } : null };
+    }
 
     private bool WasReadmitted(BackupFile file) => file.Path == Enrollment.FileName && MemberFormat.TryDecode(file.Content) is { } saved
         && StoredState.ReadMembers(stateFolder)?.IsSameAs(Readmit(saved)) == true;

@@ -48,7 +48,7 @@ internal sealed class CommandCatalog(TextWriter output, TextWriter errors, strin
             new("completion", () => _program.CreateCompletion())),
         new(
             "Configure",
-            new("edit", () => Cluster.CreateEdit(), "edit [FILE]: Edits the configuration, or a file of it, on all nodes"),
+            new("edit", () => Cluster.CreateEdit(), "edit [FILE]: Edits the configuration, or a file that it names"),
             new("check", () => _local.CreateCheck(), "check [FILE]: Validates a configuration"),
             Shortcut("reload", "config", "reload", "reload: Reads the configuration and its files again"),
             new("explain", () => ExplainCommand.Create(output, errors), "explain KEY: Describes a configuration key"),

@@ -49,6 +49,13 @@ internal static partial class NodeCommand
         result = members.ApplyTo(StartupCatchUp.RunAsync(loader, reader, result, machine, members, logs).GetAwaiter().GetResult());
         if (members.Current.IsRetired)
             return RefuseRetiredNode(members, state, logs, errors);
+        StartupCatchUp.ContactNamesakeAsync(machine, members).GetAwaiter().GetResult();
+        if (members.Displacement is { } displacement)
+        {
+            errors.WriteLine($"haactors: {displacement}");
+            return ExitStatus.Retired;
+        }
+
         if (result.Settings is not { } settings)
         {
             StartupCatchUp.ReportFailureAsync(result, machine, $"{result.Errors[0]}", logs).GetAwaiter().GetResult();
@@ -71,7 +78,9 @@ internal static partial class NodeCommand
         members.Enroll(result);
         var reloader = new Reloader(loader, result, Interfaces.ReadLocal, logs.CreateLogger("reload")) { Members = members };
         reloader.Reloaded += next => (logs.Level, logs.Format) = (next.LogLevel, next.LogFormat);
-        return NodeProcess.Run(reloader, logs, takeover, errors);
+        var status = NodeProcess.Run(reloader, logs, takeover, errors);
+        // systemd must not keep restarting a copy, which would take over during the next restart of its original.
+        return members.Displacement is null ? status : ExitStatus.Retired;
     }
 
     private static int RefuseRetiredNode(MemberRoster members, string? folder, ILoggerFactory logs, TextWriter errors)

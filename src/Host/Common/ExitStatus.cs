@@ -20,6 +20,6 @@ internal static class ExitStatus
     /// <summary>The output could not be written, for example to a full disk.</summary>
     public const int OutputFailed = 5;
 
-    /// <summary>The node was removed from its cluster, so starting it again is pointless.</summary>
+    /// <summary>The node was removed from its cluster, or is a copy of a running one, so starting it again is pointless.</summary>
     public const int Retired = 6;
 }

@@ -9,7 +9,7 @@ using HaActors.Net.Status;
 
 namespace HaActors.Host.Lifecycle;
 
-/// <summary>The part of discovery that only a node with <c>config apply</c> has: it finds moved members, and avoids removed ones.</summary>
+/// <summary>Finds moved members for discovery, and avoids removed and copied ones. Most of it needs <c>config apply</c>.</summary>
 internal sealed class MemberContacts(Reloader reloader, IRolloutNetwork network, SegmentMonitor wire, ClusterPort port)
 {
     private const int MaxGuesses = 16;
@@ -22,14 +22,18 @@ internal sealed class MemberContacts(Reloader reloader, IRolloutNetwork network,
     /// <param name="present">The size of this node's current cluster.</param>
     public IEnumerable<HostPort> Guess(int present)
     {
-        if (!IsEnabled || (present > 1 && present >= reloader.Members.Nodes.Length))
+        if (present > 1 && present >= reloader.Members.Nodes.Length)
             return [];
+        HostPort[] namesakes = reloader.Members.Namesake is { } namesake ? [namesake] : [];
+        if (!IsEnabled)
+            return namesakes;
 
         var settings = reloader.Current;
         var heard = wire.Current.Peers.Where(peer => !peer.IsSilent).SelectMany(peer => peer.Addresses).Select(IPAddress.Parse);
         return port.RecentPeers.Union(heard)
             .Where(address => address.AddressFamily == settings.Services.Node.Address.AddressFamily && Subnets.IsNodeAddress(address))
-            .Select(address => new HostPort($"{address}", settings.Cluster.Port)).Except(reloader.Members.Contacts).Take(MaxGuesses);
+            .Select(address => new HostPort($"{address}", settings.Cluster.Port)).Except(reloader.Members.Contacts).Take(MaxGuesses)
+            .Union(namesakes);
     }
 
     public void OnUnreachable(HostPort contact) => port.ForgetPeer(IPAddress.Parse(contact.Host));
@@ -37,7 +41,7 @@ internal sealed class MemberContacts(Reloader reloader, IRolloutNetwork network,
     /// <param name="separate">The connection to use if the peer ignores this node's own actor system.</param>
     public async Task<bool> MayJoinAsync(HostPort peer, IRolloutNetwork? separate = null)
     {
-        if (!IsEnabled)
+        if (!IsEnabled && reloader.Members.Namesake is null)
             return true;
         var introduction = (separate ?? network).IntroduceAsync(reloader.Members, new SiteNode($"{peer}", $"{peer}"));
         return await Task.WhenAny(introduction, Task.Delay(Introductions.Wait)) != introduction || await introduction;

@@ -4,15 +4,19 @@ using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.State;
+using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>Keeps the <see cref="MemberRoster"/> in step with the cluster and configuration, and gives its nodes to the actors.</summary>
-internal sealed class MemberMonitor
+internal sealed partial class MemberMonitor
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    private const string UnusedProblem = "revision-ignored";
+    private const string UnusedProblem = "revision-ignored", CopyProblem = "duplicate-node";
+
+    // A copy stops at once, so its end cannot be observed.
+    private static readonly TimeSpan CopyProblemLifetime = TimeSpan.FromMinutes(10);
 
     private readonly Reloader _reloader;
     private readonly IRolloutNetwork _network;
@@ -30,6 +34,8 @@ internal sealed class MemberMonitor
         services.Memory.Roster = Roster.Named;
         services.Intent.MayReturn = Roster.MayReturn;
         Roster.ListRemovals = () => Removal.List(services.Intent.Current, ListRunning());
+        Roster.ListRunning = ListRunning;
+        Roster.CopyRefused += ReportCopy;
     }
 
     private MemberRoster Roster => _reloader.Members;
@@ -41,6 +47,15 @@ internal sealed class MemberMonitor
     }
 
     private KnownMember[] ListRunning() => [.. _network.Members.Select(member => new KnownMember(member.Name, member.Endpoint))];
+
+    private void ReportCopy(string endpoint)
+    {
+        var text = $"the machine at {endpoint} is a copy of node {_reloader.Current.Services.Node.Name} and was kept out of the cluster. "
+            + "Disable its service, or make it a node of its own with haactors invite and join.";
+        if (!_services.Problems.Current.Any(problem => problem.Kind == CopyProblem && problem.Subject == endpoint))
+            LogCopy(_services.Logs.CreateLogger("cluster"), text);
+        _services.Problems.Raise(CopyProblem, endpoint, text, lifetime: CopyProblemLifetime);
+    }
 
     private void ObserveCluster()
     {
@@ -80,4 +95,7 @@ internal sealed class MemberMonitor
 
     private bool IsCommitted(ConfigResult loaded) =>
         loaded.Overlay is not { } overlay || overlay.Id == _reloader.Loader.StoreOf(_reloader.Current.Cluster.Name)?.History.Head.Bundle;
+
+    [LoggerMessage(LogLevel.Warning, "{Warning}")]
+    private static partial void LogCopy(ILogger logger, string warning);
 }

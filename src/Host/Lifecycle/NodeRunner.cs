@@ -220,7 +220,7 @@ internal sealed partial class NodeRunner(
     private async Task StopWhenRetiredAsync()
     {
         await reloader.Members.Retired;
-        LogConfigWarning(_logger, MemberList.RetirementNotice);
+        LogConfigWarning(_logger, reloader.Members.Displacement ?? MemberList.RetirementNotice);
         signals.RequestStop();
     }
 

@@ -46,6 +46,15 @@ internal static partial class StartupCatchUp
         return result;
     }
 
+    /// <summary>Finds out whether this machine is the copy of a running node. See <see cref="MemberRoster.Displacement"/>.</summary>
+    public static async Task ContactNamesakeAsync(HostSettings machine, MemberRoster members)
+    {
+        if (members is not { Namesake: { } namesake, Displacement: null, Current.IsRetired: false })
+            return;
+        var contact = machine with { Cluster = machine.Cluster with { Seeds = [namesake] } };
+        await ContactSeedsAsync(contact, (network, seeds) => network.IntroduceAsync(members, seeds[0]));
+    }
+
     /// <summary>
     /// Reports to the running seeds that this node cannot start with the cluster's revision. Their status would otherwise treat it as
     /// stopped on purpose.

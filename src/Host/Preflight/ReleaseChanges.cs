@@ -30,6 +30,9 @@ internal sealed class ReleaseChanges(ConfigResult read)
 
     private Change[] ListSecurityFixes() =>
     [
+        new(
+            read.Overlay?.Files.Select(file => file.Original) ?? [],
+            "a reload refuses a change that did not begin from the cluster's version; edit and config rollback --to keep that version"),
         .. _services.Sites.SelectMany(site => new PathChanges(site).List()).Select(each => new Change([each.Subject], each.Text)),
         new(
             Backends(backend => backend.Discovery is NodeDiscovery && _services.Node.Interface == "lo"),

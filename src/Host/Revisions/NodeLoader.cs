@@ -42,8 +42,12 @@ internal sealed class NodeLoader(ConfigSource own, Func<string, RevisionStore?> 
     }
 
     /// <param name="number">The sequence number of this configuration since the process started.</param>
-    public ConfigResult Load(HaConfigReader reader, int number = 1) =>
-        own.Read(reader.WithOverlays(FindOverlay).WithEnrollment(FindEnrollment), number);
+    public ConfigResult Load(HaConfigReader reader, int number = 1)
+    {
+        var members = StoredState.ReadMembers(MemberFolder);
+        var name = members?.Self?.Node ?? members?.Name;
+        return own.Read(reader.WithOverlays(FindOverlay).WithEnrollment(file => FindEnrollment(file, members?.Self), name), number);
+    }
 
     /// <summary>Returns a warning if the node has a revision, but runs its own file although that file does not ask for it.</summary>
     public string? FindUnusedRevision(ConfigResult read) =>
@@ -68,9 +72,9 @@ internal sealed class NodeLoader(ConfigSource own, Func<string, RevisionStore?> 
         }
     }
 
-    private Enrollment? FindEnrollment(ConfigDocument file)
+    private Enrollment? FindEnrollment(ConfigDocument file, Enrollment? self)
     {
-        if (StoredState.ReadMembers(MemberFolder)?.Self is not { } self)
+        if (self is null)
             return RecoverEnrollment(file);
         return AcceptsOtherFile && !file.Files.Contains(self.File) && file.HasSharedKeys ? null : self;
     }

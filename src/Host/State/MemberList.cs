@@ -27,6 +27,9 @@ internal sealed record MemberList(
     /// <summary>Null unless this node has invited, joined or run a revision.</summary>
     public Enrollment? Self { get; init; }
 
+    /// <summary>This node's name, if its file sets none. It was the host name once. <see cref="Self"/> takes precedence.</summary>
+    public string? Name { get; init; }
+
     /// <summary>
     /// The stamp of the last <see cref="Removal"/> of this node's name that preceded its admission, or 0. Null from a join or restore until
     /// the first contact with another node.
@@ -37,7 +40,7 @@ internal sealed record MemberList(
     public bool IsRetired { get; init; }
 
     [JsonIgnore]
-    public bool NeedsFile => DiffersFromSeeds || Self is not null || IsRetired;
+    public bool NeedsFile => DiffersFromSeeds || Self is not null || Name is not null || IsRetired;
 
     /// <summary>The endpoints of the members. Empty for a node that has no seeds and is alone.</summary>
     [JsonIgnore]

@@ -4,6 +4,7 @@ using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Config.Nodes;
+using HaActors.Config.Syntax;
 
 namespace HaActors.Host.State;
 
@@ -17,9 +18,12 @@ internal sealed class MemberRoster
     private readonly ImmutableArray<string> _seedsAtStart;
     private readonly bool _isStandalone;
     private readonly KnownMember _own;
+    private readonly NameClaim _claim;
     private readonly TaskCompletionSource _retired = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MemberList _list;
     private volatile bool _isLeaving;
+    private volatile string? _namesake;
+    private volatile string? _displacement;
     private IStateStore<MemberList>? _store;
 
     /// <param name="stored">In a cluster of copied files, it is ignored if it comes from another cluster or from other addresses.</param>
@@ -35,17 +39,37 @@ internal sealed class MemberRoster
         else
             _list = MemberList.Create(cluster).WithSeeds(SeedsOf(start));
 
-        // The removals of another name have other stamps.
+        var former = stored?.Members.FirstOrDefault(member => member.Name == _own.Name && member.Endpoint != _own.Endpoint);
+        if (former is not null && !_isStandalone && !IPAddress.IsLoopback(IPEndPoint.Parse(former.Endpoint).Address))
+            _namesake = former.Endpoint;
+        _claim = new NameClaim(_own.Endpoint, Members: 0, HasMoved: _namesake is not null, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+
+        // The operator has changed ha.node.name. The removals of the other name have other stamps.
         if (_list.Self is { } previous && previous.Node != _own.Name)
             _list = _list with { AdmittedAfter = null };
         _list = _list with { IsRetired = stored is { IsRetired: true } };
         _seedsAtStart = _list.Seeds;
     }
 
+    /// <summary>Raised with the endpoint of a machine that has this node's name, and has to stop.</summary>
+    public event Action<string>? CopyRefused;
+
     public MemberList Current => _list;
 
-    /// <summary>Completes when the running node has to stop for good.</summary>
+    /// <summary>Completes when the running node has to stop: for good, or because of <see cref="Displacement"/>.</summary>
     public Task Retired => _retired.Task;
+
+    /// <summary>
+    /// Why this node must not run, if another machine runs under its name. Otherwise null. It is not stored, because the copy of a
+    /// machine may replace that machine once it is lost.
+    /// </summary>
+    public string? Displacement => _displacement;
+
+    /// <summary>Where a node of this name may be running: this node's former address, or one that a peer has reported.</summary>
+    public HostPort? Namesake => _namesake is { } endpoint ? HostPort.Parse(endpoint) : null;
+
+    /// <summary>Lists the reachable members. Null while the node starts.</summary>
+    public Func<IReadOnlyList<KnownMember>>? ListRunning { private get; set; }
 
     public Func<ImmutableArray<Removal>> ListRemovals { private get; set; } = () => [];
 
@@ -92,7 +116,8 @@ internal sealed class MemberRoster
     public void Attach(IStateStore<MemberList>? store, MemberList? stored)
     {
         _store = store;
-        if ((_list.Self ?? stored?.Self) is not null && stored?.IsSameAs(_list) != true)
+        var hasIdentity = (_list.Self ?? stored?.Self) is not null || (_list.Name ?? stored?.Name) is not null;
+        if (hasIdentity && stored?.IsSameAs(_list) != true)
             _ = SaveAsync();
     }
 
@@ -103,23 +128,29 @@ internal sealed class MemberRoster
             return _store?.SaveAsync(_list) ?? Task.FromResult<string?>($"the node has no state folder; set {StateFolder.Variable}");
     }
 
-    /// <summary>Records whether the cluster holds this node's configuration. Call it for each configuration that is committed.</summary>
+    /// <summary>Records this node's name, and whether the cluster holds its configuration. Call it for each committed one.</summary>
     public void Enroll(ConfigResult read)
     {
+        var isNamedByFile = read.Own?.Root.Find(["ha", "node", "name"]) is ConfigScalar { Text.Length: > 0 };
+        var isReachable = read.Settings is { Services.Node.Address: var address } && !IPAddress.IsLoopback(address);
+        Update(list => list with { Name = isReachable && !isNamedByFile ? _own.Name : null });
         if (read.Settings is not { Admin.Apply: not null } settings)
         {
             Update(list => list with { Self = null, AdmittedAfter = null });
         }
-        else if (read.Own is { Files: [var file, ..] } own && (read.Overlay is not null || own.Enrollment is not null)
-            && !IPAddress.IsLoopback(settings.Services.Node.Address))
+        else if (read.Own is { Files: [var file, ..] } own && (read.Overlay is not null || own.Enrollment is not null) && isReachable)
         {
             Update(list => list with { Self = Enrollment.Of(settings, file) });
         }
     }
 
-    public Introduction Introduce() => new(_own.Name, ListRemovals(), _list.IsRetired);
+    public Introduction Introduce() =>
+        new(_own.Name, ListRemovals(), _list.IsRetired) { Claim = CreateClaim(), Running = ListRunning?.Invoke() ?? [] };
 
-    /// <summary>Retires this node if the other one knows of its removal. Returns whether the two may form a cluster.</summary>
+    /// <summary>
+    /// Stops this node if the other one knows of its removal, or has the better claim to its name. Returns whether the two may form a
+    /// cluster.
+    /// </summary>
     public bool Meet(Introduction other)
     {
         if (other.IsRetired)
@@ -134,7 +165,7 @@ internal sealed class MemberRoster
             Retire();
         else
             Admit(stamp);
-        return !_list.IsRetired;
+        return !_list.IsRetired && AreNamesUnique(other);
     }
 
     /// <summary>Whether this node may undo a removal of its name, because it was admitted later.</summary>
@@ -156,6 +187,41 @@ internal sealed class MemberRoster
         lock (_lock)
             _list = _list with { IsRetired = true };
         _ = SaveAsync();
+        _retired.TrySetResult();
+    }
+
+    private NameClaim CreateClaim() => ListRunning is { } list ? _claim with { Members = Math.Max(1, list().Count) } : _claim;
+
+    private bool AreNamesUnique(Introduction other)
+    {
+        if (other.Claim is not { } claim || claim.Endpoint == _own.Endpoint)
+            return true;
+        if (other.Node == _own.Name)
+        {
+            SettleName(claim);
+            return false;
+        }
+
+        // A peer may still list a machine that has just failed. Only a reply from that machine stops this node.
+        if (other.Running.FirstOrDefault(member => member.Name == _own.Name && member.Endpoint != _own.Endpoint) is { } listed)
+        {
+            _namesake = listed.Endpoint;
+            return false;
+        }
+
+        return ListRunning?.Invoke().Any(member => member.Name == other.Node && member.Endpoint != claim.Endpoint) != true;
+    }
+
+    private void SettleName(NameClaim other)
+    {
+        if (CreateClaim().Outranks(other))
+        {
+            CopyRefused?.Invoke(other.Endpoint);
+            return;
+        }
+
+        _displacement = $"node {_own.Name} is already running at {other.Endpoint}, so this machine is a copy of it and serves nothing. "
+            + "To replace that node, stop it first. To add this machine, use haactors invite and join, or set another ha.node.name.";
         _retired.TrySetResult();
     }
 

@@ -21,6 +21,7 @@ public sealed class EnrollmentTests : IAsyncLifetime, IDisposable
 
     private readonly RolloutCluster _cluster = new(1);
     private Interfaces _machine = TestConfig.Machine;
+    private string _hostName = "h1";
 
     private RolloutCluster.Node Node => _cluster.Nodes[0];
 
@@ -45,6 +46,39 @@ public sealed class EnrollmentTests : IAsyncLifetime, IDisposable
     {
         Assert.Equal(2, WeightOf(Load()));
         Assert.Equal([Own, Peer], Run().Named.ToArray());
+    }
+
+    [Theory]
+    [InlineData("", "h1")]
+    [InlineData("ha.cluster { seeds = [10.77.0.12], key = keys/cluster.key }", "h1")]
+    [InlineData("ha.node.name = lb9", "lb9")]
+    public void New_host_name_changes_nothing_but_a_name_in_the_file_does(string line, string expected)
+    {
+        _hostName = "renamed";
+        File.AppendAllText(Node.OwnFile, line.Replace("keys/cluster.key", $"\"{_cluster.Files.Folder}/keys/cluster.key\""));
+
+        Assert.Equal(expected, Run().Current.Self!.Node);
+    }
+
+    [Fact]
+    public void Forgotten_node_stays_out_after_a_rename()
+    {
+        _hostName = "renamed";
+
+        Assert.False(Run().Meet(From("h2", new Removal("h1", 5, null))));
+    }
+
+    [Theory]
+    [InlineData("h2", "h2")]
+    [InlineData("spare", "h1")]
+    public void Restore_replaces_the_member_that_the_machine_is_called_or_else_the_node_of_the_backup(string hostName, string expected)
+    {
+        var archive = new BackupCollector(Node.StateFolder, _ => { }).Collect(Node.OwnFile, CreateReader(), _cluster.Clock.GetUtcNow());
+        _hostName = hostName;
+
+        new BackupRestorer(archive, Node.StateFolder) { HostName = hostName }.Restore();
+
+        Assert.Equal(expected, Load().Settings!.Services.Node.Name);
     }
 
     [Fact]
@@ -134,7 +168,7 @@ public sealed class EnrollmentTests : IAsyncLifetime, IDisposable
 
     private static int WeightOf(ConfigResult read) => read.Settings!.Services.Backends[0].Servers[0].Weight;
 
-    private HaConfigReader CreateReader() => new(_machine, Environment.MachineName);
+    private HaConfigReader CreateReader() => new(_machine, _hostName);
 
     private ConfigResult Load()
     {

@@ -152,6 +152,22 @@ public sealed class ReleasedStateTests : IDisposable
         Assert.StartsWith("a1e2c7fa07e6", state.OpenRootFingerprint()!.Load());
     }
 
+    [Theory]
+    [InlineData("0.5")]
+    public void Node_keeps_its_name_and_the_versions_of_its_files(string release)
+    {
+        using var state = Open(release);
+        _files.Write("cluster.key", ClusterKey.GenerateFileText());
+        var own = _files.Write("node.conf", "ha.node { interface = eth0, address = 10.93.0.11 }");
+        using var loader = NodeLoader.CreateReadOnly(own, _files.Folder);
+
+        var read = loader.Load(new HaConfigReader(Interfaces.None, "renamed"));
+
+        Assert.Equal("h1", read.Settings!.Services.Node.Name);
+        var store = loader.StoreOf("ha")!;
+        Assert.Equal(store.ReadBundle(store.History.Head.Bundle)!.ListDigests(), store.SeenFiles);
+    }
+
     private StoredState Open(string release)
     {
         var source = Path.Combine(AppContext.BaseDirectory, "State", "Releases", release);

@@ -101,10 +101,17 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         Assert.Matches("(?s)# alone.*# two", Run(lb1, "pbm config export"));
         Assert.Contains("has only local keys", Fail(lb1, "pbm config rollback -to 0"));
 
-        Assert.Contains("lb1 has left the cluster", Run(lb1, Step("Retire a machine")));
+        lb1.Write("/etc/haactors/banned", "192.0.2.1\n");
+        lb1.Type("ha.clients.banned = [\"/etc/haactors/banned\"]");
+        Run(lb1, "haactors edit");
+
+        Assert.Matches("(?s)lb1 has left the cluster.*its copies of /etc/haactors/banned", Run(lb1, Step("Retire a machine")));
         Assert.Contains("was removed from its cluster", Fail(lb1, "STATE_DIRECTORY=/var/lib/haactors timeout 60 haactors node"));
         lb2.WaitFor("pbm status --check", "OK: ");
-        Edit(lb2, "last");
+        lb2.Type("192.0.2.2");
+        Run(lb2, "haactors edit /etc/haactors/banned");
+        Assert.EndsWith("192.0.2.1\n192.0.2.2\n", Run(lb2, "cd /etc/haactors; haactors config fetch banned; cat banned"));
+        Assert.Contains("pbm (", Run(lb2, "haactors config history"));
         Assert.Contains("not currently a cluster member", Fail(lb2, "pbm node undrain lb1"));
         Assert.Contains("No other node is up", Fail(lb2, Step("Retire a machine")));
     }

@@ -102,6 +102,7 @@ public sealed class InstallPageTests
             machine.Run(Files).Split('\n', StringSplitOptions.RemoveEmptyEntries),
             file => Assert.Matches("^/(etc|var/lib|var/log)/", file));
         Assert.Contains("cluster.key", machine.Run("ls /etc/haactors"));
+        Assert.Contains("haactors.service", machine.Run("ls /etc/systemd/system/multi-user.target.wants"));
         machine.Run(commands[1]);
         Assert.Empty(machine.Run($"{Files}; getent passwd haactors_script haactors_worker || true; getent group haactors || true"));
     }

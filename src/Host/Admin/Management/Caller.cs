@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using HaActors.Net.Native.Processes;
 
 namespace HaActors.Host.Admin.Management;
 
@@ -23,6 +24,30 @@ internal sealed record Caller(bool IsLocal, uint? User, IReadOnlyList<uint> Grou
 
     /// <summary>Returns the process at the other end of a Unix socket.</summary>
     public static uint ReadProcessId(Socket socket) => ReadCredentials(socket)[0];
+
+    /// <summary>
+    /// Returns the account behind a client of a Unix socket: the one that has logged in, so that sudo does not hide it, or else its own.
+    /// </summary>
+    public static string ReadAccount(Socket socket)
+    {
+        var credentials = ReadCredentials(socket);
+        var user = ReadLoginUser(credentials[0]) ?? credentials[1];
+        return Accounts.FindName(user) ?? $"user {user}";
+    }
+
+    private static uint? ReadLoginUser(uint process)
+    {
+        try
+        {
+            // A service has no login, which the kernel shows as the largest id.
+            var text = File.ReadAllText($"/proc/{process}/loginuid");
+            return uint.TryParse(text, CultureInfo.InvariantCulture, out var user) && user != uint.MaxValue ? user : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Returns a struct ucred: process, user, group.</summary>
     private static uint[] ReadCredentials(Socket socket)

@@ -139,7 +139,8 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
     {
         // Only the socket file authenticates a client. A root process on the TCP port may be a proxy or a tunnel for other users.
         var isAuthenticated = socket.AddressFamily == AddressFamily.Unix && !isGuest;
-        var origin = new CommandOrigin("pbm", isAuthenticated, request.WorkingDirectory)
+        var issuer = isAuthenticated ? $"pbm ({Caller.ReadAccount(socket)})" : "pbm";
+        var origin = new CommandOrigin(issuer, isAuthenticated, request.WorkingDirectory)
         {
             IsInteractive = request.IsInteractive,
             IsOwner = _isOwner,

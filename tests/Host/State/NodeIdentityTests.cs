@@ -1,0 +1,127 @@
+using System.Net;
+using HaActors.Actors.Model;
+using HaActors.Config;
+using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Revisions;
+using HaActors.Host.State;
+using HaActors.Net.Status;
+using HaActors.Tests.Shared;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace HaActors.Host.Tests.State;
+
+/// <summary>A pair with copied files, whose nodes are named by their hosts. lb1 has run at 10.77.0.11, and its disk is copied.</summary>
+public sealed class NodeIdentityTests : CommandTest
+{
+    private static readonly KnownMember Lb1 = new("lb1", "10.77.0.11:4053"), Lb2 = new("lb2", "10.77.0.12:4053");
+
+    private readonly MemberRoster _original;
+    private readonly List<string> _refused = [];
+
+    public NodeIdentityTests()
+    {
+        using var state = new StoredState(Files.Folder, new NodeProblems(TimeProvider.System), NullLogger.Instance);
+        _original = Start("lb1", 11, Files.Folder);
+        state.Attach(_original);
+        _original.Observe([Lb1, Lb2], [], []);
+        _original.ListRunning = () => [Lb1, Lb2];
+        _original.CopyRefused += _refused.Add;
+    }
+
+    [Fact]
+    public void Machine_keeps_its_stored_name_and_one_without_state_takes_its_host_name()
+    {
+        Assert.Equal("lb1", Start("renamed", 11, Files.Folder).Introduce().Node);
+        Assert.Equal("lb3", Start("lb3", 13, folder: null).Introduce().Node);
+    }
+
+    [Fact]
+    public void Reload_after_a_rename_keeps_the_name_even_without_a_state_folder()
+    {
+        var running = Load(new HaConfigReader(TestConfig.Machine, "lb1"), 11, folder: null).Settings!.Services.Node;
+
+        var reloaded = Load(new HaConfigReader(TestConfig.Machine, "renamed") { RunningNode = running }, 11, folder: null);
+
+        Assert.Equal("lb1", reloaded.Settings!.Services.Node.Name);
+    }
+
+    // The copy starts, runs alone beside a pair, or runs alone beside an original that is alone too.
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    public async Task Copy_stops_when_it_meets_its_original_and_both_say_why(bool isRunning, bool hasPeer)
+    {
+        var copy = Start("staging", 10, Files.Folder);
+        copy.ListRunning = isRunning ? () => [] : null;
+        _original.ListRunning = () => hasPeer ? [Lb1, Lb2] : [Lb1];
+
+        Assert.False(await IntroduceAsync(copy, _original, $"{copy.Namesake}"));
+
+        Assert.Contains("already running at 10.77.0.11:4053", copy.Displacement);
+        Assert.Equal((true, false, false), (copy.Retired.IsCompleted, copy.Current.IsRetired, _original.Retired.IsCompleted));
+        Assert.Equal(["10.77.0.10:4053"], _refused);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Peer_that_lists_the_original_keeps_the_copy_out_but_does_not_stop_it(bool isListed)
+    {
+        var peer = Start("lb2", 12, folder: null);
+        peer.ListRunning = () => isListed ? [Lb1, Lb2] : [Lb2];
+        var copy = Start("lb1", 10, folder: null);
+
+        Assert.Equal(!isListed, await IntroduceAsync(copy, peer, Lb2.Endpoint));
+
+        Assert.Equal(!isListed, peer.Meet(copy.Introduce()));
+        Assert.Equal(isListed ? Lb1.Endpoint : "", $"{copy.Namesake}");
+        Assert.Null(copy.Displacement);
+    }
+
+    [Fact]
+    public async Task Copy_does_not_start_beside_an_original_of_release_0_5()
+    {
+        var copy = Start("staging", 10, Files.Folder);
+        var network = new Peer(_ => [.. """{"introduction":{"node":"lb1","removals":[],"isRetired":false}}"""u8]);
+
+        await network.IntroduceAsync(copy, new SiteNode(Lb1.Name, Lb1.Endpoint));
+
+        Assert.NotNull(copy.Displacement);
+    }
+
+    private static Task<bool> IntroduceAsync(MemberRoster from, MemberRoster to, string endpoint) =>
+        new Peer(request => RevisionJson.Encode(Introductions.Respond(to, request))).IntroduceAsync(from, new SiteNode(endpoint, endpoint));
+
+    private ConfigResult Load(HaConfigReader reader, int address, string? folder)
+    {
+        var file = Files.Write("node.conf", $$"""
+            ha.node { interface = eth0, address = 10.77.0.{{address}} }
+            ha.cluster.seeds = [10.77.0.11, 10.77.0.12]
+            """);
+        using var loader = NodeLoader.CreateReadOnly(file, folder);
+        return loader.Load(reader);
+    }
+
+    private MemberRoster Start(string hostName, int address, string? folder)
+    {
+        var machine = TestConfig.Machine;
+        machine = machine with { ByName = machine.ByName.SetItem("eth0", [new(IPAddress.Parse($"10.77.0.{address}"), 24)]) };
+        var read = Load(new HaConfigReader(machine, hostName), address, folder);
+        Assert.Empty(read.Errors);
+        var roster = new MemberRoster(read.Settings!, StoredState.ReadMembers(folder));
+        roster.Enroll(read);
+        return roster;
+    }
+
+    private sealed class Peer(Func<RolloutRequest.Introduce, byte[]> respond) : IRolloutNetwork
+    {
+        public IReadOnlyList<SiteNode> Members => [];
+
+        public Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request)
+        {
+            var received = (RolloutRequest.Introduce)RevisionJson.Decode<RolloutRequest>(RevisionJson.Encode(request), "the request");
+            return Task.FromResult(RevisionJson.Decode<RolloutResponse>(respond(received), "the response"));
+        }
+    }
+}
