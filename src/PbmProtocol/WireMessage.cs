@@ -58,6 +58,10 @@ public sealed record Answer(string Text, bool Final, AnswerKind Kind) : WireMess
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Confirmation? Confirmation { get; init; }
 
+    /// <summary>True if the command found nothing to change. Otherwise null, as always from release 0.5.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? IsUnchanged { get; init; }
+
     /// <summary>The cells of the text, if it is a table and the client has asked for them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TextTable? Table { get; init; }

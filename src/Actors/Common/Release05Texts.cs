@@ -15,6 +15,15 @@ public static partial class Release05Texts
     /// <summary>Returns the marks that a node has sent or, if it has sent none, those that its wording implies.</summary>
     public static CheckMarks MarksOf(ClusterMessages.ServerHealth health) => health.Marks ?? ReadMarks(health);
 
+    /// <summary>Whether a rollout's error only means that another change was in the way, or that the node was busy.</summary>
+    public static bool IsWorthRetrying(string error) => error.Contains("try again", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Whether a rollout's error means that a node is publishing files.</summary>
+    public static bool IsPublicationInTheWay(string error) => error.Contains("is publishing changed files", StringComparison.Ordinal);
+
+    /// <summary>Whether the result of a preview means that there is nothing to change.</summary>
+    public static bool IsNoChange(string result) => result == "Nothing was changed.";
+
     private static CheckMarks ReadMarks(ClusterMessages.ServerHealth health)
     {
         var marks = CheckMarks.None;

@@ -33,6 +33,9 @@ public static class GuardianMessages
         /// <summary>True if nothing was changed: the previous settings stay active.</summary>
         public bool IsRefused { get; private init; }
 
+        /// <summary>True if it was refused only because the node was too busy.</summary>
+        public bool IsWorthRetrying { get; init; }
+
         public static Reconfigured Refused(string reason) => new(reason) { IsRefused = true };
     }
 

@@ -124,7 +124,8 @@ internal sealed class ActorSystemHost
             (true, true) => new(null),
             (true, false) => new(DescribeStall(ReconfigureTimeout)),
             (false, true) => throw new RejoiningException(RejoiningException.Unavailable),
-            _ => GuardianMessages.Reconfigured.Refused($"the node did not respond within {ReconfigureTimeout.TotalSeconds:0} s; try again"),
+            _ => GuardianMessages.Reconfigured.Refused($"the node did not respond within {ReconfigureTimeout.TotalSeconds:0} s; try again")
+                with { IsWorthRetrying = true },
         };
     }
 

@@ -11,22 +11,30 @@ internal static class ReloadCheck
 {
     private const string NeedsRestart = "requires a restart";
 
-    public static bool IsAboutRestart(string error) => error.EndsWith(NeedsRestart, StringComparison.Ordinal);
+    /// <summary>Returns those of <see cref="FindErrors"/> that do not keep a restart from applying the configuration.</summary>
+    public static IEnumerable<string> FindRestartReasons(HostSettings before, HostSettings after, ConfigChanges changes)
+    {
+        foreach (var path in changes.NeedRestart.Where(path => !KeepsValue(path, before, after)))
+            yield return $"{path}: changing it {NeedsRestart}";
+
+        // A single machine without an interface runs on loopback. Its first VIP gives it another address.
+        if (before.Services.Vips.IsEmpty && after.Services.Vips is [var first, ..]
+            && before.Services.Node.Interface != after.Services.Node.Interface)
+        {
+            yield return $"ha.vips.{first.Name}: add a single machine's first VIP with haactors invite --vip; otherwise it {NeedsRestart}";
+        }
+    }
 
     /// <summary>Returns one message per reason.</summary>
     public static IEnumerable<string> FindErrors(
         HostSettings before, HostSettings after, ConfigChanges changes, Interfaces interfaces, Privileges privileges)
     {
-        foreach (var path in changes.NeedRestart.Where(path => !KeepsValue(path, before, after)))
-            yield return $"{path}: changing it {NeedsRestart}";
+        foreach (var reason in FindRestartReasons(before, after, changes))
+            yield return reason;
 
         var known = before.Services.Vips.Select(vip => vip.Interface).ToHashSet();
         foreach (var vip in after.Services.Vips.Where(vip => !known.Contains(vip.Interface) && !interfaces.Has(vip.Interface)))
             yield return $"ha.vips.{vip.Name}: there is no interface {vip.Interface} on this machine";
-
-        // A single machine without an interface runs on loopback. Its first VIP gives it another address.
-        if (known.Count == 0 && after.Services.Vips is [var first, ..] && before.Services.Node.Interface != after.Services.Node.Interface)
-            yield return $"ha.vips.{first.Name}: add a single machine's first VIP with haactors invite --vip; otherwise it {NeedsRestart}";
 
         // During a rollout, nodes with different ids would both own the addresses.
         foreach (var (old, next) in before.Services.Vips.Join(after.Services.Vips, vip => vip.Name, vip => vip.Name, ValueTuple.Create))

@@ -58,6 +58,6 @@ internal sealed class FileChanges
         var content = InputFile.ReadBytes(file.Path, ConfigBundle.MaxFileBytes);
         return file.Digest.Length == 0 || ConfigBundle.IdOf(content) == file.Digest
             ? content
-            : throw new RevisionException($"{file.Path} is being written; try again");
+            : throw new RevisionException($"{file.Path} is being written; try again", Retry.Later);
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Host.Revisions;
 using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Commands;
@@ -31,4 +32,7 @@ public sealed record CommandResult(bool Ok, string Text)
 
     /// <summary>The nodes that may be serving clients and have not confirmed the change. The text names them too.</summary>
     public ImmutableArray<string> Unreached { get; init; } = [];
+
+    /// <summary>For a failed configuration change.</summary>
+    internal Retry Retry { get => field == Retry.Never && IsTransient ? Retry.Later : field; init; }
 }

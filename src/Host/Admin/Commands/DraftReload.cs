@@ -1,6 +1,5 @@
 using HaActors.Actors.Common;
 using HaActors.Config;
-using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 
 namespace HaActors.Host.Admin.Commands;
@@ -19,7 +18,7 @@ internal sealed class DraftReload(Reloader reloader, ConfigDraft draft, Action<s
         var (next, errors) = reloader.Validate(source);
         if (next.Own?.Files.Contains(draft.Replaces) == false)
             return Refuse($"the running node does not read {draft.Replaces}; use --config {reloader.Source.Name}");
-        if (!errors.All(ReloadCheck.IsAboutRestart))
+        if (errors.Except(reloader.FindRestartReasons(next)).Any())
             return Refuse(string.Join('\n', errors));
         if (errors.Count > 0 && !AllowsRestart)
             return Refuse(string.Join('\n', errors.Append("Use haactors edit --local, then restart the node.")));

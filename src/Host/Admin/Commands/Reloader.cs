@@ -183,6 +183,10 @@ internal sealed partial class Reloader
         return (read, [.. errors]);
     }
 
+    /// <summary>Returns those errors of <see cref="Validate"/> that a restart would not have.</summary>
+    public IEnumerable<string> FindRestartReasons(ConfigResult read) =>
+        read.Settings is { } next ? ReloadCheck.FindRestartReasons(_current, next, ChangesTo(read)) : [];
+
     // The reasons are left out because they quote the file, which not every reader of the status may see.
     private void ReportRejection() => Problems?.Raise(
         ProblemKind, "", "the last reload was rejected, so the previous configuration is active. See the log, then reload or restart.");
@@ -223,7 +227,10 @@ internal sealed partial class Reloader
         }
 
         if (outcome.IsRefused)
-            return CreateRejection(new[] { outcome.Failure, ConfigureAdmin(_current.Admin) }.OfType<string>());
+        {
+            var rejection = CreateRejection(new[] { outcome.Failure, ConfigureAdmin(_current.Admin) }.OfType<string>());
+            return outcome.IsWorthRetrying ? rejection with { Retry = Retry.Later } : rejection;
+        }
 
         // Keep the current cluster settings until a restart, even if a key file has since appeared next to the configuration. With
         // different cluster settings, this node could no longer communicate with its peers.

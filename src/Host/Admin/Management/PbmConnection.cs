@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Threading.Channels;
+using HaActors.Host.Admin.Commands;
 using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Management;
@@ -152,6 +153,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
         {
             Warning = result.Warning,
             Confirmation = result.Confirmation,
+            IsUnchanged = ReferenceEquals(result, CommandResult.NoChange) ? true : null,
             Table = request.WantsTable ? result.Table : null,
         });
         responses.Complete();

@@ -77,10 +77,10 @@ internal sealed class FilePublisher(
             await Renewal;
             var head = Store.History.Head.Id;
             var result = await change();
-            if (result.Ok || !RolloutAgent.IsWorthRetrying(result.Text) || time.GetElapsedTime(start) > MaxWait)
+            if (result.Ok || result.Retry == Retry.Never || time.GetElapsedTime(start) > MaxWait)
                 return result;
             var wasOvertaken = Store.History.Head.Id != head && Store.History.HasTextOf(head);
-            if (!wasOvertaken && !result.Text.Contains(Busy, StringComparison.Ordinal))
+            if (!wasOvertaken && result.Retry != Retry.AfterPublication)
                 return result;
             // Publishers wait for odd multiples.
             await Task.Delay(RetryStep * 2, time);
@@ -104,7 +104,7 @@ internal sealed class FilePublisher(
         while (true)
         {
             var result = await TryPublishAsync(select, options);
-            if (result.Ok || !RolloutAgent.IsWorthRetrying(result.Text) || time.GetElapsedTime(start) > MaxWait)
+            if (result.Ok || result.Retry == Retry.Never || time.GetElapsedTime(start) > MaxWait)
                 return result;
             var rank = network.Members.Count(member => string.CompareOrdinal(member.Name, reloader.Current.Services.Node.Name) < 0);
             await Task.Delay(RetryStep * (1 + (2 * rank)), time);
@@ -126,13 +126,14 @@ internal sealed class FilePublisher(
 
             names = FileChanges.NamesOf(files);
             var result = await coordinator.ApplyFilesAsync(history, FileChanges.Apply(head, files), names, areOriginals: true, options);
-            return result.Ok || result.Changed == true ? result : Fail(result.Text);
+            return result.Ok || result.Changed == true ? result : Fail(result.Text, result.Retry);
         }
         catch (Exception e)
         {
-            return Fail(e.Message);
+            return Fail(e.Message, RolloutAgent.RetryAfter(e));
         }
 
-        CommandResult Fail(string reason) => new(false, $"Cannot publish {names}: {FileCopies.ShowOriginalPaths(reason)}");
+        CommandResult Fail(string reason, Retry retry) =>
+            new(false, $"Cannot publish {names}: {FileCopies.ShowOriginalPaths(reason)}") { Retry = retry };
     }
 }

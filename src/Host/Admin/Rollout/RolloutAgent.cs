@@ -58,8 +58,12 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
 
     private RevisionStore Store => Follower.Store;
 
-    /// <summary>Whether an error only means that another change was in the way. All releases send errors as plain text.</summary>
-    public static bool IsWorthRetrying(string error) => error.Contains("try again", StringComparison.Ordinal);
+    public static Retry RetryAfter(Exception failure) => failure switch
+    {
+        RevisionException step => step.Retry,
+        RejoiningException => Retry.Later,
+        _ => Retry.Never,
+    };
 
     /// <summary>Handles an encoded request. Never throws.</summary>
     public async Task<byte[]> HandleAsync(byte[] request)
@@ -70,7 +74,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         }
         catch (Exception e)
         {
-            return RevisionJson.Encode(new RolloutResponse { Error = e.Message });
+            return RevisionJson.Encode(new RolloutResponse { Error = e.Message, Retry = RetryAfter(e) });
         }
     }
 
@@ -145,7 +149,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         }
         catch (RevisionException e)
         {
-            throw new RevisionException(FileCopies.ShowOriginalPaths(e.Message));
+            throw new RevisionException(FileCopies.ShowOriginalPaths(e.Message), e.Retry);
         }
         finally
         {
@@ -211,17 +215,21 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     private async Task PrepareAsync(Prepare request)
     {
         if (Upgrades is { IsBusy: true })
-            throw new RevisionException("an upgrade is in progress; try again when it has ended");
+            throw new RevisionException("an upgrade is in progress; try again when it has ended", Retry.Later);
         if (_trial is { IsPublication: true } publication)
-            throw new RevisionException($"{publication.Coordinator.Name} {FilePublisher.Busy}");
+            throw new RevisionException($"{publication.Coordinator.Name} {FilePublisher.Busy}", Retry.AfterPublication);
         if (_trial is { } other)
-            throw new RevisionException($"a rollout from {other.Coordinator.Name} is in progress; try again when it has ended");
+        {
+            throw new RevisionException(
+                $"a rollout from {other.Coordinator.Name} is in progress; try again when it has ended", Retry.Later);
+        }
         if (!CanReplaceHead(request))
             await Follower.FollowAsync(await Follower.CompareAsync());
         if (!CanReplaceHead(request))
         {
             throw new RevisionException(
-                $"has cluster revision {Store.History.Head.Number}, on which this change is not based; see config history and try again");
+                $"has cluster revision {Store.History.Head.Number}, on which this change is not based; see config history and try again",
+                Retry.Later);
         }
 
         var trial = _trial = new PendingRollout(request.Rollout, request.Coordinator, request.Bundle)
@@ -317,7 +325,8 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         }
     }
 
-    private static string EnsureSuccess(CommandResult result) => result.Ok ? result.Text : throw new RevisionException(result.Text);
+    private static string EnsureSuccess(CommandResult result) =>
+        result.Ok ? result.Text : throw new RevisionException(result.Text, result.Retry);
 
     /// <summary>The state of one rollout on this node.</summary>
     private sealed record PendingRollout(Guid Id, SiteNode Coordinator, string Bundle)

@@ -238,8 +238,8 @@ internal sealed class RolloutCoordinator(
         if (!agent.Offers.TryAdd(id, encoded))
         {
             return Files.Renewal.IsCompleted
-                ? throw new RevisionException("a rollout of this configuration is in progress; try again when it has ended")
-                : new CommandResult(false, $"this node {FilePublisher.Busy}");
+                ? throw new RevisionException("a rollout of this configuration is in progress; try again when it has ended", Retry.Later)
+                : new CommandResult(false, $"this node {FilePublisher.Busy}") { Retry = Retry.AfterPublication };
         }
 
         try
@@ -263,7 +263,7 @@ internal sealed class RolloutCoordinator(
             throw new RevisionException($"-if-revision {expected}: the cluster has revision {head.Number}");
         var nodes = network.Members;
         var self = nodes.FirstOrDefault(member => member.Name == reloader.Current.Services.Node.Name)
-            ?? throw new RevisionException("this node is not a member of a cluster now; try again, or use another node");
+            ?? throw new RevisionException("this node is not a member of a cluster now; try again, or use another node", Retry.Later);
         var (quorum, minority) = await RequireQuorumAsync(nodes, change);
         var run = new RolloutRun(network, nodes, options.Progress, time);
         using var reserved = run.StartLeaseRenewal();
@@ -275,7 +275,7 @@ internal sealed class RolloutCoordinator(
         catch (Exception e)
         {
             var outcome = run.HasActivated ? $"Rolled back to cluster revision {head.Number}." : Unchanged;
-            result = new CommandResult(false, $"{e.Message}\n{outcome}");
+            result = new CommandResult(false, $"{e.Message}\n{outcome}") { Retry = RolloutAgent.RetryAfter(e) };
             if (run.Rejection is not null && options.IsInteractive)
                 result = WithQuestion(result, "Apply it although every request is rejected?", "-watch", "no", change);
             if (run.HasActivated)

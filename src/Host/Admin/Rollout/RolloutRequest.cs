@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using HaActors.Actors.Common;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 
@@ -99,6 +100,10 @@ internal sealed record RolloutResponse
     /// <summary>Null on success.</summary>
     public string? Error { get; init => field = value is null ? null : Truncate(value); }
 
+    /// <summary>Set with <see cref="Error"/>, except by release 0.5.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Retry? Retry { get; init; }
+
     public string Text { get; init => field = Truncate(value); } = "";
 
     public RevisionHistory? History { get; init; }
@@ -126,6 +131,13 @@ internal sealed record RolloutResponse
 
     /// <summary>True if the services in <see cref="Text"/> work, but reject every request.</summary>
     public bool IsRejection { get; init; }
+
+    public Retry ReadRetry() => Retry ?? Error switch
+    {
+        not null when Release05Texts.IsPublicationInTheWay(Error) => Revisions.Retry.AfterPublication,
+        not null when Release05Texts.IsWorthRetrying(Error) => Revisions.Retry.Later,
+        _ => Revisions.Retry.Never,
+    };
 
     private static string Truncate(string text) => text.Length > MaxTextLength ? $"{text[..MaxTextLength]} ... (truncated)" : text;
 }

@@ -126,7 +126,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<SiteNode
     private async Task<(string Node, RolloutResponse Response)[]> RequireAsync(IEnumerable<SiteNode> peers, RolloutRequest request)
     {
         var results = await SendAsync(peers, request);
-        RevisionException.ThrowIfAny(ErrorsOf(results));
+        RevisionException.ThrowIfAny(ErrorsOf(results), results.Select(each => each.Response.ReadRetry()).DefaultIfEmpty().Max());
         return results;
     }
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using HaActors.Host.Admin.Commands;
+using HaActors.Actors.Common;
 using HaActors.Host.Common;
 using HaActors.Host.Revisions;
 using HaActors.Net.Native;
@@ -58,7 +58,8 @@ internal sealed class EditCommand(EditTarget target, Action<string> edit, TextRe
         if (keyboard is not null || target.NeedsPreview)
         {
             var preview = await target.PreviewAsync(draft);
-            if (preview.Kind != AnswerKind.Output || (IsUnchanged(draft) && preview.Text == CommandResult.NoChange.Text))
+            var changesNothing = preview.IsUnchanged ?? Release05Texts.IsNoChange(preview.Text);
+            if (preview.Kind != AnswerKind.Output || (IsUnchanged(draft) && changesNothing))
                 return Print(preview);
         }
 

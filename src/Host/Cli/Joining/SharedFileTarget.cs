@@ -54,7 +54,7 @@ internal sealed record SharedFileTarget(LocalNode Node, string Name, byte[] Orig
     private async Task<Answer> PublishAsync(string draft, params string[] switches)
     {
         if (HasOriginalContent(draft))
-            return new Answer(CommandResult.NoChange.Text, Final: true, AnswerKind.Output);
+            return new Answer(CommandResult.NoChange.Text, Final: true, AnswerKind.Output) { IsUnchanged = true };
         string[] guards = ["-base", ConfigBundle.IdOf(Original), "-allow-minority", YesOrNo(AllowsMinority)];
         return await Node.RunAsync(Output, ["config", "publish", "-file", Name, "-draft", draft, .. guards, .. switches]);
     }
