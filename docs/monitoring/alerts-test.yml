@@ -4,17 +4,17 @@ evaluation_interval: 10s
 tests:
   - interval: 10s
     input_series:
-      - { series: 'haactors_problem{instance="a",kind="certificate",level="bad",node="h1"}', values: '1x60' }
-      - { series: 'haactors_problem{instance="b",kind="certificate",level="bad",node="h1"}', values: '1x60' }
-      - { series: 'haactors_problem{instance="a",kind="disk",level="warning",node="h2"}', values: '1x60' }
+      - { series: 'haactors_finding{instance="a",cause="server app:80",kind="server-down",level="bad"}', values: '1x60' }
+      - { series: 'haactors_finding{instance="b",cause="server app:80",kind="failed-requests",level="bad"}', values: '1x60' }
+      - { series: 'haactors_finding{instance="a",cause="disk h2",kind="disk",level="warning"}', values: '1x60' }
     alert_rule_test:
       - eval_time: 30s
         alertname: HaActorsStatusBad
-        exp_alerts: [{ exp_labels: { kind: "certificate", node: "h1", severity: "critical" }, exp_annotations: { summary: "Clients are affected by certificate; see haactors status" } }]
+        exp_alerts: [{ exp_labels: { cause: "server app:80", severity: "critical" }, exp_annotations: { summary: "Clients are affected by server app:80; see haactors status" } }]
       - { eval_time: 4m, alertname: HaActorsStatusWarning }
       - eval_time: 9m
         alertname: HaActorsStatusWarning
-        exp_alerts: [{ exp_labels: { kind: "disk", node: "h2", severity: "warning" }, exp_annotations: { summary: "Status warns of disk; see haactors status" } }]
+        exp_alerts: [{ exp_labels: { cause: "disk h2", severity: "warning" }, exp_annotations: { summary: "Status warns of disk h2; see haactors status" } }]
   - interval: 10s
     input_series:
       - { series: 'haactors_vip_owned{instance="a",vip="web"}', values: '0x60' }
@@ -48,21 +48,23 @@ tests:
         exp_alerts: [{ exp_labels: { node: "h3", severity: "critical" }, exp_annotations: { summary: "h3 is down, silent or cannot be reached" } }]
   - interval: 10s
     input_series:
-      - { series: 'haactors_server_up{instance="a",backend="app",server="s1"}', values: '0x60' }
-      - { series: 'haactors_server_ready{instance="a",backend="app",server="s1"}', values: '0x60' }
+      - { series: 'haactors_entry_served{instance="a",kind="site",name="a.test"}', values: '0x60' }
+      - { series: 'haactors_entry_served{instance="b",kind="site",name="a.test"}', values: '0x60' }
+      - { series: 'haactors_entry_served{instance="a",kind="site",name="b.test"}', values: '0x60' }
+      - { series: 'haactors_entry_served{instance="a",kind="service",name="db"}', values: '1x60' }
     alert_rule_test:
-      - { eval_time: 20s, alertname: HaActorsBackendWithoutServer }
+      - { eval_time: 20s, alertname: HaActorsNotServed }
       - eval_time: 1m
-        alertname: HaActorsBackendWithoutServer
-        exp_alerts: [{ exp_labels: { instance: "a", backend: "app", severity: "critical" }, exp_annotations: { summary: "app has no server left on a" } }]
+        alertname: HaActorsNotServed
+        exp_alerts: [{ exp_labels: { kind: "site", severity: "critical" }, exp_annotations: { summary: "sites not served: 2; see haactors status" } }]
   - interval: 10s
     input_series:
-      - { series: 'haactors_server_up{instance="a",backend="app",server="s1"}', values: '0x60' }
+      - { series: 'haactors_finding{instance="a",cause="server app:80",kind="server-down",level="warning"}', values: '1x60' }
     alert_rule_test:
       - { eval_time: 4m, alertname: HaActorsServerDown }
       - eval_time: 9m
         alertname: HaActorsServerDown
-        exp_alerts: [{ exp_labels: { backend: "app", server: "s1", severity: "warning" }, exp_annotations: { summary: "app/s1 is down" } }]
+        exp_alerts: [{ exp_labels: { cause: "server app:80", severity: "warning" }, exp_annotations: { summary: "server app:80 is down, but clients are served" } }]
   - interval: 10s
     input_series:
       - { series: 'haactors_frontend_up{instance="a",frontend="www",node="h1"}', values: '0x60' }
@@ -80,6 +82,17 @@ tests:
       - eval_time: 9m
         alertname: HaActorsServerErrors
         exp_alerts: [{ exp_labels: { backend: "app", severity: "warning" }, exp_annotations: { summary: "More than 5 % of the answers of app are errors" } }]
+  - interval: 10s
+    input_series:
+      - { series: 'haactors_site_errors_total{instance="a",site="a.test",node="h1"}', values: '0+6x60' }
+      - { series: 'haactors_site_requests_total{instance="a",site="a.test",node="h1"}', values: '0+100x60' }
+      - { series: 'haactors_site_errors_total{instance="a",site="down.test",node="h1"}', values: '0+100x60' }
+      - { series: 'haactors_site_requests_total{instance="a",site="down.test",node="h1"}', values: '0+100x60' }
+      - { series: 'haactors_site_served{instance="a",site="down.test"}', values: '0x60' }
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: HaActorsSiteErrors
+        exp_alerts: [{ exp_labels: { site: "a.test", severity: "warning" }, exp_annotations: { summary: "More than 5 % of the requests to a.test fail" } }]
   - interval: 10s
     input_series:
       - { series: 'haactors_node_unreachable{instance="a",node="h1"}', values: '2x60' }
@@ -124,12 +137,7 @@ tests:
       - { series: 'haactors_vip_master{instance="b",vip="web"}', values: '0x360' }
       - { series: 'up{job="haactors",instance="a"}', values: '1x360' }
       - { series: 'haactors_node_up{instance="a",node="h1"}', values: '1x360' }
-      - { series: 'haactors_server_up{instance="a",backend="app",server="s1"}', values: '1x360' }
-      - { series: 'haactors_server_ready{instance="a",backend="app",server="s1"}', values: '1x360' }
-      - { series: 'haactors_server_up{instance="a",backend="app",server="replica"}', values: '0x360' }
-      - { series: 'haactors_server_standby{instance="a",backend="app",server="replica"}', values: '1x360' }
-      - { series: 'haactors_server_up{instance="a",backend="app",server="s2"}', values: '1x360' }
-      - { series: 'haactors_server_ready{instance="a",backend="app",server="s2"}', values: '0x360' }
+      - { series: 'haactors_entry_served{instance="a",kind="site",name="a.test"}', values: '1x360' }
       - { series: 'haactors_frontend_up{instance="a",frontend="www",node="h1"}', values: '1x360' }
       - { series: 'haactors_backend_answers_total{instance="a",backend="app",node="h1",code="5xx"}', values: '0+1x360' }
       - { series: 'haactors_backend_latency_seconds_count{instance="a",backend="app",node="h1"}', values: '0+100x360' }
@@ -148,7 +156,7 @@ tests:
       - { eval_time: 50m, alertname: HaActorsStatusWarning }
       - { eval_time: 50m, alertname: HaActorsNodeDoesNotAnswer }
       - { eval_time: 50m, alertname: HaActorsNodeDown }
-      - { eval_time: 50m, alertname: HaActorsBackendWithoutServer }
+      - { eval_time: 50m, alertname: HaActorsNotServed }
       - { eval_time: 50m, alertname: HaActorsServerDown }
       - { eval_time: 50m, alertname: HaActorsFrontendClosed }
       - { eval_time: 50m, alertname: HaActorsServerErrors }

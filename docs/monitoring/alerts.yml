@@ -13,10 +13,10 @@ groups:
         labels: { severity: critical }
         annotations: { summary: "{{ $value }} nodes own {{ $labels.vip }}: they do not hear each other's adverts" }
       - alert: HaActorsStatusBad
-        expr: max by (kind, node) (haactors_problem{level="bad"}) == 1
+        expr: max by (cause) (haactors_finding{level="bad",kind!="no-owner"}) == 1
         for: 10s
         labels: { severity: critical }
-        annotations: { summary: "Clients are affected by {{ $labels.kind }}; see haactors status" }
+        annotations: { summary: "Clients are affected by {{ $labels.cause }}; see haactors status" }
       - alert: HaActorsNodeDoesNotAnswer
         expr: up{job="haactors"} == 0
         for: 1m
@@ -27,33 +27,38 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.node }} is down, silent or cannot be reached" }
-      - alert: HaActorsBackendWithoutServer
-        expr: max by (instance, backend) (haactors_server_up * haactors_server_ready) == 0
+      - alert: HaActorsNotServed
+        expr: count by (kind) (min by (kind, name) (haactors_entry_served) == 0)
         for: 30s
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.backend }} has no server left on {{ $labels.instance }}" }
+        annotations: { summary: "{{ $labels.kind }}s not served: {{ $value }}; see haactors status" }
   - name: haactors-morning
     rules:
       - alert: HaActorsStatusWarning
-        expr: max by (kind, node) (haactors_problem{level="warning"}) == 1
+        expr: max by (cause) (haactors_finding{level="warning",kind!~"member|server-down"}) == 1
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "Status warns of {{ $labels.kind }}; see haactors status" }
+        annotations: { summary: "Status warns of {{ $labels.cause }}; see haactors status" }
       - alert: HaActorsServerDown
-        expr: max by (backend, server) (haactors_server_up unless haactors_server_standby == 1) == 0
+        expr: max by (cause) (haactors_finding{level="warning",kind="server-down"}) == 1
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "{{ $labels.backend }}/{{ $labels.server }} is down" }
+        annotations: { summary: "{{ $labels.cause }} is down, but clients are served" }
       - alert: HaActorsFrontendClosed
         expr: min by (frontend, node) (haactors_frontend_up) == 0
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.frontend }} does not listen on {{ $labels.node }}" }
       - alert: HaActorsServerErrors
-        expr: sum by (backend) (max by (backend, node) (rate(haactors_backend_answers_total{code="5xx"}[5m]))) > 0.05 * sum by (backend) (max by (backend, node) (rate(haactors_backend_latency_seconds_count[5m])))
+        expr: sum by (backend) (max by (backend, node) (rate(haactors_backend_answers_total{code="5xx"}[5m]))) > 0.05 * sum by (backend) (max by (backend, node) (rate(haactors_backend_latency_seconds_count[5m]))) unless on (backend) haactors_backend_usable_servers{site!=""}
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "More than 5 % of the answers of {{ $labels.backend }} are errors" }
+      - alert: HaActorsSiteErrors
+        expr: sum by (site) (max by (site, node) (rate(haactors_site_errors_total[5m]))) > 0.05 * sum by (site) (max by (site, node) (rate(haactors_site_requests_total[5m]))) unless on (site) min_over_time(haactors_site_served[5m]) == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "More than 5 % of the requests to {{ $labels.site }} fail" }
       - alert: HaActorsNodesApart
         expr: haactors_node_unreachable > 0
         for: 5m

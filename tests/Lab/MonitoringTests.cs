@@ -148,6 +148,7 @@ public sealed class MonitoringTests
               vips { web { id = 51, addresses = ["10.77.0.101/24"] } }
               frontends { www { bind = ["*:80"], mode = http, backend = app } }
               backends { app { check { inter = 200ms }, servers { s1.address = "{{Address}}:8081" } } }
+              sites { "shop.test:8090" { https = off, to = "{{Address}}:8081" } }
               admin.haproxy-socket { bind = "{{StatsSocket}}", level = admin }
             }
 

@@ -156,6 +156,9 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         _counters = counters;
         foreach (var change in SuspectServers.Update(_settings, counters, _status.Problems))
         {
+            // The event that the server is down must stay its newest.
+            if (!change.IsSuspect && IsDown(change.Address))
+                continue;
             if (change.IsSuspect)
                 _log.Warning("{0}", change.Text);
             else
@@ -169,6 +172,9 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
 
     private AdminMessages.ServerTable BuildServerTable() =>
         ClusterTables.AddSuspects(ClusterTables.BuildServerTable(_settings, _backends, _traffic, _clusterTraffic), _counters.Servers);
+
+    private bool IsDown(string address) => _backends.Values.SelectMany(backend => backend.Servers)
+        .Any(server => server.Address == address && server.Condition == ServerCondition.Down);
 
     private bool HasNoServer(string backend) => _backends.GetValueOrDefault(backend)?.Failed == true;
 

@@ -121,6 +121,7 @@ internal static class ClusterTables
                        Downs = server.History?.Downs ?? 0,
                        FailedChecks = server.FailedChecks,
                        Condition = server.Condition.ToKeyword(),
+                       Target = backend.Title,
                    };
         return new AdminMessages.ServerTable([.. rows]);
 

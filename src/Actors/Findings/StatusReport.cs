@@ -7,7 +7,7 @@ namespace HaActors.Actors.Findings;
 
 /// <summary>The answer to "does it work?". Status, the page, metrics, alerts and drains read it; only displays shorten it.</summary>
 /// <param name="Observations">The input, with the condition of each site's certificate.</param>
-/// <param name="Findings">Worst first. The causes of an outage precede the counts that they lower.</param>
+/// <param name="Findings">Worst first. Causes precede the counts that they lower.</param>
 public sealed record StatusReport(Observations Observations, ImmutableArray<Finding> Findings)
 {
     public ImmutableArray<EntryView> Entries => Observations.Service.Entries;
@@ -32,9 +32,9 @@ public sealed record StatusReport(Observations Observations, ImmutableArray<Find
             .Concat(new RequestFindings(seen.Service, backends).Find())
             .Concat(ClusterFindings.Find(seen))
             .Concat(new ProblemFindings(seen, backends).Find());
-        return new StatusReport(
-            seen,
-            [.. findings.OrderByDescending(each => each.Level).ThenByDescending(each => each.IsCount != (each.Level == StatusLevel.Bad))]);
+        return new StatusReport(seen, [.. findings.OrderByDescending(finding => finding.Level).ThenByDescending(LeadsItsLevel)]);
+
+        static bool LeadsItsLevel(Finding finding) => finding.Level >= StatusLevel.Warning ? !finding.IsCount : finding.IsCount;
     }
 
     /// <summary>Completes a snapshot with this node's certificates, which another actor keeps.</summary>

@@ -246,6 +246,9 @@ public static partial class AdminMessages
 
         /// <summary>The requests through this node that the server failed or kept waiting, and that succeeded nevertheless.</summary>
         public long Saved { get; init; }
+
+        /// <summary>The site and path that its backend serves, or else the backend's name.</summary>
+        public string Target { get; init; } = "";
     }
 
     /// <summary>Asks for <see cref="Overview"/>.</summary>

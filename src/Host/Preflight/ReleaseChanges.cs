@@ -66,6 +66,9 @@ internal sealed class ReleaseChanges(ConfigResult read)
         new(
             Backends(backend => backend.Http.Php is not null),
             "large uploads and slow downloads use temporary files in the state folder, and X-Accel-Redirect gets 502"),
+        new(
+            Vips(vip => vip.Requires.IsEmpty && _services.Frontends.Any(frontend => frontend.ServiceProtocol is not null)),
+            "it now leaves a node that cannot serve one of its services, if the move loses nothing else; set requires to prevent that"),
     ];
 
     private IEnumerable<string> Vips(Func<VipSettings, bool> isAffected) =>

@@ -40,6 +40,10 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
     /// <summary>If set, <see cref="FailureCount.Message"/> has the explanation.</summary>
     public RefusalKind Refusal { get; init; }
 
+    /// <summary>Whether the reason of a cause is a message that differs from one failure to the next.</summary>
+    public static bool HasOwnMessage(string cause) =>
+        cause is "php-error" or "file-refused" or "script-refused" or "no-space" or "internal-redirect";
+
     /// <summary>Returns a stable keyword for scripts and an explanation for operators.</summary>
     public (string Cause, string Reason) Explain() => Outcome switch
     {

@@ -29,9 +29,9 @@ public sealed record Screen(int Width, int Height, bool HasColours)
     public string ColourByState(string text, string padded) => !HasColours ? padded : text switch
     {
         "down" or "unreachable" or "silent" or "failed" or "bad" => ApplyAnsiStyle(31, padded),
-        "drain" or "draining" or "maint" or "going-up" or "going-down" or "joining" or "leaving" or "exiting" or "warning" =>
-            ApplyAnsiStyle(33, padded),
-        "up" or "master" or "ready" or "good" => ApplyAnsiStyle(32, padded),
+        "drain" or "draining" or "maint" or "maintenance" or "going-up" or "going-down" or "joining" or "leaving" or "exiting"
+            or "warning" => ApplyAnsiStyle(33, padded),
+        "up" or "usable" or "master" or "ready" or "good" => ApplyAnsiStyle(32, padded),
         _ => padded,
     };
 

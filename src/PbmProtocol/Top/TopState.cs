@@ -8,6 +8,9 @@ public sealed class TopState
 {
     private const int FramingLines = 5;
 
+    // Two names of this length leave room for a server's condition in 80 columns.
+    private const int MaxNameLength = 28;
+
     private IReadOnlyList<IReadOnlyDictionary<string, string>> _rows = [];
     private Dictionary<string, (double Total, DateTimeOffset Time)> _before = [];
     private Dictionary<string, string> _rates = [];
@@ -72,9 +75,20 @@ public sealed class TopState
 
     private string FormatCell(IReadOnlyDictionary<string, string> row, string column)
     {
-        var text = column == TopView.Rate ? _rates.GetValueOrDefault(View.KeyOf(row), "") : row.GetValueOrDefault(column, "");
-        return text.Length == 0 ? "-" : column == "since" ? TableLayout.FormatAge(text, _time) : text;
+        var text = column switch
+        {
+            TopView.Rate => _rates.GetValueOrDefault(View.KeyOf(row), ""),
+            "since" => TableLayout.FormatAge(row.GetValueOrDefault(column, ""), _time),
+            "backend" => Truncate(row.GetValueOrDefault("target", row[column]), MaxNameLength),
+            "server" => Truncate(TitleOf(row[column], row.GetValueOrDefault("address", "")), MaxNameLength),
+            _ => row.GetValueOrDefault(column, ""),
+        };
+        return text.Length == 0 ? "-" : text;
     }
+
+    /// <summary>Returns the address of a server whose name was generated from it.</summary>
+    private static string TitleOf(string server, string address) =>
+        server.Where(char.IsLetterOrDigit).SequenceEqual(address.Where(char.IsLetterOrDigit)) ? address : server;
 
     /// <summary>Joins the cells and truncates the last one to fit.</summary>
     private static string FormatLine(string[] cells, int[] widths, Screen screen, bool isPlain)

@@ -14,7 +14,7 @@ public sealed record TopView(string Title, string Palette, string[] Columns, str
         new(
             "Servers",
             "lb",
-            ["backend", "server", "address", "state", "admin", "weight", "sessions", Rate, "total", "check"],
+            ["backend", "server", "condition", "sessions", Rate, "since", "weight", "total", "check"],
             ["backend", "server"]),
         new("Addresses", "vip", ["name", "owner", "addresses", "state", "priority", "since", "ranking", "cause"], ["name"]),
         new(

@@ -7,6 +7,7 @@ using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Details;
 using HaActors.Host.Tests.Admin.Commands;
 using HaActors.Net.Model;
+using HaActors.PbmProtocol.Terminal;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin;
@@ -46,6 +47,15 @@ public sealed class DetailConsoleTests : IDisposable
     {
         Assert.Matches(@"\n\nbackend .*\nshop.test +a:80 .*\n.*b:80 .*$", (await _console.ShowSiteAsync("shop.test", "table")).Text);
         Assert.Matches(@"\n\nbackend .*\nblog.test +a:81 .*$", (await _console.ShowServerAsync("a:81", "table")).Text);
+    }
+
+    [Fact]
+    public async Task Details_fit_a_narrow_terminal()
+    {
+        var text = TableLayout.Fit((await _console.ShowSiteAsync("shop.test", "table")).Table!, new Screen(40, 24, false), default);
+
+        Assert.Matches(@"(?s)^site +shop.test\n.*\nserver +shop.test a:80:.*\nserver +shop.test b:80:", text);
+        Assert.All(text.Split('\n'), line => Assert.InRange(line.Length, 1, 40));
     }
 
     [Fact]

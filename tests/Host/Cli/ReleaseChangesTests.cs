@@ -29,6 +29,14 @@ public sealed class ReleaseChangesTests
     public void Affected_service_is_named(string keys, string change) =>
         Assert.Matches($"backend x: .*{change}", Check($"ha.services.x {{ {keys} }}", "--since", "0.5"));
 
+    [Fact]
+    public void Vip_with_a_service_is_named() => Assert.Contains(
+        "VIP web: it now leaves a node",
+        Check(Plain + """
+            ha.vips.web.addresses = ["10.9.0.100/24"]
+            ha.services.mail { protocol = imap, to = "10.9.0.6" }
+            """, "--since", "0.5"));
+
     private static string Check(string text, params string[] options)
     {
         using var files = new TempFiles();

@@ -74,9 +74,11 @@ internal sealed class SitesOnPage : IDisposable
     public async Task CheckDeadServerAsync(BrowserSession alice)
     {
         _server.Kill();
-        await alice.WaitForTextAsync("#verdict > :first-child", "2 of 3 sites served");
         await alice.WaitForTextAsync(
-            "#verdict > :nth-child(2)", $"{SharedServer} down (blog.example.com unavailable; wiki.example.com degraded)");
+            "#verdict > :first-child", $"{SharedServer} down (blog.example.com unavailable; wiki.example.com degraded)");
+        await alice.WaitForTextAsync("#verdict > :nth-child(2)", "2 of 3 sites served");
+        Assert.Equal(3, await alice.Page.Locator("#verdict > *").CountAsync());
+        await alice.WaitForTextAsync("#findings", "h2 missing");
         await alice.WaitForTextAsync("#events li", "(blog.example.com, wiki.example.com)");
         Assert.DoesNotContain("site-", await alice.Page.TextContentAsync("body"));
         await alice.WaitForTextAsync("#sites tbody tr:first-child", "blog.example.com down");

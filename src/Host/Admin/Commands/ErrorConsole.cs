@@ -2,6 +2,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Host.Admin.Commands;
 
@@ -30,11 +31,18 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
                 .Where(group => backend.Length == 0 || group.Key.Backend == backend);
             return view switch
             {
-                "summary" => console.Render([.. Summarize(groups)], format),
-                "requests" => console.Render([.. GetLatestRequests(groups).Take(MaxRequests)], format),
+                "summary" => Render([.. Summarize(groups)], format, row => row with { Cause = Explain(row.Cause, row.Reason) }),
+                "requests" => Render(
+                    [.. GetLatestRequests(groups).Take(MaxRequests)], format, row => row with { Cause = Explain(row.Cause, row.Reason) }),
                 _ => new CommandResult(false, $"-view {view}: must be summary or requests"),
             };
         });
+
+    // A terminal omits the reasons that follow from the cause.
+    private static string Explain(string cause, string reason) => FailureKind.HasOwnMessage(cause) ? $"{cause}: {reason}" : cause;
+
+    private CommandResult Render<T>(List<T> rows, RowFormat format, Func<T, T> forTerminal) =>
+        console.Render(rows, format) with { Table = console.Render(rows.ConvertAll(row => forTerminal(row)), format).Table };
 
     private IEnumerable<SummaryRow> Summarize(IEnumerable<FailureGroup> groups) =>
         from nodes in groups.GroupBy(each => each.Key)

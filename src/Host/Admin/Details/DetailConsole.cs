@@ -65,8 +65,22 @@ internal sealed class DetailConsole(NodeConsole console)
         var cells = Rows.ToCells(rows, console.Names);
         var parts = cells.Rows.Select(row => FormatFields(cells, row)).ToList();
         var servers = (await console.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows.Where(isRelated).ToList();
-        if (console.Render(servers, format).Table is { Rows.Count: > 0 } brief)
+        var brief = console.Render(servers, format).Table!;
+        if (brief.Rows.Count > 0)
             parts.Add(Rows.ToResult(brief).Text);
-        return new CommandResult(true, string.Join("\n\n", parts));
+        return new CommandResult(true, string.Join("\n\n", parts)) { Table = ToList(cells, servers) };
+    }
+
+    /// <summary>For a terminal, which wraps the values to its width.</summary>
+    private TextTable? ToList(TextTable details, List<AdminMessages.ServerRow> servers)
+    {
+        var fields = details.Rows.SelectMany(row => details.Head.Zip(row)).Where(field => field.Second != "-");
+        var uses = from server in servers
+                   let name = console.Names.Describe(server.Backend, server.Server)
+                   let suspect = server.Suspect.Length == 0 ? "" : $", suspect ({server.Suspect})"
+                   let check = server.Check.Length == 0 ? "" : $", {server.Check}"
+                   select ("server", PrintableText.From($"{name}: {server.Condition}{suspect}, {server.Sessions} sessions{check}"));
+        List<string[]> lines = [.. fields.Concat(uses).Select(line => new[] { line.Item1, line.Item2 })];
+        return lines.Count == 0 ? null : new TextTable(lines[0], [.. lines.Skip(1)]);
     }
 }

@@ -23,7 +23,7 @@ public sealed class RowsTests
             + "worstLateMs downSince version",
             Keys(new AdminMessages.NodeRow("h1", "h1:4053", "up", 100, 2, false, 0, 0, 0, 1, 1, 0.5, "")));
         Assert.Equal("backend server address state admin check weight sessions total perNode since downs failedChecks condition "
-            + "suspect suspicions saved",
+            + "suspect suspicions saved target",
             Keys(new AdminMessages.ServerRow("app", "s1", "h:1", "up", "ready", "L4OK", 100, 1, 2)));
     }
 

@@ -114,7 +114,7 @@ public sealed class StatusSummaryTests
 
     [Theory]
     [InlineData(ProblemSeverity.Bad, "CRITICAL: a / b?c\nbad: 0 of 1 address served")]
-    [InlineData(ProblemSeverity.Warning, "WARNING: 0 of 1 address served\nwarning: a / b?c")]
+    [InlineData(ProblemSeverity.Warning, "WARNING: a / b?c\nwarning: 0 of 1 address served")]
     public void Vip_with_a_reported_problem_does_not_count_as_served(ProblemSeverity severity, string text) =>
         Assert.Equal(
             text,

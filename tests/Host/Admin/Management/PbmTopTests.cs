@@ -16,7 +16,20 @@ public sealed class PbmTopTests
     {
         _state.Update([Server("s1", 100), Server("s2", 7)], Start);
         _state.Update([Server("s1", 150), Server("s2", 7)], Start.AddSeconds(2));
-        Assert.Equal(["app s1 25.0 150", "app s2 0.0 7"], Rows(2).Select(row => string.Join(' ', row[0], row[1], row[^2], row[^1])));
+        Assert.Equal(["app s1 25.0 150", "app s2 0.0 7"], Rows(2).Select(row => string.Join(' ', row[0], row[1], row[^3], row[^1])));
+    }
+
+    [Fact]
+    public void Server_of_a_site_has_its_written_names_and_its_condition_in_80_columns()
+    {
+        var row = Server("10_0_0_21_8080", 0);
+        row["backend"] = "site-a-shop-with-a-very-long-name_example_com_checkout_api";
+        row["target"] = "a-shop-with-a-very-long-name.example.com/checkout/api";
+        row["address"] = "10.0.0.21:8080";
+
+        _state.Update([row], Start);
+
+        Assert.Equal(["a-shop-with-a-very-long-name", "10.0.0.21:8080", "usable"], Rows(1).Single()[..3]);
     }
 
     [Fact]
@@ -71,7 +84,7 @@ public sealed class PbmTopTests
     {
         ["backend"] = "app",
         ["server"] = name,
-        ["state"] = "up",
+        ["condition"] = "usable",
         ["weight"] = "5",
         ["total"] = $"{total}",
     };

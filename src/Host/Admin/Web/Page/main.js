@@ -25,7 +25,7 @@ function render() {
 
 function showAll() {
   const { tables } = state;
-  showVerdict(Object.values(tables.verdict ?? {}));
+  showVerdict(byRank(tables.verdict));
   const wanted = filter.value.trim().toLowerCase();
   const fits = row => (!isOn(problems) || row.problem) && matches(row, wanted);
   alignGraphs(tables);
@@ -56,20 +56,24 @@ function showTable(section, head, all, fits) {
   showRows($(`${section} tbody`), rows.length ? rows : [none]);
 }
 
-// Sites and services come first. Other findings are sorted by severity, worst first. Within one severity, causes precede their
-// consequences: a server that leaves a site without service, then VIPs, then nodes.
-const order = ['vip', 'node', 'backend', 'address', 'server', 'frontend'];
-const isCause = finding => ['address', 'server'].includes(finding.kind) && finding.level === 3;
-const rank = finding => ['sites', 'services'].includes(finding.kind) ? -100 : (isCause(finding) ? -2 : order.indexOf(finding.kind)) - 10 * (finding.level ?? 0);
+// The node ranks the findings, worst first.
+const byRank = findings => Object.values(findings ?? {}).sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
+const findingPart = finding => html`<span data-level="${finding.level ?? 0}" title="${finding.titles}">${findingText(finding)}</span>`;
+const headerCauses = 2;
 
+// The header has three items at most: the two worst causes, and the counts of what is served. A section lists the other causes.
 function showVerdict(findings) {
-  findings.sort((a, b) => rank(a) - rank(b));
   const silent = silentFor();
   if (silent || state.problem) findings = [{ level: 3, text: silent ? `no answer from ${state.node || 'this node'} for ${spoken(silent)}` : state.problem }, ...findings];
   if (findings.length === 0) return;
   const level = Math.max(...findings.map(finding => finding.level ?? 0));
-  const parts = findings.map(finding => html`<span data-level="${finding.level ?? 0}" title="${finding.titles}">${findingText(finding)}</span>`);
-  showRows($('#verdict'), parts.map((part, i) => ({ key: i, tag: 'span', cells: [{ tag: 'span', content: part }] })));
+  const counts = findings.filter(finding => finding.isCount);
+  const causes = findings.filter(finding => !finding.isCount);
+  const items = causes.slice(0, headerCauses).map(findingPart);
+  const beginsWithCause = level >= 2 && causes[0]?.level === level;
+  if (counts.length) items.splice(beginsWithCause ? 1 : 0, 0, html`<span class="counts">${counts.map(findingPart)}</span>`);
+  showRows($('#verdict'), items.map((item, i) => ({ key: i, tag: 'span', cells: [{ tag: 'span', content: item }] })));
+  showOtherCauses(causes.slice(headerCauses));
   // Announce the findings to screen readers, but only when the text changes rather than on every update.
   const words = findings.map(finding => finding.text).join(', ');
   if (!silent && $('#heard').textContent !== words) $('#heard').textContent = words;
@@ -78,19 +82,25 @@ function showVerdict(findings) {
   $('link[rel=icon]').href = `data:image/svg+xml,${encodeURIComponent(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 8 8"><circle cx="4" cy="4" r="4" fill="${colours[level]}"/></svg>`)}`;
 }
 
+function showOtherCauses(causes) {
+  $('#findings').hidden = $('#more').hidden = causes.length === 0;
+  $('#more').textContent = `${causes.length} more`;
+  showRows($('#findings ul'), causes.map(cause => ({ key: cause.text, tag: 'li', cells: [{ tag: 'span', content: findingPart(cause) }] })));
+}
+
 // Renders a finding. Clicking a finding about one object opens its details; clicking one about several objects toggles the filter that
 // shows only problems.
 function findingText({ kind, subjects = '', titles = '', text: words, since: time }) {
   const text = html`${words}${time ? html` (${since(time)})` : ''}`;
   if (kind === 'address') subjects = titles;
   if (kind === 'sites') kind = 'site';
-  if (kind === 'services') kind = 'frontend';
+  if (kind === 'services' || kind === 'frontends') kind = 'frontend';
   if (!subjects) return text;
   return subjects.includes(' ') ? subject('problems', '', text) : subject(kind, subjects, text);
 }
 
 function showSource() {
-  const worst = Object.values(state.tables.verdict ?? {}).sort((a, b) => rank(a) - rank(b)).find(finding => finding.level >= 2);
+  const worst = byRank(state.tables.verdict).find(finding => finding.level >= 2);
   document.title = `${worst ? `${worst.text} – ` : ''}${state.node} – HaActors`;
   $('#source').textContent = isOn(pause) ? `paused since ${exact(pausedAt).slice(11, 19)}`
     : [`as ${state.node} sees it`, state.user || 'read-only', versionText(state.tables)].filter(Boolean).join(', ');
@@ -137,6 +147,7 @@ filter.addEventListener('input', keep);
 problems.addEventListener('click', () => toggle(problems));
 pause.addEventListener('click', () => toggle(pause));
 $('#rankings').addEventListener('click', () => showDetails('rankings', 'Paths and clients'));
+$('#more').addEventListener('click', () => scrollTo(0, 0));
 $('#help').addEventListener('click', showKeys);
 
 const chosen = new URLSearchParams(location.hash.slice(1));
