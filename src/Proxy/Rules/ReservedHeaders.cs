@@ -20,6 +20,7 @@ internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<str
         {
             names.AddRange(route.IdentityHeaders);
             names.AddRange(route.Target == RouteTarget.Servers ? RouteRules.ClientHeaders : []);
+            exactOnly.AddRange(route.Target == RouteTarget.Servers ? [RouteRules.PrefixHeader] : []);
             exactOnly.AddRange(route.RequestHeaders.Select(header => header.Name));
             exactOnly.AddRange(settings.Rules
                 .Select(rule => (rule.Action as HttpAction.SetHeader)?.Name ?? (rule.Action as HttpAction.DeleteHeader)?.Name)

@@ -26,13 +26,15 @@ internal enum RoutePhase
 /// <summary>Puts the phases of a <see cref="RouteSettings"/> and the rules of its backend into the order in which they run.</summary>
 internal static class RouteRules
 {
+    public const string PrefixHeader = "X-Forwarded-Prefix";
+
     /// <summary>
-    /// The headers from which servers learn the client's address, scheme, host, port or prefix. gunicorn and Rack also read the last three.
-    /// X-Forwarded-Proto is missing because it has its own setting.
+    /// The headers from which servers learn the client's address, scheme, host or port. gunicorn and Rack also read the last three.
+    /// X-Forwarded-Proto is missing because it has its own setting, and <see cref="PrefixHeader"/> because a trusted proxy may send it.
     /// </summary>
     public static readonly string[] ClientHeaders =
     [
-        "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Port", "X-Forwarded-Prefix", "X-Real-IP", "Forwarded",
+        "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Port", "X-Real-IP", "Forwarded",
         "X-Forwarded-Protocol", "X-Forwarded-Scheme", "X-Forwarded-Ssl",
     ];
 
@@ -67,7 +69,8 @@ internal static class RouteRules
             .. In(RoutePhase.BackendRules, rules.Skip(route.SiteRuleCount)),
         ];
 
-        static IEnumerable<(RoutePhase, HttpRule)> In(RoutePhase phase, IEnumerable<HttpRule> part) => part.Select(rule => (phase, rule));
+        static IEnumerable<(RoutePhase, HttpRule)> In(RoutePhase phase, IEnumerable<HttpRule> part) =>
+            part.Select(rule => (phase, WithSinglePrefix(rule)));
     }
 
     /// <summary>True for a rule that takes part in the decision about access.</summary>
@@ -82,6 +85,12 @@ internal static class RouteRules
     private static HttpRule Phase(string description, HttpAction action, HttpCondition? when = null) =>
         new(when, action) { Description = description, IsMandatory = true };
 
+    // A server would join two headers into one wrong prefix.
+    private static HttpRule WithSinglePrefix(HttpRule rule) =>
+        rule.Action is HttpAction.AddHeader(var name, var value) && name.Equals(PrefixHeader, StringComparison.OrdinalIgnoreCase)
+            ? rule with { Action = new HttpAction.SetHeader(name, value) }
+            : rule;
+
     private static string Literal(string text) => text.Replace("%", "%%");
 
     public static HttpRule ToRule(RouteHeader header) => header.Value.Length == 0
@@ -90,7 +99,7 @@ internal static class RouteRules
 
     private static IEnumerable<HttpRule> Forward(RouteSettings route) => route.StrippedPrefix.Length == 0
         ? Forwarding
-        : Forwarding.Append(ToRule(new RouteHeader("X-Forwarded-Prefix", Patterns.PercentEncode(route.StrippedPrefix))));
+        : Forwarding.Append(ToRule(new RouteHeader(PrefixHeader, Patterns.PercentEncode(route.StrippedPrefix))));
 
     private static IEnumerable<(RoutePhase, HttpRule)> Access(RouteSettings route)
     {

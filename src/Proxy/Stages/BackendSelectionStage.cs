@@ -1,3 +1,4 @@
+using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Pipeline;
@@ -16,6 +17,8 @@ internal sealed class BackendSelectionStage() : RequestStage("backend-selection"
             return request.Fail(503, NoBackend, SessionOutcome.NoServer);
         request.SelectBackend(backend);
         request.BackendRules?.Reserved?.RemoveFrom(request.Head, request.Bytes);
+        if (backend.Settings.Http.Route is { Target: RouteTarget.Servers })
+            ForwardedPrefix.Filter(request);
         request.Client.Trace?.Add("backend", backend.Name);
         return StageResult.Continue;
     }

@@ -70,7 +70,10 @@ internal sealed class PathRuleStage(RuleStage rules) : RequestStage(rules.Name)
                 entry.Backend.Http!.Reserved?.RemoveFrom(request.Head, request.Bytes);
         }
 
+        var outer = request.Client.Visitor is null ? default : ForwardedPrefix.FindOuter(request);
         var result = rules.Apply(selected.Forwarding, request);
+        if (!outer.IsEmpty && request.BackendRules!.StrippedPrefix is [_, ..] own && !ForwardedPrefix.TryCombine(request, outer, own))
+            return request.Fail(431, "X-Forwarded-Prefix is too long");
         if (result == StageResult.Continue)
             result = rules.Apply(paths.Longest!.Rules!.RequestHeaders, request);
         for (var i = paths.Additions.Count - 1; i >= 0 && result == StageResult.Continue; i--)

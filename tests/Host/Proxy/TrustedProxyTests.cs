@@ -24,6 +24,26 @@ public sealed class TrustedProxyTests : SiteProxyTest
         Assert.Equal([client, client, scheme], [headers["X-Forwarded-For"], headers["X-Real-IP"], headers["X-Forwarded-Proto"]]);
     }
 
+    [Theory]
+    [InlineData(Trust, "", "/outer/")]
+    [InlineData(Trust, "strip-prefix = on", "/outer/app")]
+    [InlineData(Trust, "rules = \"add-header X-Forwarded-Prefix /own\"", "/own")]
+    [InlineData(Trust, "strip-prefix = on, request-headers.X-Forwarded-Prefix = \"\"", null)]
+    [InlineData(Trust + "ha.frontends.sites-http.rules = [\"add-header X-Forwarded-Prefix /own\"]", "", "/own")]
+    [InlineData("", "", null)]
+    [InlineData("", "strip-prefix = on, rules = \"add-header X-Forwarded-Prefix /own\"", "/own")]
+    [InlineData("", "strip-prefix = on, backend.rules = [\"add-header x-forwarded-prefix /own\"]", "/own")]
+    public async Task Server_gets_one_prefix_and_only_from_a_trusted_source(string more, string keys, string? prefix)
+    {
+        Configure($"\"a.test\".paths.\"/app\" {{ to = @A, {keys} }}", more);
+
+        await GetAsync("a.test/app/x", "X-Forwarded-Prefix: /forged", "X-Forwarded-Prefix: /outer/", "X_Forwarded_Prefix: /forged");
+
+        var headers = A.Requests.Single().Headers;
+        Assert.Equal(prefix, headers.GetValueOrDefault("X-Forwarded-Prefix"));
+        Assert.DoesNotContain(headers, header => header.Value.Contains("forged"));
+    }
+
     [Fact]
     public async Task Access_limits_and_bans_apply_to_each_visitor_and_never_to_the_proxy()
     {
