@@ -141,6 +141,7 @@ public sealed class HaproxyImportTests
                 mode http
                 option forwardfor
                 option http-server-close
+                option http-buffer-request
             frontend www
                 bind :80
                 rspadd X-Served-By:\ proxy
@@ -168,6 +169,7 @@ public sealed class HaproxyImportTests
             + "path-end-php", rules.ReplaceLineEndings(" "));
         Assert.Contains("forwarded-for = true", import.Text);
         Assert.Contains("http-server-close = true", import.Text);
+        Assert.Contains("buffer-requests = true", import.Text);
     }
 
     [Fact]

@@ -133,6 +133,13 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             block.Set("all-backups", "true");
         if (file.FrontendsOf(section).Append(section).Count(ClosesServerConnections) > 0)
             block.Set("http-server-close", "true");
+        // HAProxy waits for no more of a body than fits its buffer.
+        if (section.IsHttp && file.FrontendsOf(section).Append(section).Count(BuffersRequests) > 0)
+        {
+            block.Set("buffer-requests", "true");
+            block.Set("request-buffer-size", "16KiB");
+        }
+
         if (section.FindEffectiveOption("srvtcpka", "tcpka")?.Consume(2) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
         if (section.ConsumeOption("abortonclose") is { } abort)
@@ -154,6 +161,8 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
                 + "with its name as the value.");
         }
     }
+
+    private static bool BuffersRequests(HaproxySection proxy) => proxy.IsHttp && proxy.ConsumeOption("http-buffer-request") is not null;
 
     private bool ClosesServerConnections(HaproxySection proxy)
     {
