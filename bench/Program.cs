@@ -37,8 +37,8 @@ try
             return new SiteBench(programs).Run();
         case ["growth", .. string[] subjects]:
             return GrowthBench.Run(programs, subjects);
-        case ["servers"]:
-            return ServerFaultBench.Run(programs);
+        case ["servers"] or ["servers", "--alone"]:
+            return ServerFaultBench.Run(programs, isAlone: args.Length > 1);
         case ["http3"]:
             return Http3Bench.Run(programs);
         case ["relay"]:
@@ -69,8 +69,8 @@ try
                   first-minute                       CPU time and latency of a node under load, from the moment that it serves
                   failover [--trials N] [--only TEXT]  the outage when an owner fails or returns, vs. keepalived and ucarp: ten
                                                      trials, or N; TEXT filters by fault or contender; status 1 if a target is missed
-                  servers                            the requests that fail while servers freeze, fail or restart, vs. HAProxy and nginx,
-                                                     default and tuned; status 1 if the target is missed
+                  servers [--alone]                  the requests that fail while servers freeze, fail or restart, vs. HAProxy and nginx,
+                                                     default and tuned, unless --alone; status 1 if the target is missed
                   capacity                           the takeover of 250 VIPs at once; status 1 if a median misses its target
                   idle [--from COMMIT]               start, status, idle CPU time and memory of a pair, vs. the released version or COMMIT,
                                                      and vs. HAProxy with keepalived

@@ -15,12 +15,12 @@ internal static class ServerFaultBench
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
 
     /// <returns>1 if HaActors misses its target.</returns>
-    public static int Run(string programs)
+    public static int Run(string programs, bool isAlone)
     {
         Tools.EnsureInstalled("haproxy", "haproxy");
         Tools.EnsureInstalled("nginx", "nginx-light");
         Tools.EnsureInstalled("nft", "nftables");
-        var contenders = FaultContender.ListAll(programs);
+        var contenders = FaultContender.ListAll(programs)[..(isAlone ? 1 : ^0)];
         var columns = Array.ConvertAll(contenders, Measure);
 
         Console.WriteLine($"Requests that failed / took more than 1 s, of {Rate * FaultSite.WatchedSeconds} per fault; a fifth are POSTs");
