@@ -172,7 +172,7 @@ public sealed partial class DataPlane : IDisposable
             var next = _compiling = new Compilation();
             try
             {
-                _pools.Compile(configuration.Pools, next);
+                _pools.Compile(configuration.Pools, next, pool => _frontends.AdmitsAlike(configuration, pool.Site, next));
                 _frontends.Compile(configuration, next);
             }
             finally
@@ -217,13 +217,23 @@ public sealed partial class DataPlane : IDisposable
             }
         });
 
-    public void SetStopping(bool isStopping) =>
-        ChangeUnlessDisposed(() => _loops.Post((loop, _) => loop.Frontends.IsNodeStopping = isStopping));
+    public void SetStopping(bool isStopping) => ChangeUnlessDisposed(() => _loops.Post((loop, _) =>
+    {
+        loop.Frontends.IsNodeStopping = isStopping;
+        if (isStopping)
+            loop.Frontends.Idle.OnDrain();
+    }));
 
     public void SetDrainingAddresses(ImmutableArray<IPAddress> addresses)
     {
         HashSet<WireAddress> draining = [.. addresses.Select(WireAddress.From)];
-        ChangeUnlessDisposed(() => _loops.Post((loop, _) => loop.Frontends.DrainingAddresses = draining));
+        ChangeUnlessDisposed(() => _loops.Post((loop, _) =>
+        {
+            var hasNew = !draining.IsSubsetOf(loop.Frontends.DrainingAddresses);
+            loop.Frontends.DrainingAddresses = draining;
+            if (hasNew)
+                loop.Frontends.Idle.OnDrain();
+        }));
     }
 
     /// <summary>For an old worker, which receives no more pools.</summary>

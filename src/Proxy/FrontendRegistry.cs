@@ -37,6 +37,20 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
 
     public LoopFrontend? Find(string name, int loop) => _active.GetValueOrDefault(name)?.Loops[loop];
 
+    /// <summary>True if the client lists and the frontends stay as they are, apart from other sites.</summary>
+    /// <param name="site">Null for a backend without one.</param>
+    public bool AdmitsAlike(ProxyConfiguration configuration, string? site, Compilation next)
+    {
+        return next.Comparer.AreEqual(Guard.Lists, configuration.Clients) && _active.Values.All(known =>
+            configuration.Frontends.FirstOrDefault(each => each.Name == known.Settings.Name) is { } frontend
+            && next.Comparer.AreEqual(WithOwnSite(known.Settings), WithOwnSite(frontend))
+            && next.IsUnchanged(known.Inputs with { Backends = [] }));
+
+        FrontendSettings WithOwnSite(FrontendSettings frontend) => frontend.Http is { } http
+            ? frontend with { Http = http with { Sites = http.Sites.RemoveAll(other => other.Name != site) } }
+            : frontend;
+    }
+
     /// <summary>Compiles the frontends that have changed, or that refer to a changed backend. The compilation activates them.</summary>
     public void Compile(ProxyConfiguration configuration, Compilation next)
     {

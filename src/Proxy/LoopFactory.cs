@@ -29,6 +29,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
 {
     private readonly RateTableRegistry _rates = new();
     private readonly UrlHistory _urls = new();
+    private readonly List<EventLoop> _loops = [];
 
     public WindowAllowance Windows { get; init; } = new(0, budget);
 
@@ -71,7 +72,9 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
             TcpSessions = new(loop, MemoryCost.Session, () => new TcpSession(loop)),
             HttpSessions = new(loop, MemoryCost.Session, () => new HttpSession(loop)),
             StreamSessions = new(loop, MemoryCost.Session, () => new StreamSession(loop)),
+            Idle = new IdleClients(loop, _loops),
         });
+        _loops.Add(loop);
         Http3LoopState? http3 = null;
         loop.Frontends.Quic.Start = socket => new QuicListener(http3 ??= new Http3LoopState(loop), socket);
         loop.OnMemoryShort = () =>

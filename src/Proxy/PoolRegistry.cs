@@ -24,10 +24,13 @@ internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches, StickT
     public CompiledBackend? Find(string backend) => _active.GetValueOrDefault(backend);
 
     /// <summary>Adds the backends to a compilation. Compiles only those that have changed, or that refer to a changed one.</summary>
-    public void Compile(ImmutableDictionary<string, ServerPool> pools, Compilation next)
+    /// <param name="admitsAlike">True if the frontends admit the same requests to a backend as before.</param>
+    public void Compile(ImmutableDictionary<string, ServerPool> pools, Compilation next, Func<ServerPool, bool> admitsAlike)
     {
-        var unchanged = _active.Values.Where(known => pools.TryGetValue(known.Pool.Name, out var pool)
-            && known.HasPolicyOf(pool, next.Comparer) && next.Comparer.AreEqual(known.Pool.Members, pool.Members)).ToList();
+        var unchanged = _active.Values
+            .Where(known => pools.TryGetValue(known.Pool.Name, out var pool) && known.HasPolicyOf(pool, next.Comparer)).ToList();
+        var changedSites = _active.Values.Except(unchanged).Select(known => known.Pool.Site).OfType<string>().ToHashSet();
+        unchanged.RemoveAll(known => !next.Comparer.AreEqual(known.Pool.Members, pools[known.Pool.Name].Members) && !MayFollow(known.Pool));
         do
             next.Replaced.UnionWith(pools.Keys.Concat(_active.Keys).Except(unchanged.Select(known => known.Pool.Name)));
         while (unchanged.RemoveAll(known => !next.IsUnchanged(known.Inputs)) > 0);
@@ -36,6 +39,10 @@ internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches, StickT
             next.Backends[name] = next.Replaced.Contains(name) ? new CompiledBackend(pool, loops.All) : _active[name];
         foreach (var name in next.Replaced)
             next.Backends.GetValueOrDefault(name)?.Compile(next, certificates);
+
+        // A held request may reach new servers only if it has passed the guards that they are meant to be behind.
+        bool MayFollow(ServerPool pool) =>
+            pool.Balancing.Failover is not null && !changedSites.Contains(pool.Site ?? "") && admitsAlike(pool);
     }
 
     /// <summary>Makes compiled backends the active ones. Adds what each loop must do for that.</summary>

@@ -44,7 +44,7 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigObject written,
         foreach (var route in site.Routes.Reverse().OrderBy(route => route.Path.Role == PathRole.Merged))
         {
             var named = _backends[route.Path.Backend] with { Site = site.Settings.Name, Title = site.Settings.Name + route.Path.Prefix };
-            _backends[route.Path.Backend] = WebDefaults.Apply(named, frontend, hasServerTimeout);
+            _backends[route.Path.Backend] = WebDefaults.Apply(named, frontend, hasServerTimeout, HasBalance(route));
             if (_backends.GetValueOrDefault(route.Settings.Login?.Backend ?? "") is { Servers: [var server, ..] } service)
                 _backends[service.Name] = service with { Title = $"login {server.Address}" };
             if (identities.Count > 0)
@@ -64,6 +64,12 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigObject written,
                     };
         return site.Settings with { Paths = [.. paths], HidesHttp3 = frontend is not null && HidesHttp3(site, frontend) };
     }
+
+    private bool HasBalance(SiteRoute route) =>
+        route.Backend.Find("balance") is not null
+        || written.Find(["ha", "backend-defaults", "balance"]) is not null
+        || written.Find(["ha", "backends", route.Path.Backend, "balance"]) is not null
+        || (route.Path.Role == PathRole.Merged && written.Find(["ha", "backends", route.Parent!, "balance"]) is not null);
 
     private bool HidesHttp3(Site site, FrontendSettings frontend)
     {

@@ -8,6 +8,9 @@ namespace HaActors.Config.Sites;
 /// <summary>Adds the entries of <c>ha.frontends</c> and <c>ha.backends</c> that sites need, merged with the operator's keys.</summary>
 internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadContext reading)
 {
+    // As in nginx. Clients and balancers often repeat or reuse at round times up to a minute, and a close then would cross their request.
+    private const string IdleTimeout = "75s";
+
     // The operator's values of these keys extend the generated ones.
     private static readonly string[] RuleKeys = ["rules", "response-rules"];
 
@@ -134,6 +137,7 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
             .Set("http3", served.FirstOrDefault(site => site.WantsHttp3)?.Http3)
             // With raw matching from frontend-defaults, another spelling of a path would bypass its password.
             .Set("path-matching", "normalized")
+            .Set("timeout-http-keep-alive", ha.Find(["frontend-defaults", "timeout-http-keep-alive"]) ?? Derive(_origin, IdleTimeout))
             .SetList("rules", [])
             .Set("limits", Merge(ha.Find(["frontend-defaults", "limits"]), limits.Build()))
             .Set("tls", new BlockBuilder(_origin with { Path = $"ha.frontends.{name}.tls" })

@@ -24,8 +24,12 @@ internal static class WebDefaults
     ];
 
     /// <param name="hasServerTimeout">True if the operator has written the frontend's <c>timeout-server</c>.</param>
-    public static BackendSettings Apply(BackendSettings backend, FrontendSettings? frontend, bool hasServerTimeout)
+    /// <param name="hasBalance">True if the operator has written the backend's <c>balance</c>.</param>
+    public static BackendSettings Apply(BackendSettings backend, FrontendSettings? frontend, bool hasServerTimeout, bool hasBalance)
     {
+        // Only server-failover notices a server that is idle because it fails quickly.
+        if (!hasBalance && backend.Balancing.Failover is not null)
+            backend = backend with { Balance = BalanceAlgorithm.LeastBusy };
         if (backend.Timeouts.Server == TimeSpan.Zero && !hasServerTimeout)
             backend = backend with { Timeouts = backend.Timeouts with { Server = ServerTimeout } };
         if (backend.Timeouts.Tunnel == TimeSpan.Zero && frontend is { Timeouts: var general } && general.Tunnel == TimeSpan.Zero)

@@ -12,6 +12,7 @@ internal static partial class BalanceReader
         ["roundrobin"] = BalanceAlgorithm.RoundRobin,
         ["static-rr"] = BalanceAlgorithm.StaticRoundRobin,
         ["leastconn"] = BalanceAlgorithm.LeastConnections,
+        ["least-busy"] = BalanceAlgorithm.LeastBusy,
         ["first"] = BalanceAlgorithm.First,
         ["random"] = BalanceAlgorithm.Random,
         ["source"] = BalanceAlgorithm.Source,

@@ -69,6 +69,9 @@ internal sealed class ReleaseChanges(ConfigResult read)
         new(
             Vips(vip => vip.Requires.IsEmpty && _services.Frontends.Any(frontend => frontend.ServiceProtocol is not null)),
             "it now leaves a node that cannot serve one of its services, if the move loses nothing else; set requires to prevent that"),
+        new(
+            Backends(backend => backend is { Site: not null, Balance: BalanceAlgorithm.LeastBusy, Servers.Length: > 1 }),
+            "a busy server leaves its turns to the others; backend.balance = roundrobin restores strict turns"),
     ];
 
     private IEnumerable<string> Vips(Func<VipSettings, bool> isAffected) =>

@@ -32,6 +32,9 @@ public enum BalanceAlgorithm
 
     /// <summary>By hash of a header of the request; mode http.</summary>
     Header,
+
+    /// <summary>Weighted round robin, in which a server leaves its turn to a less busy one.</summary>
+    LeastBusy,
 }
 
 /// <summary>A <c>ha.frontends.NAME</c> entry: where to listen, and which backend receives the connections.</summary>

@@ -45,7 +45,9 @@ internal sealed class ConnectionReuse
         var pool = server.Backend.Settings.Http;
         if (server.UsesHttp2)
             return pool.ServerClose || server.IsPrivate || AuthenticatesConnection ? null : server.OpenStream(user);
-        if (pool.ServerClose || server.IsPrivate || (IsFirst && !IsRepeatable && pool.Reuse != HttpReuse.Always))
+        // HAProxy relies on clients to resend a later request after a close. A site does not, so its first requests are no different.
+        var needsNew = IsFirst && !IsRepeatable && pool is { Reuse: not HttpReuse.Always, Route: null };
+        if (pool.ServerClose || server.IsPrivate || needsNew)
             return null;
         var usedSince = IsSentOnce && pool.Reuse != HttpReuse.Always ? server.Backend.Loop.Now - RecentMilliseconds : long.MinValue;
         while (server.Idle.TakeNewest(usedSince) is { } idle)
@@ -55,6 +57,9 @@ internal sealed class ConnectionReuse
             idle.Close();
         }
 
+        // The new connection replaces one that was too old, so that the pool does not grow with the rate of writes.
+        if (pool.Route is not null)
+            server.Idle.CloseOldest();
         return null;
     }
 

@@ -39,6 +39,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     private long _earlyBytes;       // received from the client before a server was connected
     private ushort _attempts;       // a small type, like other fields, to reduce the memory of idle sessions
     private bool _isCounted;        // counted as a session of the server
+    private bool _isLongLived;
     private bool _usesFailover;
     private bool _wasRefused;       // a server has refused a stream of this request
     private SessionOutcome _lastFailure;    // reported if server-failover finds no other server
@@ -147,11 +148,12 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         State = other.State;
         HasSlot = other.HasSlot;
         _isCounted = other._isCounted;
+        _isLongLived = other._isLongLived;
         Connection!.MoveTo(this);
         if (Connection.Codec is not null)
             Connection.UseFastCgi(Errors = new ErrorStream());
         other.Connection = null;
-        other.HasSlot = other._isCounted = false;
+        other.HasSlot = other._isCounted = other._isLongLived = false;
     }
 
     /// <summary>Makes one attempt to open a new connection, without a slot, a timeout or counters.</summary>
@@ -267,6 +269,15 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
 
         _wasRefused = true;
         TryAgain(AttemptFailure.Refused, SessionOutcome.NoServer);
+    }
+
+    /// <summary>Notes a WebSocket or an event stream, which says nothing about how busy its server is.</summary>
+    public void MarkLongLived()
+    {
+        if (!HasSlot || _isLongLived)
+            return;
+        _isLongLived = true;
+        Server!.Load.AddLongLived(1);
     }
 
     /// <summary>Counts bytes from and to the client.</summary>
@@ -581,7 +592,9 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
             return;
         if (_isCounted)
             Server!.Counters.Add(ServerCounter.Ended, 1);
-        HasSlot = _isCounted = false;
+        if (_isLongLived)
+            Server!.Load.AddLongLived(-1);
+        HasSlot = _isCounted = _isLongLived = false;
         Server!.ReleaseSlot();
     }
 }

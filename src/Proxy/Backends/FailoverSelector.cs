@@ -33,17 +33,30 @@ internal sealed class FailoverSelector(LoopBackend backend)
         }
 
         if (tried.IsEmpty && request.Bound is { InPool: true } bound)
-            return Acquire(exchange, [], bound);
+            return TryLeave(exchange, bound) ?? Acquire(exchange, [], bound);
         if (tried.IsEmpty && backend.ServerCount > 0)
         {
             if (request.IsSticky)
-                return Acquire(exchange, [], null);
+                return AcquireByHash(exchange);
             if (TryAcquireInTurn(exchange, request) is { } server)
                 return server;
         }
 
         return tried.Length < MaxAttempts ? SelectByRank(exchange, request, tried) : null;
     }
+
+    private LoopServer? AcquireByHash(Exchange exchange)
+    {
+        var own = backend.TryAcquireSlot(exchange.Hash, [], null, out var wanted);
+        if ((own ?? wanted) is not { } home || TryLeave(exchange, home) is not { } substitute)
+            return own ?? backend.EnqueueOrAcquire(exchange, [], wanted);
+        own?.ReleaseSlot();
+        return substitute;
+    }
+
+    /// <summary>Returns another server for a sticky client if its own has hung. Otherwise null.</summary>
+    private LoopServer? TryLeave(Exchange exchange, LoopServer home) =>
+        home.Record.Silence.HasTimedOut ? TryAcquireSubstitute(exchange, home, needsLessLoad: false) : null;
 
     /// <summary>Returns null if the servers are full, or if it is the turn of a suspect that has no substitute.</summary>
     private LoopServer? TryAcquireInTurn(Exchange exchange, RequestFailover request)

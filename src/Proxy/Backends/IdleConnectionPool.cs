@@ -35,6 +35,8 @@ internal sealed class IdleConnectionPool(LoopBackend backend) : WheelTimer
         backend.Loop.Backends.IdleConnections--;
     }
 
+    public void CloseOldest() => _all.First?.Value.Close();
+
     /// <summary>Closes all idle connections.</summary>
     public void Clear()
     {

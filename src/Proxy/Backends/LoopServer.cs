@@ -87,7 +87,11 @@ internal sealed class LoopServer : BalancedServer
 
     public override long OpenSessions => Load.Open;
 
+    public override long ActiveRequests => Load.Active;
+
     public override bool HasFreeSlot => Load.Open < MaxConnections;
+
+    public override bool MayTakeOtherTurns => FailoverPolicy.HasNoRecentFailure(Record, Backend.Loop.Now);
 
     /// <summary>The TLS client configuration; null without TLS.</summary>
     public TlsClientState? Tls { get; private set; }
@@ -114,6 +118,13 @@ internal sealed class LoopServer : BalancedServer
         MaxConnections = settings.MaxConnections == 0 ? ServerLoad.NoLimit : settings.MaxConnections;
         Cookie = Encoding.ASCII.GetBytes(settings.Cookie.Length > 0 ? settings.Cookie : settings.Name);
     }
+
+    /// <summary>True if a connection of the same server in another configuration has this one's address, protocol and TLS.</summary>
+    public bool ConnectsLike(LoopServer other) =>
+        Settings!.Endpoint.Equals(other.Settings!.Endpoint) && Settings.HostName == other.Settings.HostName
+        && Settings.Host == other.Settings.Host && Settings.SendProxy == other.Settings.SendProxy && UsesHttp2 == other.UsesHttp2
+        && IsPrivate == other.IsPrivate && Backend.Settings.Http.Php is null
+        && new SettingsComparer().AreEqual(Tls?.Connector.Settings, other.Tls?.Connector.Settings);
 
     /// <summary>Closes the idle connections, and opens no more streams on the others.</summary>
     public void StopReuse()

@@ -20,7 +20,8 @@ internal sealed class PrivateConnections
         for (var i = Count - 1; i >= 0; i--)
         {
             var own = _all![i];
-            if (!own.CanReuse)
+            var isSucceeded = own.Server.Backend.IsRetired && !backend.IsRetired && own.Server.Backend.Name == backend.Name;
+            if (!own.CanReuse || (isSucceeded && !own.TryFollow(backend)))
                 own.Disown();
             else if (own.PinsClient && own.Server.Backend == backend)
                 return own.Server;

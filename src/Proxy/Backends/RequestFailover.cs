@@ -138,6 +138,13 @@ internal sealed class RequestFailover(Exchange exchange)
         Policy.OnFailure(_attempt, Now);
     }
 
+    /// <summary>Handles an attempt whose response has not begun within the server timeout.</summary>
+    public void OnTimeout()
+    {
+        _attempt.Server.Silence.OnTimeout(_attempt.SentAt);
+        OnFailure();
+    }
+
     /// <summary>Returns true if the caller must probe the server of this overdue request. Sets <see cref="NextCheck"/>.</summary>
     public bool TryBeginProbe()
     {

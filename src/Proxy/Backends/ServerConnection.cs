@@ -70,8 +70,8 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     /// <summary>True if the connection can carry another request. May read from the socket to check.</summary>
     // A readable connection must be probed, because unexpected data or a close would be mistaken for the next response.
     public bool CanReuse =>
-        !IsStream && !HungUp && _server is { InPool: true, Backend.IsRetired: false } && _generation == _server.Generation
-        && Codec is null && (_http2?.CanOpenStream ?? (!Readable || ProbeIdle()));
+        !IsStream && !HungUp && _server is { InPool: true } && (PinsClient || !_server.Backend.IsRetired)
+        && _generation == _server.Generation && Codec is null && (_http2?.CanOpenStream ?? (!Readable || ProbeIdle()));
 
     /// <summary>See <see cref="Http2Stream.IsWebSocketDenied"/>.</summary>
     public bool IsWebSocketDenied => IsStream && _ownStream!.IsWebSocketDenied;
@@ -275,6 +275,16 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     /// Reserves the connection for its current client, because the server has authenticated that client for this connection.
     /// </summary>
     public void PinToClient() => IsPrivate = PinsClient = true;
+
+    /// <summary>Keeps a login through a reload, if the backend's successor would open the same connection.</summary>
+    public bool TryFollow(LoopBackend successor)
+    {
+        if (successor.FindByName(Server.Name) is not { } next || !next.ConnectsLike(Server))
+            return false;
+        _server = next;
+        _generation = next.Generation;
+        return true;
+    }
 
     /// <summary>Assigns the connection to another request.</summary>
     public void AssignTo(Exchange user)

@@ -15,6 +15,7 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     public const int NoLimit = int.MaxValue;
 
     private long _open;
+    private long _longLived;
     private long _peak;
     private bool _wasUsed;
 
@@ -53,6 +54,9 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
 
     public long Open => Volatile.Read(ref _open);
 
+    /// <summary>The slots of requests that the server is working on, as opposed to long-lived sessions.</summary>
+    public long Active => Math.Max(0, Open - Volatile.Read(ref _longLived));
+
     /// <summary>The peak number of slots in use.</summary>
     public long Peak => Volatile.Read(ref _peak);
 
@@ -87,7 +91,14 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     public void Release() => Interlocked.Decrement(ref _open);
 
     /// <summary>Counts sessions of old workers as slots in use or, if negative, releases them.</summary>
-    public void AddOldSessions(long change) => Interlocked.Add(ref _open, change);
+    public void AddOldSessions(long change)
+    {
+        AddLongLived(change);
+        Interlocked.Add(ref _open, change);
+    }
+
+    /// <summary>Takes slots out of <see cref="Active"/> or, if negative, ends that.</summary>
+    public void AddLongLived(long change) => Interlocked.Add(ref _longLived, change);
 
     // Returns the new count, or 0 if there is no free slot.
     private long IncrementIfBelow(int max)

@@ -11,6 +11,9 @@ namespace HaActors.Proxy.Core;
 /// </summary>
 internal class Connection(EventLoop loop)
 {
+    // So little is only waiting for its acknowledgement: it fits the initial congestion window (RFC 3390).
+    private const int MaxBytesInFlight = 4380;
+
     private const EpollEvents ReadEvents = EpollEvents.In | EpollEvents.Urgent | EpollEvents.ReadHangUp | EpollEvents.EdgeTriggered;
 
     private const int MaxDiscardReads = 8;
@@ -347,6 +350,19 @@ internal class Connection(EventLoop loop)
         var before = Undelivered;
         Undelivered = Sockets.UnacknowledgedBytes(Fd);
         return Undelivered != before;
+    }
+
+    /// <summary>Returns true if the kernel is still delivering a response, or has been since the last call.</summary>
+    /// <param name="stallTimeout">The milliseconds for which the peer may accept nothing.</param>
+    public bool PollDelivery(long stallTimeout)
+    {
+        var wasDelivering = Undelivered > MaxBytesInFlight;
+        var hasProgressed = PollSendProgress();
+        if (!wasDelivering && Undelivered <= MaxBytesInFlight)
+            return false;
+        if (hasProgressed)
+            LastActive = loop.Now;
+        return hasProgressed || loop.Now < LastActive + stallTimeout;
     }
 
     /// <summary>Suspends writes until the next event, after a write that would block.</summary>

@@ -28,6 +28,8 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
 
     public LoadShedder Shedder => field ??= new LoadShedder(loop, Pools);
 
+    public required IdleClients Idle { get; init; }
+
     public QuicListeners Quic { get; } = new();
 
     /// <summary>The requests that have failed since the failures were last collected.</summary>

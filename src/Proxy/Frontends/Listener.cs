@@ -49,6 +49,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
     /// <summary>Accepts connections until the queue is empty, the frontend is full or other work is due.</summary>
     public void Accept(int max = AcceptsPerTurn)
     {
+        loop.Frontends.Idle.MakeRoom(frontend);
         for (var i = 0; i < max && !_paused; i++)
         {
             if (frontend.Pending.EvictionCandidate(frontend.Settings.MaxConnections, loop.Now) is { } slowest

@@ -108,6 +108,14 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     {
     }
 
+    /// <summary>Shortens the idle timeout of an HTTP connection, because its node or address is draining.</summary>
+    public virtual void OnDrain()
+    {
+    }
+
+    /// <summary>Closes a connection that waits for its next request, unless a response is still being delivered.</summary>
+    public virtual bool TryCloseIdle() => false;
+
     /// <summary>Adapts to the active configuration, and adds the frontends whose rules and backends the session may still use.</summary>
     public abstract void FollowReload(HashSet<LoopFrontend> needed);
 

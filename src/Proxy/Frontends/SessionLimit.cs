@@ -29,6 +29,12 @@ internal sealed class SessionLimit(SessionLimit? all = null)
     /// <summary>The peak number of open sessions.</summary>
     public long Peak => Volatile.Read(ref _peak);
 
+    /// <summary>See <see cref="GetSurplus"/>.</summary>
+    public long NodeSurplus => all?.GetSurplus(all.MaxSessions) ?? 0;
+
+    /// <summary>Once only a sixteenth of the slots is free, returns the sessions to end so that an eighth is. Otherwise 0.</summary>
+    public long GetSurplus(int max) => Open is var open && open >= max - (max / 16) ? open - (max - (max / 8)) + 1 : 0;
+
     /// <summary>Resets the peak to the current value. Callable from any thread.</summary>
     public void ResetPeak() => Volatile.Write(ref _peak, Open);
 

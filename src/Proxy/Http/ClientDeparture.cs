@@ -6,7 +6,7 @@ namespace HaActors.Proxy.Http;
 /// </summary>
 internal struct ClientDeparture
 {
-    private const long HalfCloseMilliseconds = 1000;
+    private const long HalfCloseMilliseconds = 200;
 
     // The loop time at which the complete request had been read while the client was still connected; otherwise 0.
     private long _waitingSince;

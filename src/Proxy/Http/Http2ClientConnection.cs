@@ -101,6 +101,11 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
             SendGoAway(Http2Error.None);
             _isClosing = true;
         }
+        else if (StreamCount == 0 && !_isClosing && Socket.PollDelivery(_owner.Frontend.ClientTimeout))
+        {
+            IdleSince = Loop.Now;
+            return null;
+        }
 
         return StreamCount > 0 ? null : LastStreamId == 0 ? SessionOutcome.RequestTimeout : SessionOutcome.ClientClosed;
     }

@@ -46,6 +46,9 @@ internal class HttpSession : Session, IPipelineClient
 
     private const long IdleGraceMilliseconds = 500;
 
+    // The idle timeout of a site's clients during a drain. An active client sends a request earlier, and is told to close in the response.
+    private const long DrainIdleMilliseconds = 4500;
+
     private enum Phase : byte
     {
         Free,
@@ -108,7 +111,8 @@ internal class HttpSession : Session, IPipelineClient
         Phase.Transaction => _transaction.Deadline,
         Phase.Tunnel => _tunnel!.Deadline,
         Phase.Streams => _streams!.Deadline,
-        Phase.Lingering => Math.Min(_deadline, Client.LastActive + Math.Min(MaxUploadPauseMilliseconds, Frontend.ClientTimeout)),
+        Phase.Lingering when _streams is null =>
+            Math.Min(_deadline, Client.LastActive + Math.Min(MaxUploadPauseMilliseconds, Frontend.ClientTimeout)),
         _ => _deadline,
     };
 
@@ -184,6 +188,23 @@ internal class HttpSession : Session, IPipelineClient
         ArmTimer();
     }
 
+    public override void OnDrain()
+    {
+        if (_phase == Phase.Streams)
+            _streams!.BeginShutdown();
+        else if (_phase == Phase.Idle && !_headBegun && _requests > 0)
+            _deadline = Math.Min(_deadline, Math.Max(Client.LastActive + DrainIdleMilliseconds, Loop.Now + IdleGraceMilliseconds));
+        ArmTimer();
+    }
+
+    public override bool TryCloseIdle()
+    {
+        if (_phase is not (Phase.Idle or Phase.Streams) || Sockets.UnacknowledgedBytes(Client.Fd) > 0)
+            return false;
+        End(SessionOutcome.ClientClosed, abort: false);
+        return true;
+    }
+
     public override void FollowReload(HashSet<LoopFrontend> needed)
     {
         if (_phase is Phase.Tunnel or Phase.Lingering)
@@ -220,6 +241,14 @@ internal class HttpSession : Session, IPipelineClient
             case Phase.Idle when _headBegun:
                 _phase = Phase.Transaction;
                 _transaction.Fail(408, SessionOutcome.RequestTimeout);
+                break;
+            case Phase.Idle when _requests > 0 && AllowsKeepAlive && Client.PollDelivery(Frontend.ClientTimeout):
+                _deadline = Loop.Now + Http.KeepAliveTimeout;
+                break;
+            // An HTTP/2 client sends WINDOW_UPDATE while it reads. After a close, that would cause a reset and discard the rest.
+            case Phase.Lingering when _streams is not null && _outcome == SessionOutcome.ClientClosed
+                && Client.PollDelivery(Frontend.ClientTimeout):
+                _deadline = Loop.Now + LingerMilliseconds;
                 break;
             case Phase.Transaction:
                 _transaction.OnTimeout();
@@ -410,6 +439,7 @@ internal class HttpSession : Session, IPipelineClient
         {
             case AfterTransaction.Tunnel:
                 _phase = Phase.Tunnel;
+                Exchange.MarkLongLived();
                 (_tunnel ??= new Tunnel(this, Exchange, _transaction.Request.Body, _transaction.Response.Body))
                     .Begin(hasPendingResponse: true);
                 _transaction.Request.Unread.MoveTo(_transaction.Request.Body);
@@ -422,6 +452,8 @@ internal class HttpSession : Session, IPipelineClient
                 // keep-alive.
                 if (Frontend.IsClosed || Admission != AdmissionState.Admitted)
                     CloseWhenIdle();
+                else if (Http.Sites is not null && !AllowsKeepAlive)
+                    OnDrain();
                 return true;
             case AfterTransaction.Linger:
                 return StartLingering(_transaction.Outcome);

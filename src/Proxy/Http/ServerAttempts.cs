@@ -51,7 +51,7 @@ internal sealed class ServerAttempts(HttpTransaction transaction, HttpSession se
         if (!transaction.IsResponseComplete)
             Server!.Server.RecordBadResponse();
         if (!Response.HasBegun)
-            Exchange.Failover?.OnFailure();
+            Exchange.Failover?.OnTimeout();
         if (Response.HasBegun || !Exchange.TryAgain(AttemptFailure.Timeout, SessionOutcome.ServerTimeout))
             transaction.Interrupt(SessionOutcome.ServerTimeout, 504);
     }

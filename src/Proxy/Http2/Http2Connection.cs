@@ -40,7 +40,7 @@ internal abstract class Http2Connection : Http2Sender
     public virtual bool? SupportsWebSockets => false;
 
     /// <summary>When the last stream ended, by the loop's clock.</summary>
-    protected long IdleSince { get; private set; }
+    protected long IdleSince { get; set; }
 
     /// <summary>The highest stream ID so far.</summary>
     protected int LastStreamId { get; set; }

@@ -161,6 +161,7 @@ internal sealed class QuicListener : IQuicListener, IEventHandler
     private bool TryAcquireSlot(LoopFrontend frontend)
     {
         frontend.Pending.EvictionCandidate(frontend.Settings.MaxConnections, Loop.Now)?.Kill(SessionOutcome.Evicted);
+        Loop.Frontends.Idle.MakeRoom(frontend);
         if (frontend.IsNodeFull)
             Loop.Frontends.Shedder.OnNodeFull(waitingClients: 1);
         return Loop.Frontends.Shedder.TryAdmitClient(frontend) && frontend.TryAcquireSlot();

@@ -151,7 +151,7 @@ public sealed class SiteFormTests : SiteProxyTest
         if (!waits)
             client.Shutdown(SocketShutdown.Send);
         Assert.True(SpinWait.SpinUntil(() => !server.Requests.IsEmpty, Timeout));
-        await Task.Delay(TimeSpan.FromSeconds(1.5));
+        await Task.Delay(TimeSpan.FromSeconds(0.5));
 
         if (waits)
         {

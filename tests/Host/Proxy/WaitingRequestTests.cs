@@ -5,12 +5,16 @@ using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Tests.Proxy;
 
-/// <summary>A request that waits for a server during a reload keeps the rules and the servers that it began with.</summary>
+/// <summary>A request that waits for a server during a reload keeps its rules, and also its servers unless only those change.</summary>
 public sealed class WaitingRequestTests : SiteProxyTest
 {
     private readonly TaskCompletionSource _reloaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public static TheoryData<string> Reloads => ["to = @B", "to = @B, password-file = \"@USERS\"", "redirect = \"https://c.test\""];
+    public static TheoryData<string> Reloads =>
+    [
+        "to = @B, timeout = 5m", "to = @B, paths.\"/a\".allow = \"::1\"", "to = @B, password-file = \"@USERS\"",
+        "redirect = \"https://c.test\"",
+    ];
 
     [Theory]
     [MemberData(nameof(Reloads))]
@@ -44,13 +48,41 @@ public sealed class WaitingRequestTests : SiteProxyTest
         Assert.All(await Task.WhenAll(first, queued), reply => Assert.Equal("busy", reply.Summary));
     }
 
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("ha.sites.\"b.test\".to = @A", true)]
+    [InlineData("ha.sites.\"a.test\".paths.\"~/a\".password-file = \"@USERS\"", false)]
+    [InlineData("ha.frontends.sites-http.rules = [\"basic-auth @USERS\"]", false)]
+    [InlineData("ha.clients.banned = [\"127.0.0.1\"]", false)]
+    public async Task Held_request_follows_new_servers_unless_its_guards_change_too(string more, bool follows)
+    {
+        const string Paths = "paths.\"~/\" { to = @, headers.X = 1 }, paths.\"~/a\".headers.Y = 1";
+        using var restarting = new TcpListener(TestPorts.NextEndpoint());
+        ConfigureSite(Paths.Replace("@", $"\"{restarting.LocalEndpoint}\""));
+        var reloaded = Read($"\"a.test\" {{ {Paths.Replace("@", "@B")} }}", more);
+        var reply = GetAsync("a.test/a");
+        AwaitRefusal();
+
+        Plane.Apply(new(reloaded.Frontends, reloaded.Backends.ToImmutableDictionary(backend => backend.Name, PoolOf), reloaded.Clients));
+
+        if (!follows)
+        {
+            restarting.Start();
+            using var server = await restarting.AcceptSocketAsync().WaitAsync(Timeout);
+            await server.ReceiveAsync(new byte[4096]);
+            server.Send("HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nown"u8);
+        }
+
+        Assert.Equal(follows ? "B /a" : "own", (await reply).Summary);
+    }
+
     [Fact]
     public async Task Queued_request_does_not_block_the_queue_for_servers_that_it_may_not_use()
     {
         await using var busy = CreateBusyServer();
         var (first, queued) = FillQueue(busy);
 
-        ConfigureSite(WithOneSlot(B));
+        ConfigureSite($"{WithOneSlot(B)}, timeout = 5m");
 
         var later = await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => GetAsync("a.test/")));
         Assert.All(later, reply => Assert.Equal("B /", reply.Summary));

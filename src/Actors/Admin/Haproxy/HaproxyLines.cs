@@ -23,6 +23,7 @@ public static class HaproxyLines
         .Add(BalanceAlgorithm.RoundRobin, "roundrobin")
         .Add(BalanceAlgorithm.StaticRoundRobin, "static-rr")
         .Add(BalanceAlgorithm.LeastConnections, "leastconn")
+        .Add(BalanceAlgorithm.LeastBusy, "leastconn")
         .Add(BalanceAlgorithm.First, "first")
         .Add(BalanceAlgorithm.Random, "random")
         .Add(BalanceAlgorithm.Source, "source")

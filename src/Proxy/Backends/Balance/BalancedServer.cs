@@ -12,5 +12,11 @@ internal abstract class BalancedServer
     /// <summary>The slots in use, across all loops.</summary>
     public abstract long OpenSessions { get; }
 
+    /// <summary>Those of the <see cref="OpenSessions"/> that are not WebSockets, event streams or sessions of an old worker.</summary>
+    public virtual long ActiveRequests => OpenSessions;
+
     public abstract bool HasFreeSlot { get; }
+
+    /// <summary>False if the server may have few requests only because it fails them quickly.</summary>
+    public virtual bool MayTakeOtherTurns => true;
 }

@@ -31,6 +31,7 @@ internal abstract class Balancer
         BalanceAlgorithm.RoundRobin => new RoundRobin(servers),
         BalanceAlgorithm.StaticRoundRobin => new StaticRoundRobin(servers, next),
         BalanceAlgorithm.LeastConnections => new LeastConnections(servers, next),
+        BalanceAlgorithm.LeastBusy => new LeastBusy(servers, next),
         BalanceAlgorithm.First => new FirstAvailable(servers),
         BalanceAlgorithm.Random => new RandomBalancer(servers, pool.Balancing.RandomDraws),
         BalanceAlgorithm.Source or BalanceAlgorithm.Uri or BalanceAlgorithm.Header =>

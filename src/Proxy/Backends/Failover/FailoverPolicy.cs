@@ -64,6 +64,7 @@ internal sealed class FailoverPolicy
             {
                 Clear(added);
                 added.Score = 0;
+                added.Silence.ForgetTimeout();
                 Outage.End();
             }
 
@@ -102,7 +103,11 @@ internal sealed class FailoverPolicy
 
     /// <summary>True if the server may take the turn of another. One that only sends errors is quick, but not better.</summary>
     public static bool CanSubstitute(ServerRecord server) =>
-        server is { Fault: ServerFault.None, Silence.IsSilent: false, ErrorsInARow: <= MaxErrorsOfSubstitute };
+        server is { Fault: ServerFault.None, Silence: { IsSilent: false, HasTimedOut: false }, ErrorsInARow: <= MaxErrorsOfSubstitute };
+
+    /// <summary>Like <see cref="CanSubstitute"/>, but also false until good responses have made up for the server's failures.</summary>
+    public static bool HasNoRecentFailure(ServerRecord server, long now) =>
+        CanSubstitute(server) && (server.Score < FailurePoints || now - server.StruckAt > EvidenceMilliseconds);
 
     /// <summary>Called when a server has been chosen by its rank.</summary>
     public void OnSelected(ServerRecord server, TrialUse use, long now)
@@ -213,9 +218,7 @@ internal sealed class FailoverPolicy
     }
 
     private static bool DoesWell(ServerRecord server, long now) =>
-        CanSubstitute(server)
-        && (server.Score < FailurePoints || now - server.StruckAt > EvidenceMilliseconds)
-        && now - server.SucceededAt < EvidenceMilliseconds;
+        HasNoRecentFailure(server, now) && now - server.SucceededAt < EvidenceMilliseconds;
 
     private bool IsTrialDue(ServerRecord server, TrialUse use, long now)
     {

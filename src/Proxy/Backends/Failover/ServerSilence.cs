@@ -18,6 +18,7 @@ internal sealed class ServerSilence
     private long _unanswered;       // the requests sent since a client last got a response
     private long _waitingSince;     // when the first of them was sent
     private long _respondedAt = ServerRecord.Never;
+    private long _ignoredSince = ServerRecord.Never;     // when the last request that has timed out was sent
     private bool _isBeingProbed;
 
     /// <summary>When the last series of probes began.</summary>
@@ -25,6 +26,12 @@ internal sealed class ServerSilence
 
     /// <summary>True from the start of a probe until the server responds to anything.</summary>
     public bool IsSilent => _isBeingProbed && _respondedAt < ProbedAt;
+
+    /// <summary>
+    /// True if a request has timed out, and the server has responded to nothing since it was sent, not even to a probe. That is no longer
+    /// a guess, so it also moves bound requests.
+    /// </summary>
+    public bool HasTimedOut => _ignoredSince != ServerRecord.Never && _respondedAt <= _ignoredSince;
 
     /// <summary>True if requests accumulate and none completes, even if the server responds to probes.</summary>
     /// <param name="open">The server's open requests.</param>
@@ -38,6 +45,10 @@ internal sealed class ServerSilence
         if (_unanswered++ == 0)
             _waitingSince = now;
     }
+
+    public void OnTimeout(long sentAt) => _ignoredSince = Math.Max(_ignoredSince, sentAt);
+
+    public void ForgetTimeout() => _ignoredSince = ServerRecord.Never;
 
     public void OnResponse(long now)
     {

@@ -18,6 +18,7 @@ public sealed class BalancerTests
     [InlineData(BalanceAlgorithm.StaticRoundRobin, new[] { 10, 2, 2 }, "0010200" + "0010200")]
     [InlineData(BalanceAlgorithm.LeastConnections, new[] { 1, 1, 1 }, "012012")]
     [InlineData(BalanceAlgorithm.LeastConnections, new[] { 5, 1 }, "0101")]
+    [InlineData(BalanceAlgorithm.LeastBusy, new[] { 5, 1, 1 }, "0010200" + "0010200")]
     [InlineData(BalanceAlgorithm.First, new[] { 1, 100 }, "000")]
     public void Each_algorithm_picks_servers_in_the_expected_order_when_no_sessions_stay_open(
         BalanceAlgorithm algorithm, int[] weights, string picks)

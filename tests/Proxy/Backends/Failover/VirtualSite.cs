@@ -16,17 +16,22 @@ internal sealed class VirtualSite : IDisposable
 
     /// <param name="workers">The number of workers of each server.</param>
     public VirtualSite(params int[] workers)
+        : this(pool => pool, workers)
+    {
+    }
+
+    public VirtualSite(Func<ServerPool, ServerPool> configure, params int[] workers)
     {
         var timeout = TimeSpan.FromMinutes(5);
         _proxy = new ProxyFixture(loops: 1, timeouts: new(timeout, timeout, timeout), http: new HttpSettings());
         _clock = new LoopClock(_proxy);
         var listeners = Array.ConvertAll(workers, _ => _proxy.Listen());
         Servers = [.. workers.Select((count, i) => new VirtualServer($"s{i + 1}", listeners[i], count, Visits))];
-        _proxy.Plane.ReplacePool(ProxyFixture.Pool(0, listeners) with
+        _proxy.Plane.ReplacePool(configure(ProxyFixture.Pool(0, listeners) with
         {
             Balancing = new() { Failover = new(RetriesConnections: true, RepeatsRequests: true) },
             Http = new() { Cookie = new CookieSettings("S") },
-        });
+        }));
     }
 
     public VirtualServer[] Servers { get; }
@@ -136,6 +141,9 @@ internal sealed class VirtualServer(string name, Socket listener, int workers, L
     /// <summary>Any status but 200 is sent at once.</summary>
     public int Status { get; set; } = 200;
 
+    /// <summary>Multiplies the work of each request.</summary>
+    public int Slowness { get; set; } = 1;
+
     public int Probes { get; private set; }
 
     public void Tick(long now)
@@ -186,7 +194,7 @@ internal sealed class VirtualServer(string name, Socket listener, int workers, L
         if (Status != 200)
             return now;
         Array.Sort(_freeAt);
-        _freeAt[0] = Math.Max(_freeAt[0], now) + visit.Work;
+        _freeAt[0] = Math.Max(_freeAt[0], now) + (visit.Work * Slowness);
         return _freeAt[0] + visit.Delay;
     }
 }

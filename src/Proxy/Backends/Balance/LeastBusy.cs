@@ -1,0 +1,35 @@
+namespace HaActors.Proxy.Backends.Balance;
+
+/// <summary>
+/// Gives turns by weight, like <see cref="RoundRobin"/>. A server leaves its turn to the least busy one if that would then still be no
+/// busier, relative to the weights. An idle server with a small weight therefore gets its share and no more.
+/// </summary>
+internal sealed class LeastBusy(BalancedServer[] servers, int next) : Balancer
+{
+    private readonly RoundRobin _turns = new(servers);
+    private int _start = servers.Length == 0 ? 0 : next % servers.Length;     // rotates the substitutes that are equally busy
+
+    public override int Next => _start;
+
+    public override BalancedServer? Pick(ulong hash, ReadOnlySpan<BalancedServer> failed)
+    {
+        var inTurn = _turns.Pick(hash, failed);
+        if (inTurn is not { ActiveRequests: > 0 and var bestLoad })
+            return inTurn;
+        var best = inTurn;
+        for (int step = 0, i = _start; step < servers.Length; step++, i = i + 1 == servers.Length ? 0 : i + 1)
+        {
+            var server = servers[i];
+            var load = server.ActiveRequests + 1;
+            var excess = (load * best.Weight) - (bestLoad * server.Weight);
+            if ((excess < 0 || (excess == 0 && best == inTurn)) && IsEligible(server, failed) && server.MayTakeOtherTurns)
+            {
+                best = server;
+                bestLoad = load;
+                _start = i + 1 == servers.Length ? 0 : i + 1;
+            }
+        }
+
+        return best;
+    }
+}
