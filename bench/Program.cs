@@ -74,18 +74,19 @@ try
                   capacity                           the takeover of 250 VIPs at once; status 1 if a median misses its target
                   idle [--from COMMIT]               start, status, idle CPU time and memory of a pair, vs. the released version or COMMIT,
                                                      and vs. HAProxy with keepalived
-                  site                               three nodes with 250 addresses and 5,000 servers: start, idle CPU, a reload, planned moves;
-                                                     status 1 if a target is missed
+                  site                               three nodes with 250 addresses and 5,000 servers: start, idle CPU, a reload,
+                                                     planned moves; status 1 if a target is missed
                   growth [SUBJECT...]                CPU time at a usual size and at ten times that size; SUBJECT is connections, rules,
                                                      certificates, servers or nodes
-                  pool                               one address on one, two and three nodes; the owner's work for a request that it forwards; mode kernel
-                                                     vs. direct connections; status 1 if a target is missed
+                  pool                               one address on one, two and three nodes; the owner's work for a request that it
+                                                     forwards; mode kernel vs. direct connections; status 1 if a target is missed
                   overload                           5000 stalled clients of each kind at a node with 512 MB: other clients are still served
                   relay                              the time that the rules which keep connections through moves add to a packet
-                  soak [--seconds N] [--seed N]      3072 idle clients at a node with 1024 descriptors: its address stays; then random aborts of
-                                                     clients and servers in every mode: counters, descriptors, buffers, pipes
+                  soak [--seconds N] [--seed N]      3072 idle clients at a node with 1024 descriptors: its address stays; then random
+                                                     aborts of clients and servers in every mode: counters, descriptors, buffers, pipes
                   fuzz [NAME...] [--inputs N] [--seed N]
-                                                     our parsers under ten million generated inputs each: status 1 after a crash, a hang or a leak
+                                                     our parsers under ten million generated inputs each: status 1 after a crash,
+                                                     a hang or a leak
                   patterns                           time and allocation per match of a replace rule, compared with .NET's Regex
                   placement                          evenness, moves and planning time vs. hashing and a ring
                   health [--servers N] [--rounds N] [--seconds N]
