@@ -13,7 +13,8 @@ internal sealed partial class MemberMonitor
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    private const string UnusedProblem = "revision-ignored", CopyProblem = "duplicate-node";
+    private const string UnusedProblem = "revision-ignored";
+    private const string CopyProblem = "duplicate-node";
 
     // A copy stops at once, so its end cannot be observed.
     private static readonly TimeSpan CopyProblemLifetime = TimeSpan.FromMinutes(10);
