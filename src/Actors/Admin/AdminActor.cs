@@ -82,7 +82,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         Receive<CacheMessages.GetCaches>(_ => Sender.Tell(new CacheMessages.CacheTable(CacheTables.BuildRows(_settings, _clusterTraffic))));
         Receive<AdminMessages.GetHealth>(_ => Sender.Tell(ClusterTables.BuildHealthTable(_settings, _snapshot)));
         Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(BuildProblemRows())));
-        Receive<StatusMessages.GetService>(_ => Sender.Tell(BuildServiceReport()));
+        Receive<StatusMessages.GetService>(get => Sender.Tell(get.After is { } planned ? Preview(planned) : BuildServiceReport()));
         Receive<AdminMessages.GetOverview>(_ => Sender.Tell(new AdminMessages.Overview(
             BuildVipRows(),
             ClusterTables.BuildNodeTable(_settings, _snapshot, time).Rows,
@@ -188,8 +188,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     private StatusMessages.ServiceReport BuildServiceReport()
     {
         var snapshot = _snapshot ?? ClusterSnapshot.Empty(Self.Path.Address);
-        var owners = BuildVipRows().Where(vip => vip.Owner.Length > 0).ToDictionary(vip => vip.Name, vip => vip.Owner);
-        var survey = new ServiceSurvey(_settings, snapshot, _backends, owners)
+        var survey = new ServiceSurvey(_settings, snapshot, _backends, ListOwners())
         {
             Recoveries = _status.Requests.Recoveries,
             IsJoining = IsJoining,
@@ -200,6 +199,13 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             Trends = _status.Requests.Trends,
         };
     }
+
+    private StatusMessages.ServiceReport Preview(StatusMessages.Maintenance planned) =>
+        new MaintenanceOutlook(_settings, _snapshot ?? ClusterSnapshot.Empty(Self.Path.Address), _backends, planned)
+            .CreateSurvey(ListOwners()).Build();
+
+    private Dictionary<string, string> ListOwners() =>
+        BuildVipRows().Where(vip => vip.Owner.Length > 0).ToDictionary(vip => vip.Name, vip => vip.Owner);
 
     private void ReplyIfAny(IClusterMessage? reply)
     {

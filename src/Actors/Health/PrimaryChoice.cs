@@ -108,8 +108,10 @@ internal sealed record PrimaryChoice
             return result with { State = AwaitsFirstChecks ? HealthState.Starting : result.State, Last = last };
         if (result.Server != Server)
         {
-            if (last.Ok)
-                last = last with { Code = ProbeCode.L7ROLE, Detail = claim.IsShared ? "spare writer" : $"second primary beside {Server}" };
+            if (last.Ok && claim.IsShared)
+                last = last with { Code = ProbeCode.L7ROLE, Detail = "spare writer", Standing = PrimaryStanding.Spare };
+            else if (last.Ok)
+                last = last with { Code = ProbeCode.L7ROLE, Detail = $"second primary beside {Server}" };
             return result with { State = HealthState.Standby, Last = last };
         }
 

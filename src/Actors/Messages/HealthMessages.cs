@@ -94,9 +94,10 @@ public static class HealthMessages
 
         public ServerCondition Condition => ServerConditions.Of(State, Admin, Weight);
 
-        internal CheckMarks Marks => MarkIf(Last.Standing != PrimaryStanding.None, CheckMarks.Primary)
+        internal CheckMarks Marks => MarkIf(Last.Standing is PrimaryStanding.Chosen or PrimaryStanding.Successor, CheckMarks.Primary)
             | MarkIf(Last.Standing == PrimaryStanding.Successor, CheckMarks.Successor)
             | MarkIf(Last.Manager == ManagerOpinion.Confirmed, CheckMarks.Confirmed)
+            | MarkIf(Last.Standing == PrimaryStanding.Spare, CheckMarks.Spare)
             | MarkIf(Last.Late == LateResponse.Passed, CheckMarks.Slow);
 
         private static CheckMarks MarkIf(bool applies, CheckMarks mark) => applies ? mark : CheckMarks.None;
@@ -124,4 +125,7 @@ public enum CheckMarks
 
     /// <summary>The server passes its check, but only after the timeout.</summary>
     Slow = 8,
+
+    /// <inheritdoc cref="PrimaryStanding.Spare"/>
+    Spare = 16,
 }

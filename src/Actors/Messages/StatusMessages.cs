@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 using HaActors.Net.Status;
 
 namespace HaActors.Actors.Messages;
@@ -73,7 +74,16 @@ public static class StatusMessages
     public sealed record ConfigKeys(string Hash, int Offset, int Total, ImmutableArray<KeyDigest> Keys) : IClusterMessage;
 
     /// <summary>Asks for <see cref="ServiceReport"/>.</summary>
-    public sealed record GetService : ITableQuery;
+    public sealed record GetService : ITableQuery
+    {
+        /// <summary>Null for the present state.</summary>
+        public Maintenance? After { get; init; }
+    }
+
+    /// <summary>What a planned command would change.</summary>
+    /// <param name="Servers">The servers that would get no new clients.</param>
+    /// <param name="Moves">The new owner of each VIP that would move; empty if it would have none.</param>
+    public sealed record Maintenance(ImmutableHashSet<ServerName> Servers, ImmutableDictionary<string, string> Moves);
 
     /// <summary>The snapshot of what is served, per VIP, entry, backend and node. Findings and rollouts read it.</summary>
     /// <param name="Unserved">The faults that affect clients now.</param>

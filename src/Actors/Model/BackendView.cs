@@ -44,6 +44,9 @@ public sealed record ServerView(string Name, string Address, HealthState Health,
     /// <inheritdoc cref="ServerSettings.Node"/>
     public string? Node { get; init; }
 
+    /// <summary>True if this node has chosen it as the database's primary.</summary>
+    public bool IsPrimary { get; init; }
+
     /// <summary>One for each reachable node that sees it down.</summary>
     public ImmutableArray<FailedCheck> FailedChecks { get; init; } = [];
 

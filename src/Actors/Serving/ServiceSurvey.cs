@@ -102,6 +102,7 @@ internal sealed class ServiceSurvey
         return new ServerView(server.Server, server.Address, server.State, server.Condition, server.Since)
         {
             Node = _map.FindServer(backend, server.Server)?.Node,
+            IsPrimary = server.Marks.HasFlag(CheckMarks.Primary),
             FailedChecks = [.. failures],
         };
 

@@ -109,6 +109,9 @@ public enum PrimaryStanding
 
     /// <summary>Chosen, and the node saw it take over from another primary.</summary>
     Successor,
+
+    /// <summary>A writer that gets no clients, but would take over if the chosen one were drained.</summary>
+    Spare,
 }
 
 /// <summary>What a probe that continued after its timeout has found. It distinguishes a slow server from a frozen one.</summary>
@@ -176,7 +179,7 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
 
     public ManagerOpinion Manager { get; init; }
 
-    /// <summary>Set once this node has chosen the server as its backend's primary.</summary>
+    /// <summary>Set once this node has chosen its backend's primary.</summary>
     public PrimaryStanding Standing { get; init; }
 
     /// <summary>For a result that comes from a peer, the code of the peer's probe.</summary>

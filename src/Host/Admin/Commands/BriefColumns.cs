@@ -10,7 +10,7 @@ internal static class BriefColumns
     public static readonly IReadOnlyDictionary<Type, string> ByRow = new Dictionary<Type, string>
     {
         [typeof(StatusRow)] = "level text since?",
-        [typeof(ServiceRow)] = "service protocol state servers sessions total failsOn?",
+        [typeof(ServiceRow)] = "service protocol state servers primary? sessions total failsOn?",
         [typeof(SiteRow)] = "site state servers requests errors certificate? failsOn?",
         [typeof(AddressRow)] = "address state since sessions check serves",
         [typeof(ErrorConsole.SummaryRow)] = "count last target server? status cause",

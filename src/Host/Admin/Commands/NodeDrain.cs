@@ -28,7 +28,7 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
             FaultKind.Unrouted or FaultKind.RoutePending => true,
             // An idle node has no requests to compare.
             FaultKind.Requests or FaultKind.Lagging => false,
-            _ => moved.Overlaps(fault.Vips) && !service.Faults.Any(own => own.Node == node && own.Text == fault.Text),
+            _ => moved.Overlaps(fault.Vips) && !service.Faults.Any(own => own.Node == node && IsSame(own, fault)),
         })?.Describe();
     }
 
@@ -54,6 +54,9 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
         var waited = await WaitAsync(moved, maxWait, stop);
         return waited with { Changed = waited.Ok ? drained.Changed : null, Unreached = drained.Unreached };
     }
+
+    private static bool IsSame(ServiceFault first, ServiceFault second) =>
+        first.Kind == second.Kind && first.Backend == second.Backend && first.Frontends.SequenceEqual(second.Frontends);
 
     /// <summary>Other nodes may have connections to the servers that are drained with this one. Returns null if there are none.</summary>
     private async Task<string?> DescribeServerSessionsAsync(StatusMessages.ServiceReport service)

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using Akka.Actor;
-using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
-using HaActors.Actors.Model;
 using HaActors.Config.Values;
 using HaActors.Net.Discovery;
 using HaActors.Net.Model;
@@ -93,12 +91,11 @@ internal sealed class ServerConsole(NodeConsole console)
                 return new CommandResult(false, $"-timeout {timeout}: must be a duration with a unit, such as 5m");
 
             var servers = console.Names.SelectAddress(address).Select(each => (each.Backend, each.Server.Name)).ToHashSet();
-            var warning = servers.Count == 0 ? null : WarnOfLastServers(await console.GetServiceAsync(), servers);
             var drained = await console.ApplyChangeAsync(address, new ServerMessages.DrainAddress(address, true));
             if (!drained.Ok || wait == "no")
-                return drained with { Warning = drained.Ok ? warning : null };
+                return drained;
 
-            progress(warning is null ? drained.Text : $"{drained.Text}\n{warning}");
+            progress(drained.Text);
             var busy = await WaitUntilIdleAsync(address, servers, IsDrainedAsync, maxWait, progress, stop);
             if (!await IsDrainedAsync())
                 return new CommandResult(false, $"{address} is no longer drained: a later command has undone the drain");
@@ -128,14 +125,6 @@ internal sealed class ServerConsole(NodeConsole console)
 
     private static long CountSessions(AdminMessages.ServerTable table, HashSet<(string, string)> servers) =>
         table.Rows.Where(row => servers.Contains((row.Backend, row.Server))).Sum(row => row.Sessions);
-
-    private static string? WarnOfLastServers(StatusMessages.ServiceReport service, HashSet<(string, string)> servers)
-    {
-        var emptied = service.Backends.Where(backend => !backend.SharesServers
-            && backend.Servers.Where(server => server.Condition == ServerCondition.Usable).ToList() is { Count: > 0 } usable
-            && usable.TrueForAll(server => servers.Contains((backend.Name, server.Name)))).Select(backend => backend.Title).ToList();
-        return emptied.Count == 0 ? null : $"No other server is usable for {NameList.Format(emptied)}. New clients are not served there.";
-    }
 
     private (string Backend, string Server) Resolve(string backend, string server)
     {

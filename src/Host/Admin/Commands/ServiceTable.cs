@@ -12,7 +12,11 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="Listen">Separated by spaces.</param>
 /// <param name="FailsOn">The nodes that cannot serve it, separated by spaces.</param>
 internal sealed record ServiceRow(
-    string Service, string Protocol, string State, string Servers, long Sessions, long Total, string Listen, bool Served, string FailsOn);
+    string Service, string Protocol, string State, string Servers, long Sessions, long Total, string Listen, bool Served, string FailsOn)
+{
+    /// <summary>The address of the database server to which this node sends the writes; empty if it has not chosen one.</summary>
+    public string Primary { get; init; } = "";
+}
 
 /// <summary>Adds the traffic to the state of each entry of <c>ha.services</c>.</summary>
 internal static class ServiceTable
@@ -40,7 +44,10 @@ internal static class ServiceTable
                nodes.Sum(node => node.Total),
                string.Join(' ', frontend.Endpoints),
                view.IsServed,
-               string.Join(' ', view.FailsOn)),
+               string.Join(' ', view.FailsOn))
+           {
+               Primary = view.Backends[0].Servers.FirstOrDefault(server => server.IsPrimary)?.Address ?? "",
+           },
     ];
 
     private static string CountServers(BackendView backend)

@@ -7,7 +7,7 @@ using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Details;
 
-/// <summary>Executes <c>site show</c> and <c>server show</c>. With a name, JSON has the same rows as without, but only its own.</summary>
+/// <summary>Executes <c>show</c> for sites, services and servers. With a name, JSON has only that one's rows of the whole table.</summary>
 internal sealed class DetailConsole(NodeConsole console)
 {
     /// <param name="name">Empty for all sites.</param>
@@ -21,6 +21,19 @@ internal sealed class DetailConsole(NodeConsole console)
 
         var rows = (await SiteTable.ReadAsync(console)).Where(row => row.Site == site.Name).ToList();
         return await RenderAsync(rows, format, server => site.Backends.Contains(server.Backend));
+    });
+
+    /// <param name="name">Empty for all services.</param>
+    public Task<CommandResult> ShowServiceAsync(string name, string output) => console.ExecuteAsync(output, async format =>
+    {
+        if (name.Length == 0)
+            return await console.ShowAsync("service", format);
+        var services = console.Settings.Frontends.Where(frontend => frontend.ServiceProtocol is not null).ToList();
+        if (services.Find(each => each.Name == name) is not { } service)
+            return RejectName("service", name, services.Select(each => each.Name));
+
+        var rows = (await ServiceTable.ReadAsync(console)).Where(row => row.Service == name).ToList();
+        return await RenderAsync(rows, format, server => server.Backend == service.Backend);
     });
 
     /// <param name="address">HOST:PORT, a host, or empty for all servers.</param>

@@ -51,7 +51,7 @@ internal static class ClusterPalette
                 Argument.Optional("timeout", "Maximum time for the drain.", "5m"),
                 Argument.Optional("force", "yes: leave even if the drain does not finish.", "no", "yes"),
             ],
-            run => run.Console.RetireAsync(run["timeout"], run["force"], run.Progress, run.Disconnected))
+            run => run.Maintenance.RetireAsync(run["timeout"], run["force"]))
         {
             NeedsAuthentication = true,
         },

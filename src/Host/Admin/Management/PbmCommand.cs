@@ -1,6 +1,7 @@
 using Akka.Actor;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Maintenance;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Joining;
 using HaActors.PbmProtocol;
@@ -94,6 +95,8 @@ internal sealed record Invocation(
 {
     /// <summary>A console that attributes changes to the client that sent the command.</summary>
     public NodeConsole Console => Node.Console.WithIssuer(Node.Origin.Issuer);
+
+    public MaintenanceConsole Maintenance => new(Console, Node.Origin.IsInteractive, Progress, Disconnected);
 
     public string Output => this[Argument.Output.Name];
 

@@ -1,6 +1,7 @@
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Details;
+using HaActors.Host.Admin.Maintenance;
 using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;
@@ -9,6 +10,9 @@ namespace HaActors.Host.Admin.Management;
 internal static class ServerPalette
 {
     private static readonly Argument Backend = Required("backend", "Name of the backend, or a site with an optional path.");
+    public static readonly Argument AllowOutage =
+        Optional(MaintenanceConsole.AllowOutage, "yes: do not ask on a terminal, even if a site or service would fail.", "no", "yes");
+
     private static readonly Argument Server = Required("server", "Name of the server.");
 
     private static readonly Argument Host = new("host", "HOST:PORT, or HOST for all its ports, as server show lists them.", "-host")
@@ -27,8 +31,9 @@ internal static class ServerPalette
                 Host,
                 Optional("wait", "yes: wait until it has no sessions.", "no", "yes"),
                 Optional("timeout", "Maximum time to wait, such as 5m.", "5m"),
+                AllowOutage,
             ],
-            run => new ServerConsole(run.Console).DrainAsync(run["host"], run["wait"], run["timeout"], run.Progress, run.Disconnected)),
+            run => run.Maintenance.DrainServerAsync(run["host"], run["wait"], run["timeout"], run[AllowOutage.Name])),
         new("server", "undrain", PbmLevel.Admin, "Ends the drain of an address or a host. Servers in maintenance stay there.",
             [Host],
             run => new ServerConsole(run.Console).UndrainAsync(run["host"])),

@@ -35,7 +35,8 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
         {
             timeout, force, _config, _state,
         };
-        return WithAction(command, parsed => new LeaveCommand(ConfigOf(parsed), parsed.GetRequiredValue(_state), output)
+        var keyboard = Console.IsInputRedirected || Console.IsOutputRedirected ? null : Console.In;
+        return WithAction(command, parsed => new LeaveCommand(ConfigOf(parsed), parsed.GetRequiredValue(_state), keyboard, output)
             .RunAsync(parsed.GetRequiredValue(timeout), parsed.GetValue(force)));
     }
 

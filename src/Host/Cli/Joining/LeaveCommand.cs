@@ -11,7 +11,8 @@ using HaActors.PbmProtocol;
 namespace HaActors.Host.Cli.Joining;
 
 /// <summary><c>haactors leave</c>: retires the running node, waits until it has stopped, and disables its service.</summary>
-internal sealed class LeaveCommand(string file, string stateFolder, TextWriter output)
+/// <param name="keyboard">Null in a script, which is asked nothing.</param>
+internal sealed class LeaveCommand(string file, string stateFolder, TextReader? keyboard, TextWriter output)
 {
     private static readonly TimeSpan StopReserve = TimeSpan.FromMinutes(1);
 
@@ -22,11 +23,7 @@ internal sealed class LeaveCommand(string file, string stateFolder, TextWriter o
         var read = loader.Load(reader);
         var settings = read.Settings ?? reader.ReadMachine(read.Own) ?? throw new RevisionException(string.Join('\n', read.Errors));
         if (StoredState.ReadMembers(stateFolder) is not { IsRetired: true })
-        {
-            var result = await new LocalNode(settings.Admin.Pbm.Socket)
-                .RunAsync(output, "cluster", "retire", "-timeout", timeout, "-force", isForced ? "yes" : "no");
-            output.WriteLine(result.Kind == AnswerKind.Output ? result.Text : throw new RevisionException(result.Text));
-        }
+            await RetireAsync(new LocalNode(settings.Admin.Pbm.Socket) { IsInteractive = keyboard is not null }, timeout, isForced);
 
         // A signal from systemd would cut the graceful stop short.
         if (!await LocalNode.WaitAsync(() => Task.FromResult(!FolderLock.IsHeld(stateFolder)), settings.ShutdownTimeout + StopReserve))
@@ -43,6 +40,21 @@ internal sealed class LeaveCommand(string file, string stateFolder, TextWriter o
         }
 
         return ExitStatus.Success;
+    }
+
+    private async Task RetireAsync(LocalNode node, string timeout, bool isForced)
+    {
+        var result = await node.RunAsync(output, "cluster", "retire", "-timeout", timeout, "-force", isForced ? "yes" : "no");
+        if (result.Confirmation is null || keyboard is null || isForced)
+        {
+            output.WriteLine(result.Kind == AnswerKind.Output ? result.Text : throw new RevisionException(result.Text));
+            return;
+        }
+
+        output.Write($"{result.Text}\n{result.Confirmation.Question} [y/N] ");
+        if (keyboard.ReadLine()?.Trim().ToLowerInvariant() is not ("y" or "yes"))
+            throw new RevisionException("the node stays a member");
+        await RetireAsync(node, timeout, isForced: true);
     }
 
     // A failure does no harm, because the node refuses to start.

@@ -15,6 +15,9 @@ internal sealed class LocalNode(string socketPath)
 
     public string SocketPath => socketPath;
 
+    /// <inheritdoc cref="RunCommand.IsInteractive"/>
+    public bool IsInteractive { get; init; }
+
     /// <summary>Returns the last part of the response, and writes the earlier ones to <paramref name="progress"/>.</summary>
     /// <exception cref="RevisionException">No node is running.</exception>
     public async Task<Answer> RunAsync(TextWriter progress, params string[] words)
@@ -31,7 +34,7 @@ internal sealed class LocalNode(string socketPath)
         }
 
         using var stream = new FrameStream(socket);
-        await stream.WriteAsync(new RunCommand(words[0], words[1], words[2..]), CancellationToken.None);
+        await stream.WriteAsync(new RunCommand(words[0], words[1], words[2..]) { IsInteractive = IsInteractive }, CancellationToken.None);
         while (await stream.ReadAsync(FrameStream.MaxResponseBytes, CancellationToken.None) is Answer answer)
         {
             if (answer.Final)

@@ -122,6 +122,15 @@ public sealed class SingleWriterTests : VirtualTimeTest
         Assert.Equal((CheckMarks.Primary | CheckMarks.Successor, "primary after a failover"), (chosen.Marks, chosen.Last.Detail));
     }
 
+    [Fact]
+    public void Other_writer_is_reported_as_a_spare()
+    {
+        StartBackend(hasBackup: true);
+        Run("synced synced");
+
+        Assert.Equal(CheckMarks.Spare, Received<HealthMessages.BackendChanged>().Last().Servers[1].Marks);
+    }
+
     private static ClusterMessages.ServerHealth Health(int index, string detail) =>
         new($"s{index + 1}", "up", "L7OK", detail, 1, 1) { Address = Samples.Backend.Servers[index].Address };
 

@@ -110,6 +110,7 @@ internal sealed class AdminNode : IAsyncDisposable
             Receive<EventMessages.GetEvents>(get =>
                 Sender.Tell(new EventMessages.EventTable([.. events.Skip((int)get.After)], events.Count)));
             Receive<StatusMessages.GetService>(_ => Sender.Tell(new StatusMessages.ServiceReport([], [])));
+            Receive<AdminMessages.WhatIf>(_ => Sender.Tell(new AdminMessages.WhatIfTable([], null)));
             Receive<AdminMessages.GetNodes>(_ => Sender.Tell(new AdminMessages.NodeTable([])));
             Receive<AdminMessages.GetVips>(_ => Sender.Tell(new Status.Failure(new RejoiningException("rejoining"))));
             Receive<AdminMessages.MoveVip>(_ => Sender.Tell(new AdminMessages.ChangeResult(false, "no such VIP")));

@@ -28,6 +28,17 @@ public sealed class WaitingCommandTests : IAsyncLifetime
         Assert.Equal(isNeeded ? "h2 fails" : null, NodeDrain.FindObstacle("h1", new HashSet<string> { "moved" }, service));
     }
 
+    [Theory]
+    [InlineData(ServerCondition.Usable, "h1 is still needed as the primary or last usable server of db")]
+    [InlineData(ServerCondition.Draining, null)]
+    public void Node_is_needed_while_its_own_server_gets_clients(ServerCondition condition, string? expected)
+    {
+        var server = new ServerView("s1", "a:1", default, condition, default) { Node = "h1" };
+        var service = new StatusMessages.ServiceReport([], []) { Backends = [new("db", "db", [server])] };
+
+        Assert.Equal(expected, NodeDrain.DescribeNeededServers("h1", service));
+    }
+
     [Fact]
     public async Task Drain_of_a_node_that_is_cut_off_fails_and_names_it()
     {

@@ -3,6 +3,7 @@ using HaActors.Actors.Admin;
 using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Maintenance;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 
@@ -22,7 +23,7 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
     {
         ["move"] = (node, value) => node.MoveVipAsync(value("vip"), value("node")),
         ["release"] = (node, value) => node.ReleaseVipAsync(value("vip")),
-        ["drain"] = (node, value) => node.DrainAsync(value("node"), "no", "1s", _ => { }, CancellationToken.None),
+        ["drain"] = (node, value) => MaintenanceOf(node).DrainNodeAsync(value("node"), "no", "1s", "no"),
         ["undrain"] = (node, value) => node.UndrainAsync(value("node")),
         ["forget"] = (node, value) => node.ForgetNodeAsync(value("node")),
         ["frontend"] = (node, value) => node.SetFrontendAsync(value("frontend"), value("state")),
@@ -43,6 +44,8 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
         app.MapGet("/paths.json", context => ServeRankingAsync(context, TopSubject.Paths));
         app.MapGet("/clients.json", context => ServeRankingAsync(context, TopSubject.Clients));
     }
+
+    private static MaintenanceConsole MaintenanceOf(NodeConsole node) => new(node, isInteractive: false, _ => { }, CancellationToken.None);
 
     private Task ServeRankingAsync(HttpContext context, TopSubject subject) => RespondToOperatorAsync(context, node =>
         new TopConsole(node).ShowAsync(subject, GetQueryValue(context, "site"), GetQueryValue(context, "by"), RankingLength, "json"));
@@ -68,7 +71,7 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
             : WriteResponseAsync(context, StatusCodes.Status403Forbidden, "To see this, log in (see ha.admin.http.auth).");
 
     private Task ServePlanAsync(HttpContext context) =>
-        RespondAsync(context, node => node.SimulateMovesAsync(
+        RespondAsync(context, node => MaintenanceOf(node).PlanAsync(
             GetQueryValue(context, "lose"), GetQueryValue(context, "drain"), GetQueryValue(context, "join"), "json"));
 
     private Task ServeExplanationAsync(HttpContext context) =>

@@ -87,6 +87,7 @@ const contents = {
       facts([['Address', node.address], ['State', html`<span class="state ${nodeLook(node)}">${nodeWord(node)}</span> ${since(node.downSince, 'for ')}`], ['Addresses', node.vips ?? 0],
         ['Connections', node.sessions ?? 0], ['Weight', node.weight], ['Version', node.version], ['Configuration generation', node.revision], ['Cannot reach', node.unreachable], ['Late wake-ups', node.lateWakeUps ? `${node.lateWakeUps}, ${Math.round(node.worstLateMs)} ms at worst` : '']]),
       isDown ? '' : html`<h3>${what}</h3>${more?.problem ?? ''}${moves.length ? html`<ul class="why">${moves}</ul>` : more ? html`<p>No address.</p>` : '…'}`,
+      more?.warning ? html`<p class="bad">${more.warning}</p>` : '',
       isDown ? actions(button('forget', { node: name }, 'Forget it: it will not come back'))
         : node.drained ? actions(button('undrain', { node: name }, `Undrain ${name}`))
           : actions(button('drain', { node: name }, `Drain ${name}`), html`<small>Existing connections continue.</small>`),

@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Common;
+using HaActors.Actors.Findings;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Host.Admin.Commands;
+using HaActors.Net.Model.Checks;
+
+namespace HaActors.Host.Admin.Maintenance;
+
+/// <summary>What a planned command would do to the clients.</summary>
+/// <param name="Text">One statement a line; empty if there is nothing to report.</param>
+/// <param name="IsOutage">True if clients that are served now would fail.</param>
+internal sealed record Impact(string Text, bool IsOutage);
+
+/// <summary>Compares the findings of the present state with those after a planned command.</summary>
+internal sealed class MaintenancePreview(NodeConsole console)
+{
+    private const int MaxCauses = 3;
+
+    private static readonly StatusMessages.Maintenance Unchanged = new([], []);
+
+    public Task<Impact> OfServerDrainAsync(string address) => CompareAsync(Unchanged with
+    {
+        Servers = [.. console.Names.SelectAddress(address).Select(each => new ServerName(each.Backend, each.Server.Name))],
+    });
+
+    public async Task<Impact> OfNodeDrainAsync(string node)
+    {
+        var moved = await CompareAsync(Unchanged with { Moves = await FindMovesAsync("drain", node) });
+        var withoutServers = await CompareAsync(Unchanged with { Servers = await ListServersAsync(node) }, (names, _) =>
+            $"The server on {node} stays in service, as the primary or last usable server of {names}. Do not stop that machine yet.");
+        return moved with { Text = $"{moved.Text}\n{withoutServers.Text}".Trim() };
+    }
+
+    /// <summary>For a machine that leaves or fails, together with its servers.</summary>
+    public async Task<Impact> OfNodeLossAsync(string node) =>
+        await CompareAsync(new StatusMessages.Maintenance(await ListServersAsync(node), await FindMovesAsync("lose", node)));
+
+    private static string DescribeOutage(string names, IEnumerable<Finding> causes) => string.Join(
+        '\n', causes.Take(MaxCauses).Select(cause => $"  afterwards: {cause.Text}").Prepend($"This takes down {names} for new clients."));
+
+    private async Task<Impact> CompareAsync(
+        StatusMessages.Maintenance planned, Func<string, IEnumerable<Finding>, string>? describe = null)
+    {
+        if (planned is { Servers.IsEmpty: true, Moves.IsEmpty: true })
+            return new Impact("", IsOutage: false);
+
+        var before = (await EvaluateAsync(Unchanged)).Entries.ToLookup(entry => entry.Name, entry => entry.State);
+        var after = await EvaluateAsync(planned);
+        var lost = after.Entries.Where(entry => entry.State >= EntryState.Partial && before[entry.Name].All(state => state < entry.State))
+            .Select(entry => entry.Name).ToList();
+        lost.AddRange(planned.Moves.Where(move => move.Value.Length == 0).Select(move => $"VIP {move.Key}"));
+        var causes = after.Causes.Where(cause => cause.Unavailable.Any(lost.Contains));
+        return new Impact(lost.Count == 0 ? "" : (describe ?? DescribeOutage)(NameList.Format(lost), causes), IsOutage: lost.Count > 0);
+    }
+
+    private async Task<StatusReport> EvaluateAsync(StatusMessages.Maintenance planned) => StatusReport.Evaluate(
+        new Observations(await console.Ask<StatusMessages.ServiceReport>(new StatusMessages.GetService { After = planned })));
+
+    // The command itself reports an unknown node.
+    private async Task<ImmutableDictionary<string, string>> FindMovesAsync(string change, string node) =>
+        (await console.Ask<AdminMessages.WhatIfTable>(new AdminMessages.WhatIf(change, node))).Rows
+            .ToImmutableDictionary(row => row.Vip, row => row.To);
+
+    private async Task<ImmutableHashSet<ServerName>> ListServersAsync(string node) =>
+    [
+        .. from backend in (await console.GetServiceAsync()).Backends
+           from server in backend.Servers
+           where server.Node == node
+           select new ServerName(backend.Name, server.Name),
+    ];
+}

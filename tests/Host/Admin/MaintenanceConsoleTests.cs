@@ -1,0 +1,90 @@
+using Akka.Actor;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Maintenance;
+using HaActors.Net.Health;
+
+namespace HaActors.Host.Tests.Admin;
+
+public sealed class MaintenanceConsoleTests : IAsyncLifetime
+{
+    private readonly ActorSystem _system = ActorSystem.Create("maintenance", "akka.loglevel = ERROR");
+    private readonly List<string> _drained = [];
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public Task DisposeAsync() => _system.Terminate();
+
+    [Theory]
+    [InlineData(true, "no", false)]
+    [InlineData(true, "yes", true)]
+    [InlineData(false, "no", true)]
+    public async Task Drain_that_takes_a_service_down_asks_on_a_terminal_and_warns_a_script(bool isInteractive, string consent, bool drains)
+    {
+        var result = await Create(isInteractive).DrainNodeAsync("owner", "no", "1s", consent);
+
+        Assert.Equal((drains, drains, !drains), (result.Ok, _drained.Count > 0, result.Confirmation is not null));
+        Assert.Contains("takes down db", drains ? result.Warning : result.Text);
+    }
+
+    [Fact]
+    public async Task Harmless_drain_neither_asks_nor_warns()
+    {
+        var result = await Create(isInteractive: true).DrainNodeAsync("idle", "no", "1s", "no");
+
+        Assert.Equal((true, null), (result.Ok, result.Warning));
+    }
+
+    [Fact]
+    public async Task Drain_of_the_node_of_the_last_server_warns_that_it_stays_in_service()
+    {
+        var result = await Create(isInteractive: true).DrainNodeAsync("host", "no", "1s", "no");
+
+        Assert.True(result.Ok);
+        Assert.Matches("stays in service.* db", result.Warning);
+    }
+
+    [Theory]
+    [InlineData("", "owner")]
+    [InlineData("host", "")]
+    public async Task Plan_shows_the_same_and_changes_nothing(string lose, string drain)
+    {
+        var result = await Create(isInteractive: true).PlanAsync(lose, drain, "", "json");
+
+        Assert.Contains("takes down db", result.Warning);
+        Assert.Empty(_drained);
+    }
+
+    private MaintenanceConsole Create(bool isInteractive)
+    {
+        var drained = _drained;
+        var console = new NodeConsole(
+            _system.ActorOf(Props.Create(() => new Guardian(drained))), TimeSpan.FromSeconds(30), TestReloader.Create());
+        return new MaintenanceConsole(console, isInteractive, _ => { }, default);
+    }
+
+    /// <summary>The service db fails if the VIP leaves the node "owner", or without its server on the node "host".</summary>
+    private sealed class Guardian : ReceiveActor
+    {
+        public Guardian(List<string> drained)
+        {
+            Receive<AdminMessages.WhatIf>(query =>
+                Sender.Tell(new AdminMessages.WhatIfTable(query.Node == "owner" ? [new("v1", "owner", "h2", "plan", "")] : [], null)));
+            Receive<StatusMessages.GetService>(query => Sender.Tell(
+                Report(query.After is null or { Servers.IsEmpty: true, Moves.IsEmpty: true } ? EntryState.Up : EntryState.Down)));
+            Receive<AdminMessages.DrainNode>(drain =>
+            {
+                drained.Add(drain.Node);
+                Sender.Tell(new AdminMessages.ChangeResult(true, "done"));
+            });
+        }
+
+        private static StatusMessages.ServiceReport Report(EntryState state)
+        {
+            var server = new ServerView("s1", "a:1", HealthState.Up, ServerCondition.Usable, default) { Node = "host" };
+            var backend = new BackendView("db", "db", [server]);
+            return new([], []) { Backends = [backend], Entries = [new("db", state, [backend], []) { Kind = EntryKind.Service }] };
+        }
+    }
+}
