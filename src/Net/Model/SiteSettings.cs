@@ -155,6 +155,7 @@ public enum KeyScope
     TargetOption,
 }
 
+/// <summary>The backend that replaces that of a <see cref="SitePath"/> if another entry changes its settings.</summary>
 /// <param name="Entry">The backend of an entry that also matches the request.</param>
 /// <param name="Backend">Has the keys of both.</param>
 public sealed record PathMerge(string Entry, string Backend);
