@@ -45,7 +45,7 @@ internal sealed class MaintenanceOutlook(
 
     private bool KeepsServer(string node, string backend) => own[backend].Servers
         .Where(server => !IsAffected(backend, server) && IsInService(backend, server))
-        .Any(server => IsHealthyOn(node, backend, server) || FailsOpenTo(backend, server));
+        .Any(server => IsHealthyOn(node, backend, server) || server.Last.IsLastResort || FailsOpenTo(backend, server));
 
     private bool FailsOpenTo(string backend, HealthMessages.BackendServer server) =>
         _map.FindBackend(backend)?.Balancing.FailOpen == true && server.Last.Code is ProbeCode.L7STS or ProbeCode.L7RSP;

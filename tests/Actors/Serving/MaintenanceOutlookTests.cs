@@ -19,6 +19,7 @@ public sealed class MaintenanceOutlookTests
     [Theory]
     [InlineData("up", false)]
     [InlineData("spare", false)]
+    [InlineData("donor", false)]
     [InlineData("replica", true)]
     [InlineData("down", true)]
     [InlineData("drained", true)]
@@ -54,10 +55,14 @@ public sealed class MaintenanceOutlookTests
             State = second switch
             {
                 "spare" or "replica" => HealthState.Standby,
-                "down" => HealthState.Down,
+                "down" or "donor" => HealthState.Down,
                 _ => HealthState.Up,
             },
-            Last = new ProbeResult { Standing = second == "spare" ? PrimaryStanding.Spare : PrimaryStanding.None },
+            Last = new ProbeResult
+            {
+                Standing = second == "spare" ? PrimaryStanding.Spare : PrimaryStanding.None,
+                IsLastResort = second == "donor",
+            },
             Admin = second == "drained" ? AdminState.Drain : AdminState.Ready,
         };
         var own = new Dictionary<string, HealthMessages.BackendChanged> { ["a"] = new("a", false, [first, other]) };
