@@ -28,6 +28,8 @@ public sealed class KeyLimitsTests
         { "ha.cluster.tls", "{ }", "yes|[]" },
         { "ha.alerts.mail", "[]|\"a@b.test\"|[\"Ops <a@b.test>\"]", "root|\"a@b.test, c@b.test\"|\"a@b.test\\nBcc: c\"" },
         { "ha.alerts.delay", "1s|1h", "0s|61m" },
+        { "ha.alerts.min-level", "warning|bad", "good|critical" },
+        { "ha.alerts.reminder", "0s|30d", "31d" },
         { "ha.alerts.ping-interval", "1s|24h", "0s|25h" },
         { "ha.alerts.reboot-time", "1s|30d", "0s|31d" },
         { "ha.replication.max-bans", "1|10000000", "0|10000001" },

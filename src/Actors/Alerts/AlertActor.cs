@@ -16,8 +16,6 @@ namespace HaActors.Actors.Alerts;
 /// </summary>
 internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
 {
-    private const int MaxSites = 20;
-
     // The previous owner's report, which has its reason, can arrive after its last advert.
     private static readonly TimeSpan ReportDelay = TimeSpan.FromSeconds(2);
 
@@ -97,10 +95,13 @@ internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
         var sites = settings.Sites.Where(site => map.FrontendsOf(site.Id).SelectMany(map.VipsOf).Any(vip => vips.Contains(vip.Name)));
         var causes = NameList.Format(unplanned.Select(each => $"{each.From} {each.Fault}"), 3);
         var action = vips.Overlaps(_owned) ? "took over" : "briefly took over";
-        _table.AddFailover(
-            _node,
-            $"failover: {_node} {action} {NameList.Format(vips)}, because {causes}",
-            string.Join(' ', sites.Take(MaxSites).Select(site => site.Name)));
+        var text = $"failover: {_node} {action} {NameList.Format(vips)}, because {causes}";
+        var notice = new AlertEntry($"failover {_node}", AlertState.Unsent, _node, IsBad: false, text, "")
+        {
+            Nodes = [.. unplanned.Select(each => each.From).Distinct()],
+            Command = "haactors events",
+        };
+        _table.AddNotice(notice.WithSites(sites.Select(site => site.Name)));
     }
 
     /// <summary>Returns what was wrong with the previous owner, or null if the move was planned.</summary>

@@ -2,19 +2,22 @@ using HaActors.Actors.Model.Alerts;
 
 namespace HaActors.Actors.Alerts;
 
-/// <summary>The alerts that the cluster has sent, so that no node repeats one. One per process. Thread-safe.</summary>
+/// <summary>The cluster's alerts and silences, and what each target has accepted. One per process. Thread-safe.</summary>
 public sealed class AlertTable(TimeProvider time)
 {
-    /// <summary>Beyond this, the oldest entries are dropped, closed ones first.</summary>
+    /// <summary>Beyond this, the oldest entries are dropped, finished ones first.</summary>
     public const int MaxEntries = 2000;
 
-    private static readonly TimeSpan FailoverSeries = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan NoticeSeries = TimeSpan.FromMinutes(10);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, AlertEntry> _entries = [];
 
-    /// <summary>Raised on the caller's thread with the entries that were new.</summary>
+    /// <summary>Raised on the caller's thread with the entries that have changed.</summary>
     public event Action<AlertEntry[]>? Changed;
+
+    /// <summary>The time in Unix milliseconds, as the entries have it.</summary>
+    public long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public Dictionary<string, AlertEntry> Read()
     {
@@ -22,44 +25,104 @@ public sealed class AlertTable(TimeProvider time)
             return new(_entries);
     }
 
-    /// <summary>Stamps and stores entries of this node.</summary>
+    /// <summary>Stamps and stores entries of this node, which no target has accepted yet.</summary>
     public void Write(IEnumerable<AlertEntry> entries)
     {
         var known = Read();
-        var now = time.GetUtcNow().ToUnixTimeMilliseconds();
-        Merge(entries.Select(entry => entry with { Stamp = Math.Max(now, (known.GetValueOrDefault(entry.Key)?.Stamp ?? 0) + 1) }));
+        var now = Now;
+        Merge(from entry in entries
+              let previous = known.GetValueOrDefault(entry.Key)
+              select entry with
+              {
+                  Stamp = Math.Max(now, (previous?.Stamp ?? 0) + 1),
+                  Sequence = (previous?.Sequence ?? 0) + 1,
+                  Accepted = [],
+                  AcceptedAt = previous?.AcceptedAt ?? 0,
+              });
     }
 
-    public void AddFailover(string node, string text, string sites)
+    /// <summary>Records that a target has accepted a message with these entries.</summary>
+    public void Accept(IEnumerable<AlertEntry> entries, string target) =>
+        Merge(entries.Select(entry => entry with { Accepted = entry.Accepted.Add(target), AcceptedAt = Now }));
+
+    /// <summary>Adds an event that has no end. The events of one key are summarized while they follow each other closely.</summary>
+    public void AddNotice(AlertEntry notice)
     {
-        var key = $"failover {node}";
-        var seriesStart = (time.GetUtcNow() - FailoverSeries).ToUnixTimeMilliseconds();
-        var count = Read().GetValueOrDefault(key) is { } last && last.Stamp > seriesStart ? last.Count + 1 : 1;
-        var repeats = count > 1 ? $" ({count} takeovers in short succession)" : "";
-        Write([new AlertEntry(key, AlertState.Unsent, node, IsBad: false, text + repeats, sites) { Count = count }]);
+        var last = Read().GetValueOrDefault(notice.Key);
+        var waiting = last is { State: AlertState.Unsent, Sequence: > 0 } ? last : null;
+        var count = last is not null && Now - last.Stamp < NoticeSeries.TotalMilliseconds ? last.Count + 1 : 1;
+        var entry = notice with
+        {
+            State = AlertState.Unsent,
+            Reason = AlertReason.Notice,
+            Text = count > 1 ? $"{notice.Text} ({count} times in short succession)" : notice.Text,
+            Count = count,
+            Unreported = (waiting?.Unreported ?? 0) + 1,
+            Since = waiting?.Since ?? Now,
+        };
+        Write([entry]);
     }
 
     public void Merge(IEnumerable<AlertEntry> entries)
     {
-        List<AlertEntry> added = [];
+        Dictionary<string, AlertEntry> changed = [];
         lock (_lock)
         {
-            foreach (var entry in entries.Where(IsNew))
+            foreach (var entry in entries)
             {
-                _entries[entry.Key] = entry;
-                added.Add(entry);
+                var known = _entries.GetValueOrDefault(entry.Key);
+                var merged = known is null ? entry : Combine(known, entry);
+                if (known is null || RankOf(merged) != RankOf(known) || merged.Accepted.Length != known.Accepted.Length)
+                    changed[entry.Key] = merged;
+                _entries[entry.Key] = merged;
             }
 
-            var ranked = _entries.Values.OrderBy(entry => entry.State == AlertState.Closed).ThenByDescending(entry => entry.Stamp);
-            foreach (var entry in ranked.Skip(MaxEntries).ToList())
+            foreach (var entry in _entries.Values.OrderBy(IsFinished).ThenByDescending(entry => entry.Stamp).Skip(MaxEntries).ToList())
+            {
                 _entries.Remove(entry.Key);
-            added.RemoveAll(entry => !_entries.ContainsKey(entry.Key));
+                changed.Remove(entry.Key);
+            }
         }
 
-        if (added.Count > 0)
-            Changed?.Invoke([.. added]);
+        if (changed.Count > 0)
+            Changed?.Invoke([.. changed.Values]);
     }
 
-    private bool IsNew(AlertEntry entry) => !_entries.TryGetValue(entry.Key, out var known) || entry.Stamp > known.Stamp
-        || (entry.Stamp == known.Stamp && string.CompareOrdinal(entry.Node, known.Node) > 0);
+    // Of two copies of an entry, the one that has passed through release 0.5 ranks lower.
+    private static (long Stamp, string Node, int Sequence) RankOf(AlertEntry entry) => (entry.Stamp, entry.Node, entry.Sequence);
+
+    private static bool IsLater(AlertEntry entry, AlertEntry other)
+    {
+        if (entry.Stamp != other.Stamp)
+            return entry.Stamp > other.Stamp;
+        return entry.Node == other.Node ? entry.Sequence > other.Sequence : string.CompareOrdinal(entry.Node, other.Node) > 0;
+    }
+
+    private static AlertEntry Combine(AlertEntry known, AlertEntry received)
+    {
+        var (later, earlier) = IsLater(received, known) ? (received, known) : (known, received);
+        var hasSameLevel = (later.State, later.IsBad) == (earlier.State, earlier.IsBad);
+        var isOvertaken = earlier.AcceptedAt > later.AcceptedAt;
+
+        // Either two copies of an entry, or both sides of a partition have decided the same.
+        if (RankOf(later) == RankOf(earlier) || (hasSameLevel && isOvertaken && later.Sequence == earlier.Sequence))
+        {
+            return later with
+            {
+                Accepted = [.. later.Accepted.Union(earlier.Accepted).Order(StringComparer.Ordinal)],
+                AcceptedAt = Math.Max(later.AcceptedAt, earlier.AcceptedAt),
+            };
+        }
+
+        // An outdated message has arrived after the current one, which must therefore be sent again.
+        if (!hasSameLevel && isOvertaken && !later.Accepted.IsEmpty)
+        {
+            var sequence = Math.Max(later.Sequence, earlier.Sequence) + 1;
+            return later with { Stamp = later.Stamp + 1, Sequence = sequence, Accepted = [], AcceptedAt = earlier.AcceptedAt };
+        }
+
+        return later;
+    }
+
+    private bool IsFinished(AlertEntry entry) => entry.State == AlertState.Closed && entry.Until < Now;
 }

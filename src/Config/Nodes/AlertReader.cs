@@ -1,4 +1,5 @@
 using System.Net.Mail;
+using System.Text.RegularExpressions;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Net.Model.Alerts;
@@ -6,12 +7,14 @@ using HaActors.Net.Model.Alerts;
 namespace HaActors.Config.Nodes;
 
 /// <summary>Reads <c>ha.alerts</c>.</summary>
-internal static class AlertReader
+internal static partial class AlertReader
 {
     private const string WebRule = "must be a URL that begins with https:// or http://";
     private const string SmtpRule = "must be \"SCHEME://HOST:PORT\" with smtp, smtp+starttls or smtps, and optionally with a login";
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private static readonly Dictionary<string, AlertLevel> Levels = new() { ["warning"] = AlertLevel.Warning, ["bad"] = AlertLevel.Bad };
 
     public static AlertSettings Read(Section section)
     {
@@ -19,6 +22,7 @@ internal static class AlertReader
         {
             MailTo = [.. section.GetList("mail").Select(address => ReadAddress(section, address))],
             MailFrom = section.GetScalar("mail-from") is { Text.Length: > 0 } from ? ReadAddress(section, from) : "",
+            MailHelo = section.GetMatchingText("mail-helo", HostPattern(), "must be a host name, such as lb.example.com"),
             Smtp = ReadUrl(section, "smtp", IsSmtp, SmtpRule),
             Webhook = ReadUrl(section, "webhook", IsWeb, WebRule),
             Ntfy = ReadUrl(section, "ntfy", url => IsWeb(url) && !url.AbsolutePath.EndsWith('/'), $"{WebRule} and ends with the topic"),
@@ -27,9 +31,11 @@ internal static class AlertReader
             Ping = ReadUrl(section, "ping", IsWeb, WebRule),
             PingInterval = section.GetDuration("ping-interval", Second, TimeSpan.FromHours(24)),
             Delay = section.GetDuration("delay", Second, TimeSpan.FromHours(1)),
+            MinLevel = section.GetChoice("min-level", Levels),
+            Reminder = section.GetDuration("reminder", TimeSpan.Zero, TimeSpan.FromDays(30)),
             RebootTime = section.GetDuration("reboot-time", Second, TimeSpan.FromDays(30)),
         };
-        foreach (var key in new[] { "smtp", "mail-from" })
+        foreach (var key in new[] { "smtp", "mail-from", "mail-helo" })
         {
             if (settings.MailTo.IsEmpty && section.Find(key) is ConfigScalar { Text.Length: > 0 } unused)
                 section.Reading.Fail(unused, "needs ha.alerts.mail, the recipients");
@@ -60,4 +66,7 @@ internal static class AlertReader
             section.Reading.Fail(value, "must be one mail address, such as \"ops@example.com\"");
         return value.Text;
     }
+
+    [GeneratedRegex(@"^([A-Za-z0-9][A-Za-z0-9-]{0,62}(\.[A-Za-z0-9][A-Za-z0-9-]{0,62}){0,8})?\z")]
+    private static partial Regex HostPattern();
 }

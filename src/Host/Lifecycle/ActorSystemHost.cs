@@ -83,7 +83,12 @@ internal sealed class ActorSystemHost
         var console = new NodeConsole(link, CommandTimeout, reloader) { ClusterPort = port, Worker = new WorkerLink(services.DataPlane) };
         var incarnation = new ActorSystemHost(system, guardian, console, reloader.Active)
         {
-            Managed = new ManagedNode(console, system) { Rollouts = rollouts.Coordinator, Joins = rollouts.Joins },
+            Managed = new ManagedNode(console, system)
+            {
+                Rollouts = rollouts.Coordinator,
+                Joins = rollouts.Joins,
+                Alerts = services.Alerts,
+            },
         };
         if (settings.Admin.Petabridge is { } petabridge)
             PetabridgeAdapter.Start(incarnation.Managed, Palettes.All, petabridge.Level);

@@ -45,6 +45,7 @@ internal sealed partial class NodeRunner(
     private readonly Backoff _backoff = new();
     private readonly SystemdNotifier _systemd = SystemdNotifier.FromEnvironment(services.Logs.CreateLogger("host"));
     private readonly ClusterPort _port = new(reloader.Current, services.Logs.CreateLogger("cluster"));
+    private readonly RunMarker _marker = new(StateFolder.PathOf(RunMarker.FileName), isUpgraded: takeover is not null);
 
     // Held while an upgrade executes the next program, so that the actor system that it has ended is not restarted.
     private readonly SemaphoreSlim _upgrading = new(1, 1);
@@ -127,6 +128,7 @@ internal sealed partial class NodeRunner(
             _upgrading.Release();
             if (await RestartAsync() is not { } next)
             {
+                _marker.SetLeaving(true);
                 _systemd.NotifyStopping(Settings.ShutdownTimeout + ExitReserve);
                 await new ActorlessShutdown(Settings, services, _logger).RunAsync(Settings.ShutdownTimeout, signals.ForceStopRequested);
                 return ExitStatus.Success;
@@ -137,6 +139,7 @@ internal sealed partial class NodeRunner(
             admin.AttachNode(next.Managed);
         }
 
+        _marker.SetLeaving(true);
         await StopAsync(incarnation);
         return ExitStatus.Success;
     }
@@ -150,17 +153,19 @@ internal sealed partial class NodeRunner(
         {
             if (_incarnation!.Members.Length > 1)
                 await Task.WhenAny(_incarnation.LeaveAsync(), Task.Delay(LeaveReserve));
+            _marker.SetLeaving(true);
             action();
         }
         finally
         {
+            _marker.SetLeaving(signals.StopRequested.IsCompleted);
             _upgrading.Release();
         }
     }
 
     private BackgroundJob[] ListJobs(MemberMonitor members)
     {
-        var alerts = new AlertService(() => _incarnation!.Managed.Console, services);
+        var alerts = new AlertService(Settings.Services.Node.Name, () => _incarnation!.Managed.Console, services, _marker);
         var address = new NodeAddressMonitor(Settings.Services, Interfaces.ReadLocal, OnAddressLost, _logger);
         return
         [

@@ -72,6 +72,9 @@ internal sealed class ReleaseChanges(ConfigResult read)
         new(
             Backends(backend => backend is { Site: not null, Balance: BalanceAlgorithm.LeastBusy, Servers.Length: > 1 }),
             "a busy server leaves its turns to the others; backend.balance = roundrobin restores strict turns"),
+        new(
+            _services.Alerts is { MailTo.IsEmpty: false, MailFrom: "" } ? ["ha.alerts.mail"] : [],
+            "the sender is now the login, or haactors@ with the host's full name. Set ha.alerts.mail-from to choose it."),
     ];
 
     private IEnumerable<string> Vips(Func<VipSettings, bool> isAffected) =>

@@ -71,7 +71,7 @@ internal static class HaproxyKeywords
         NeedsAction("global", "hard-stop-after|grace *", "set node.shutdown-timeout."),
         NeedsAction("global", "stats socket ...", "a node has one statistics socket, admin.haproxy-socket."),
         NeedsAction("stats", "user|uid|gid *", "the socket belongs to the node's account. Grant access with admin.haproxy-socket.group."),
-        NeedsAction("*", "email-alert myhostname *", "the node greets the mail server with the name of its host."),
+        NeedsAction("*", "email-alert myhostname *", "the node greets the mail server with its full name. Set ha.alerts.mail-helo."),
         NeedsAction("*", "mailers *, email-alert ...", "HAProxy sends mail only with email-alert mailers, from and to. Set ha.alerts."),
         NoEffect("mailers", "timeout mail *", "An attempt may take 15 s, and is repeated."),
         NeedsAction(Proxy, "unique-id-format ...", "request IDs are random UUIDs. Update the programs that parse them."),

@@ -47,7 +47,7 @@ internal static class KeepalivedKeywords
         NeedsAction(Global, "*notify_fifo* ...", "use vip-defaults.notify, and notify-up and notify-down of backends."),
         NeedsAction(Global, "startup_script* ..., shutdown_script* ...", "use ExecStartPre= and ExecStopPost= in the systemd unit."),
         NeedsAction(Global, "net_namespace* ...", "use NetworkNamespacePath= in the systemd unit."),
-        NeedsAction(Global, "smtp_helo_name *", "the node greets the mail server with the name of its host."),
+        NeedsAction(Global, "smtp_helo_name *", "the node greets the mail server with its full name. Set ha.alerts.mail-helo."),
         NeedsAction(TopLevel, "static_*, track_group *", "move static addresses, routes and rules to the machine's network configuration."),
         NeedsAction(AddressOptions, "label *", "only an IPv4 address can have a label, of the form INTERFACE:NAME with up to "
             + "15 characters. With use_vmac, INTERFACE is the virtual MAC interface. Set labels, or update scripts that use the label."),

@@ -81,7 +81,7 @@ public sealed class CommandCatalogTests : CommandTest
     [InlineData("node -o json", "node show")]
     [InlineData("[::1]:9110 node", "node show")]
     [InlineData("server", "server show")]
-    [InlineData("alerts", "alerts test")]
+    [InlineData("alerts", "alerts show")]
     [InlineData("status show -o json", "status")]
     [InlineData("expand a.conf", "expand")]
     [InlineData("explain server", "explain")]

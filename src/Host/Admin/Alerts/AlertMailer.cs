@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Mail;
 using System.Net.Security;
+using System.Net.Sockets;
 using HaActors.Net.Common;
 using MailKit.Security;
 using MimeKit;
@@ -13,6 +14,33 @@ internal sealed class AlertMailer : MailKit.Net.Smtp.SmtpClient
     // RFC 5321, RFC 6409 and RFC 8314.
     private const int RelayPort = 25, SubmissionPort = 587, ImplicitTlsPort = 465;
 
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>Returns the fully qualified name of this machine, as <c>hostname -f</c> does, or null if it has none.</summary>
+    public static async Task<string?> FindFullHostNameAsync(CancellationToken cancel)
+    {
+        var name = Dns.GetHostName();
+        try
+        {
+            if (!name.Contains('.'))
+                name = (await Dns.GetHostEntryAsync(name, cancel).WaitAsync(LookupTimeout, cancel)).HostName;
+        }
+        catch (Exception e) when (e is SocketException or TimeoutException or ArgumentException)
+        {
+            return null;
+        }
+
+        return name.Contains('.') && !name.StartsWith("localhost.", StringComparison.Ordinal) ? name : null;
+    }
+
+    /// <summary>Providers accept only the address of the account as the sender.</summary>
+    public static MailAddress SelectSender(string configured, NetworkCredential? login, string? hostName)
+    {
+        if (configured.Length > 0)
+            return new MailAddress(configured);
+        return MailAddress.TryCreate(login?.UserName, out var account) ? account : new($"haactors@{hostName ?? Dns.GetHostName()}");
+    }
+
     /// <summary>Connects and logs in. A login is sent only over TLS.</summary>
     public async Task OpenAsync(Uri server, NetworkCredential? login, CancellationToken cancel)
     {
@@ -24,7 +52,11 @@ internal sealed class AlertMailer : MailKit.Net.Smtp.SmtpClient
         };
         var endpoint = new DnsEndPoint(server.IdnHost, server.Port > 0 ? server.Port : defaultPort);
         CheckCertificateRevocation = false;
-        await ConnectAsync(await Connector.ConnectTcpAsync(endpoint, cancel), endpoint.Host, endpoint.Port, security, cancel);
+        var stream = (NetworkStream)await AlertTarget.ConnectAsync(endpoint, cancel);
+
+        // A client without a full name greets with its address (RFC 5321 section 4.1.4).
+        LocalDomain ??= $"{new IPAddress(((IPEndPoint)stream.Socket.LocalEndPoint!).Address.GetAddressBytes())}";
+        await ConnectAsync(stream, endpoint.Host, endpoint.Port, security, cancel);
         if (login is not null)
             await AuthenticateAsync(login, cancel);
     }

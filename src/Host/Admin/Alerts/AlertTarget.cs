@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Mail;
-using System.Net.Mime;
-using System.Text;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using HaActors.Config;
 using HaActors.Net.Common;
@@ -14,7 +13,8 @@ namespace HaActors.Host.Admin.Alerts;
 /// <param name="Name">Unique, and without secrets.</param>
 internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, Task> Send)
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
+    /// <summary>How long one attempt may take.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
     public static IEnumerable<AlertTarget> ListAll(AlertSettings settings)
     {
@@ -22,7 +22,7 @@ internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, T
         foreach (var recipient in settings.MailTo.Distinct())
             yield return new($"mail to {recipient}", (alert, cancel) => SendMailAsync(settings, recipient, alert, cancel));
         if (settings.Webhook.Length > 0)
-            yield return new("webhook", (alert, cancel) => RequestAsync(new Uri(settings.Webhook), alert.ToJson(), cancel));
+            yield return new("webhook", (alert, cancel) => CallWebhookAsync(new Uri(settings.Webhook), alert, cancel));
         if (settings.Ntfy.Length > 0)
             yield return new("ntfy", (alert, cancel) => PublishToNtfyAsync(new Uri(settings.Ntfy), alert, cancel));
         if (!settings.Program.IsEmpty)
@@ -30,7 +30,27 @@ internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, T
     }
 
     /// <inheritdoc cref="TrySendAsync"/>
-    public static Task<string?> TryPingAsync(string url) => TryAsync(cancel => RequestAsync(new Uri(url), body: null, cancel));
+    public static Task<string?> TryPingAsync(string url) =>
+        TryAsync(cancel => AlertWebClient.Default.SendAsync(new Uri(url), body: null, cancel));
+
+    /// <summary>Returns the reason for a failed attempt.</summary>
+    public static string Describe(Exception error) => error is OperationCanceledException
+        ? "the connection timed out"
+        : Secrets.HideInText(PrintableText.From(error.GetBaseException().Message)).TrimEnd('.');
+
+    /// <summary>Connects to a target or a proxy. The system's own text for a failed lookup does not mention DNS.</summary>
+    public static async ValueTask<Stream> ConnectAsync(DnsEndPoint server, CancellationToken cancel)
+    {
+        try
+        {
+            return await Connector.ConnectTcpAsync(server, cancel);
+        }
+        catch (SocketException e) when (e.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain)
+        {
+            var reason = e.SocketErrorCode == SocketError.TryAgain ? "no DNS server responded" : "DNS has no address for it";
+            throw new IOException($"cannot resolve {server.Host}: {reason}");
+        }
+    }
 
     /// <summary>Makes one attempt. Returns null on success, otherwise the reason, which contains no URL or login.</summary>
     public Task<string?> TrySendAsync(Alert alert) => TryAsync(cancel => Send(alert, cancel));
@@ -45,20 +65,22 @@ internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, T
         }
         catch (Exception e)
         {
-            return timeout.IsCancellationRequested
-                ? $"no response within {Timeout.TotalSeconds} s"
-                : PrintableText.From(e.GetBaseException().Message).TrimEnd('.');
+            return timeout.IsCancellationRequested ? $"no response within {Timeout.TotalSeconds} s" : Describe(e);
         }
     }
 
     private static async Task SendMailAsync(AlertSettings settings, string recipient, Alert alert, CancellationToken cancel)
     {
         var server = new Uri(settings.Smtp.Length > 0 ? settings.Smtp : "smtp://127.0.0.1");
-        var sender = new MailAddress(settings.MailFrom.Length > 0 ? settings.MailFrom : $"haactors@{Dns.GetHostName()}");
-        using var client = new AlertMailer();
-        await client.OpenAsync(server, LoginOf(server), cancel);
-        await client.SubmitAsync(sender, new MailAddress(recipient), alert, cancel);
+        var login = AlertWebClient.LoginOf(server);
+        var name = settings.MailHelo.Length > 0 ? settings.MailHelo : await AlertMailer.FindFullHostNameAsync(cancel);
+        using var client = new AlertMailer { LocalDomain = name };
+        await client.OpenAsync(server, login, cancel);
+        await client.SubmitAsync(AlertMailer.SelectSender(settings.MailFrom, login, name), new MailAddress(recipient), alert, cancel);
     }
+
+    private static Task CallWebhookAsync(Uri url, Alert alert, CancellationToken cancel) =>
+        AlertWebClient.Default.SendAsync(url, WebhookBody.Create(url, alert), cancel);
 
     // ntfy accepts JSON only at its root, with the topic in the body.
     private static Task PublishToNtfyAsync(Uri topic, Alert alert, CancellationToken cancel)
@@ -70,32 +92,7 @@ internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, T
             ["message"] = alert.Message,
             ["priority"] = alert.Level == "bad" ? 5 : 3,
         };
-        return RequestAsync(new Uri(topic, $"./{topic.Query}"), body, cancel);
-    }
-
-    private static async Task RequestAsync(Uri url, JsonObject? body, CancellationToken cancel)
-    {
-        // A redirect would turn the POST into a GET, and lose the message.
-        using var client = new HttpClient(new SocketsHttpHandler
-        {
-            AllowAutoRedirect = false,
-            UseProxy = false,
-            ConnectCallback = Connector.ConnectHttpAsync,
-            SslOptions = { CertificateChainPolicy = ChainPolicy.Create() },
-        });
-        using var request = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, url);
-        request.Headers.UserAgent.ParseAdd("haactors");
-        if (body is not null)
-            request.Content = new StringContent(body.ToJsonString(), Encoding.UTF8, MediaTypeNames.Application.Json);
-        if (LoginOf(url) is { } login)
-        {
-            var credentials = Encoding.UTF8.GetBytes($"{login.UserName}:{login.Password}");
-            request.Headers.Authorization = new("Basic", Convert.ToBase64String(credentials));
-        }
-
-        using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancel);
-        if (!response.IsSuccessStatusCode)
-            throw new IOException($"{url.Host} responded with status {(int)response.StatusCode}");
+        return AlertWebClient.Default.SendAsync(new Uri(topic, $"./{topic.Query}"), body, cancel);
     }
 
     private static async Task RunProgramAsync(AlertSettings settings, Alert alert, CancellationToken cancel)
@@ -114,11 +111,5 @@ internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, T
         // The program may repeat a token from its arguments. A short one would match ordinary words.
         var detail = arguments.Where(word => word.Length >= 6).Aggregate(result.Detail, (text, word) => text.Replace(word, Secrets.Hidden));
         throw new IOException(Secrets.HideInText(detail));
-    }
-
-    private static NetworkCredential? LoginOf(Uri url)
-    {
-        var parts = Array.ConvertAll(url.UserInfo.Split(':', 2), Uri.UnescapeDataString);
-        return url.UserInfo.Length == 0 ? null : new NetworkCredential(parts[0], parts.ElementAtOrDefault(1));
     }
 }

@@ -1,15 +1,19 @@
 using HaActors.Actors.Alerts;
+using HaActors.Actors.Findings;
 using HaActors.Actors.Model.Alerts;
+using HaActors.Actors.Serving;
+using HaActors.Net.Model.Alerts;
+using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Alerts;
 
 /// <summary>
-/// Decides when this node sends which message. Every node runs one. Each waits a little longer than the sender before it, and sends only
-/// what the shared table lacks, so no election is needed and a node that is left alone still sends. Performs no I/O.
+/// Compares the findings with the alert table, and decides which alerts open, change and end. Every node runs one. Each waits a little
+/// longer than the sender before it, so no election is needed and a node that is left alone still decides. Performs no I/O.
 /// </summary>
 internal sealed class IncidentTracker(string node, AlertTable table, TimeProvider time)
 {
-    private const int MaxSites = 20;
+    private const int MaxTextLength = 1000;
 
     // The table must never drop an open entry, which would be sent again.
     private const int MaxOpen = AlertTable.MaxEntries / 2;
@@ -20,134 +24,236 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     private readonly long _started = time.GetTimestamp();
     private readonly Dictionary<string, CauseHistory> _histories = [];
     private Dictionary<string, AlertEntry> _entries = [];
+    private AlertSettings _settings = AlertSettings.None;
+    private AlertView _view = null!;
     private TimeSpan _now;
-    private TimeSpan _delay;
     private TimeSpan _stagger;
     private TimeSpan? _lastCutOff;
-    private TimeSpan _nextCutOffAttempt;
+
+    /// <summary>True while a node whose network has just returned still takes the others for dead.</summary>
+    public bool IsRejoining { get; private set; }
+
+    private TimeSpan Delay => _settings.Delay;
 
     private IEnumerable<AlertEntry> Open => _entries.Values.Where(entry => entry.State == AlertState.Open);
 
-    /// <summary>Returns the message that is due, or null. The caller writes its entries to the table.</summary>
-    public Alert? Update(AlertView view, TimeSpan delay)
+    private IEnumerable<AlertEntry> Notices => _entries.Values.Where(entry => entry.State == AlertState.Unsent);
+
+    /// <summary>Writes the entries that are due to the table.</summary>
+    /// <param name="targets">The names of the configured targets.</param>
+    public void Update(AlertView view, AlertSettings settings, IEnumerable<string> targets)
     {
         _now = time.GetElapsedTime(_started);
-        if (IsRejoining(view) || (view.IsCutOff && _now < _nextCutOffAttempt))
+        _entries = table.Read();
+        (_view, _settings) = (view, settings);
+        _stagger = Math.Clamp(view.Senders.IndexOf(node), 0, 5) * Delay / 5;
+
+        // A node that is cut off reports only that, unless it knows that the others had failed before. The outage may be total.
+        var isCutOff = view.CutOffFrom.Any(other => OpenEntryOf(AlertView.KeyOfNode(other)) is null);
+        if (isCutOff)
         {
-            Reset();
-            return null;
+            var text = $"{node} has lost its network, and cannot tell whether the other nodes serve";
+            (_view, _settings) = (AlertView.OfOwnFault(node, text, AlertTiming.Normal), settings with { MinLevel = AlertLevel.Warning });
         }
 
-        _delay = delay;
-        _stagger = Math.Clamp(view.Senders.IndexOf(node), 0, 5) * delay / 5;
-        _entries = table.Read();
-        var failovers = _entries.Values.Where(entry => entry.State == AlertState.Unsent).Select(ToCause);
-        var causes = view.Causes.Concat(failovers).ToDictionary(cause => cause.Key);
-        UpdateHistories(causes);
-        return FindAlert(causes.Values) ?? FindRecovery(view.Senders);
+        UpdateRejoining(isCutOff);
+        if (IsRejoining)
+        {
+            Reset();
+            return;
+        }
+
+        UpdateHistories();
+        var silences = new Silences(_entries.Values, table.Now);
+        List<AlertEntry> notices = isCutOff ? [] : [.. Notices];
+        var muted = notices.FindAll(notice => silences.Covers(notice) || settings.MinLevel == AlertLevel.Bad);
+        var messages = FindAlerts([.. _view.Causes.Where(cause => !silences.Covers(cause))], [.. notices.Except(muted)]).Concat(FindEnds());
+        List<AlertEntry> entries = [.. messages.Select(entry => entry with { Targets = [.. targets] }), .. muted.Select(Close)];
+        if (entries.Count > 0)
+            table.Write(entries.Select(entry => entry with { Node = node }));
     }
 
     /// <summary>Forgets what this node has seen, so that each cause must last for the delay again.</summary>
     public void Reset() => _histories.Clear();
 
-    /// <summary>Makes the attempts of a node that is cut off rare, because one that meets the return of its network is outdated.</summary>
-    public void Postpone() => _nextCutOffAttempt = _now + (10 * _delay);
+    private static AlertEntry Close(AlertEntry notice) => notice with { State = AlertState.Closed, Reason = AlertReason.Notice };
 
-    private static AlertCause ToCause(AlertEntry failover) => new(failover.Key, IsBad: false, failover.Text, "haactors events")
+    private void UpdateRejoining(bool isCutOff)
     {
-        Sites = failover.Sites.Split(' ', StringSplitOptions.RemoveEmptyEntries),
-        Timing = failover.Count >= CauseHistory.FlappingCount ? CauseTiming.Slow : CauseTiming.Normal,
-    };
-
-    // A node whose network has just returned still takes the others for dead.
-    private bool IsRejoining(AlertView view)
-    {
-        var isRejoining = !view.IsCutOff && _now - _lastCutOff < RejoinTime;
-        if (view.IsCutOff)
+        IsRejoining = !isCutOff && _now - _lastCutOff < RejoinTime;
+        if (isCutOff)
             _lastCutOff = _now;
-        else if (view.Senders.Count > 1)
+        else if (_view.Senders.Count > 1)
             _lastCutOff = null;
-        return isRejoining;
     }
 
-    private void UpdateHistories(Dictionary<string, AlertCause> causes)
+    private void UpdateHistories()
     {
+        var causes = _view.Causes.ToDictionary(cause => cause.Key);
         var current = causes.Keys.Concat(Open.Select(entry => entry.Key)).ToHashSet();
         foreach (var key in current)
             _histories.TryAdd(key, new CauseHistory(_now));
         foreach (var (key, history) in _histories)
         {
-            history.Update(causes.GetValueOrDefault(key), _now, _delay);
-            if (!current.Contains(key) && _now - history.LastSeen > CauseHistory.SeriesDelays * _delay)
+            var open = OpenEntryOf(key);
+            history.Update(causes.GetValueOrDefault(key) ?? FindRenamedCause(open), open, _now, Delay);
+            if (!current.Contains(key) && _now - history.LastSeen > CauseHistory.SeriesDelays * Delay)
                 _histories.Remove(key);
         }
     }
 
-    private Alert? FindAlert(IEnumerable<AlertCause> causes)
+    // Release 0.5 had other keys for these causes. Its alert ends with the cause that has replaced it.
+    private Finding? FindRenamedCause(AlertEntry? open)
     {
-        var unsent = causes.Where(cause => EntryOf(cause) is not { State: AlertState.Open } open || (cause.IsBad && !open.IsBad)).ToList();
-        if (!unsent.Exists(IsDue) || Open.Count() >= MaxOpen)
+        if (open is not { Sequence: 0 })
             return null;
 
-        // Causes that began at about the same time are one incident. After a failover, even a slow one is no planned work.
-        var hasFailover = unsent.Exists(IsFailover);
-        var minAge = (AlertCause cause) => (hasFailover ? _delay : CauseHistory.WaitOf(cause, _delay)) / 3;
-        var together = unsent.Where(cause => IsDue(cause) || IsFailover(cause) || AgeOf(cause) >= minAge(cause))
-            .Take(MaxPerMessage).ToList();
-        foreach (var failover in together.Where(IsFailover))
-            _histories.Remove(failover.Key);
-        return CreateMessage(AlertEvent.Alert, together.ConvertAll(ToEntry), together[0].Command);
+        string[] kinds = open.Key.Split(' ')[0] switch
+        {
+            "requests" => [ServiceProblems.FailedRequests, ServiceProblems.OnlyErrors],
+            "backend" => [FindingKinds.NoServer],
+            "disk" => ["disk"],
+            _ => [],
+        };
+        return _view.Causes.FirstOrDefault(cause => kinds.Contains(cause.Kind));
     }
 
-    private Alert? FindRecovery(List<string> senders)
+    private List<AlertEntry> FindAlerts(List<Finding> causes, List<AlertEntry> notices)
     {
-        if (!senders.Contains(node))
-            return null;
+        var changes = causes.Select(FindChange).OfType<Change>().ToList();
+        if (Open.Count() >= MaxOpen)
+            changes.RemoveAll(change => OpenEntryOf(change.Entry.Key) is null);
+        if (!changes.Exists(change => change.Age >= change.Wait + _stagger) && !notices.Exists(IsDue))
+            return [];
 
-        // A cause may be visible only to the node that sent it.
-        var own = Open.Where(entry => entry.Node == node || !senders.Contains(entry.Node))
-            .Where(entry => !_histories[entry.Key].IsFlapping).ToList();
-        if (!own.Exists(entry => AbsenceOf(entry) >= _delay + _stagger))
-            return null;
-
-        var ended = own.Where(entry => AbsenceOf(entry) >= _delay / 3)
-            .Select(entry => entry with { State = AlertState.Closed, Node = node });
-        return CreateMessage(AlertEvent.Recovery, [.. ended], AlertCauses.StatusCommand);
+        // Causes that began at about the same time are one incident. After a failover or a crash, even a slow one is no planned work.
+        var together = changes.Where(change => change.Age >= (notices.Count > 0 && change.Wait > Delay ? Delay : change.Wait) / 3);
+        return [.. together.Take(MaxPerMessage).Select(change => change.Entry), .. notices.Select(Close)];
     }
 
-    private bool IsDue(AlertCause cause)
+    // The age is read from the entry, because a node that keeps crashing never runs for a whole delay.
+    private bool IsDue(AlertEntry notice)
     {
-        var isFlapping = _histories[cause.Key].IsFlapping && EntryOf(cause)?.State is null or AlertState.Closed;
-        return AgeOf(cause) >= CauseHistory.WaitOf(cause, _delay) + _stagger || isFlapping;
+        var isRepeated = notice.Count - Math.Max(1, notice.Unreported) + 1 >= CauseHistory.FlappingCount;
+        var age = AgeOf(notice.Since > 0 ? notice.Since : notice.Stamp);
+        return age >= (isRepeated ? CauseHistory.SlowDelays * Delay : Delay) + _stagger;
     }
 
-    private AlertEntry? EntryOf(AlertCause cause) => _entries.GetValueOrDefault(cause.Key);
-
-    private bool IsFailover(AlertCause cause) => EntryOf(cause)?.State == AlertState.Unsent;
-
-    private TimeSpan AgeOf(AlertCause cause)
+    /// <summary>Returns the entry that the table should have for a cause, or null if it has a current one.</summary>
+    private Change? FindChange(Finding cause)
     {
         var history = _histories[cause.Key];
-        return _now - (EntryOf(cause)?.State == AlertState.Open ? history.BadSince ?? _now : history.Since);
+        var wait = CauseHistory.WaitOf(cause, Delay);
+        var isBad = cause.Level == StatusLevel.Bad;
+        var levelAge = _now - history.LevelSince;
+        if (OpenEntryOf(cause.Key) is not { } open)
+            return FindBeginning(cause, history, wait);
+        if (!open.IsBad)
+            return isBad ? new(Describe(cause, StartOf(history.LevelSince)), levelAge, wait) : null;
+        if (!isBad)
+            return HasEased(cause, open) ? new(Describe(cause, open.Since) with { Reason = AlertReason.Eased }, levelAge, Delay) : null;
+        if (history.HasLapsed)
+            return new(Describe(cause, StartOf(history.Since)), levelAge, wait);
+
+        // The sites of one server notice its failure one after the other, which must not cause a message each.
+        if (history.SpreadSince is { } spread && AgeOf(open.Stamp) >= CauseHistory.SlowDelays * Delay + _stagger)
+            return new(Describe(cause, open.Since).WithSites(history.Unavailable.Union(open.ListSites())), _now - spread, Delay);
+        if (_settings.Reminder > TimeSpan.Zero && AgeOf(open.Stamp) >= _settings.Reminder + _stagger)
+            return new(Describe(cause, open.Since) with { Reason = AlertReason.Reminder }, levelAge, Delay);
+        return null;
     }
+
+    private Change? FindBeginning(Finding cause, CauseHistory history, TimeSpan wait)
+    {
+        var entry = Describe(cause, StartOf(history.Since));
+        if (_settings.MinLevel == AlertLevel.Bad)
+            return entry.IsBad ? new(entry, _now - history.LevelSince, wait) : null;
+        if (!history.IsFlapping || (entry.IsBad && _now - history.LevelSince >= Delay))
+            return new(entry, _now - history.Since, wait);
+
+        // Flapping is sent immediately. It is only a warning, so that an outage which lasts is still sent.
+        var text = $"flapping, {history.Appearances} times so far: {entry.Text}";
+        return new(entry with { IsBad = false, Text = text }, Age: wait + _stagger, wait);
+    }
+
+    private bool HasEased(Finding cause, AlertEntry open) =>
+        MayEnd(open) && !cause.NeedsRequest && !_view.Unserved.Overlaps(UnavailableOf(open));
+
+    private List<AlertEntry> FindEnds()
+    {
+        // A warning about flapping stays open until the series has ended.
+        var absent = Open.Where(entry => MayEnd(entry) && AbsenceOf(entry) >= Delay / 3)
+            .Where(entry => entry.IsBad || !_histories[entry.Key].IsFlapping);
+        List<AlertEntry> ended = [];
+        foreach (var entry in absent)
+        {
+            var history = _histories[entry.Key];
+            var outcome = _view.OutcomeOf(history.Latest?.Key ?? entry.Key, entry.Nodes, ListAwaited(entry), NeedsRequest(entry));
+            if (outcome is Outcome.Recovered or Outcome.Withdrawn or Outcome.Removed)
+                ended.Add(DescribeEnd(entry, outcome));
+            else if (outcome == Outcome.Unconfirmed && AbsenceOf(entry) >= Delay && _now - history.EntrySince >= Delay)
+                history.HasLapsed = true;
+        }
+
+        return ended.Exists(entry => AbsenceOf(entry) >= Delay + _stagger) ? ended : [];
+    }
+
+    // A site that has another open outage does not hold back the recovery of the others.
+    private IEnumerable<string> ListAwaited(AlertEntry open)
+    {
+        var alerted = _view.Causes.Where(cause => OpenEntryOf(cause.Key) is { IsBad: true }).SelectMany(cause => cause.Unavailable);
+        return UnavailableOf(open).Except(alerted).ToList() is [_, ..] rest ? rest : UnavailableOf(open);
+    }
+
+    // A cause may be visible only to the node that sent it. Requests, however, go to whichever node owns their VIP now.
+    private bool MayEnd(AlertEntry open) =>
+        _view.Senders.Contains(node) && (open.Node == node || !_view.Senders.Contains(open.Node) || NeedsRequest(open));
+
+    private bool NeedsRequest(AlertEntry open) => _histories[open.Key].Latest?.NeedsRequest ?? open.NeedsRequest;
+
+    private IEnumerable<string> UnavailableOf(AlertEntry open) =>
+        open.IsBad ? open.ListSites().Union(_histories[open.Key].Unavailable) : [];
+
+    private AlertEntry? OpenEntryOf(string key) => _entries.GetValueOrDefault(key) is { State: AlertState.Open } open ? open : null;
 
     private TimeSpan AbsenceOf(AlertEntry entry) => _now - _histories[entry.Key].LastSeen;
 
-    private AlertEntry ToEntry(AlertCause cause)
-    {
-        if (IsFailover(cause))
-            return _entries[cause.Key] with { State = AlertState.Closed, Node = node };
+    private TimeSpan AgeOf(long unixMilliseconds) => TimeSpan.FromMilliseconds(table.Now - unixMilliseconds);
 
-        var history = _histories[cause.Key];
-        // Flapping is only a warning, so that an outage which lasts is still sent as an escalation.
-        var isBad = cause.IsBad && (!history.IsFlapping || _now - history.BadSince >= _delay);
-        var text = history.IsFlapping && !isBad ? $"flapping, {history.Appearances} times so far: {cause.Text}" : cause.Text;
-        return new AlertEntry(cause.Key, AlertState.Open, node, isBad, text, string.Join(' ', cause.Sites.Take(MaxSites)));
+    private long StartOf(TimeSpan moment) => table.Now - (long)(_now - moment).TotalMilliseconds;
+
+    private AlertEntry Describe(Finding cause, long since)
+    {
+        var isBad = cause.Level == StatusLevel.Bad;
+        var text = cause.Text;
+        var entry = new AlertEntry(cause.Key, AlertState.Open, node, isBad, text[..Math.Min(text.Length, MaxTextLength)], "")
+        {
+            Since = since,
+            Command = cause.Command,
+            Nodes = cause.Nodes,
+            NeedsRequest = cause.NeedsRequest,
+        };
+        return entry.WithSites(isBad ? cause.Unavailable : cause.Affected);
     }
 
-    private Alert CreateMessage(AlertEvent kind, List<AlertEntry> entries, string command) =>
-        new(kind, node, time.GetUtcNow(), entries, command)
+    private AlertEntry DescribeEnd(AlertEntry open, Outcome outcome)
+    {
+        var served = open.ListSites().Union(UnavailableOf(open)).Where(site => !_view.Unserved.Contains(site));
+        return open.WithSites(served) with
         {
-            StillOpen = [.. Open.ExceptBy(entries.Select(entry => entry.Key), entry => entry.Key)],
+            State = AlertState.Closed,
+            Reason = outcome switch
+            {
+                Outcome.Removed => AlertReason.Removed,
+                Outcome.Withdrawn => AlertReason.Withdrawn,
+                _ => AlertReason.Recovered,
+            },
+            Until = StartOf(_histories[open.Key].LastSeen),
+            Command = null,
         };
+    }
+
+    /// <param name="Age">How long the change has lasted.</param>
+    /// <param name="Wait">How long it must last.</param>
+    private sealed record Change(AlertEntry Entry, TimeSpan Age, TimeSpan Wait);
 }

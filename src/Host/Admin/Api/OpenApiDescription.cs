@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
@@ -16,6 +17,7 @@ internal sealed class OpenApiDescription
     {
         ["cluster show"] = typeof(MemberRow),
         ["status show"] = typeof(StatusRow),
+        ["alerts show"] = typeof(AlertRow),
         ["site show"] = typeof(SiteRow),
         ["service show"] = typeof(ServiceRow),
         ["server show"] = typeof(AddressRow),

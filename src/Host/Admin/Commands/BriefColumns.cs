@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model.Alerts;
 using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Commands;
@@ -10,6 +11,7 @@ internal static class BriefColumns
     public static readonly IReadOnlyDictionary<Type, string> ByRow = new Dictionary<Type, string>
     {
         [typeof(StatusRow)] = "level text since?",
+        [typeof(AlertRow)] = "state level until? undelivered? text",
         [typeof(ServiceRow)] = "service protocol state servers primary? sessions total failsOn?",
         [typeof(SiteRow)] = "site state servers requests errors certificate? failsOn?",
         [typeof(AddressRow)] = "address state since sessions check serves",

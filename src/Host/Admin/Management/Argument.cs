@@ -29,7 +29,7 @@ internal sealed record Argument(string Name, string Description, params string[]
     /// <summary>The placeholder of the value in the help.</summary>
     public string ValueName => Name switch
     {
-        "timeout" or "expires" or "time" => "DURATION",
+        "timeout" or "expires" or "time" or "for" => "DURATION",
         "last" or "count" or "weight" or "maxconn" => "NUMBER",
         "to" or "if-revision" or "keep" => "REVISION",
         "lose" or "drain" or "join" => "NODE",

@@ -1,5 +1,4 @@
 using HaActors.Config;
-using HaActors.Host.Admin.Alerts;
 using HaActors.Host.Admin.Details;
 using HaActors.Host.Admin.Drill;
 using static HaActors.Host.Admin.Management.Argument;
@@ -23,9 +22,7 @@ internal static class Palettes
             [Output, Optional("check", "yes: use the output format and exit status of a Nagios plugin.", "no", "yes")],
             run => run.Console.ShowStatusAsync(run["check"], run.Output)),
 
-        new("alerts", "test", PbmLevel.Admin, "Sends a test message from this node to each target of ha.alerts.",
-            [],
-            run => AlertService.TestAsync(run.Console.Settings)),
+        .. AlertPalette.Commands,
 
         new("site", "show", PbmLevel.User, "Shows the state, traffic, errors and certificate of each site.",
             [Optional("site", "Only the site with this name or alias, and its servers.") with { IsPositional = true }, Output],

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using HaActors.Actors.Alerts;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Maintenance;
@@ -69,6 +70,8 @@ internal sealed record ManagedNode(NodeConsole Console, ActorSystem System)
     public RolloutCoordinator? Rollouts { get; init; }
 
     public JoinServer? Joins { get; init; }
+
+    public AlertTable Alerts { get; init; } = new(TimeProvider.System);
 
     /// <summary>Set for each command by the interface that received it.</summary>
     public CommandOrigin Origin { get; init; } = new("pbm");

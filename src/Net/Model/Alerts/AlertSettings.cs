@@ -2,6 +2,13 @@ using System.Collections.Immutable;
 
 namespace HaActors.Net.Model.Alerts;
 
+/// <summary>The levels of alerts, as the status names them.</summary>
+public enum AlertLevel
+{
+    Warning,
+    Bad,
+}
+
 /// <summary>The <c>ha.alerts</c> block. Its URLs are secrets. An empty value turns a target off.</summary>
 public sealed record AlertSettings
 {
@@ -9,8 +16,11 @@ public sealed record AlertSettings
 
     public ImmutableArray<string> MailTo { get; init; } = [];
 
-    /// <summary>Empty for haactors@ and the host's name.</summary>
+    /// <summary>Empty for the login, or else haactors@ and the host's name.</summary>
     public string MailFrom { get; init; } = "";
+
+    /// <summary>The name in the SMTP greeting. Empty for the host's full name.</summary>
+    public string MailHelo { get; init; } = "";
 
     /// <summary>A URL with the scheme smtp or smtp+starttls.</summary>
     public string Smtp { get; init; } = "";
@@ -32,6 +42,11 @@ public sealed record AlertSettings
 
     /// <summary>How long a problem or its end must last before it is sent, 1 s-1 h.</summary>
     public TimeSpan Delay { get; init; } = TimeSpan.FromSeconds(30);
+
+    public AlertLevel MinLevel { get; init; }
+
+    /// <summary>The time between two messages about an outage that lasts, up to 30 days. Zero turns reminders off.</summary>
+    public TimeSpan Reminder { get; init; } = TimeSpan.FromDays(1);
 
     /// <summary>How long a member may be stopped before that is a warning, 1 s-30 days.</summary>
     public TimeSpan RebootTime { get; init; } = TimeSpan.FromMinutes(10);

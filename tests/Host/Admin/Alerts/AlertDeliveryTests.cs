@@ -7,17 +7,16 @@ using HaActors.Config;
 using HaActors.Host.Admin.Alerts;
 using HaActors.Host.Tests.Proxy;
 using HaActors.Net.Model;
-using HaActors.Net.Status;
-using HaActors.Tests.Fakes;
 using HaActors.Tests.Shared;
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Tests.Admin.Alerts;
 
 public sealed class AlertDeliveryTests
 {
-    private static readonly Alert Markup =
-        new(AlertEvent.Alert, "h1", default, [new("k", AlertState.Open, "h1", true, "<!channel> ```\r\nBcc: x", "a.test")], "look");
+    private static readonly Alert Markup = new(
+        AlertEvent.Alert, "h1", default,
+        [new("k", AlertState.Open, "h1", true, "<!channel> ```\r\nBcc: x", "a.test") { Command = "look" }]);
 
     [Fact]
     public async Task Webhook_gets_json_in_which_names_stay_text()
@@ -88,7 +87,7 @@ public sealed class AlertDeliveryTests
             return Task.CompletedTask;
         });
 
-        var result = await AlertService.TestAsync(Read($"""
+        var result = await AlertCommands.TestAsync(Read($"""
             webhook = "http://{server.Endpoint}/hunter2", program = ["/bin/sh", "-c", "test $HA_EVENT = test"]
             """));
 
@@ -109,34 +108,76 @@ public sealed class AlertDeliveryTests
         Assert.DoesNotContain("hunter2", $"{error}" + Secrets.Redact(error.Path, url));
     }
 
+    [Theory]
+    [InlineData("mail-helo = lb.example.com", "EHLO lb.example.com", "MAIL FROM:<haactors@lb.example.com>")]
+    [InlineData("mail-helo = lb.example.com, mail-from = \"lb@a.test\"", "EHLO lb.example.com", "MAIL FROM:<lb@a.test>")]
+    public async Task Mail_uses_the_configured_names(string keys, string greeting, string sender) =>
+        Assert.Equal([greeting, sender], (await SendMailAsync(keys)).Take(2));
+
     [Fact]
-    public void Failed_delivery_is_a_problem_and_is_retried_from_a_bounded_queue()
+    public async Task Mail_greets_with_a_full_name_or_an_address() =>
+        Assert.Matches(@"^EHLO (\S+\.\S+|\[127\.0\.0\.1\])$", (await SendMailAsync(""))[0]);
+
+    [Theory]
+    [InlineData("alerts@a.test", "alerts@a.test")]
+    [InlineData("apikey", "haactors@lb.a.test")]
+    public void Login_is_the_sender_if_it_is_an_address(string login, string sender) =>
+        Assert.Equal(sender, AlertMailer.SelectSender("", new(login, ""), "lb.a.test").Address);
+
+    [Theory]
+    [InlineData(200, 0)]
+    [InlineData(403, 1)]
+    public async Task Proxy_is_used_only_if_the_direct_request_fails(int directStatus, int proxied)
     {
-        var clock = new ManualClock();
-        var problems = new NodeProblems(clock);
-        var queue = new AlertQueue(problems, clock, NullLogger.Instance);
-        List<string> delivered = [];
-        for (var i = 0; i < 100; i++)
-            queue.Add(Markup with { Node = $"{i}" });
+        await using var direct = Responding(directStatus, "");
+        await using var proxy = Responding(200, "");
+        var client = new AlertWebClient(new WebProxy($"http://{proxy.Endpoint}"));
 
-        Run(_ => throw new IOException("refused"));
-        Assert.StartsWith("cannot send alerts by webhook: refused", Assert.Single(problems.Current).Text);
-        Run(alert => delivered.Add(alert.Node));
+        await client.SendAsync(new Uri($"http://{direct.Endpoint}/hook"), Markup.ToJson(), CancellationToken.None);
 
-        Assert.Equal(Enumerable.Range(51, 49).Prepend(0).Select(i => $"{i}"), delivered);
-        Assert.Empty(problems.Current);
+        Assert.Equal(Enumerable.Repeat("POST /hook", proxied), proxy.Requests.Select(request => request.Line));
+    }
 
-        void Run(Action<Alert> receive)
-        {
-            for (var second = 0; second < 600; second++, clock.Advance(TimeSpan.FromSeconds(1)))
-            {
-                queue.Poll(new("webhook", (alert, _) =>
-                {
-                    receive(alert);
-                    return Task.CompletedTask;
-                }));
-            }
-        }
+    [Theory]
+    [InlineData("webhook", 404, "Cannot POST /hunter2", "status 404: Cannot POST /")]
+    [InlineData("ping", 200, "OK (not found)", "status 200: OK (not found)")]
+    public async Task Rejection_is_quoted_without_the_url(string key, int status, string body, string expected)
+    {
+        await using var server = Responding(status, body);
+
+        var result = await AlertCommands.TestAsync(Read($"{key} = \"http://{server.Endpoint}/hunter2\""));
+
+        Assert.False(result.Ok);
+        Assert.Contains(expected, result.Text);
+        Assert.DoesNotContain("hunter2", result.Text);
+    }
+
+    [Theory]
+    [InlineData("services/T0/B0/KEY", "")]
+    [InlineData("api/webhooks/1/KEY", "content allowed_mentions")]
+    [InlineData("api/webhooks/1/KEY/slack", "")]
+    [InlineData("workflows/1/triggers/manual/paths/invoke?sig=KEY", "type attachments")]
+    [InlineData("message?token=KEY", "priority")]
+    public void Known_service_gets_its_keys(string path, string keys)
+    {
+        var body = WebhookBody.Create(new Uri($"https://chat.test/{path}"), Markup);
+
+        Assert.Equal(keys, string.Join(' ', body.Select(each => each.Key).Except(Markup.ToJson().Select(each => each.Key))));
+    }
+
+    private static TestServer Responding(int status, string body) => new(context =>
+    {
+        context.Response.StatusCode = status;
+        return context.Response.WriteAsync(body);
+    });
+
+    private static async Task<List<string>> SendMailAsync(string keys)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var received = ReceiveMailAsync(listener);
+        Assert.Null(await SendAsync($"mail = \"ops@a.test\", smtp = \"smtp://{listener.LocalEndpoint}\"\n{keys}"));
+        return await received.WaitAsync(TimeSpan.FromSeconds(30));
     }
 
     private static ServiceSettings Read(string keys) => TestConfig.ReadValid(TestConfig.Node + $"ha.alerts {{ {keys} }}").Services;

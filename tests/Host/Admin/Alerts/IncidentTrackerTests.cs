@@ -1,35 +1,18 @@
-using HaActors.Actors.Alerts;
+using HaActors.Actors.Findings;
 using HaActors.Host.Admin.Alerts;
-using HaActors.Host.State;
-using HaActors.Tests.Fakes;
+using HaActors.Net.Model.Alerts;
+using HaActors.Net.Status;
 
 namespace HaActors.Host.Tests.Admin.Alerts;
 
-/// <summary>Two nodes in virtual time, with the default delay of 30 s.</summary>
-public sealed class IncidentTrackerTests
+public sealed class IncidentTrackerTests : AlertScenario
 {
-    private static readonly AlertCause Server = new("server a", false, "a is down", "") { Timing = CauseTiming.Strict };
-    private static readonly AlertCause Node = new("node h3", false, "h3 is down", "");
-
-    private readonly ManualClock _clock = new();
-    private readonly SortedDictionary<string, (IncidentTracker Tracker, AlertTable Table)> _nodes = [];
-    private readonly List<Alert> _sent = [];
-    private string? _blindNode;
-
-    public IncidentTrackerTests()
-    {
-        StartNode("h1");
-        StartNode("h2");
-    }
-
-    private IEnumerable<string> Sent => _sent.Select(alert => $"{alert.Node} {alert.Title}");
-
     [Theory]
     [InlineData(null, "h1")]
     [InlineData("h1", "h2")]
     public void Incident_is_one_alert_and_one_recovery_from_the_first_node_that_sees_it(string? blind, string sender)
     {
-        _blindNode = blind;
+        Adjust = (node, view) => node == blind ? view with { Causes = [] } : view;
         Run(3600, Server);
         Run(3600);
 
@@ -40,7 +23,7 @@ public sealed class IncidentTrackerTests
     public void Survivor_ends_the_incident_of_a_lost_sender()
     {
         Run(60, Server);
-        _nodes.Remove("h1");
+        Cluster.Stop("h1");
         Run(60, Server);
         Run(60);
 
@@ -48,26 +31,14 @@ public sealed class IncidentTrackerTests
     }
 
     [Fact]
-    public void Node_whose_network_returns_has_time_to_rejoin()
-    {
-        _nodes.Remove("h2");
-        _nodes["h1"].Tracker.Update(new([Node], ["h1"]) { IsCutOff = true }, TimeSpan.FromSeconds(30));
-
-        Run(120, Node);
-        Assert.Empty(Sent);
-        Run(60, Node);
-        Assert.Single(Sent);
-    }
-
-    [Fact]
     public void Restart_repeats_nothing()
     {
-        Run(60, Server);
-        var stored = new AlertFormat().Encode([.. _nodes["h1"].Table.Read().Values]);
-        _nodes.Clear();
-        StartNode("h1").Merge(new AlertFormat().Decode(stored));
+        Run(60, Outage);
+        Cluster.Stop("h1");
+        Cluster.Stop("h2");
+        Cluster.Start("h1");
         Run(9);
-        Run(600, Server);
+        Run(600, Outage);
 
         Assert.Single(Sent);
     }
@@ -75,7 +46,7 @@ public sealed class IncidentTrackerTests
     [Fact]
     public void Failover_and_its_lost_node_are_one_message()
     {
-        _nodes["h2"].Table.AddFailover("h2", "h2 took over", "");
+        AddNotice("h2", "h2 took over");
         Run(6);
         Run(600, Node);
         Run(60);
@@ -85,19 +56,34 @@ public sealed class IncidentTrackerTests
 
     [Theory]
     [InlineData(1, 1, "took over")]
-    [InlineData(10, 4, "(10 takeovers in short succession)")]
+    [InlineData(10, 4, "(10 times in short succession)")]
     public void Failovers_that_leave_no_problem_are_reported_and_summarized(int failovers, int messages, string last)
     {
         for (var i = 0; i < failovers; i++)
         {
-            _nodes["h2"].Table.AddFailover("h2", "h2 took over", "");
+            AddNotice("h2", "h2 took over");
             Run(60);
         }
 
         Run(600);
 
-        Assert.Equal(messages, _sent.Count);
+        Assert.Equal(messages, Sent.Count());
         Assert.EndsWith(last, Sent.Last());
+    }
+
+    [Fact]
+    public void Node_that_never_runs_for_a_whole_delay_reports_its_crashes()
+    {
+        Cluster.Stop("h2");
+        for (var i = 0; i < 6; i++)
+        {
+            Cluster.Stop("h1");
+            Cluster.Start("h1");
+            AddNotice("h1", "crash");
+            Run(6);
+        }
+
+        Assert.Equal(["h1 WARNING: crash (5 times in short succession)"], Sent);
     }
 
     [Theory]
@@ -113,23 +99,24 @@ public sealed class IncidentTrackerTests
 
         Run(700);
 
-        Assert.Equal(messages, _sent.Count);
-        Assert.Contains("WARNING: flapping", _sent[^2].Title);
-        Assert.Equal(AlertEvent.Recovery, _sent[^1].Event);
+        Assert.Equal(messages, Sent.Count());
+        Assert.Contains("WARNING: flapping", Sent.ElementAt(^2));
+        Assert.Equal(AlertEvent.Recovery, Last.Event);
     }
 
     [Fact]
-    public void Short_restarts_are_a_warning_that_does_not_hide_the_next_outage()
+    public void Short_restarts_are_a_warning_that_hides_neither_the_next_outage_nor_its_end()
     {
         for (var i = 0; i < 3; i++)
         {
-            Run(6, Server with { IsBad = true });
+            Run(6, Outage);
             Run(12);
         }
 
-        Run(60, Server with { IsBad = true });
+        Run(60, Outage);
+        Run(60);
 
-        Assert.Equal(["h2 WARNING: flapping, 3 times so far: a is down", "h1 CRITICAL: a is down"], Sent);
+        Assert.Equal(["h2 WARNING: flapping, 3 times so far: a is down", "h1 CRITICAL: a is down", "h1 RESOLVED: a is down"], Sent);
     }
 
     [Fact]
@@ -137,9 +124,9 @@ public sealed class IncidentTrackerTests
     {
         for (var i = 0; i < 10; i++)
         {
-            Run(60, Node with { Timing = CauseTiming.Slow });
+            Run(60, Node with { Timing = AlertTiming.Slow });
             Run(21, Node);
-            Run(120, new AlertCause("config-differs", false, "", "") { Timing = CauseTiming.Slow });
+            Run(120, Node with { Key = "config-differs", Timing = AlertTiming.Slow });
         }
 
         Assert.Empty(Sent);
@@ -150,32 +137,123 @@ public sealed class IncidentTrackerTests
     {
         Run(60, Node);
         Run(60, Node, Server);
-        Run(60, Node, Server with { IsBad = true });
+        Run(60, Node, Outage);
 
         Assert.Equal(["h1 WARNING: h3 is down", "h1 WARNING: a is down", "h1 CRITICAL: a is down"], Sent);
-        Assert.Contains("Still open: h3 is down", _sent[^1].Message);
+        Assert.Contains("Still open: h3 is down", Last.Message);
     }
 
-    private AlertTable StartNode(string name)
+    [Fact]
+    public void Outage_that_has_become_a_warning_does_not_hide_the_next_one()
     {
-        var table = new AlertTable(_clock);
-        table.Changed += entries => _nodes.Values.ToList().ForEach(peer => peer.Table.Merge(entries));
-        _nodes[name] = (new IncidentTracker(name, table, _clock), table);
-        return table;
+        Run(60, Outage);
+        Run(60, Server);
+        Run(60, Outage);
+
+        Assert.Equal(["h1 CRITICAL: a is down", "h1 WARNING: no longer critical: a is down", "h1 CRITICAL: a is down"], Sent);
     }
 
-    private void Run(int seconds, params AlertCause[] causes)
+    [Theory]
+    [InlineData(Outcome.Recovered, "RESOLVED: a is down", "Resolved: a is down. Recovered after 1m 57s.")]
+    [InlineData(Outcome.Removed, "RESOLVED: removed: a is down", "Removed from the configuration after")]
+    [InlineData(Outcome.Withdrawn, "RESOLVED: taken out of service: a is down", "Taken out of service after")]
+    [InlineData(Outcome.Unconfirmed, "CRITICAL: a is down. ", "Replace it.")]
+    [InlineData(Outcome.Superseded, "CRITICAL: a is down. ", "Replace it.")]
+    public void Outage_ends_only_on_evidence_and_says_which(Outcome outcome, string title, string text)
     {
-        for (; seconds > 0; seconds -= 3)
-        {
-            _clock.Advance(TimeSpan.FromSeconds(3));
-            foreach (var (name, (tracker, table)) in _nodes.Reverse())
-            {
-                if (tracker.Update(new(name == _blindNode ? [] : causes, [.. _nodes.Keys]), TimeSpan.FromSeconds(30)) is not { } alert)
-                    continue;
-                table.Write(alert.Entries);
-                _sent.Add(alert);
-            }
-        }
+        Evidence = outcome;
+        Run(120, Outage with { Cause = "a is down. Replace it." });
+        Run(3600);
+
+        Assert.StartsWith(Last.Title, title);
+        Assert.Contains(text, Last.Message);
+        Assert.Equal(Last.Event == AlertEvent.Alert, Last.Message.Contains("Replace", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Outage_without_further_visitors_does_not_hide_the_next_one()
+    {
+        Evidence = Outcome.Unconfirmed;
+        Run(60, Outage);
+        Run(600);
+        Run(600, Outage);
+
+        Assert.Equal(["h1 CRITICAL: a is down", "h1 CRITICAL: a is down"], Sent);
+    }
+
+    [Fact]
+    public void Sites_that_notice_late_join_the_alert_and_its_recovery()
+    {
+        var sites = Enumerable.Range(0, 150).Select(i => $"s{i}").ToArray();
+        Run(60, Failing(sites[..8]));
+        Run(120, Failing(sites));
+        Run(60);
+
+        Assert.Equal(["h1 CRITICAL: a is down", "h1 RESOLVED: a is down"], Sent);
+        Assert.Contains("Sites: s0, s1, s2, s3, s4, s5 and 144 more", Last.Message);
+    }
+
+    [Fact]
+    public void Outage_that_spreads_later_is_sent_once_more()
+    {
+        Run(3600, Outage);
+        Run(3600, Failing("shop", "blog"));
+
+        Assert.Equal(2, Sent.Count());
+        Assert.Contains("Sites: shop, blog", Last.Message);
+    }
+
+    [Theory]
+    [InlineData(1, 2)]
+    [InlineData(0, 0)]
+    public void Open_outage_is_repeated_but_no_warning(int hours, int reminders)
+    {
+        Cluster.Settings = new() { Reminder = TimeSpan.FromHours(hours) };
+        Run(9000, Outage, Node);
+
+        Assert.Equal(Enumerable.Repeat("h1 CRITICAL: still open: a is down", reminders), Sent.Skip(1));
+    }
+
+    [Fact]
+    public void Minimum_level_bad_sends_only_outages_and_their_ends()
+    {
+        Cluster.Settings = new() { MinLevel = AlertLevel.Bad };
+        AddNotice("h2", "h2 took over");
+        Run(60, Node, Server);
+        Run(60, Node, Outage);
+        Run(60);
+
+        Assert.Equal(["h1 CRITICAL: a is down", "h1 RESOLVED: a is down"], Sent);
+    }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("shop", false)]
+    [InlineData("shop blog", true)]
+    [InlineData("a", true)]
+    [InlineData("a:80", true)]
+    [InlineData("a:8", false)]
+    public void Silence_holds_an_outage_back_until_it_ends_if_it_covers_all_of_it(string names, bool isHeld)
+    {
+        Table.Write(names.Split(' ').Select(name => Silences.CreateEntry(name, "h2", Table.Now, Table.Now + 600_000)));
+
+        Run(590, Failing("shop", "blog"));
+        Assert.Equal(isHeld, !Sent.Any());
+        Run(60, Failing("shop", "blog"));
+        Assert.Single(Sent);
+    }
+
+    [Fact]
+    public void Incident_within_a_silence_sends_nothing()
+    {
+        Table.Write([Silences.CreateEntry(Silences.All, "h2", Table.Now, Table.Now + 600_000)]);
+        AddNotice("h2", "h2 took over");
+
+        Run(300, Outage);
+        var rows = AlertCommands.ListRows([Outage], Table, Cluster.Targets).Select(row => $"{row.State} {row.Text}").ToList();
+        Run(900);
+
+        Assert.Equal(["silenced a is down", "silence all alerts"], rows);
+        Assert.Empty(Sent);
     }
 }

@@ -1,0 +1,39 @@
+using HaActors.Actors.Alerts;
+using HaActors.Net.Model.Alerts;
+using HaActors.Net.Status;
+using Microsoft.Extensions.Logging;
+
+namespace HaActors.Host.Admin.Alerts;
+
+/// <summary>One node's part in the alerts: it updates the table from the findings, and delivers the table to the targets.</summary>
+internal sealed class AlertSender(string node, AlertTable table, NodeProblems problems, TimeProvider time, ILogger logger)
+{
+    private readonly IncidentTracker _tracker = new(node, table, time);
+    private Dictionary<string, AlertOutbox> _outboxes = [];
+
+    public void Poll(AlertView view, AlertSettings settings, IReadOnlyList<AlertTarget> targets)
+    {
+        UpdateOutboxes(targets);
+        _tracker.Update(view, settings, _outboxes.Keys);
+
+        // The others have probably reported what this node could not deliver.
+        if (_tracker.IsRejoining)
+            return;
+        foreach (var target in targets)
+            _outboxes[target.Name].Poll(target, view.Senders.IndexOf(node));
+    }
+
+    /// <summary>Call instead of <see cref="Poll"/> while no target is configured.</summary>
+    public void Suspend()
+    {
+        UpdateOutboxes([]);
+        _tracker.Reset();
+    }
+
+    private void UpdateOutboxes(IReadOnlyList<AlertTarget> targets)
+    {
+        _outboxes = targets.Select(target => target.Name)
+            .ToDictionary(name => name, name => _outboxes.GetValueOrDefault(name) ?? new(node, table, problems, time, logger));
+        problems.Clear(AlertOutbox.ProblemKind, name => !_outboxes.ContainsKey(name));
+    }
+}

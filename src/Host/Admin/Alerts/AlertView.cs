@@ -1,0 +1,53 @@
+using HaActors.Actors.Findings;
+using HaActors.Net.Status;
+
+namespace HaActors.Host.Admin.Alerts;
+
+/// <summary>See <see cref="StatusReport.OutcomeOf"/>.</summary>
+internal delegate Outcome FindOutcome(string key, IEnumerable<string> nodes, IEnumerable<string> unavailable, bool needsRequest);
+
+/// <summary>What the alerts of one node read from its status.</summary>
+/// <param name="Senders">The running members, in the order in which they should send. Lacks this node if its view is incomplete.</param>
+internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Senders, FindOutcome OutcomeOf)
+{
+    /// <summary>The kind of the problem that <see cref="AlertService"/> reports as a notice instead.</summary>
+    public const string WorkerEnded = "worker-ended";
+
+    /// <summary>The sites, services and frontends that are not known to be served.</summary>
+    public HashSet<string> Unserved { get; init; } = [];
+
+    /// <summary>If this node has lost its own network, the members that it misses. They may be running and serving.</summary>
+    public IReadOnlyList<string> CutOffFrom { get; init; } = [];
+
+    public static AlertView From(StatusReport status)
+    {
+        var seen = status.Observations;
+        var node = seen.Service.Node;
+
+        // An owner comes first, because a standby may have no route out.
+        var senders = seen.Nodes.Where(row => row.Status == "up" && (row.Name != node || status.IsComplete))
+            .OrderBy(row => row.Vips == 0).Select(row => row.Name).ToList();
+        var isCutOff = senders.TrueForAll(sender => sender == node)
+            && seen.Problems.Any(problem => problem.Kind is "isolated" or "cannot-own" && problem.Nodes.Contains(node));
+        var causes = status.Causes.Where(cause => cause.Kind != WorkerEnded)
+            .Where(cause => cause.Kind != AlertOutbox.ProblemKind || !cause.Nodes.Contains(node));
+        return new AlertView([.. causes], senders, status.OutcomeOf)
+        {
+            Unserved = [.. status.Entries.Where(entry => !entry.IsServed || entry.IsUnconfirmed).Select(entry => entry.Name)],
+            CutOffFrom = isCutOff ? [.. seen.Nodes.Select(row => row.Name).Where(name => name != node)] : [],
+        };
+    }
+
+    /// <summary>The view of a node that can report only its own fault. It ends no alert.</summary>
+    public static AlertView OfOwnFault(string node, string text, AlertTiming timing)
+    {
+        var cause = new Finding(StatusLevel.Warning, KeyOfNode(node), FindingKinds.Member, text)
+        {
+            Command = "haactors node show",
+            Timing = timing,
+        };
+        return new AlertView([cause], [], (_, _, _, _) => Outcome.Unconfirmed);
+    }
+
+    public static string KeyOfNode(string node) => $"node {node}";
+}

@@ -1,0 +1,39 @@
+using HaActors.Actors.Findings;
+using HaActors.Actors.Model.Alerts;
+
+namespace HaActors.Host.Admin.Alerts;
+
+/// <summary>The names that operators have silenced. A silence is a closed entry of the alert table, which release 0.5 ignores.</summary>
+internal sealed class Silences(IEnumerable<AlertEntry> entries, long now)
+{
+    /// <summary>The name of the silence that covers everything.</summary>
+    public const string All = "";
+
+    public List<AlertEntry> Active { get; } = [.. entries.Where(entry => entry.Reason == AlertReason.Silence && entry.Until > now)];
+
+    /// <param name="until">Unix milliseconds. Zero ends the silence.</param>
+    public static AlertEntry CreateEntry(string name, string node, long since, long until) =>
+        new($"silence {name}", AlertState.Closed, node, IsBad: false, name, "")
+        {
+            Reason = AlertReason.Silence,
+            Since = since,
+            Until = until,
+        };
+
+    /// <summary>An outage is covered only if everything that it makes unavailable is silenced, or its own subject.</summary>
+    public bool Covers(Finding cause)
+    {
+        var isBad = cause.Level == StatusLevel.Bad;
+        return CoversKey(cause.Key) || CoversAll(isBad ? cause.Unavailable : cause.Affected) || (!isBad && CoversAll(cause.Nodes));
+    }
+
+    public bool Covers(AlertEntry notice) => CoversKey(notice.Key) || notice.Nodes.Any(IsSilenced);
+
+    private bool CoversKey(string key) => Active.Select(entry => entry.Text).Any(name =>
+        name == All || key == name || key == AlertView.KeyOfNode(name) || key == $"vip {name}" || key == $"server {name}"
+        || key.StartsWith($"server {name}:", StringComparison.Ordinal));
+
+    private bool CoversAll(IEnumerable<string> names) => names.Any() && names.All(IsSilenced);
+
+    private bool IsSilenced(string name) => Active.Exists(entry => entry.Text == name);
+}

@@ -1,0 +1,52 @@
+using System.Text.Json.Nodes;
+
+namespace HaActors.Host.Admin.Alerts;
+
+/// <summary>
+/// Adds the keys that a known service needs to a webhook's JSON. It recognizes the service by its URL, because Slack and Mattermost give
+/// some of those keys another meaning.
+/// </summary>
+internal static class WebhookBody
+{
+    // Discord accepts 2,000 characters.
+    private const int MaxDiscordLength = 1900;
+
+    public static JsonObject Create(Uri url, Alert alert)
+    {
+        var body = alert.ToJson();
+        switch (url.AbsolutePath.Split('/', StringSplitOptions.RemoveEmptyEntries))
+        {
+            case ["api", .., "webhooks", _, _]:
+                AddDiscordKeys(body, alert);
+                break;
+            case [.., "workflows", _, "triggers", _, "paths", "invoke"]:
+                AddTeamsKeys(body, alert);
+                break;
+            case [.., "message"] when url.Query.Contains("token=", StringComparison.Ordinal):
+                // Gotify's app shows no notification at the default priority, and makes a sound from 4 on.
+                body["priority"] = alert.Level == "bad" ? 8 : 5;
+                break;
+        }
+
+        return body;
+    }
+
+    private static void AddDiscordKeys(JsonObject body, Alert alert)
+    {
+        var text = alert.Message.Replace('`', '\'');
+        body["content"] = $"HaActors {alert.Label}\n```\n{text[..Math.Min(text.Length, MaxDiscordLength)]}\n```";
+        body["allowed_mentions"] = new JsonObject { ["parse"] = new JsonArray() };
+    }
+
+    // Unlike a TextBlock, a RichTextBlock interprets no Markdown.
+    private static void AddTeamsKeys(JsonObject body, Alert alert)
+    {
+        var blocks = from line in alert.Message.Split('\n').Prepend($"HaActors {alert.Label}")
+                     let run = new JsonObject { ["type"] = "TextRun", ["text"] = line }
+                     select new JsonObject { ["type"] = "RichTextBlock", ["inlines"] = new JsonArray(run) };
+        var card = new JsonObject { ["type"] = "AdaptiveCard", ["version"] = "1.2", ["body"] = new JsonArray([.. blocks]) };
+        var attachment = new JsonObject { ["contentType"] = "application/vnd.microsoft.card.adaptive", ["content"] = card };
+        body["type"] = "message";
+        body["attachments"] = new JsonArray(attachment);
+    }
+}

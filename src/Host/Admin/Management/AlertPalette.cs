@@ -1,0 +1,32 @@
+using HaActors.Config;
+using HaActors.Host.Admin.Alerts;
+using static HaActors.Host.Admin.Management.Argument;
+
+namespace HaActors.Host.Admin.Management;
+
+/// <summary>The commands for the alerts.</summary>
+internal static class AlertPalette
+{
+    private const string Names = "A site, service, frontend, server address or host, VIP, node, or an id from alerts show.";
+
+    public static readonly PbmCommand[] Commands =
+    [
+        new("alerts", "show", PbmLevel.User, "Shows the open alerts, those that are not delivered, and the silences.",
+            [Output],
+            run => CommandsOf(run).ShowAsync(run.Output)),
+        new("alerts", "silence", PbmLevel.Admin, "Holds back new alerts on all nodes. A problem that outlasts the silence is sent then.",
+            [
+                Optional("name", $"{Names} Without it, all alerts.") with { IsPositional = true },
+                Optional("for", "Duration of the silence, 1s-30d.", "1h", "1d"),
+            ],
+            run => CommandsOf(run).SilenceAsync(run["name"], run["for"])),
+        new("alerts", "unsilence", PbmLevel.Admin, "Ends a silence.",
+            [Optional("name", "The name that was silenced. Without it, all silences end.") with { IsPositional = true }],
+            run => CommandsOf(run).UnsilenceAsync(run["name"])),
+        new("alerts", "test", PbmLevel.Admin, "Sends a test message from this node to each target of ha.alerts.",
+            [],
+            run => AlertCommands.TestAsync(run.Console.Settings)),
+    ];
+
+    private static AlertCommands CommandsOf(Invocation run) => new(run.Console, run.Node.Alerts);
+}
