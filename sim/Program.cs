@@ -23,7 +23,8 @@ internal static class Program
         var minutes = ExploreCommand.CreateNumberOption("--minutes", 1, 7 * 24 * 60, "continue with the following seeds for this long");
         var file = new Option<FileInfo>("--file") { Description = "run a schedule from a file instead of a seed" }.AcceptExistingOnly();
         var trace = new Option<bool>("--trace") { Description = "print each schedule, its events and the nodes' logs" };
-        var root = new RootCommand("Runs the nodes in virtual time under random faults.") { seed, count, minutes, file, trace };
+        var settings = new Option<string>("--settings") { Description = "add configuration, such as ha.cluster.down-after=30s" };
+        var root = new RootCommand("Runs the nodes in virtual time under random faults.") { seed, count, minutes, file, trace, settings };
         var rollouts = new Command("rollouts", "Runs only the changes of the configuration.") { seed, count, minutes, trace };
         rollouts.SetAction(parsed => RunRollouts(SeedsOf(parsed), parsed.GetValue(trace) ? Console.Out : null));
         root.Add(rollouts);
@@ -39,7 +40,7 @@ internal static class Program
                 var schedules = parsed.GetValue(file) is { } path
                     ? [ScheduleFile.Read(path.FullName)]
                     : SeedsOf(parsed).Select(RandomSchedule.Generate);
-                var status = Run(schedules, parsed.GetValue(trace) ? Console.Out : null);
+                var status = Run(schedules, parsed.GetValue(settings) ?? "", parsed.GetValue(trace) ? Console.Out : null);
                 return args.Length == 0 ? status | RunRollouts(SeedsOf(parsed), trace: null) : status;
             }
             catch (Exception e) when (e is LabException or IOException or UnauthorizedAccessException)
@@ -64,7 +65,7 @@ internal static class Program
             .TakeWhile(_ => minutes is null || running.Elapsed.TotalMinutes < minutes);
     }
 
-    private static int Run(IEnumerable<Schedule> schedules, TextWriter? trace)
+    private static int Run(IEnumerable<Schedule> schedules, string settings, TextWriter? trace)
     {
         var passed = 0;
         var failed = 0;
@@ -73,7 +74,7 @@ internal static class Program
         foreach (var schedule in schedules)
         {
             trace?.Write(ScheduleFile.Format(schedule));
-            var result = ScheduleRun.Execute(schedule, trace);
+            var result = ScheduleRun.Execute(schedule, trace, settings);
             hash += result.Hash;
             simulated += result.Duration;
             if (result.Violation is not { } violation)
@@ -84,7 +85,7 @@ internal static class Program
 
             Console.WriteLine($"FAILED {schedule.Name}: {violation}");
             if (++failed <= MaxShrunkFailures && trace is null)
-                SaveShrunk(schedule, violation);
+                SaveShrunk(schedule, settings, violation);
         }
 
         Console.WriteLine($"Simulated {simulated.TotalSeconds:0} s in {Environment.CpuUsage.TotalTime.TotalSeconds:0.0} s of CPU time");
@@ -112,9 +113,10 @@ internal static class Program
         return failed == 0 ? 0 : 1;
     }
 
-    private static void SaveShrunk(Schedule schedule, Violation violation)
+    private static void SaveShrunk(Schedule schedule, string settings, Violation violation)
     {
-        var shrunk = Shrinker.Shrink(schedule, simpler => ScheduleRun.Execute(simpler).Violation?.Invariant == violation.Invariant);
+        var shrunk = Shrinker.Shrink(
+            schedule, simpler => ScheduleRun.Execute(simpler, settings: settings).Violation?.Invariant == violation.Invariant);
         var path = $"artifacts/sim/{schedule.TimingSeed}.txt";
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
         File.WriteAllText(path, ScheduleFile.Format(shrunk));

@@ -27,10 +27,11 @@ internal sealed class ScheduleRun
 
     private Violation? FirstViolation => _invariants.Select(each => each.Violation).OfType<Violation>().MinBy(found => found.Time);
 
-    public static RunResult Execute(Schedule schedule, TextWriter? trace = null)
+    /// <param name="settings">Further lines of the configuration.</param>
+    public static RunResult Execute(Schedule schedule, TextWriter? trace = null, string settings = "")
     {
         var simulation = new Simulation(schedule.TimingSeed, trace);
-        var run = new ScheduleRun(new Site(simulation, schedule.Nodes, schedule.HasSpread));
+        var run = new ScheduleRun(new Site(simulation, schedule.Nodes, schedule.HasSpread, settings));
         run.StartSite();
         foreach (var round in schedule.Rounds.TakeWhile(_ => run.FirstViolation is null))
             run.RunRound(round);

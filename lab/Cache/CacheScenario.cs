@@ -23,6 +23,7 @@ internal sealed class CacheScenario(ScenarioReporter reporter, LabSite site, Ori
     {
         using var origin = new Origin(LabSite.Watcher, OriginPort);
         var scenario = new CacheScenario(reporter, site, origin);
+        LabSite.ShortenDownAfter();
         scenario.Start();
         scenario.MissTogether();
         scenario.PurgeAllNodes();

@@ -44,7 +44,7 @@ internal static class SiteLayout
         return $$"""
             ha {
               node.shutdown-timeout = 1s
-              cluster { name = lab, seeds = {{LabCluster.FormatSeeds(nodes.Select(AddressOf))}} }
+              cluster { name = lab, down-after = 3s, seeds = {{LabCluster.FormatSeeds(nodes.Select(AddressOf))}} }
               vips { {{string.Join(", ", vips)}} }
               frontends {
                 www { bind = ["*:{{ServicePort}}"], backend = app }

@@ -36,6 +36,7 @@ internal sealed class HttpsScenario
 
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
+        LabSite.ShortenDownAfter();
         var scenario = new HttpsScenario(reporter, site, TimeSpan.FromSeconds(150));
         scenario.ObtainFirstCertificate();
         scenario.ReplaceUnderLoad("The certificate is renewed under client load", () => { });

@@ -26,6 +26,7 @@ internal sealed class MailScenario(ScenarioReporter reporter, LabSite site) : ID
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
         using var scenario = new MailScenario(reporter, site);
+        LabSite.ShortenDownAfter();
         scenario.Start();
         scenario.StopServices(site.Nodes[1].Name);
         scenario.LoseHost();

@@ -68,7 +68,7 @@ internal sealed class RoutedSite : IDisposable
         _cluster.Configure($$"""
             ha {
               node.shutdown-timeout = 25s
-              cluster.seeds = {{_cluster.Seeds}}
+              cluster { seeds = {{_cluster.Seeds}}, down-after = 3s }
               vips.web {
                 id = 51
                 addresses = ["{{Vip}}/32"]

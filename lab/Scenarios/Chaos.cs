@@ -32,6 +32,7 @@ internal static class Chaos
             seed,
             externalRouter: KeepalivedHost);
         var clocks = SteppedClock.Library is null ? [] : site.Nodes.Select(SteppedClock.AttachTo).ToList();
+        LabSite.ShortenDownAfter();
         site.Configure(ChaosVip.Lines);
         ThreeNodes.Start(reporter, site);
         network.TakeConflicts();

@@ -25,6 +25,7 @@ internal static class Partitions
         reporter.Require(WaitTimeout, "the network is stable", () => site.Nodes.All(node => !LabNetwork.HasTentativeAddress(node.Name)));
         var state = DumpNetworkState(site);
         var handoverState = site.DumpHandoverState();
+        LabSite.ShortenDownAfter();
         ThreeNodes.Start(reporter, site);
         reporter.Require(WaitTimeout, "one cluster", () => LabSite.IsOneCluster(site.Nodes));
         reporter.Await(

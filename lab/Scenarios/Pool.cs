@@ -30,6 +30,7 @@ internal static class Pool
     {
         // Each node uses only its local servers. Otherwise cutting one node's cable would also break the connections of other nodes.
         site.Configure($"ha.vip-defaults.spread = connections, ha.backends.app.prefer-local = true\n{LabSite.AddTls()}");
+        LabSite.ShortenDownAfter();
         ThreeNodes.Start(reporter, site);
         AwaitAllServing(reporter, site);
         FailAndRecover(

@@ -69,14 +69,11 @@ internal static class ThreeNodes
             StartTimeout,
             $"the servers of {lost.Name} no longer receive traffic",
             () => others.All(node => node.ShowTable("lb").Count(row => row["state"] == "down") == ServersPerNode));
-        // Wait for a placement plan that excludes the lost node. If that node returned just as the cluster removed it, it could take an
-        // address under its old plan and cause an extra move.
-        reporter.Await(StartTimeout, $"the others plan without {lost.Name}", () => others.All(node => PlanExcludesNode(node, lost)));
 
         reporter.Step($"{lost.Name} is plugged in again");
         CheckRejoin(reporter, site, () => LabNetwork.SetCable(lost.Name, plugged: true));
-        reporter.Check(!File.ReadAllText(lost.Log).Contains("cannot search for other clusters", StringComparison.Ordinal),
-            $"{lost.Name} did not try to form a cluster while its actors were stopping");
+        reporter.CheckSpeed(
+            !File.ReadAllText(lost.Log).Contains("out of the cluster", StringComparison.Ordinal), $"{lost.Name} has stayed a member");
     }
 
     /// <summary>Just after a start, the backups have not tested the relay yet.</summary>
@@ -91,9 +88,6 @@ internal static class ThreeNodes
             $"the backups have tested the relay to {owner.Name}",
             () => !owner.Pbm("vip", "explain", "-vip", vip).Output.Contains("not returned a relayed segment", StringComparison.Ordinal));
     }
-
-    private static bool PlanExcludesNode(LabNode node, LabNode lost) =>
-        node.ShowTable("vip") is { Count: > 0 } rows && rows.All(row => !row["ranking"].Split(' ').Contains(lost.Name));
 
     private static bool Succeeds(LabNode node, LabNode owner) =>
         node.ShowTable("vip").Count(row => row["ranking"].Split(' ').Take(2).SequenceEqual([owner.Name, node.Name])) == 1;

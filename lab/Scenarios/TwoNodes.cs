@@ -14,7 +14,7 @@ internal static class TwoNodes
 
     private const int Connections = 20;
 
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     public static void Run(ScenarioReporter reporter, LabSite site)
     {

@@ -95,6 +95,9 @@ public sealed class LabSite : IDisposable
     /// <summary>Appends lines to the file that all nodes share. A node's own file overrides it.</summary>
     public static void AppendSharedConfig(string lines) => File.AppendAllText(LabCluster.DefaultSharedConfig, $"{lines}\n");
 
+    /// <summary>For scenarios about what follows the removal of a silent node. Call it before the nodes start.</summary>
+    public static void ShortenDownAfter() => AppendSharedConfig("ha.cluster.down-after = 3s");
+
     /// <summary>Adds lines to every node's own configuration file. They take effect when the node next starts.</summary>
     public void Configure(string lines)
     {

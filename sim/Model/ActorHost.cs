@@ -96,6 +96,7 @@ internal sealed class ActorHost
         if (isSudden)
         {
             Process.Engine.SuspectNode(peer.Address);
+            Member.OnConnectionLost(peer);
             _system.EventStream.Publish(new GossipMessages.ConnectionLost($"{peer.Address}"));
         }
 

@@ -42,6 +42,8 @@ internal sealed class MemberGossip
 
     public MemberState? StateOf(ActorHost member) => Find(member)?.State;
 
+    public bool IsUnreachable(ActorHost member) => _unreachable.Contains(member);
+
     public MemberGossip With(ActorHost member, MemberState state) => Merge(new Entry(member, state, 0, []));
 
     public MemberGossip WithObservation(ActorHost observer, ActorHost[] missing)
@@ -86,7 +88,7 @@ internal sealed class MemberGossip
     /// <summary>Follows <see cref="DowningActor"/> and the keep-majority strategy of Akka's split brain resolver.</summary>
     private IEnumerable<ActorHost> SelectLosers(ActorHost self)
     {
-        if (Members.Count() == 2)
+        if (Members.Count(member => StateOf(member) != MemberState.Down) == 2)
             return _unreachable.Where(member => member != self);
 
         // An unreachable member whose own observations arrive is connected indirectly. The resolver downs all such members.

@@ -13,6 +13,7 @@ internal sealed class MemberModel
 
     private readonly ActorHost _self;
     private readonly Dictionary<ActorHost, TimeSpan> _heardAt = [];
+    private readonly EarlyRemoval<ActorHost> _early = new();
     private MemberGossip _gossip = MemberGossip.Empty;
     private TimeSpan _stableSince;
 
@@ -47,6 +48,12 @@ internal sealed class MemberModel
             Update(_gossip.With(_self, MemberState.Up));
         else
             _self.ChannelTo(seed).Send(() => seed.Member.OnJoinRequest(_self));
+    }
+
+    public void OnConnectionLost(Machine machine)
+    {
+        foreach (var peer in Peers.Where(peer => peer.Machine == machine && !_gossip.IsUnreachable(peer)))
+            _early.OnClosed(peer, Now);
     }
 
     public void Leave()
@@ -93,6 +100,8 @@ internal sealed class MemberModel
         var settings = _self.Process.Settings.Cluster;
         var deadline = settings.HeartbeatInterval + settings.AcceptablePause;
         Update(_gossip.WithObservation(_self, Array.FindAll(Peers, peer => Now - _heardAt[peer] > deadline)));
+        if (settings.DownAfter > EarlyRemoval<ActorHost>.SettleTime)
+            DownEarly(deadline);
         if (View.IsLeader)
             Update(_gossip.AfterLeaderActions());
         if (View.IsLeader && Now - _stableSince >= settings.DownAfter)
@@ -102,6 +111,15 @@ internal sealed class MemberModel
 
         if (_gossip.StateOf(_self) is >= MemberState.Exiting and var state)
             Terminate(wasRemoved: state is MemberState.Down or MemberState.Removed);
+    }
+
+    private void DownEarly(TimeSpan deadline)
+    {
+        var peers = Peers.Where(peer => _gossip.StateOf(peer) < MemberState.Exiting)
+            .Select(peer => new EarlyRemoval<ActorHost>.Peer(peer, _gossip.IsUnreachable(peer), Now - _heardAt[peer] > deadline));
+        var isMemberWaiting = _gossip.Members.Any(member => _gossip.StateOf(member) is not (MemberState.Up or MemberState.Down));
+        foreach (var lost in _early.Select([.. peers], isMemberWaiting, Now))
+            Update(_gossip.With(lost, MemberState.Down));
     }
 
     private void Update(MemberGossip next)

@@ -72,7 +72,7 @@ internal sealed class VirtualEngine : IRedundancyEngine, IBackgroundWork
 
     public void SuspectNode(IPAddress address) => _loop.Post(() => _loop.SuspectNode(WireAddress.From(address)));
 
-    public void ExpectNodes(int others) => _loop.Post(() => _loop.ExpectNodes(others));
+    public void ExpectNodes(int others, bool mayReturn = false) => _loop.Post(() => _loop.ExpectNodes(others, mayReturn));
 
     public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) => _loop.Post(() => _loop.SetRelayProofs(proofs));
 

@@ -19,6 +19,13 @@ public sealed class SeedTests
     public void Thirty_fixed_seeds_keep_every_invariant() => Assert.All(
         Enumerable.Range(300, 30), seed => Assert.Null(ScheduleRun.Execute(RandomSchedule.Generate(seed)).Violation));
 
+    /// <summary>The other runs shorten <c>down-after</c>, so that their faults lead to removals.</summary>
+    [Fact]
+    [Trait("Tier", "Full")]
+    public void Thirty_fixed_seeds_keep_every_invariant_with_the_default_down_after() => Assert.All(
+        Enumerable.Range(400, 30),
+        seed => Assert.Null(ScheduleRun.Execute(RandomSchedule.Generate(seed), settings: "ha.cluster.down-after = 30s").Violation));
+
     [Fact]
     public void Stored_schedules_keep_every_invariant() => Assert.All(
         Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Schedules")),

@@ -20,6 +20,9 @@ public static class GossipMessages
     /// <param name="Host">The host as it appears in Akka addresses.</param>
     public sealed record ConnectionLost(string Host) : INodeMessage;
 
+    /// <summary>An operator's command waits for a plan, which an unreachable member can delay. Published on the event stream.</summary>
+    public sealed record PlanAwaited : INodeMessage;
+
     /// <summary>A snapshot that differs from the previous one only in values for display: counters, durations and report times.</summary>
     public sealed record UnchangedSnapshot(ClusterSnapshot Snapshot) : INodeMessage;
 

@@ -125,6 +125,8 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         _pending[++_lastId] = new PendingCommand(command with { IsRedundant = isRedundant }, Sender, Written: null);
         Timers.StartSingleTimer(_lastId, new TimedOut(_lastId), _timings.MoveTimeout);
         Context.Parent.Tell(new IntentMessages.Write(_lastId, command.Values));
+        if (needsPlan && !isRedundant)
+            Context.System.EventStream.Publish(new GossipMessages.PlanAwaited());
     }
 
     private void OnWritten(IntentMessages.Written written)

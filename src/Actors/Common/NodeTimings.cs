@@ -37,7 +37,7 @@ public sealed record NodeTimings
 
     /// <summary>
     /// How long a drain or pin command may take to appear in a placement plan before it is reported as failed. The value must allow for a
-    /// two-node cluster that has lost a node: it can plan again only after <c>acceptable-pause</c> and <c>down-after</c>, by default 5.5 s
+    /// two-node cluster that has lost a node: it can plan again only after <c>acceptable-pause</c> and an early removal, by default 5.5 s
     /// including a heartbeat. The operator's client waits for 10 s.
     /// </summary>
     public TimeSpan MoveTimeout { get; init; } = TimeSpan.FromSeconds(9);

@@ -48,7 +48,9 @@ public sealed record LocalStatus(
     {
         var wire = Wire.Current;
         GatewayProblems.Update(Problems, wire);
-        IdClashProblems.Update(Problems, wire);
+        IdClashProblems.Update(Problems, wire, name => (
+            snapshot.Owners().GetValueOrDefault(name), settings.Vips.Any(vip => vip.Name == name && !vip.UnicastPeers.IsEmpty)));
+        V6RouteProblems.Update(Problems, wire);
         var problems = Problems.Current;
         var catalog = Catalog.Update(
             settings, [.. problems.Where(problem => problem.Kind == ServiceProblems.Listen).Select(problem => problem.Subject)]);

@@ -16,6 +16,9 @@ internal static class NetworkProblems
     /// <summary>How long a node that starts or reloads may take to join before that is a problem.</summary>
     private static readonly TimeSpan JoinTime = TimeSpan.FromSeconds(3);
 
+    /// <summary>After an outage, TCP may wait about as long again before it retransmits.</summary>
+    private static readonly TimeSpan ReconnectTime = TimeSpan.FromSeconds(30);
+
     private static readonly TimeSpan ReportInterval = new NodeTimings().ReportInterval;
 
     /// <param name="timeOutside">See <see cref="MembershipClock.TimeOutside"/>.</param>
@@ -52,12 +55,21 @@ internal static class NetworkProblems
             .OfType<string>();
         return from node in alive.Distinct().Order(StringComparer.Ordinal)
                where view.Nodes.ContainsKey(node) ? !observation.Snapshot.HasCurrentReport(node) : view.SelfIsUp || timeOutside >= JoinTime
-               select BuildRow(
-                   "cluster-port",
-                   node,
-                   $"{node} is running, but its cluster port cannot be reached. "
-                   + $"Check that TCP port {view.Self.Port} is not blocked between the nodes, "
-                   + "and that they have the same cluster key.");
+               select BuildRow("cluster-port", node, DescribeBlockedPort(node, observation));
+    }
+
+    private static string DescribeBlockedPort(string node, ClusterObservation observation)
+    {
+        var snapshot = observation.Snapshot;
+        var heardSince = observation.PeersOf(node).Max(peer => peer.Since);
+        var wasAbsent = snapshot.ReceivedAt.TryGetValue(node, out var receivedAt)
+            ? receivedAt < heardSince
+            : snapshot.LastReports.ContainsKey(node);
+        return wasAbsent && observation.Time.GetElapsedTime(heardSince) < ReconnectTime
+            ? $"{node} is back on the network, and its cluster connection has yet to resume."
+            : $"{node} is running, but its cluster port cannot be reached. "
+                + $"Check that TCP port {snapshot.View.Self.Port} is not blocked between the nodes, "
+                + "and that they have the same cluster key.";
     }
 
     // Missing heartbeats do not show this fault if the other nodes have been stopped.

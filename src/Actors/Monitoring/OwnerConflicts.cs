@@ -3,6 +3,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Net.Status;
+using HaActors.Net.Wire;
 
 namespace HaActors.Actors.Monitoring;
 
@@ -40,12 +41,7 @@ internal sealed class OwnerConflicts
                        select (Vip: conflict.Key, Owner: report.Node);
         var observed = from report in reports
                        from conflictingHost in report.Observed?.Rivals ?? []
-                       from owner in new[]
-                       {
-                           report.Node,
-                           observation.FindSendingNode(conflictingHost.Address)
-                               ?? observation.FindNodeByAddress(conflictingHost.Address) ?? conflictingHost.Address,
-                       }
+                       from owner in new[] { report.Node, NameOf(conflictingHost.Address, observation) }
                        select (conflictingHost.Vip, Owner: owner);
         return from claim in reported.Concat(observed).Distinct().OrderBy(claim => claim.Vip, StringComparer.Ordinal)
                group claim.Owner by claim.Vip into vip
@@ -55,13 +51,30 @@ internal sealed class OwnerConflicts
                select new StatusMessages.ProblemRow(
                    "several-owners",
                    ProblemSeverity.Bad,
-                   $"several owners of {NameList.Format(same)}: {NameList.Format(owners)}. "
-                   + "Check that they receive each other's advertisements.",
+                   $"several owners of {NameList.Format(same)}: {NameList.Format(owners)}. {Advise(owners, same, observation)}",
                    "")
                {
                    Nodes = [.. owners.Where(observation.Snapshot.Reports.ContainsKey)],
                    Vips = [.. same],
                };
+    }
+
+    /// <param name="address">An IP address or, if no heartbeats arrive from the host, a MAC address.</param>
+    private static string NameOf(string address, ClusterObservation observation) =>
+        observation.FindSendingNode(address)
+        ?? observation.FindNodeByAddress(address)
+        ?? observation.Snapshot.Reports.Values.FirstOrDefault(report => HasMac(report, address))?.Node
+        ?? address;
+
+    private static bool HasMac(ClusterMessages.NodeReport report, string mac) =>
+        report.Relay?.Any(endpoint => $"{new MacAddress(endpoint.HeartbeatMac)}" == mac) == true;
+
+    private static string Advise(ImmutableArray<string> owners, IEnumerable<string> vips, ClusterObservation observation)
+    {
+        var isUnicast = observation.Settings.Vips.Any(vip => vips.Contains(vip.Name) && !vip.UnicastPeers.IsEmpty);
+        return owners.Count(observation.Snapshot.Reports.ContainsKey) > 1
+            ? IdClashProblems.AdviseOnLostAdverts(isUnicast)
+            : "Remove the address from the other host. If that is a node, check IP protocol 112 and unicast-peers.";
     }
 
     private static bool Owns(ClusterMessages.NodeReport report, string vip) => report.Owned.Any(owned => owned.Vip == vip);

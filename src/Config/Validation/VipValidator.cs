@@ -13,9 +13,10 @@ internal sealed class VipValidator(ConfigValidationContext context)
     public void Validate()
     {
         var vips = context.Services.Vips;
+        var hint = vips.Any(v => v.HasDerivedId) ? ". The default is the last byte of the first address; set another id" : "";
         context.MustBeUnique(
             vips.Select(v => (Key: (v.Interface, v.Id, v.IsV6), PathOf(v, "id"), $"{v.Id}")),
-            other => $"must be unique per interface and address family; {other} has the same value");
+            other => $"must be unique per interface and address family; {other} has the same value{hint}");
         context.MustBeUnique(
             vips.Where(v => v.VirtualMac is not null)
                 .Select(v => (Key: v.VirtualMac!.Link, PathOf(v, "virtual-mac-interface"), v.VirtualMac!.Link)),

@@ -136,6 +136,7 @@ internal static partial class NodeProcess
             var parts = new NodeParts(reloader, services, proxy, forwarding, bans, tracks, state, names);
             if (inherited is not null)
                 parts.Restore(inherited);
+            services.Relay.IdleGrace = reloader.Current.Cluster.DownAfter;
             services.Relay.NodeLeft += node => connections.OnNodeLeft(node.Name);
             using var certificates = new CertificateService(() => reloader.Current, services, state.OpenRootFingerprint());
             state.AddFlush(certificates.Flush);

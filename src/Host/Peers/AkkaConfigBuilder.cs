@@ -49,14 +49,14 @@ internal static class AkkaConfigBuilder
                 # A join or a leave needs several rounds of both.
                 gossip-interval = 250ms
                 leader-actions-interval = 250ms
-                unreachable-nodes-reaper-interval = {{FormatMilliseconds(SilenceDetector.PollInterval)}}
+                unreachable-nodes-reaper-interval = 500ms
                 roles = [{{HoconText.Quote(Membership.RolePrefix + node.Name)}}, {{Membership.IntentRole}}]
                 app-version = {{HoconText.Quote(Membership.ProtocolVersion)}}
                 {{IntentActor.ReplicatorSettings}}
                 log-info = off
                 # A fixed deadline: Akka's default detector adds a margin that grows by seconds with the uneven heartbeats after a start.
                 failure-detector {
-                  implementation-class = "HaActors.Host.Peers.SilenceDetector, haactors"
+                  implementation-class = "Akka.Remote.DeadlineFailureDetector, Akka.Remote"
                   heartbeat-interval = {{FormatMilliseconds(cluster.HeartbeatInterval)}}
                   acceptable-heartbeat-pause = {{FormatMilliseconds(cluster.AcceptablePause)}}
                 }

@@ -59,6 +59,9 @@ internal sealed class ReleaseChanges(ConfigResult read)
         new(
             Backends(backend => backend.Http.Php?.Root.Split('/').Contains("current") == true),
             "FPM gets the target of the link current, so it must see the folder around that link"),
+        new(
+            Vips(vip => vip is { HasDerivedId: true, ListensFirst: true }),
+            "if all nodes are stopped for the upgrade, the first start listens for 3.5 s, and waits if the id or the address is in use"),
     ];
 
     private Change[] ListOtherChanges() =>

@@ -45,7 +45,8 @@ public sealed class DeferredRedundancyEngine(Func<IRedundancyEngine> start) : IR
 
     public void Close(string vip, string cause) => _engine?.Close(vip, cause);
 
-    public void ExpectNodes(int others) => Call(nameof(ExpectNodes), engine => engine.ExpectNodes(others));
+    public void ExpectNodes(int others, bool mayReturn = false) =>
+        Call(nameof(ExpectNodes), engine => engine.ExpectNodes(others, mayReturn));
 
     public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) =>
         Call(nameof(SetRelayProofs), engine => engine.SetRelayProofs(proofs));

@@ -35,10 +35,10 @@ public interface IRedundancyEngine : IRedundancyCounters, IDisposable
     void SuspectNode(IPAddress address);
 
     /// <summary>
-    /// Sets the number of other nodes in the cluster. With 0, the addresses outlast any stall, and a VIP whose weighted tracks have failed
-    /// yields to any other router.
+    /// Sets the number of other nodes in the cluster. With 0, a VIP whose weighted tracks have failed yields to any other router.
     /// </summary>
-    void ExpectNodes(int others);
+    /// <param name="mayReturn">True if a node outside the cluster is known. Without any other node, addresses outlast a stall.</param>
+    void ExpectNodes(int others, bool mayReturn = false);
 
     /// <summary>Sets the relay's evidence for the <see cref="TakeoverPolicy"/>, by VIP. The caller must not change it afterwards.</summary>
     void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs);

@@ -34,7 +34,7 @@ public sealed partial class ConnectionRelay
     public void Resume(IReadOnlyCollection<string> draining) => Update(() =>
     {
         _isSuspended = false;
-        _drains.SetLimit(DrainLimit.None, Now);
+        _drains.SetCluster(_cluster with { DrainLimit = DrainLimit.None }, _owned, Now);
         foreach (var vip in _vips.Where(vip => draining.Contains(vip.Name) && !Serves(vip.Name)))
             _drains.Begin(vip, Now);
     });

@@ -51,7 +51,7 @@ public sealed partial class ConnectionRelay(
     private TimeSpan _activityDue = TimeSpan.MaxValue;
     private Progress _progress;
 
-    /// <summary>Raised when the rules no longer wait for a node. Handlers must not block.</summary>
+    /// <summary>Raised when a node has ended or outlasted the <see cref="IdleGrace"/>. Handlers must not block.</summary>
     public event Action<DepartedNode>? NodeLeft;
 
     /// <summary>Raised when one of the public properties has changed. Handlers must not block.</summary>
@@ -66,6 +66,9 @@ public sealed partial class ConnectionRelay(
         Outdated,
         Disposed,
     }
+
+    /// <summary>How long a node may be silent without losing its idle connections, if that exceeds the grace time.</summary>
+    public TimeSpan IdleGrace { get; set; }
 
     /// <summary>Where this node receives relayed segments.</summary>
     public ImmutableArray<RelayEndpoint> Endpoints { get; private set; } = [];
@@ -138,7 +141,7 @@ public sealed partial class ConnectionRelay(
             var before = ObserveAll();
             var facts = (_peers.IsEmpty, _peers.DoAllMembersRelay);
             _cluster = cluster;
-            _drains.SetLimit(cluster.DrainLimit, Now);
+            _drains.SetCluster(cluster, _owned, Now);
             _peers.Update(_pauses.Extend(cluster.Members, Now));
             _sole.Update(_peers.Members);
             if (facts != (_peers.IsEmpty, _peers.DoAllMembersRelay) || !before.SequenceEqual(ObserveAll())
@@ -200,7 +203,9 @@ public sealed partial class ConnectionRelay(
     }
 
     private Link CreateLink(ImmutableArray<VipSettings> vips) =>
-        new(vips, _links.FirstOrDefault(link => Link.KeyOf(link.Vips[0]) == Link.KeyOf(vips[0]))?.Nodes ?? new NodeList());
+        _links.FirstOrDefault(link => Link.KeyOf(link.Vips[0]) == Link.KeyOf(vips[0])) is { } known
+            ? known with { Vips = vips }
+            : new Link(vips, new NodeList(), new Departures());
 
     private void OnListening()
     {
@@ -422,8 +427,11 @@ public sealed partial class ConnectionRelay(
         foreach (var node in observed.Where(each => left.Contains(each.Peer.Mac)))
         {
             LogNodeLeft(logger, node.Name, link.Interface, node.Peer.State == RelayPeerState.Left ? "ended" : "stayed silent");
-            _afterNextPlan.Add(() => NodeLeft?.Invoke(node.Identity));
+            link.Departures.Add(node.Peer.Mac, Now + IdleGrace - _grace);
         }
+
+        foreach (var node in link.Departures.TakeDue(observed, link.Nodes.Peers, Now))
+            _afterNextPlan.Add(() => NodeLeft?.Invoke(node.Identity));
 
         var awaitsUnheard = IsAwaitingUnheard && observed.Count < _expectedPeers && _peers.DoAllMembersRelay && _lastResorts.IsEmpty;
         var peers = link.Nodes.PeersToAsk.Select(peer => IsBlocked(link, peer) ? peer with { State = RelayPeerState.Left } : peer)
@@ -519,7 +527,8 @@ public sealed partial class ConnectionRelay(
         var now = Now;
         var isAnySilent = _links.Any(link => link.Nodes.NextDeadline is not null);
         var interval = Draining.IsEmpty && _result.Error is null && !isAnySilent && !_paths.IsTesting ? RefreshInterval : CountInterval;
-        var due = _links.Select(link => link.Nodes.NextDeadline).Append(interval * (Math.Floor(now / interval) + 1)).Min()!.Value;
+        var deadlines = _links.SelectMany(link => new[] { link.Nodes.NextDeadline, link.Departures.NextAfter(now) });
+        var due = deadlines.Append(interval * (Math.Floor(now / interval) + 1)).Min()!.Value;
         if (now < UnheardUntil && UnheardUntil < due)
             due = UnheardUntil.Value;
         _activityDue = due > now ? due : now;
@@ -538,7 +547,7 @@ public sealed partial class ConnectionRelay(
         TaskScheduler.Default);
 
     /// <summary>The VIPs that have the same interfaces, and their peers.</summary>
-    private sealed record Link(ImmutableArray<VipSettings> Vips, NodeList Nodes)
+    private sealed record Link(ImmutableArray<VipSettings> Vips, NodeList Nodes, Departures Departures)
     {
         public string Interface => Vips[0].RelayInterface!;
 
@@ -550,7 +559,7 @@ public sealed partial class ConnectionRelay(
                 : null;
     }
 
-    [LoggerMessage(LogLevel.Information, "{Node} on {Interface} has {Cause}; its connections are reset from now on")]
+    [LoggerMessage(LogLevel.Information, "{Node} on {Interface} has {Cause}; its connections are reset when they are used")]
     private static partial void LogNodeLeft(ILogger logger, string node, string @interface, string cause);
 
     [LoggerMessage(LogLevel.Warning, "A peer on {Interface} returns no relayed segments, so connections are reset when a VIP moves")]

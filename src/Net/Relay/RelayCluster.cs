@@ -12,16 +12,16 @@ public sealed record RelayCluster(ImmutableArray<RelayMember> Members, Immutable
     public static readonly RelayCluster Empty = new([], [], []);
 
     public DrainLimit DrainLimit { get; init; }
+
+    /// <summary>The node that each VIP is pinned to, unless that is this node.</summary>
+    public ImmutableDictionary<string, string> Pins { get; init; } = [];
 }
 
-/// <summary>Which drains end at their timeout. An upgrade moves VIPs, but must not cost their connections.</summary>
+/// <summary>Which drains end at their timeout. A move that no operator has ordered must not cost connections.</summary>
 public enum DrainLimit
 {
-    /// <summary>All except those that an upgrade has caused.</summary>
-    Normal,
-
-    /// <summary>A peer is being upgraded, so a drain that begins now has no timeout.</summary>
-    ExceptNew,
+    /// <summary>Those of the VIPs that an operator has moved away.</summary>
+    Moved,
 
     /// <summary>This node is being upgraded.</summary>
     None,

@@ -8,30 +8,28 @@ namespace HaActors.Net.Relay;
 /// <summary>The VIPs that have left this node while it may still have connections to them. Not thread-safe.</summary>
 internal sealed partial class VipDrains(IHandoverNetwork network, ILogger logger)
 {
-    // The planner may restore the balance just after an upgrade, for example if a VIP without preemption has not returned.
-    private static readonly TimeSpan RebalancingTime = TimeSpan.FromMinutes(1);
-
     private readonly SortedDictionary<string, Drain> _drains = new(StringComparer.Ordinal);
-    private TimeSpan _unlimitedUntil;
+    private readonly HashSet<string> _ordered = [];     // the VIPs whose ordered move has not happened yet
+    private RelayCluster _cluster = RelayCluster.Empty;
 
     public ImmutableArray<VipSettings> Vips => [.. _drains.Values.Select(drain => drain.Vip)];
 
     public bool Contains(string vip) => _drains.ContainsKey(vip);
 
-    public void Begin(VipSettings vip, TimeSpan now) =>
-        _drains[vip.Name] = new Drain(vip, now < _unlimitedUntil ? null : now + vip.DrainTimeout);
-
-    public void SetLimit(DrainLimit limit, TimeSpan now)
+    public void Begin(VipSettings vip, TimeSpan now)
     {
-        if (limit != DrainLimit.Normal)
-            _unlimitedUntil = limit == DrainLimit.All ? now : now + RebalancingTime;
-        foreach (var (name, drain) in _drains.ToList())
-        {
-            if (limit == DrainLimit.None)
-                _drains[name] = drain with { Deadline = null };
-            else if (limit == DrainLimit.All && drain.Deadline is null)
-                _drains[name] = drain with { Deadline = now + drain.Vip.DrainTimeout };
-        }
+        _drains[vip.Name] = new Drain(vip, Deadline: null);
+        UpdateDeadlines(now);
+    }
+
+    /// <summary>Only a new pin is an order. The return of a pinned VIP after a failover is not.</summary>
+    /// <param name="owned">The VIPs that this node owns.</param>
+    public void SetCluster(RelayCluster cluster, IReadOnlySet<string> owned, TimeSpan now)
+    {
+        _ordered.UnionWith(cluster.Pins.Except(_cluster.Pins).Select(pin => pin.Key));
+        _ordered.RemoveWhere(vip => !cluster.Pins.ContainsKey(vip) || !(owned.Contains(vip) || Contains(vip)));
+        _cluster = cluster;
+        UpdateDeadlines(now);
     }
 
     /// <summary>Ends a drain and leaves its connections open.</summary>
@@ -68,6 +66,17 @@ internal sealed partial class VipDrains(IHandoverNetwork network, ILogger logger
 
         LogDrained(logger, vip);
         return _drains.Remove(vip);
+    }
+
+    private void UpdateDeadlines(TimeSpan now)
+    {
+        foreach (var (name, drain) in _drains.ToList())
+        {
+            if (_cluster.DrainLimit == DrainLimit.None)
+                _drains[name] = drain with { Deadline = null };
+            else if (_ordered.Remove(name) || _cluster.DrainLimit == DrainLimit.All)
+                _drains[name] = drain with { Deadline = drain.Deadline ?? (now + drain.Vip.DrainTimeout) };
+        }
     }
 
     /// <param name="Remaining">The connections at the last count; null before the first.</param>

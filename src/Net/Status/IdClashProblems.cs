@@ -9,7 +9,13 @@ public static class IdClashProblems
     /// <inheritdoc cref="Kind"/>
     public const string AddressKind = "address-in-use";
 
-    public static void Update(NodeProblems problems, SegmentSnapshot observed)
+    /// <summary>The usual reasons why the adverts of one node do not reach another, and their remedies.</summary>
+    public static string AdviseOnLostAdverts(bool isUnicast) => isUnicast
+        ? "Let IP protocol 112 pass between the nodes, and check that unicast-peers lists them all."
+        : "Let IP protocol 112 pass between the nodes. If the network filters multicast, set ha.vip-defaults.unicast-peers.";
+
+    /// <param name="findOwner">Returns the member that reports a VIP as its own, if any, and whether the VIP has unicast peers.</param>
+    public static void Update(NodeProblems problems, SegmentSnapshot observed, Func<string, (string? Node, bool IsUnicast)> findOwner)
     {
         problems.Clear(Kind, vip => !observed.IdClashes.ContainsKey(vip));
         foreach (var (vip, router) in observed.IdClashes)
@@ -24,8 +30,11 @@ public static class IdClashProblems
         problems.Clear(AddressKind, vip => !observed.TakenAddresses.ContainsKey(vip));
         foreach (var (vip, (address, mac)) in observed.TakenAddresses)
         {
-            var text = $"the host {mac} has {address}, so VIP {vip} is not advertised. Choose an unused address. "
-                + $"If that host is a proxy, set ha.vips.{vip}.listen-first = false.";
+            var (owner, isUnicast) = findOwner(vip);
+            var text = owner is not null
+                ? $"receives no advertisements of VIP {vip} from its owner {owner}. {AdviseOnLostAdverts(isUnicast)}"
+                : $"the host {mac} has {address}, so VIP {vip} is not advertised. Choose an unused address. "
+                    + $"If that host is a proxy, set ha.vips.{vip}.listen-first = false.";
             problems.Raise(AddressKind, vip, text, ProblemSeverity.Bad);
         }
     }

@@ -31,6 +31,9 @@ public sealed record SegmentSnapshot(
     /// <summary>For each new VIP that is not advertised because another host has one of its addresses, that address and host.</summary>
     public ImmutableDictionary<string, (string Address, string Mac)> TakenAddresses { get; init; } = [];
 
+    /// <summary>The VIPs on whose IPv6 addresses this node cannot reply.</summary>
+    public ImmutableDictionary<string, (string Interface, bool IsOwned)> WithoutV6Route { get; init; } = [];
+
     /// <summary>For each VIP in <see cref="Owners"/>, how this node would react if the owner's host fell silent.</summary>
     public ImmutableDictionary<string, TakeoverReason> Takeovers { get; init; } = [];
 

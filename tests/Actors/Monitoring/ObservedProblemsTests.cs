@@ -43,7 +43,8 @@ public sealed class ObservedProblemsTests
 
         var row = Assert.Single(After(0.4, snapshot));
         Assert.Equal(("several-owners", ProblemSeverity.Bad, "v1"), (row.Kind, row.Severity, Assert.Single(row.Vips)));
-        Assert.StartsWith("several owners of v1: h1, h2.", row.Text);
+        Assert.StartsWith("several owners of v1: h1, h2. Let IP protocol 112 pass", row.Text);
+        Assert.EndsWith("set ha.vip-defaults.unicast-peers.", row.Text);
         Assert.Empty(After(0, Healthy));
     }
 
@@ -62,6 +63,26 @@ public sealed class ObservedProblemsTests
     public void Address_conflict_seen_by_another_node_is_shown(string address, string text) =>
         Assert.StartsWith(
             text, Assert.Single(After(0, Observing(Healthy, "h2", wire => wire with { Rivals = [new("v2", address)] }))).Text);
+
+    [Fact]
+    public void Node_that_is_known_only_by_its_MAC_address_is_one_owner()
+    {
+        var snapshot = Observing(Healthy, "h2", wire => wire with { Rivals = [new("v2", "02:00:00:00:00:03")] })
+            .Reporting("h3", report => report with { Relay = [new("v1", "v3", 0, 0x0200_0000_0003, "")] });
+        Assert.StartsWith("several owners of v2: h2, h3.", Assert.Single(After(0, snapshot)).Text);
+    }
+
+    [Fact]
+    public void Node_that_returns_from_an_outage_gets_time_to_reconnect_before_its_port_is_blamed()
+    {
+        var since = _clock.GetTimestamp();
+        _wire = _wire with { Peers = _wire.Peers.SetItem(1, _wire.Peers[1] with { Since = since }) };
+        var snapshot = Healthy.With("h3", node => node with { Reachable = false });
+        snapshot = snapshot with { ReceivedAt = snapshot.ReceivedAt.SetItem("h3", since - 1) };
+
+        Assert.StartsWith("h3 is back on the network", Assert.Single(After(10, snapshot)).Text);
+        Assert.Contains("TCP port", Assert.Single(After(25, snapshot)).Text);
+    }
 
     [Fact]
     public void Heartbeat_loss_between_two_other_nodes_is_reported() => Assert.StartsWith(
@@ -84,7 +105,7 @@ public sealed class ObservedProblemsTests
             .With(Healthy.View with { Nodes = Healthy.View.Nodes.Remove("h3") });
         foreach (var snapshot in new[] { Healthy.With("h3", node => node with { Reachable = false }), removed })
         {
-            Assert.StartsWith("h3 is running, but its cluster port cannot be reached.", Assert.Single(After(10, snapshot)).Text);
+            Assert.StartsWith("h3 is running, but its cluster port cannot be reached.", Assert.Single(After(40, snapshot)).Text);
             Assert.Equal(["h1", "h2", "h3"], Owners(snapshot));
             Assert.Equal("h3", Assert.Single(UnreachedNodes.FindRunning(Observe(snapshot))));
             Assert.Equal("h3", Assert.Single(UnreachedNodes.FindAll(Observe(snapshot))));

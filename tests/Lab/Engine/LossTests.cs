@@ -14,7 +14,7 @@ public sealed class LossTests(ITestOutputHelper output)
     [SkippableFact]
     public void Ten_percent_packet_loss_removes_no_node()
     {
-        using var cluster = ClusterUnderTest.Start();
+        using var cluster = ClusterUnderTest.Start("down-after = 3s");
         StartLossOnAllNodes(cluster, percent: 10);
         Thread.Sleep(LossDuration);
         StopLossOnAllNodes(cluster);
@@ -29,7 +29,7 @@ public sealed class LossTests(ITestOutputHelper output)
     [SkippableFact]
     public void Cluster_recovers_after_thirty_percent_packet_loss()
     {
-        using var cluster = ClusterUnderTest.Start();
+        using var cluster = ClusterUnderTest.Start("down-after = 3s");
         StartLossOnAllNodes(cluster, percent: 30);
         Thread.Sleep(LossDuration);
         StopLossOnAllNodes(cluster);

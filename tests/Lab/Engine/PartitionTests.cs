@@ -9,10 +9,12 @@ namespace HaActors.Lab.Tests.Engine;
 [RunsInPairs]
 public sealed class PartitionTests(ITestOutputHelper output)
 {
+    private const string Timing = "down-after = 3s";
+
     [SkippableFact]
     public void Nodes_in_the_minority_partition_leave_the_cluster_and_rejoin_later()
     {
-        using var cluster = ClusterUnderTest.Start();
+        using var cluster = ClusterUnderTest.Start(Timing);
         PacketLoss.Cut("h3", ["10.77.0.11", "10.77.0.12"]);
         AssertMajoritySurvives(cluster);
 
@@ -25,7 +27,7 @@ public sealed class PartitionTests(ITestOutputHelper output)
     [InlineData(false)]
     public void One_way_packet_loss_counts_as_a_partition(bool incoming)
     {
-        using var cluster = ClusterUnderTest.Start();
+        using var cluster = ClusterUnderTest.Start(Timing);
         PacketLoss.Cut("h3", ["10.77.0.11", "10.77.0.12"], incoming, outgoing: !incoming);
         AssertMajoritySurvives(cluster);
 
@@ -37,7 +39,7 @@ public sealed class PartitionTests(ITestOutputHelper output)
     [SkippableFact]
     public void First_seed_in_the_minority_does_not_form_a_second_cluster()
     {
-        using var cluster = ClusterUnderTest.Start();
+        using var cluster = ClusterUnderTest.Start(Timing);
         PacketLoss.Cut("h1", ["10.77.0.12", "10.77.0.13"]);
         cluster.AwaitRemoved(cluster.Nodes[0]);
         cluster.AwaitMembers(cluster.Nodes[1..], up: 2);
@@ -59,5 +61,6 @@ public sealed class PartitionTests(ITestOutputHelper output)
         var healed = cluster.AwaitMembers(cluster.Nodes, up: 3);
         output.WriteLine($"three members again {healed.TotalSeconds:0.0} s after the end of the loss");
         Assert.All(cluster.Nodes, node => Assert.True(node.IsRunning, node.Name));
+        Assert.All(cluster.Nodes, node => Assert.DoesNotContain("cannot search for other clusters", File.ReadAllText(node.Log)));
     }
 }

@@ -21,13 +21,26 @@ public sealed class SilenceTests(ITestOutputHelper output)
         Assert.DoesNotContain(cluster.Nodes, ClusterUnderTest.WasRemoved);
     }
 
+    [SkippableFact]
+    public void Stop_of_a_node_does_not_wait_for_down_after_of_a_lost_one()
+    {
+        using var cluster = ClusterUnderTest.Start("down-after = 1h");
+        PacketLoss.Cut("h3", ["10.77.0.11", "10.77.0.12"]);
+        cluster.AwaitUnreachable(cluster.Nodes[0]);
+        Assert.Equal(0, cluster.Nodes[1].Stop());
+        LabFixture.Until(
+            () => cluster.Nodes[0].ShowTable("node").Any(row => row["name"] == "h3" && row["status"] == "down"),
+            TimeSpan.FromMinutes(2),
+            "h1 has removed h3");
+    }
+
     /// <summary>
     /// The connections either survive through retransmission or are replaced. In both cases the members become reachable again.
     /// </summary>
     [SkippableFact]
     public void Partition_shorter_than_down_after_removes_no_node()
     {
-        using var cluster = ClusterUnderTest.Start("down-after = 60s");
+        using var cluster = ClusterUnderTest.Start();
         PacketLoss.Cut("h3", ["10.77.0.11", "10.77.0.12"]);
         cluster.AwaitUnreachable(cluster.Nodes[0]);
         cluster.AwaitUnreachable(cluster.Nodes[2]);

@@ -23,7 +23,7 @@ internal static class ProfilePairs
         var cluster = LabCluster.Numbered(programs, 2);
         cluster.Start($$"""
             ha {
-              cluster.seeds = {{cluster.Seeds}}
+              cluster { seeds = {{cluster.Seeds}}, down-after = 3s }
               placement.return-home = true
               vips.web { id = 51, addresses = ["{{network.Prefix}}"], home = h1 }
               {{(network.Profile == NetworkProfile.StrictRpFilter ? inside : "")}}

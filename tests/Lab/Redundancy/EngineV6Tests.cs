@@ -29,6 +29,22 @@ public sealed class EngineV6Tests
     }
 
     [SkippableFact]
+    public void Node_leaves_an_ipv6_vip_to_its_backup_while_it_lacks_the_route_to_the_subnet()
+    {
+        using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
+        VrrpVariant.EnableV6("a", "2001:db8:77::11");
+        using var a = On("a").Open(200, VrrpVariant.Vrrp3V6.Settings());
+        a.AwaitState(VipState.Master);
+        using var b = On("b").Open(100, VrrpVariant.Vrrp3V6.Settings());
+        Await(() => b.Engine.Counters.AdvertsReceived > 3, () => "adverts");
+
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "route", "del", "2001:db8:77::/64", "dev", "eth0");
+        Await(() => VrrpVariant.Vrrp3V6.Holders("a", "b") == "b", () => "b holds it alone");
+        Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "route", "add", "2001:db8:77::/64", "dev", "eth0");
+        Await(() => VrrpVariant.Vrrp3V6.Holders("a", "b") == "a", () => "a holds it alone");
+    }
+
+    [SkippableFact]
     public void Ipv6_vip_returns_to_the_master_after_a_link_failure_and_is_not_left_tentative()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));

@@ -22,6 +22,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     public void Network_faults_cause_no_lasting_dual_master()
     {
         using var site = new SiteUnderTest(nodes: 3, addresses: ChaosVip.All.Count);
+        LabSite.ShortenDownAfter();
         site.Lab.Configure(ChaosVip.Lines);
         using var network = FaultInjectingSwitch.Start(
             ["h1", "h2", "h3", "client", "watcher"], [.. site.Lab.Addresses.Select((address, i) => (address, (byte)(51 + i)))], seed: 51);

@@ -24,6 +24,7 @@ public sealed class LivePageTests
         File.WriteAllText(servers, "");
         LabSite.AppendSharedConfig($"ha.backends.app.discovery.file = \"{servers}\"");
         using var sites = new SitesOnPage(site);
+        LabSite.ShortenDownAfter();
         site.StartAndPickPair();
         var crowd = LabSite.StartLoad(site.Lab.Addresses, 12, lifetime: null);
         await using var alice = await BrowserSession.StartAsync(site.Lab.GetNode("h1"), Login);

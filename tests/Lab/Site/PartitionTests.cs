@@ -62,6 +62,7 @@ public sealed class PartitionTests
 
     private static void Start(SiteUnderTest site)
     {
+        LabSite.ShortenDownAfter();
         foreach (var node in site.Lab.Nodes)
             node.Start();
         site.Await("one even cluster", () => LabSite.IsOneCluster([.. site.Lab.Nodes]) && site.Lab.IsBalanced([.. site.Lab.Nodes]));

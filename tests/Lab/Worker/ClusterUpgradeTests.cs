@@ -68,6 +68,7 @@ public sealed class ClusterUpgradeTests(ITestOutputHelper log)
     public async Task Host_that_is_lost_during_its_pause_costs_only_its_own_connections_and_is_reported()
     {
         using var site = new ClusterUpgradeSite(log);
+        LabSite.ShortenDownAfter();
         site.Start();
         var vips = site.Lab.ReadHolders().ToDictionary(each => each.Value, each => each.Key);
         var doomed = new LongConnection(LabSite.Client, vips["h2"], LabSite.ServicePort);

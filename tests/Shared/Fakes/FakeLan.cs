@@ -134,7 +134,7 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
 
     public void SuspectNode(IPAddress address) => Suspected.Enqueue(address.ToString());
 
-    public void ExpectNodes(int others) => Others = others;
+    public void ExpectNodes(int others, bool mayReturn = false) => Others = others;
 
     /// <summary>The observers of peer liveness, or null if there are none.</summary>
     public Action<NodeLiveness>? NodeWatcher => NodeChanged;

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using HaActors.Actors.Cluster;
@@ -88,6 +89,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             [.. snapshot.ExternalMasters().Keys])
         {
             DrainLimit = SelectDrainLimit(snapshot),
+            Pins = snapshot.Pins.Where(pin => pin.Value != NodeName).ToImmutableDictionary(),
         });
         foreach (var vip in _awaitingOwner.ToArray())
             PrepareTakeover(vip, awaitOwner: true);
@@ -111,10 +113,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     {
         if (_services.Moves.IsPaused || snapshot.Reports.GetValueOrDefault(NodeName) is { IsUpgrading: true })
             return DrainLimit.None;
-        if (snapshot.IsDrainedOrStopping(NodeName))
-            return DrainLimit.All;
-        var isPeerUpgrading = !_relay.PausedPeers.IsEmpty || snapshot.Reports.Values.Any(report => report.IsUpgrading);
-        return isPeerUpgrading ? DrainLimit.ExceptNew : DrainLimit.Normal;
+        return snapshot.IsDrainedOrStopping(NodeName) ? DrainLimit.All : DrainLimit.Moved;
     }
 
     private void OnDisconnected(VipMessages.NodeDisconnected gone)

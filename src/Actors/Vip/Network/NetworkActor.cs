@@ -44,7 +44,7 @@ internal sealed partial class NetworkActor : ReceiveActor, IWithTimers
     private ClusterSnapshot? _snapshot;
     private List<(string Node, string Vip)> _rivals = [];       // the peers that report a VIP of this node as their own
     private ImmutableSortedDictionary<string, long> _dropped;
-    private int _expectedPeers = -1;
+    private (int Others, bool MayReturn)? _expected;
 
     public NetworkActor(StrongBox<ServiceSettings> latest, NetworkServices services)
     {
@@ -181,8 +181,13 @@ internal sealed partial class NetworkActor : ReceiveActor, IWithTimers
         var others = _services.Outside.ArePresent
             ? int.MaxValue
             : snapshot.View.Nodes.Values.Count(node => !node.Address.Equals(snapshot.View.Self));
-        if (snapshot.View.SelfIsUp && others != _expectedPeers)
-            _engine.ExpectNodes(_expectedPeers = others);
+        var known = snapshot.Roster.IsEmpty ? _settings.Seeds.Length : snapshot.Roster.Length;
+        var mayReturn = known > snapshot.View.Nodes.Count;
+        if (snapshot.View.SelfIsUp && (others, mayReturn) != _expected)
+        {
+            _expected = (others, mayReturn);
+            _engine.ExpectNodes(others, mayReturn);
+        }
 
         _snapshot = snapshot;
         _succession.Update(snapshot);

@@ -168,7 +168,7 @@ public sealed record VipSettings(
     public VipNotifySettings Notify { get; init; } = VipNotifySettings.None;
 
     /// <summary>
-    /// How long the previous owner keeps serving its TCP connections after a move, 0 s-24 h. With 0 they end at the move.
+    /// How long the previous owner keeps serving its TCP connections after an ordered move, 0 s-24 h. With 0 they end at any move.
     /// </summary>
     public TimeSpan DrainTimeout { get; init; }
 
@@ -214,6 +214,10 @@ public sealed record VipSettings(
     public ImmutableArray<IpPrefix> RelayedAddresses() => RelayInterface == Interface && VirtualMac is null && Spread == VipSpread.None
         ? Addresses
         : Addresses.RemoveAll(prefix => prefix.Address.IsIPv6LinkLocal);
+
+    /// <summary>The IPv6 addresses whose clients the node reaches through a subnet of its own.</summary>
+    public IEnumerable<IpPrefix> V6Subnets() => Addresses.Where(prefix =>
+        prefix is { Length: < 128, Address: { AddressFamily: AddressFamily.InterNetworkV6, IsIPv6LinkLocal: false } });
 
     /// <summary>The label of one of the addresses, or null.</summary>
     public string? LabelOf(IPAddress address) => Labels.FirstOrDefault(entry => entry.Address.Equals(address)).Label;

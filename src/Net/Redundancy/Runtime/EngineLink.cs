@@ -22,6 +22,7 @@ internal sealed class EngineLink
     private const int Ids = 256;
 
     private readonly string _missingInterfaceMessage;
+    private readonly string _missingV6Message;
     private ulong _mac;
     private WireAddress _source;
     private WireAddress[] _ownV4 = [];
@@ -40,6 +41,7 @@ internal sealed class EngineLink
         Frames = new FrameRing(queueLength, PcapLinkPort.MaxFrameLength);
         Name = info.Name;
         _missingInterfaceMessage = $"there is no interface {Name} on this machine";
+        _missingV6Message = $"{Name} has no IPv6 address in the subnet of the VIP";
         MissingV4Message = $"{Name} has no IPv4 address to send adverts from";
         _source = source;
         Port = port;
@@ -103,6 +105,9 @@ internal sealed class EngineLink
 
     /// <summary>The IPv4 advert source address that the interface has lost; default if none was lost.</summary>
     public WireAddress LostV4 { get; set; }
+
+    /// <summary>True if the node has lost its routes to the subnets of the IPv6 VIPs, and so cannot reply to their clients.</summary>
+    public bool HasLostV6 { get; set; }
 
     /// <summary>The message for IPv4 VIPs when the node has no address of its own here. Thread-safe.</summary>
     public string MissingV4Message { get; }
@@ -176,8 +181,14 @@ internal sealed class EngineLink
     /// <summary>
     /// The reason why VIPs of an address family cannot run on this interface. Null if they can run, or if only the carrier is missing.
     /// </summary>
-    public string? UnavailableReason(bool v6) =>
-        Index == 0 ? _missingInterfaceMessage : !v6 && (_source.IsNone || !LostV4.IsNone) ? MissingV4Message : null;
+    public string? UnavailableReason(bool v6)
+    {
+        if (Index == 0)
+            return _missingInterfaceMessage;
+        if (v6)
+            return HasLostV6 ? _missingV6Message : null;
+        return _source.IsNone || !LostV4.IsNone ? MissingV4Message : null;
+    }
 
     /// <summary>Sets the node's own IPv4 address when it appears or changes.</summary>
     public void SetSource(WireAddress source)

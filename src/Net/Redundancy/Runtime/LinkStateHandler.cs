@@ -113,6 +113,20 @@ internal sealed class LinkStateHandler(
         }
     }
 
+    /// <inheritdoc cref="EngineLink.HasLostV6"/>
+    public void SetV6Lost(EngineLink link, bool isLost)
+    {
+        link.HasLostV6 = isLost;
+        if (!isLost)
+        {
+            ResumeVips(link, isV6: true);
+            return;
+        }
+
+        foreach (var machine in vips.All.Where(machine => machine.Link == link && machine is { Vip.IsV6: true, LacksV6Route: true }))
+            stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.LinkDown));
+    }
+
     /// <summary>The link has source addresses for IPv6 adverts.</summary>
     public void OnV6Available(EngineLink link, InterfaceInfo info)
     {

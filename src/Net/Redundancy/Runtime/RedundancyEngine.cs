@@ -118,8 +118,11 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         if (Volatile.Read(ref _isDisposed) != 0)
             return;
         var link = _links.Open(new RedundancyLink(vip.Interface, _options.SourceOn(vip.Interface), NeedsV4: !vip.IsV6));
+        var isFirstV6 = vip.V6Subnets().Any() && !_cleanup.OpenVips.Any(open => open.V6Subnets().Any());
         _cleanup.Add(vip);
         _notifier.Post(_arpFilter.ScheduleUpdate);
+        if (isFirstV6)
+            _notifier.Post(_links.CheckV6Routes);
         if (!CrashCleanupList.RejectsPackets(vip))
         {
             _loop.Post(() => _loop.Vips.Open(vip, priority, link));
@@ -141,7 +144,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 
     public void SuspectNode(IPAddress address) => _loop.Post(() => _loop.SuspectNode(WireAddress.From(address)));
 
-    public void ExpectNodes(int others) => _loop.Post(() => _loop.ExpectNodes(others));
+    public void ExpectNodes(int others, bool mayReturn = false) => _loop.Post(() => _loop.ExpectNodes(others, mayReturn));
 
     public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) => _loop.Post(() => _loop.SetRelayProofs(proofs));
 
@@ -289,6 +292,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         _notifier.Delay(KernelStateMonitor.Interval, CheckKernelState);
         _states.Check();
         _arpFilter.Update();
+        _links.CheckV6Routes();
     }
 
     private void Run()

@@ -109,7 +109,7 @@ internal sealed class RedundancyLoop
     public void SuspectNode(WireAddress address) => _peers.OnConnectionsClosed(address);
 
     /// <inheritdoc cref="IRedundancyEngine.ExpectNodes"/>
-    public void ExpectNodes(int others) => _vips.ExpectedPeers = others;
+    public void ExpectNodes(int others, bool mayReturn = false) => (_vips.ExpectedPeers, _vips.MayPeerReturn) = (others, mayReturn);
 
     /// <inheritdoc cref="IRedundancyEngine.SetRelayProofs"/>
     public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) => _vips.RelayProofs = proofs;

@@ -15,6 +15,7 @@ internal sealed class VipMachine
     // The IPv6 addresses that fit into an MTU of 1500 after the IPv6 and VRRP headers. keepalived also leaves out the rest.
     private const int MaxAdvertisedV6 = (1500 - 40 - 8) / WireAddress.V6Size;
 
+    private bool _hasV6Subnet;
     private bool _wantsLink;
     private bool _isRemoved;
     private GatewayPath _gateway;
@@ -99,7 +100,11 @@ internal sealed class VipMachine
     /// <summary>Whether the interface can carry the VIP now. Adverts need a source address, and a virtual MAC needs its link.</summary>
     public bool IsReady => IsReadyExceptForVirtualLink && (Vip.VirtualMac is null || VirtualLink != 0);
 
-    public bool IsReadyExceptForVirtualLink => Link.IsUp && !Parameters.Source.IsNone && !IsFaulted && DelayedUntil == 0;
+    public bool IsReadyExceptForVirtualLink =>
+        Link.IsUp && !Parameters.Source.IsNone && !IsFaulted && DelayedUntil == 0 && !(Vip.IsV6 && LacksV6Route);
+
+    /// <summary>True if the node cannot reply on the IPv6 addresses. A VIP that begins with an IPv4 address still serves that.</summary>
+    public bool LacksV6Route => Link.HasLostV6 && _hasV6Subnet;
 
     /// <summary>Whether the virtual MAC link was lost or could not be created. False during the first attempt to create it.</summary>
     public bool HasVirtualLinkFailed { get; set; }
@@ -269,6 +274,7 @@ internal sealed class VipMachine
             .Take(Math.Min(vip.AdvertisedAddresses, vip.IsV6 ? MaxAdvertisedV6 : VipSettings.MaxAddresses))
             .SelectMany(prefix => prefix.Address.GetAddressBytes())];
         V4Count = vip.Addresses.Count(prefix => WireAddress.From(prefix.Address).IsV4);
+        _hasV6Subnet = vip.V6Subnets().Any();
         IsDualStack = vip.Addresses.Any(prefix => prefix.Address.AddressFamily != vip.Addresses[0].Address.AddressFamily);
         UpdateFromInterface();
     }

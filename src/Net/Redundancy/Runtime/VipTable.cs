@@ -47,6 +47,9 @@ internal sealed class VipTable(TimeProvider time)
     /// <summary>The number of other nodes in the cluster, whether or not their heartbeats arrive.</summary>
     public int ExpectedPeers { get; set; } = int.MaxValue;
 
+    /// <summary>True if a node is known that is not in the cluster now.</summary>
+    public bool MayPeerReturn { get; set; }
+
     /// <summary>By the name of the VIP.</summary>
     public IReadOnlyDictionary<string, RelayProof> RelayProofs { get; set; } = new Dictionary<string, RelayProof>();
 

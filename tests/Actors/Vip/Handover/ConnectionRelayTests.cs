@@ -19,6 +19,8 @@ public sealed class ConnectionRelayTests : IDisposable
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
     private static readonly RelayMember Member = new("h2", [new("v1", "v1", PeerMac, PeerMac, "10.77.0.12")], true, false, TimeSpan.Zero);
 
+    private static readonly RelayCluster Pinned = new([Member], [], []) { Pins = RelayCluster.Empty.Pins.Add("v1", "h2") };
+
     private readonly FakeLan _lan = new();
     private readonly FakeRedundancyEngine _engine;
     private readonly FakeHandover _kernel = new();
@@ -68,6 +70,27 @@ public sealed class ConnectionRelayTests : IDisposable
         Assert.Empty(departures);
         _clock.AdvanceSeconds(0.1);
         Assert.Equal([("h2", RelayPeerState.Left)], departures);
+    }
+
+    [Theory]
+    [InlineData(PeerPhase.Dead, 0, 1)]
+    [InlineData(PeerPhase.Alive, 0, 0)]
+    [InlineData(PeerPhase.Gone, 1, 1)]
+    public void Idle_clients_wait_longer_for_a_silent_node_unless_it_has_ended(PeerPhase then, int atOnce, int finallyRaised)
+    {
+        var departures = 0;
+        _relay.IdleGrace = TimeSpan.FromSeconds(30);
+        _relay.NodeLeft += _ => departures++;
+        Report(Member);
+        Hear(PeerPhase.Dead);
+        _clock.AdvanceSeconds(25);
+        Assert.Equal((RelayPeerState.Left, 0), (Peer.State, departures));
+
+        Hear(then);
+        _clock.AdvanceSeconds(1);
+        Assert.Equal(atOnce, departures);
+        _clock.AdvanceSeconds(6);
+        Assert.Equal(finallyRaised, departures);
     }
 
     [Theory]
@@ -157,6 +180,7 @@ public sealed class ConnectionRelayTests : IDisposable
     public void Connections_are_reset_at_the_drain_timeout_unless_the_vip_has_returned(bool returns)
     {
         OwnAndRelease();
+        _relay.SetCluster(Pinned);
         _clock.AdvanceSeconds(Vip.DrainTimeout.TotalSeconds - 1);
         Assert.Empty(_kernel.Calls);
         if (returns)
@@ -168,15 +192,26 @@ public sealed class ConnectionRelayTests : IDisposable
     }
 
     [Theory]
-    [InlineData(59, false)]
-    [InlineData(61, true)]
-    public void Drain_just_after_an_upgrade_times_out_only_once_the_node_is_drained(int secondsAfter, bool timesOut)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Move_has_a_deadline_only_if_its_pin_is_new(bool isNew)
     {
-        _relay.SetCluster(new RelayCluster([Member], [], []) { DrainLimit = DrainLimit.ExceptNew });
-        _clock.AdvanceSeconds(secondsAfter);
+        _kernel.Connections = 1;
+        _relay.SetCluster(isNew ? Pinned with { Pins = [] } : Pinned);
+        _engine.Open(Vip, 100);
+        _relay.SetCluster(Pinned);
+        _engine.Close("v1", "test");
+        _clock.AdvanceSeconds(Vip.DrainTimeout.TotalSeconds + 1);
+
+        Assert.Equal(isNew, _kernel.Calls.Contains("abort v1"));
+    }
+
+    [Fact]
+    public void Move_that_nobody_ordered_times_out_only_once_the_node_is_drained()
+    {
         OwnAndRelease();
         _clock.AdvanceSeconds(Vip.DrainTimeout.TotalSeconds + 1);
-        Assert.Equal(timesOut, _kernel.Calls.Contains("abort v1"));
+        Assert.Empty(_kernel.Calls);
 
         _relay.SetCluster(new RelayCluster([Member], [], []) { DrainLimit = DrainLimit.All });
         _clock.AdvanceSeconds(Vip.DrainTimeout.TotalSeconds + 1);

@@ -41,7 +41,7 @@ public sealed class NodeLossTests
 
     private static string BuildSettings(LabCluster cluster) => $$"""
         ha {
-          cluster { name = lab, seeds = {{cluster.Seeds}} }
+          cluster { name = lab, down-after = 3s, seeds = {{cluster.Seeds}} }
           vips.v4 { id = 51, addresses = ["10.77.0.101/24"], together = both }
           vips.v6 { id = 52, addresses = ["fd77::101/64"], together = both }
           frontends.proxied { bind = ["10.77.0.101:80", "[fd77::101]:80"], backend = app, timeout-client = 10m, timeout-server = 10m }

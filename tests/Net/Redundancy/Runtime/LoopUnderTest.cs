@@ -123,6 +123,9 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
 
     public int Renewals { get; private set; }
 
+    /// <summary>In seconds.</summary>
+    public uint RenewedLifetime { get; private set; }
+
     public static VipSettings Vip(string name = "web", byte id = 51, params ReadOnlySpan<string> addresses) => new(
         name,
         id,
@@ -354,6 +357,7 @@ internal sealed class LoopUnderTest : ILinkPort, IAddressTable, IBackgroundWork,
     int IAddressTable.Renew(ReadOnlySpan<InterfaceAddress> addresses)
     {
         Renewals++;
+        RenewedLifetime = addresses[0].Lifetime;
         return AddressErrno;
     }
 

@@ -53,6 +53,17 @@ public sealed class StartupLoopTests : IDisposable
         Assert.Equal(expected, machine.State.FastTakeoverReason);
     }
 
+    [Theory]
+    [InlineData(false, 86_400)]
+    [InlineData(true, 1)]
+    public void Address_outlives_a_killed_process_only_if_no_other_node_is_known(bool mayReturn, uint seconds)
+    {
+        _test.Loop.ExpectNodes(0, mayReturn);
+        _test.Vips.Open(Vip(), 100, _test.Link);
+        _test.RunFor(600);
+        Assert.Equal(seconds, _test.RenewedLifetime);
+    }
+
     [Fact]
     public void Address_owner_starts_as_master_with_priority_255_and_leaves_its_addresses_unchanged()
     {

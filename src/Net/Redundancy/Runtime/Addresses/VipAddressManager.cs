@@ -75,7 +75,7 @@ internal sealed class VipAddressManager(IAddressTable table, VipTable vips, IBac
     /// <summary>Copies the addresses to the buffer, with a lifetime that lasts until a backup has replaced a stalled owner.</summary>
     private Span<InterfaceAddress> Stage(VipMachine machine, int offset)
     {
-        var lifetime = machine.IsSoleNode ? SoleLifetime : TakeoverPolicy.MaxTimeout(machine.Vip);
+        var lifetime = machine.IsSoleNode && !vips.MayPeerReturn ? SoleLifetime : TakeoverPolicy.MaxTimeout(machine.Vip);
         var staged = vips.RenewalBuffer.AsSpan(offset, machine.Floating.Length);
         for (var i = 0; i < staged.Length; i++)
             staged[i] = machine.Floating[i] with { Lifetime = (uint)Math.Ceiling(lifetime.TotalSeconds) };

@@ -61,6 +61,7 @@ internal sealed class SegmentObserver
         IdClash,
         IdTaken,
         AddressTaken,
+        LacksV6Route,
         Misdirected,
         Unconfirmed,
     }
@@ -121,6 +122,8 @@ internal sealed class SegmentObserver
         TakenIds = [.. facts.Where(fact => fact.Kind == SampleEntryKind.IdTaken).Select(fact => fact.Vip)],
         TakenAddresses = facts.Where(fact => fact.Kind == SampleEntryKind.AddressTaken)
             .ToImmutableDictionary(fact => fact.Vip, fact => ($"{fact.Address}", $"{fact.Mac}")),
+        WithoutV6Route = facts.Where(fact => fact.Kind == SampleEntryKind.LacksV6Route)
+            .ToImmutableDictionary(fact => fact.Vip, fact => (fact.Interface!, fact.IsOwned)),
         RivalAdverts =
             facts.Where(fact => fact.Kind == SampleEntryKind.ConflictingAdvert).ToImmutableDictionary(fact => fact.Vip, fact => fact.At),
         Misdirected = [.. facts.Where(fact => fact.Kind == SampleEntryKind.Misdirected).Select(fact => fact.Vip)],
@@ -169,6 +172,8 @@ internal sealed class SegmentObserver
                 continue;
 
             SampleClashes(machine, now);
+            if (machine.LacksV6Route && machine.Link.IsUp)
+                SampleMissingRoute(machine);
             if (machine.State.State == VipState.Backup && !machine.State.Master.IsNone)
                 SampleOwner(machine);
             else if (machine.State.State == VipState.Master)
@@ -191,6 +196,12 @@ internal sealed class SegmentObserver
         if (NewVipGuard.IsAddressTaken(machine, now))
             _sample.Add(new SampleEntry(SampleEntryKind.AddressTaken, name, machine.Holder.Claim.Address, machine.Holder.Claim.Mac));
     }
+
+    private void SampleMissingRoute(VipMachine machine) => _sample.Add(new(SampleEntryKind.LacksV6Route, machine.Vip.Name, default)
+    {
+        Interface = machine.Link.Name,
+        IsOwned = machine.State.State == VipState.Master,
+    });
 
     private void SampleOwner(VipMachine machine)
     {
@@ -285,6 +296,8 @@ internal sealed class SegmentObserver
         public long At { get; init; }
 
         public bool IsUnproven { get; init; }
+
+        public bool IsOwned { get; init; }
 
         public string? Interface { get; init; }
     }

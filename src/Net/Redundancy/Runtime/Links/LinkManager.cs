@@ -21,6 +21,7 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
     private readonly Dictionary<string, EngineLink> _links = [];
     private readonly HashSet<EngineLink> _withoutV4 = [];       // links being polled for an own address; notifier thread only
     private readonly HashSet<string> _waiting = [];     // links whose missing link-local address was logged; notifier thread only
+    private readonly HashSet<EngineLink> _withV6Route = [];     // notifier thread only
     private long _lostBefore;       // frames lost by closed ports
     private volatile bool _isClosed;
 
@@ -112,6 +113,22 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
     {
         if (!_isClosed && _withoutV4.Add(link))
             notifier.Delay(AddressGracePeriod, () => PollForV4(link, hasLost: false));
+    }
+
+    /// <summary>Reports the links that have lost or regained the routes of their IPv6 VIPs. Runs on the notifier thread.</summary>
+    public void CheckV6Routes()
+    {
+        var all = cleanup.OpenVips.SelectMany(vip => vip.V6Subnets(), (vip, subnet) => (vip.Interface, Subnet: subnet));
+        foreach (var subnets in all.GroupBy(each => each.Interface, each => each.Subnet))
+        {
+            EngineLink? link;
+            lock (_gate)
+                link = _links.GetValueOrDefault(subnets.Key);
+            var exists = subnets.Any(subnet => !V6Routes.IsMissing(subnets.Key, subnet));
+            if (link is null || !(exists ? _withV6Route.Add(link) : _withV6Route.Remove(link)))
+                continue;
+            loop.Post(() => loop.Links.SetV6Lost(link, !exists));
+        }
     }
 
     /// <summary>

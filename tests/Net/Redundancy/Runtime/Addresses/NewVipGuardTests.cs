@@ -79,6 +79,7 @@ public sealed class NewVipGuardTests : IDisposable
 
         Assert.Equal(0, _test.Loop.Sender.Sent);
         Assert.StartsWith("the host 02:00:00:00:00:ee has 10.77.0.101, so VIP web is not advertised.", ReadProblem().Text);
+        Assert.EndsWith("If the network filters multicast, set ha.vip-defaults.unicast-peers.", ReadProblem(owner: "h2").Text);
         _test.RunFor(3500);
         Assert.Equal(VipState.Master, _test.StateOf(51));
     }
@@ -184,10 +185,10 @@ public sealed class NewVipGuardTests : IDisposable
         });
     }
 
-    private Problem ReadProblem()
+    private Problem ReadProblem(string? owner = null)
     {
         var problems = new NodeProblems(TimeProvider.System);
-        IdClashProblems.Update(problems, _test.Wire.Current);
+        IdClashProblems.Update(problems, _test.Wire.Current, _ => (owner, false));
         return Assert.Single(problems.Current, problem => problem.Severity == ProblemSeverity.Bad);
     }
 }

@@ -34,12 +34,12 @@ public sealed class SegmentObserverTests : IDisposable
         var problems = new NodeProblems(TimeProvider.System);
         _test.Vips.Open(Vip(), 200, _test.Link);
         RunUntil(() => !View.IdClashes.IsEmpty, () => _test.ReceiveAdvert(100, addresses: [10, 77, 0, 102]));
-        IdClashProblems.Update(problems, View);
+        IdClashProblems.Update(problems, View, _ => default);
         Assert.StartsWith("the router 10.77.0.12 uses the id of VIP web", Assert.Single(problems.Current).Text);
 
         _test.Link.ByVrid[51]!.IdClash = (default, _test.Link.Now);
         RunUntil(() => View.IdClashes.IsEmpty);
-        IdClashProblems.Update(problems, View);
+        IdClashProblems.Update(problems, View, _ => default);
         Assert.Empty(problems.Current);
     }
 
