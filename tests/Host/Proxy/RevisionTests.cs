@@ -122,7 +122,7 @@ public sealed class RevisionTests : SiteProxyTest
         await GetAsync("c.test/");
         var before = new[] { "site-a_test", "site-b_test", "site-c_test" }.Select(Plane.Loops[0].Backends.Get).ToList();
 
-        Configure(kept + "\"b.test\".to = @B");
+        Configure(kept + "\"b.test\" { to = @B, headers.X-New = 1 }");
 
         Assert.Equal([false, true, true], before.Select(backend => backend.IsRetired));
         Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Backends.All(each => each.Backend != "site-c_test"), Timeout));
