@@ -68,7 +68,7 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
         // Where the affected entries are not all known, it is enough that the node has any clients.
         var hasClients = seen.Service.Entries.SelectMany(entry => entry.Nodes).Concat(seen.Vips.Select(vip => vip.Owner))
             .Any(problem.Nodes.Contains);
-        return hasClients ? finding.Level : StatusLevel.Warning;
+        return hasClients ? StatusLevel.Bad : StatusLevel.Warning;
     }
 
     private AlertTiming TimingOf(StatusMessages.ProblemRow problem, ProblemKind kind)

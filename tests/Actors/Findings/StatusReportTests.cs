@@ -127,6 +127,7 @@ public sealed class StatusReportTests
     [Theory]
     [InlineData("listen", "www", false, "h2", StatusLevel.Bad)]
     [InlineData("listen", "www", false, "h1", StatusLevel.Warning)]
+    [InlineData("listen", "sites-http", false, "h2", StatusLevel.Bad)]
     [InlineData("no-worker", "", true, "h2", StatusLevel.Bad)]
     [InlineData("no-worker", "", true, "h1", StatusLevel.Warning)]
     [InlineData("certificate", "ha.frontends.www.tls.certificate a.pem", true, "h1", StatusLevel.Warning)]
