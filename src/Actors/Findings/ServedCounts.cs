@@ -56,8 +56,10 @@ public static class ServedCounts
         var faults = affecting.SelectMany(problem => problem.Vips, (problem, vip) => (Vip: vip, Level: StatusReport.LevelOf(problem)))
             .Concat(unowned.Select(vip => (Vip: vip.Name, Level: seen.Service.IsJoining ? StatusLevel.Warning : StatusLevel.Bad))).ToList();
         var unserved = seen.Vips.Select(vip => vip.Name).Intersect(faults.Select(fault => fault.Vip)).ToList();
-        var text = $"{seen.Vips.Count - unserved.Count} of {Format(seen.Vips.Count, "address", FindingKinds.Addresses)} served";
         var level = faults.Select(fault => fault.Level).DefaultIfEmpty(StatusLevel.Good).Max();
+        var total = Format(seen.Vips.Count, "address", FindingKinds.Addresses);
+        var isUnknown = seen.Service.IsJoining && level == StatusLevel.Warning;
+        var text = isUnknown ? $"{total} may be served" : $"{seen.Vips.Count - unserved.Count} of {total} served";
         yield return new Finding(level, FindingKinds.Addresses, FindingKinds.Addresses, text)
         {
             About = SubjectKind.Vip,

@@ -171,6 +171,7 @@ public sealed class StatusReportTests
         var status = Evaluate(Healthy.Owning("h2"), isJoining: true);
 
         Assert.Equal((StatusLevel.Warning, "50 of 50 sites may be served"), (status.Findings[0].Level, status.Findings[0].Text));
+        Assert.Equal("1 address may be served", status.Findings[1].Text);
         Assert.Equal(Outcome.Unconfirmed, status.OutcomeOf("disk h2", ["h2"], [], needsRequest: false));
     }
 
