@@ -27,7 +27,7 @@ internal sealed class BackendEffects(StatusMessages.ServiceReport service)
         if (backend.Servers.IsEmpty)
             return _withoutServers[backend.Name];
         var peers = _withoutServers[backend.Name].Where(node => node != service.Node);
-        return backend.IsEmpty ? peers.Prepend(service.Node) : peers;
+        return backend is { IsEmpty: true, MayBeEmpty: false } ? peers.Prepend(service.Node) : peers;
     }
 
     /// <summary>A path takes the title of its site if that has the same impact.</summary>

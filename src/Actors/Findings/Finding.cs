@@ -124,7 +124,7 @@ public static class FindingKinds
     /// <summary>The counts of what is served.</summary>
     public const string Sites = "sites", Services = "services", Frontends = "frontends", Addresses = "addresses";
 
-    public const string ServerDown = "server-down", NoServer = "no-server", Withdrawn = "withdrawn";
+    public const string ServerDown = "server-down", NoServer = "no-server", Withdrawn = "withdrawn", Unused = "unused";
 
     public const string Unconfirmed = "unconfirmed-recovery";
 

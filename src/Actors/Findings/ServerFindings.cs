@@ -24,8 +24,10 @@ internal sealed class ServerFindings
 
     public IEnumerable<Finding> Find() =>
     [
-        .. _servers.Where(each => each.Server.IsDead).GroupBy(each => each.Server.Address).Select(same => DescribeDead([.. same])),
+        .. _servers.Where(each => each.Server.IsDead && !each.Backend.IsUnused).GroupBy(each => each.Server.Address)
+            .Select(same => DescribeDead([.. same])),
         .. FindEmptyBackends(),
+        .. FindUnusedBackends(),
         .. FindWithdrawn(ServerCondition.Draining, "draining"),
         .. FindWithdrawn(ServerCondition.Maintenance, "in maintenance"),
     ];
@@ -47,7 +49,11 @@ internal sealed class ServerFindings
         var conditions = backend.Servers.Select(server => server.Condition).ToHashSet();
         if (conditions.Contains(ServerCondition.NoWeight))
             return " with a weight above 0";
-        return conditions.Contains(ServerCondition.Standby) ? " with the required role" : "";
+        if (!conditions.Contains(ServerCondition.Standby))
+            return "";
+        return backend.NeedsPrimary
+            ? " with the required role"
+            : " with the required role. If a backend is empty by design, set may-be-empty = on in it";
     }
 
     private IEnumerable<string> NodesThatSeeItDown(ServerView server) => server.Condition == ServerCondition.Down
@@ -90,6 +96,18 @@ internal sealed class ServerFindings
                group backend by (Servers: FindingKey.OfServers(backend), Detail: detail) into same
                select DescribeEmpty(same.Key.Servers, same.Key.Detail, [.. same]);
     }
+
+    private IEnumerable<Finding> FindUnusedBackends() =>
+        from backend in _seen.Service.Backends
+        where backend.IsUnused
+        let text = $"{backend.Title} has no usable server, which may-be-empty allows"
+        select new Finding(StatusLevel.Good, $"{FindingKinds.Unused} {backend.Name}", FindingKinds.Unused, text)
+        {
+            About = SubjectKind.Backend,
+            Subjects = [backend.Name],
+            Titles = [backend.Title],
+            Command = Command,
+        };
 
     private Finding DescribeEmpty(FindingKey key, string detail, List<BackendView> backends)
     {

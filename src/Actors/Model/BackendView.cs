@@ -32,6 +32,15 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
     /// <summary>True if it has a server for its clients even if all fail their checks: by <c>fail-open</c>, or a slow one.</summary>
     public bool FailsOpen { get; init; }
 
+    /// <inheritdoc cref="BackendSettings.MayBeEmpty"/>
+    public bool MayBeEmpty { get; init; }
+
+    /// <summary>True if its check requires a database that takes writes.</summary>
+    public bool NeedsPrimary { get; init; }
+
+    /// <summary>True if it has no server for clients, and the operator has allowed that.</summary>
+    public bool IsUnused => MayBeEmpty && IsEmpty;
+
     /// <summary>True if it has servers, and none gets clients or may get them after its first check.</summary>
     public bool IsEmpty => !FailsOpen && !Servers.IsEmpty
         && !Servers.Any(server => server.Condition is ServerCondition.Usable or ServerCondition.Starting);

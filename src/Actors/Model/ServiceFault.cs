@@ -5,7 +5,7 @@ namespace HaActors.Actors.Model;
 /// <summary>A condition of being served that a node can fail to meet.</summary>
 public enum FaultKind
 {
-    /// <summary>The VIP has no owner among the reachable nodes.</summary>
+    /// <summary>The VIP has no owner among the reachable nodes and the routers outside the cluster.</summary>
     NoOwner,
 
     /// <summary>The node owns the VIP, but the provider has not confirmed the route, and no other node forwards the clients.</summary>

@@ -129,6 +129,11 @@ public sealed class ServiceMap
             : [.. site.Paths.Where(path => path.Prefix == prefix).Select(path => path.Backend)];
     }
 
+    /// <summary>Like <see cref="SelectBackends"/>, but also accepts a service or frontend. For commands that change nothing.</summary>
+    public IReadOnlyList<string> SelectUsedBackends(string text) => SelectBackends(text) is [_, ..] backends
+        ? backends
+        : Entries.FirstOrDefault(entry => entry.Name == text)?.Backends ?? [];
+
     /// <summary>Returns the servers that an operator's texts select.</summary>
     /// <param name="backend">As for <see cref="SelectBackends"/>. Without a server, it may also be an address or a host.</param>
     /// <param name="server">A name, an address or a host; empty for all servers.</param>

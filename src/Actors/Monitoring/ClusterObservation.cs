@@ -35,9 +35,15 @@ internal sealed record ClusterObservation(ServiceSettings Settings, ClusterSnaps
     /// <summary>
     /// Returns the node of this cluster that sends from the given address, or null if the address belongs to another router.
     /// </summary>
-    public string? FindSendingNode(string address) => Wire.Peers.FirstOrDefault(peer => peer.Addresses.Contains(address)) is { } peer
-        ? NameOf(peer)
-        : FindNodeByAddress(address) is { } node && Snapshot.View.Nodes.ContainsKey(node) ? node : null;
+    public string? FindSendingNode(string address)
+    {
+        if (Wire.Peers.FirstOrDefault(each => each.Addresses.Contains(address)) is not { } peer)
+            return FindNodeByAddress(address) is { } member && Snapshot.View.Nodes.ContainsKey(member) ? member : null;
+
+        // A machine that has left the cluster may run keepalived again.
+        var node = NameOf(peer);
+        return peer.IsSilent && node is not null && HasLeft(node) ? null : node;
+    }
 
     /// <summary>The node's entries in <see cref="SegmentSnapshot.Peers"/>, one per interface.</summary>
     public IEnumerable<HeartbeatPeer> PeersOf(string node) => Wire.Peers.Where(peer => NameOf(peer) == node);
@@ -57,4 +63,7 @@ internal sealed record ClusterObservation(ServiceSettings Settings, ClusterSnaps
                     || (peer.IsUnproven && (!isReachable || Snapshot.ReceivedAt.GetValueOrDefault(node) < peer.Since)),
             };
     }
+
+    private bool HasLeft(string node) =>
+        !Snapshot.View.Nodes.ContainsKey(node) && Snapshot.Absent.Entries.GetValueOrDefault(node) is { IsExpected: true };
 }

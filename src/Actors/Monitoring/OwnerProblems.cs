@@ -10,29 +10,10 @@ namespace HaActors.Actors.Monitoring;
 internal static class OwnerProblems
 {
     public static IEnumerable<StatusMessages.ProblemRow> Find(ClusterObservation observation) =>
-        FindForeignOwners(observation)
+        MigrationProblems.Find(observation)
             .Concat(FindUnservedVips(observation))
             .Concat(FindProviderFailures(observation))
             .Concat(FindNodesUnableToOwn(observation));
-
-    // Finds VIPs owned by an external router. Only a warning, because during a migration that router may serve the clients correctly.
-    private static IEnumerable<StatusMessages.ProblemRow> FindForeignOwners(ClusterObservation observation)
-    {
-        var reported = observation.Snapshot.ExternalMasters();
-        return from vip in observation.Wire.Owners.Keys.Union(reported.Keys).Order(StringComparer.Ordinal)
-               let owner = ObservedOwners.ForeignOwnerOf(vip, observation) ?? reported.GetValueOrDefault(vip)?.Address
-               where owner is not null
-               group vip by owner into owned
-               select new StatusMessages.ProblemRow(
-                   "foreign-owner",
-                   ProblemSeverity.Warning,
-                   $"{owned.Key} owns {NameList.Format(owned)} and is not a node of this cluster. Stop that router, "
-                   + "or configure it with another virtual router ID and address.",
-                   "")
-               {
-                   Vips = [.. owned],
-               };
-    }
 
     // The VIP table already shows the VIPs without an owner, and it also knows the owners whose reports do not arrive.
     private static IEnumerable<StatusMessages.ProblemRow> FindUnservedVips(ClusterObservation observation) =>

@@ -20,7 +20,8 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
     public IEnumerable<ServiceFault> FindUnserved()
     {
         var owned = Nodes.SelectMany(node => snapshot.Reports[node].Owned, (node, vip) => (Node: node, vip.Vip)).ToHashSet();
-        foreach (var vip in settings.Vips.Select(vip => vip.Name).Except(owned.Select(each => each.Vip)))
+        var foreign = snapshot.ExternalMasters().Keys;
+        foreach (var vip in settings.Vips.Select(vip => vip.Name).Except(owned.Select(each => each.Vip)).Except(foreign))
             yield return new ServiceFault(FaultKind.NoOwner, "", "has no owner", [vip]);
 
         // An owner's trouble with its provider already shows in the state of its route. An unstable worker serves until it fails again.
@@ -88,7 +89,7 @@ internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot sna
             ?? settings.Backends.Select(backend => backend.Name).Where(name => snapshot.Health.AreAllServersDown(report.Node, name));
         var locked = backends.SelectMany(_map.GuardedBy).Distinct()
             .Select(name => ForBackend(new(FaultKind.Login, report.Node, $"has no login service for {_map.TitleOf(name)}", []), name));
-        return backends.Select(name => ForBackend(
+        return backends.Where(name => folders.Contains(name) || _map.FindBackend(name)?.MayBeEmpty != true).Select(name => ForBackend(
             !folders.Contains(name) && _map.FindBackend(name) is not { Http.Folder: not null, NeedsServers: false }
                 ? new(FaultKind.Servers, report.Node, $"has no usable server in {_map.TitleOf(name)}", [])
                 : new(FaultKind.Folder, report.Node, $"cannot read the folder of {_map.TitleOf(name)}", []),

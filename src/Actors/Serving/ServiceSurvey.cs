@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
@@ -42,7 +43,7 @@ internal sealed class ServiceSurvey
         _map = ServiceMap.Of(settings);
         _check = new ServiceCheck(settings, snapshot);
         _nodes = [.. _check.Nodes.Union([Self])];
-        _unserved = [.. _check.FindUnserved()];
+        _unserved = [.. _check.FindUnserved().Where(fault => fault.Kind != FaultKind.NoOwner || !HasForeignOwner(fault.Vips[0]))];
         _faults = [.. _check.Nodes.SelectMany(_check.FindFaults)];
         _faultsOf = _faults.ToLookup(fault => (fault.Node, fault.Backend));
     }
@@ -84,6 +85,8 @@ internal sealed class ServiceSurvey
             SharesServers = _map.SharesServers(backend),
             FailsOpen = own is { Failed: false } && (own.UsesSlowServers || settings.Balancing.FailOpen),
             ServesClients = !NodesThatNeed(backend).Any(node => Fails(node, backend)),
+            MayBeEmpty = settings.MayBeEmpty,
+            NeedsPrimary = settings.Check?.Probe.Role?.NeedsWrites == true,
             IsChecked = settings.Servers.All(settings.IsChecked),
             IsWorking = Recoveries.Working.Contains(backend),
         };
@@ -139,7 +142,7 @@ internal sealed class ServiceSurvey
             return EntryState.Down;
         if (nodes.Exists(node => FailsAnyPart(node, entry) || FailsRequests(node, entry)))
             return EntryState.Partial;
-        return backends.Any(backend => backend.Servers.Any(server => server.Condition == ServerCondition.Down))
+        return backends.Any(backend => !backend.IsUnused && backend.Servers.Any(server => server.Condition == ServerCondition.Down))
             ? EntryState.Degraded
             : EntryState.Up;
     }
@@ -159,13 +162,19 @@ internal sealed class ServiceSurvey
     private bool Fails(string node, string backend)
     {
         // This node's report lags behind its own checks.
-        if (node == NoNode || (node == Self && _own.GetValueOrDefault(backend)?.Failed == true))
+        if (node == NoNode || (node == Self && _own.GetValueOrDefault(backend)?.Failed == true && !MayBeEmpty(backend)))
             return true;
         if (_faultsOf[(node, backend)].Any(fault => fault.DisablesBackend))
             return true;
         var isIncomplete = node != Self && _faultsOf[(node, "")].Any(fault => fault.Kind == FaultKind.Incomplete);
         return isIncomplete && !_snapshot.Health.HasReport(node, backend);
     }
+
+    // The VIP table names a router outside the cluster by its address. Reports omit one on the machine of a former member.
+    private bool HasForeignOwner(string vip) =>
+        _owners.TryGetValue(vip, out var owner) && IPAddress.TryParse(owner, out _) && !_snapshot.View.Nodes.ContainsKey(owner);
+
+    private bool MayBeEmpty(string backend) => _map.FindBackend(backend)?.MayBeEmpty == true;
 
     /// <summary>The nodes at which clients would notice that a backend fails.</summary>
     private IEnumerable<string> NodesThatNeed(string backend) => _map.EntriesOf(backend).SelectMany(entry => entry.Frontends)

@@ -274,6 +274,7 @@ internal static class TrafficReader
         servers)
         {
             Notify = NotifyReader.Read(section),
+            MayBeEmpty = section.GetBool("may-be-empty"),
             ResolveInterval = section.GetDuration("resolve-interval", TimeSpan.FromSeconds(1), BackendSettings.MaxResolveInterval),
             Timeouts = new ServerTimeouts(
                 section.GetDuration("timeout-connect", TimeSpan.Zero, MaxTimeout),

@@ -218,6 +218,9 @@ public sealed record BackendSettings(
     /// </summary>
     public string? SharesServersOf { get; init; }
 
+    /// <summary>True if having no usable server is not a fault, as for a port of synchronous replicas in an asynchronous cluster.</summary>
+    public bool MayBeEmpty { get; init; }
+
     /// <summary>The programs to run when a server changes state.</summary>
     public NotifySettings Notify { get; init; } = NotifySettings.None;
 

@@ -89,6 +89,8 @@ public static class ProblemKinds
         new("cannot-own", "vip show") { Timing = AlertTiming.Slow },
         new("unconfirmed-owner", "vip show") { Timing = AlertTiming.Never },
         new("foreign-owner", "vip show"),
+        new("migration", "vip show") { Timing = AlertTiming.Never },
+        new("unknown-home", "node show") { Timing = AlertTiming.Slow },
         new("id-clash", "vip show", SubjectKind.Vip),
         new("address-in-use", "vip show", SubjectKind.Vip),
         new("no-ipv6-route", "vip show", SubjectKind.Vip),

@@ -41,8 +41,11 @@ public sealed class SegmentMonitor(TimeProvider time)
     public void Publish(SegmentSnapshot view)
     {
         var (before, now) = (_current, time.GetTimestamp());
+        var peers = view.Peers.SelectMany(peer => peer.Addresses).ToHashSet();
+        var routers = before.FormerRouters.SetItems(view.Owners.Select(owner => KeyValuePair.Create(owner.Key, owner.Value.Address)));
         _current = view with
         {
+            FormerRouters = routers.RemoveRange(routers.Where(router => peers.Contains(router.Value)).Select(router => router.Key)),
             Peers =
                 [.. view.Peers.Select(peer => peer with { Since = before.Peers.FirstOrDefault(old => IsSame(old, peer))?.Since ?? now })],
             Owners = view.Owners.ToImmutableDictionary(

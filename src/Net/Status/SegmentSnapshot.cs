@@ -33,6 +33,8 @@ public sealed record SegmentSnapshot(
 
     /// <summary>The VIPs on whose IPv6 addresses this node cannot reply.</summary>
     public ImmutableDictionary<string, (string Interface, bool IsOwned)> WithoutV6Route { get; init; } = [];
+    /// <summary>For each VIP, the last owner since the start that has never sent a heartbeat, such as a keepalived.</summary>
+    public ImmutableDictionary<string, string> FormerRouters { get; init; } = [];
 
     /// <summary>For each VIP in <see cref="Owners"/>, how this node would react if the owner's host fell silent.</summary>
     public ImmutableDictionary<string, TakeoverReason> Takeovers { get; init; } = [];

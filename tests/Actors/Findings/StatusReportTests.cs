@@ -175,6 +175,25 @@ public sealed class StatusReportTests
         Assert.Equal(Outcome.Unconfirmed, status.OutcomeOf("disk h2", ["h2"], [], needsRequest: false));
     }
 
+    [Theory]
+    [InlineData(HealthState.Standby)]
+    [InlineData(HealthState.Down)]
+    public void Backend_that_may_be_empty_is_no_outage(HealthState state)
+    {
+        _server = _server with { State = state };
+        var empty = Healthy.Reporting("h2", report => report with { EmptyBackends = Backends });
+        var outage = Evaluate(empty);
+        Assert.Equal(StatusLevel.Bad, outage.Findings[0].Level);
+        Assert.Equal(state == HealthState.Standby, outage.Findings.Any(finding => finding.Text.Contains("set may-be-empty = on")));
+
+        _settings = _settings with { Backends = [.. _settings.Backends.Select(backend => backend with { MayBeEmpty = true })] };
+
+        var status = Evaluate(empty);
+        Assert.All(status.Findings, finding => Assert.Equal(StatusLevel.Good, finding.Level));
+        Assert.Equal(Backends.Length, status.Findings.Count(finding => finding.Kind == FindingKinds.Unused));
+        Assert.Empty(status.Observations.Service.Faults);
+    }
+
     private static Outcome OutcomeOfRequests(StatusReport status) => status.OutcomeOf(Key, [], Sites, needsRequest: true);
 
     private static ClusterSnapshot Down(ClusterSnapshot snapshot, string node) => Backends.Aggregate(

@@ -16,6 +16,7 @@ public sealed class DetailConsoleTests : IDisposable
 {
     private readonly ActorSystem _system = ActorSystem.Create("detail-test");
     private readonly DetailConsole _console;
+    private readonly FilteredTables _tables;
 
     public DetailConsoleTests()
     {
@@ -24,7 +25,8 @@ public sealed class DetailConsoleTests : IDisposable
             """);
         var reloader = new Reloader(ConfigSource.FromFile("node.conf"), read, () => TestConfig.Machine);
         var guardian = _system.ActorOf(Props.Create(() => new Guardian(reloader.Current.Services)));
-        _console = new DetailConsole(new NodeConsole(guardian, TimeSpan.FromSeconds(20), reloader));
+        var node = new NodeConsole(guardian, TimeSpan.FromSeconds(20), reloader);
+        (_console, _tables) = (new DetailConsole(node), new FilteredTables(node));
     }
 
     public void Dispose() => _system.Dispose();
@@ -39,6 +41,7 @@ public sealed class DetailConsoleTests : IDisposable
     [InlineData("", "a:80 a:81 b:80")]
     [InlineData("a", "a:80 a:81")]
     [InlineData("a:81", "a:81")]
+    [InlineData("www.shop.test", "a:80 b:80")]
     public async Task Address_or_host_selects_servers(string address, string expected) =>
         Assert.Equal(expected, ReadColumn(await _console.ShowServerAsync(address, "json"), "address"));
 
@@ -56,6 +59,14 @@ public sealed class DetailConsoleTests : IDisposable
 
         Assert.Matches(@"(?s)^site +shop.test\n.*\nserver +shop.test a:80:.*\nserver +shop.test b:80:", text);
         Assert.All(text.Split('\n'), line => Assert.InRange(line.Length, 1, 40));
+    }
+
+    [Fact]
+    public async Task Site_filters_the_table_of_servers()
+    {
+        Assert.Equal("a:80 a:81", ReadColumn(await _tables.ShowAsync("lb", "blog.test", "json"), "address"));
+        Assert.Equal("a:80 a:80 a:81 b:80", ReadColumn(await _tables.ShowAsync("lb", "", "json"), "address"));
+        Assert.Equal(new(false, "x: no such site, service, frontend or backend"), await _tables.ShowAsync("health", "x", "table"));
     }
 
     [Fact]

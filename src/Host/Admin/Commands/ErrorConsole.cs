@@ -18,7 +18,9 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
         console.ExecuteAsync(output, async format =>
         {
             backend = console.Names.ResolveBackend(backend);
-            var backends = new SiteIndex(console.Settings.Sites).Find(site.ToLowerInvariant())?.Backends;
+            var backends = console.Names.SelectUsedBackends(site) is [_, ..] named
+                ? named
+                : new SiteIndex(console.Settings.Sites).Find(site.ToLowerInvariant())?.Backends;
             if (site.Length > 0 && backends is null)
                 return new CommandResult(false, $"-site {site}: no such site");
             if (frontend.Length > 0 && console.Settings.Frontends.All(known => known.Name != frontend))

@@ -472,10 +472,10 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// <summary>Renders rows with the names that the operator wrote.</summary>
     public CommandResult Render<T>(IReadOnlyCollection<T> rows, RowFormat format) => Rows.ToResult(rows, format, Names);
 
-    private CommandResult Render(AdminMessages.HealthTable table, RowFormat format) =>
+    public CommandResult Render(AdminMessages.HealthTable table, RowFormat format) =>
         format == RowFormat.Table ? Rows.ToResult(HealthMatrix.ToTable(table.Rows, Names)) : Render(table.Rows, format);
 
-    private CommandResult Render(AdminMessages.ServerTable table, RowFormat format) => Render(table.Rows, format) with
+    public CommandResult Render(AdminMessages.ServerTable table, RowFormat format) => Render(table.Rows, format) with
     {
         Warning = table.CutOff.IsEmpty ? null : $"The sessions of unreachable nodes are unknown: {string.Join(", ", table.CutOff)}.",
     };

@@ -36,13 +36,15 @@ internal sealed class DetailConsole(NodeConsole console)
         return await RenderAsync(rows, format, server => server.Backend == service.Backend);
     });
 
-    /// <param name="address">HOST:PORT, a host, or empty for all servers.</param>
+    /// <param name="address">HOST:PORT, a host, a site, a service, or empty for all servers.</param>
     public Task<CommandResult> ShowServerAsync(string address, string output) => console.ExecuteAsync(output, async format =>
     {
         if (address.Length == 0)
             return await console.ShowAsync("server", format);
         var all = await AddressTable.ReadAsync(console);
         var servers = console.Names.SelectAddress(address);
+        if (servers.Count == 0)
+            servers = [.. console.Names.SelectUsedBackends(address).SelectMany(backend => console.Names.SelectServers(backend, ""))];
         if (servers.Count == 0)
             return RejectName("server", address, all.Select(row => row.Address));
 

@@ -10,6 +10,9 @@ internal sealed record Argument(string Name, string Description, params string[]
     public static readonly Argument Output =
         new("output", "Output format; wide has all columns.", "-o", "-O") { Values = ["table", "wide", "json"] };
 
+    public static readonly Argument EntryName =
+        new("name", "Only this site, service, frontend or backend.", "-name") { IsPositional = true };
+
     public bool IsRequired { get; init; }
 
     /// <summary>True if pbm accepts this optional argument by position, without its switch, like a required argument.</summary>

@@ -12,7 +12,7 @@ internal static class DiagnosisPalette
     [
         new("lb", "errors", PbmLevel.Operator, "Shows the recent errors of all nodes by status, cause and server.",
             [
-                WithShortSwitch("site", "Filter by site.") with { IsPositional = true },
+                WithShortSwitch("site", "Filter by site or service.") with { IsPositional = true },
                 WithShortSwitch("frontend", "Filter by frontend."),
                 WithShortSwitch("backend", "Filter by backend."),
                 Optional("view", "summary, or requests for the latest failed requests with their IDs.", "summary", "requests"),

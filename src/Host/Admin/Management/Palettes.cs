@@ -32,7 +32,7 @@ internal static class Palettes
             run => new DetailConsole(run.Console).ShowServiceAsync(run["service"], run.Output)),
 
         .. ServerPalette.AddressCommands,
-        CreateShowCommand("vip", PbmLevel.User, "Shows the owner of each VIP, when and why it took over, and the failover order."),
+        CreateFilteredShowCommand("vip", "Shows the owner of each VIP, when and why it took over, and the failover order."),
         new("vip", "move", PbmLevel.Admin, "Moves a VIP to a node, where it stays until it is released.",
             [Vip, Node],
             run => run.Console.MoveVipAsync(run["vip"], run["node"])),
@@ -55,7 +55,7 @@ internal static class Palettes
             ],
             run => run.Maintenance.PlanAsync(run["lose"], run["drain"], run["join"], run.Output)),
 
-        CreateShowCommand("node", PbmLevel.User, "Shows the nodes of the cluster."),
+        CreateFilteredShowCommand("node", "Shows the nodes of the cluster."),
         new("node", "drain", PbmLevel.Admin, "Moves every VIP off a node and keeps it empty until undrain; existing connections continue.",
             [
                 Node,
@@ -71,7 +71,7 @@ internal static class Palettes
             [Node],
             run => run.Console.ForgetNodeAsync(run["node"])),
 
-        CreateShowCommand("lb", PbmLevel.User, "Shows the servers as this node sees them, with the sessions of all nodes.")
+        CreateFilteredShowCommand("lb", "Shows the servers as this node sees them, with the sessions of all nodes.")
             with { IsHidden = true },
         new("lb", "set-server", PbmLevel.Admin,
             "Sets the admin state or the weight of a server on all nodes, until it is set again.",
@@ -90,14 +90,14 @@ internal static class Palettes
         new("lb", "sessions", PbmLevel.Operator, "Shows the open sessions of this node.",
             [
                 WithShortSwitch("frontend", "Filter by frontend."),
-                WithShortSwitch("backend", "Filter by backend."),
+                WithShortSwitch("backend", "Filter by site, service or backend.") with { IsPositional = true },
                 WithShortSwitch("server", "Filter by server."),
                 Output,
             ],
             run => run.Console.ShowSessionsAsync(run["frontend"], run["backend"], run["server"], run.Output)),
         new("lb", "table", PbmLevel.Operator, "Lists the stick tables, or the entries of one. The tables are replicated to all nodes.",
             [
-                WithShortSwitch("backend", "Show the entries of this backend's table."),
+                WithShortSwitch("backend", "Show the entries of this site, service or backend.") with { IsPositional = true },
                 WithShortSwitch("key", "Show only the entry with this key."),
                 WithShortSwitch("server", "Filter by server."),
                 Output,
@@ -115,7 +115,7 @@ internal static class Palettes
         CreateShowCommand(
             "discovery", PbmLevel.User, "Shows each discovery source with its age, and the servers that commands have added or changed."),
 
-        CreateShowCommand("traffic", PbmLevel.User, "Shows the traffic of each node, by frontend, server and backend."),
+        CreateFilteredShowCommand("traffic", "Shows the traffic of each node, by frontend, server and backend."),
 
         .. CachePalette.Commands,
 
@@ -153,8 +153,16 @@ internal static class Palettes
             [Required("network", "The address or network, as listed by ban show.")],
             run => run.Console.RemoveBanAsync(run["network"])),
 
-        CreateShowCommand("health", PbmLevel.User, "Shows each node's health check result for each server."),
+        CreateFilteredShowCommand("health", "Shows each node's health check result for each server."),
     ];
+
+    private static PbmCommand CreateFilteredShowCommand(string palette, string description)
+    {
+        var name = palette is "vip" or "node" ? Optional(palette, $"Only this {palette}.") with { IsPositional = true } : EntryName;
+        return new(palette, "show", PbmLevel.User, description,
+            [name, Output],
+            run => new FilteredTables(run.Console).ShowAsync(palette, run[name.Name], run.Output));
+    }
 
     private static PbmCommand CreateShowCommand(string palette, PbmLevel level, string description) =>
         new(palette, "show", level, description, [Output], run => run.Console.ShowAsync(palette, run.Output));

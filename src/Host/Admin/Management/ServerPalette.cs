@@ -24,7 +24,7 @@ internal static class ServerPalette
     public static readonly PbmCommand[] AddressCommands =
     [
         new("server", "show", PbmLevel.User, "Shows each server address once, with the sites and backends that use it.",
-            [Optional("host", "Only this HOST:PORT or HOST, and its state in each site.") with { IsPositional = true }, Output],
+            [Optional("host", "Only this HOST:PORT or HOST, or the servers of this site or service.") with { IsPositional = true }, Output],
             run => new DetailConsole(run.Console).ShowServerAsync(run["host"], run.Output)),
         new("server", "drain", PbmLevel.Admin, "Sends no new clients to an address or a host, in all sites and backends and on all nodes.",
             [
