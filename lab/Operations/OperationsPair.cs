@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Cryptography;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
 
@@ -9,6 +8,9 @@ namespace HaActors.Lab.Operations;
 internal sealed class OperationsPair(ScenarioReporter reporter, LabSite site, OperationsServers servers)
 {
     public const int DatabasePort = 6379;
+
+    // openssl passwd -6 -salt lab secret
+    private const string HashOfSecret = "$6$lab$U7tAWAwuXqp8cLACBQ35QTGF7uCjzzEs03e8FMoRiyZjDy8Zmzzuwa/SjTWQyNXGGhbJ0MiGct8p1pp/cO.GB0";
 
     /// <summary>Shortened, so that a deadline that should not exist expires within a step.</summary>
     public static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(10);
@@ -30,7 +32,7 @@ internal sealed class OperationsPair(ScenarioReporter reporter, LabSite site, Op
     {
         var (first, second) = (site.Nodes[0], site.Nodes[1]);
         var users = Path.Combine(LabNetwork.StateFolder, "users");
-        File.WriteAllText(users, $"admin:{{SHA}}{Convert.ToBase64String(SHA1.HashData("secret"u8))}\n");
+        File.WriteAllText(users, $"admin:{HashOfSecret}\n");
         File.WriteAllText(first.Config, $"""
             {Describe(users)}
             ha.node.name = {first.Name}
