@@ -163,7 +163,9 @@ internal sealed class ResourceBroker : IDisposable
     {
         var found = lookup.Open();
         var (match, file, siblings) = found;
-        var text = lookup.WantsReason && found.Reason is { } reason ? Encoding.UTF8.GetBytes(reason) : found.ScriptRoot;
+        var text = found.ScriptRoot;
+        if (lookup.WantsReason && found.Reason is { } reason)
+            text = [Convert.ToByte(found.IsOutside), .. Encoding.UTF8.GetBytes(reason)];
         using (file)
             Reply(reply, (byte)((int)match | (knowsCodings ? (int)siblings : 0)), file, text);
         Interlocked.Decrement(ref _openFiles);

@@ -41,6 +41,9 @@ internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File 
 
     /// <summary>For <see cref="FileMatch.Forbidden"/>: why, and what would allow it. The folder's owner chose the names in it.</summary>
     public string? Reason { get; init; }
+
+    /// <summary>True if the <see cref="Reason"/> is a link out of the root.</summary>
+    public bool IsOutside { get; init; }
 }
 
 /// <summary>
@@ -175,6 +178,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
 
     private FoundFile DescribeLink(OutsideLink link) => new(FileMatch.Forbidden)
     {
+        IsOutside = true,
         Reason = $"The link {link.Path} leads out of the root. To follow it, write {OutsideLink.ToSetting(Folder, [link])}.",
     };
 

@@ -7,8 +7,11 @@ public enum RefusalKind
 {
     None,
 
-    /// <summary>To send or run a file that is unreadable, or outside its root.</summary>
+    /// <summary>To send or run a file that is not readable.</summary>
     File,
+
+    /// <summary>To follow a link out of a root.</summary>
+    Link,
 
     /// <summary>To run a script that the settings exclude.</summary>
     Script,
@@ -50,6 +53,7 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
         _ when this == Other => ("other", "Too many different errors occurred within a second. The access log lists each of them."),
         _ when IsPhpMessage => ("php-error", "PHP has sent messages to the node's log."),
         _ when Refusal == RefusalKind.File => ("file-refused", ""),
+        _ when Refusal == RefusalKind.Link => ("link-refused", ""),
         _ when Refusal == RefusalKind.Script => ("script-refused", ""),
         _ when Refusal == RefusalKind.NoSpace => ("no-space", ""),
         _ when Refusal == RefusalKind.InternalRedirect => ("internal-redirect", ""),

@@ -5,7 +5,6 @@ using HaActors.Net.Native;
 using HaActors.Net.Traffic;
 using HaActors.Proxy.Broker;
 using HaActors.Proxy.Content;
-using HaActors.Proxy.Pipeline;
 using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Proxy.Folders;
@@ -53,7 +52,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
             {
                 var withoutContent = new StaticFile(lookup, found.Match, now, found.ScriptRoot)
                 {
-                    Refusal = found.Reason is null ? null : new Refusal(RefusalKind.File, found.Reason),
+                    Refusal = found.Reason is null ? null : new(found.IsOutside ? RefusalKind.Link : RefusalKind.File, found.Reason),
                 };
                 cache.Store(key, withoutContent);
                 return withoutContent;
@@ -78,12 +77,12 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         if (broker.CallForBytes(BrokerRequest.StaticFile, request, out var descriptor) is not [var reply, .. var text])
             return new FoundFile(FileMatch.Unreadable);
         var match = (FileMatch)(reply & ~(int)FileCodings.All);
-        if (match == FileMatch.Forbidden)
-            return new FoundFile(match) { Reason = text.Length > 0 ? Encoding.UTF8.GetString(text) : null };
+        if (match == FileMatch.Forbidden && text is [var isOutside, .. var reason])
+            return new FoundFile(match) { Reason = Encoding.UTF8.GetString(reason), IsOutside = isOutside != 0 };
         if (text.Length > 0)
             return new FoundFile(match) { ScriptRoot = text };
         if (descriptor < 0)
-            return new FoundFile(match == FileMatch.None ? match : FileMatch.Unreadable);
+            return new FoundFile(match is FileMatch.None or FileMatch.Forbidden ? match : FileMatch.Unreadable);
         return new FoundFile(match, new SafeFileHandle(descriptor, ownsHandle: true), (FileCodings)reply & FileCodings.All);
     }
 

@@ -138,7 +138,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         if (Refusal is not null)
             RecordRefusal(backendStatus, Refusal);
         // A request whose file was refused may go on to a server, and fail there too.
-        if (FailureRecorder.IsFailure(backendStatus, backendOutcome) && Refusal is null or { Kind: RefusalKind.File })
+        if (FailureRecorder.IsFailure(backendStatus, backendOutcome) && Refusal is null or { Kind: RefusalKind.File or RefusalKind.Link })
             RecordFailure(backendStatus, backendOutcome, isDenied);
         if (exchange.Errors is { Text.IsEmpty: false } errors)
             RecordPhpMessage(backendStatus, errors);

@@ -62,7 +62,9 @@ public sealed class ResourceBrokerTests : IDisposable
         var request = Encoding.UTF8.GetBytes($"{_site.Root}\0index.html\0\0link\0\0\0on\00\0\0");
 
         Assert.Equal([(byte)FileMatch.Forbidden], _client.CallForBytes(BrokerRequest.StaticFile, request, out _)!);
-        Assert.Contains("link-targets", FileLoader.OpenThrough(_client, new FileLookup(_site, "link", IsFolder: false)).Reason);
+        var found = FileLoader.OpenThrough(_client, new FileLookup(_site, "link", IsFolder: false));
+        Assert.True(found.IsOutside);
+        Assert.StartsWith("The link", found.Reason);
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public sealed class PhpRecipeTests
         AssertPage("db", "/index.php?route=/server/databases", "information_schema");
         AssertClosed("db", "/show_config_errors.php", "/templates/header.twig", "/libraries/constants.php", "/sql/create_tables.sql");
 
-        Assert.DoesNotContain("file-refused", site.Node.Pbm("lb", "errors").Output);
+        Assert.DoesNotMatch("(file|link)-refused", site.Node.Pbm("lb", "errors").Output);
     }
 
     private static void StartApplications(CounterpartSite site)

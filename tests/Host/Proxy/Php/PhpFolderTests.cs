@@ -66,7 +66,7 @@ public sealed class PhpFolderTests : PhpTest
         Assert.Equal(
             $"The link {Root}/out leads out of the root. To follow it, write "
             + $"link-targets = [\"{Files.Folder}/shared\", \"{Files.Folder}/shared-not\"].",
-            ReasonOf("file-refused"));
+            ReasonOf("link-refused"));
     }
 
     [SkippableFact]
