@@ -67,6 +67,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
         loop.Layers.Add(new LoopPool<Http2ClientConnection>(loop, MemoryCost.Multiplexer, () => new Http2ClientConnection(loop)));
         loop.Layers.Add(new BackendLoopState(loop) { Broker = Broker });
         loop.Layers.Add(new BackgroundRequests(loop));
+        loop.Layers.Add(new ScriptFinishers());
         loop.Layers.Add(new FrontendLoopState(loop, log)
         {
             TcpSessions = new(loop, MemoryCost.Session, () => new TcpSession(loop)),

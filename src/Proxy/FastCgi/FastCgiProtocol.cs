@@ -50,11 +50,11 @@ internal sealed class FastCgiProtocol(Connection connection)
 
     public override bool AwaitsEnd => false;
 
+    public bool HasEnded => _isClosed || _records.State != RecordState.Open;
+
     private LoopMemory Memory => connection.Loop.Memory;
 
     private bool HasOutput => _phase != Phase.Head && _start < _end;
-
-    private bool HasEnded => _isClosed || _records.State != RecordState.Open;
 
     /// <summary>Describes a request before it is sent. Not needed for GET without a body.</summary>
     public void Prepare(long bodyLength, bool isHeadRequest)

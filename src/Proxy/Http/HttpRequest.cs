@@ -30,7 +30,7 @@ internal sealed class HttpRequest(HttpSession session)
     public RequestContext? Context { get; private set; }
 
     /// <summary>Forwards the client's request.</summary>
-    public Pump Body { get; } = new();
+    public Pump Body { get; private set; } = new();
 
     /// <summary>Sends to the current server. The client's body stays unread during a subrequest.</summary>
     public Pump Upstream => IsSubrequest ? _subrequest! : Body;
@@ -39,9 +39,6 @@ internal sealed class HttpRequest(HttpSession session)
 
     /// <summary>True from <see cref="BeginBuffering"/> until the next request.</summary>
     public bool IsBuffered => Body.Buffer is not null;
-
-    /// <summary>True until a script has received the body that was collected for it. PHP would also run with a part of it.</summary>
-    public bool OwesWholeBody => Context is { NeedsWholeBody: true } && !Body.IsDone;
 
     public bool IsHead => Context?.Head.Method == RequestMethod.Head;
 
@@ -118,7 +115,7 @@ internal sealed class HttpRequest(HttpSession session)
     /// <summary>Starts to receive the body before a server is selected, for <c>buffer-requests</c>.</summary>
     public void BeginBuffering()
     {
-        _buffer ??= new BodyBuffer(Loop, readsAhead: false, session.ScheduleResume);
+        _buffer ??= new BodyBuffer(Loop, readsAhead: false) { Resume = session.ScheduleResume };
         _earlyLength = Body.BeginBuffering(_buffer, _earlyBody.Span[.._earlyLength]);
         _buffer.Capacity = Context!.BodyBufferSize - _earlyLength;
         var maxLength = Context.MaxBodySize > 0 ? Context.MaxBodySize : long.MaxValue;
@@ -132,6 +129,17 @@ internal sealed class HttpRequest(HttpSession session)
         var isFilled = Body.FillBuffer();
         OnBodyRead(Body, exchange);
         return isFilled;
+    }
+
+    /// <summary>Gives up the pump of a body that has been buffered completely and is being sent, together with its buffer.</summary>
+    public Pump DetachBody()
+    {
+        var body = Body;
+        body.ReleaseSource();
+        _buffer = null;
+        Body = new Pump();
+        Reset();
+        return body;
     }
 
     /// <summary>Returns to the state between requests.</summary>

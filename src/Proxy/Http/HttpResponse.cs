@@ -154,8 +154,30 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             _spool?.Clear();
         // A process of PHP-FPM is free only when its connection has closed.
         else if (Body.Buffer is not null && exchange.Connection is not null && request.Upstream.IsDone && Body.TryReleaseSource())
-            exchange.Release();
+            ReleaseServer();
         return state;
+    }
+
+    /// <summary>Closes the server connection after a complete response. A script that still runs may send more messages first.</summary>
+    public void ReleaseServer()
+    {
+        if (exchange.Connection?.Codec is FastCgiProtocol { HasEnded: false } && Body.IsAllRead && request.Upstream.IsDone
+            && Loop.Layers.Get<ScriptFinishers>().HasRoom(isUpload: false))
+        {
+            StartFinisher(upload: null);
+        }
+
+        exchange.Release();
+    }
+
+    /// <summary>Call it before a request is given up, so that its script still receives the whole body.</summary>
+    public void FinishUpload()
+    {
+        if (request.Context is { NeedsWholeBody: true } && exchange is { State: ExchangeState.Open, Connection: { } server }
+            && !ScriptFinisher.IsDelivered(request.Body, server) && Loop.Layers.Get<ScriptFinishers>().HasRoom(isUpload: true))
+        {
+            StartFinisher(request.DetachBody());
+        }
     }
 
     /// <summary>Sends the message with which a stage has responded. Returns false if its head is too large.</summary>
@@ -376,7 +398,13 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     }
 
     private BodyBuffer CreateSpool() =>
-        new(Loop, readsAhead: true, session.ScheduleResume) { Capacity = BodyFile.ChunkSize, FileCapacity = MaxSpooledBytes };
+        new(Loop, readsAhead: true) { Resume = session.ScheduleResume, Capacity = BodyFile.ChunkSize, FileCapacity = MaxSpooledBytes };
+
+    private void StartFinisher(Pump? upload) =>
+        new ScriptFinisher(Loop, upload, accounting.DescribeOrigin(Context.Id.GetOrCreate()))
+        {
+            Timeouts = Context.Frontend.Settings.Timeouts,
+        }.TakeOver(exchange);
 
     /// <param name="server">Null if a stage responds in place of a server.</param>
     /// <returns>The framing of the body for the client, or null if the head does not fit.</returns>

@@ -213,6 +213,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         }
 
         Accounting.Fail(status, Phase);
+        Response.FinishUpload();
         Exchange.Release();
         Outcome = outcome;
         var page = Http.GetErrorPage(status, Exchange.Backend);
@@ -240,6 +241,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         Request.Unread.Clear();
         if (outcome == SessionOutcome.ClientReset && Request.Context?.Interceptor is not null)
             Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(Request, Response, Exchange);
+        Response.FinishUpload();
         Response.Release();
         ReleaseRequest();
         _session.UntrackRequest();
@@ -272,7 +274,7 @@ internal sealed class HttpTransaction : IExchangeOwner
     private bool HasClientLeft()
     {
         if (_phase is not (TransactionPhase.Connecting or TransactionPhase.AwaitingResponse or TransactionPhase.Responding)
-            || !Client.Protocol.IsPersistent || IsResponseComplete || (Server is not null && Request.OwesWholeBody)
+            || !Client.Protocol.IsPersistent || IsResponseComplete
             || Exchange.Backend?.Settings is not ({ Http.Route: not null } or { Balancing.AbortOnClose: true }))
         {
             return false;
@@ -560,10 +562,10 @@ internal sealed class HttpTransaction : IExchangeOwner
     /// <param name="keepsClient">True if the client connection may send another request.</param>
     private void ReleaseServer(bool keepsClient)
     {
-        if (Server is not null && Response.ServerKeepAlive && Request.Upstream.State == PumpState.Finished)
+        if (Server is { Codec: null } && Response.ServerKeepAlive && Request.Upstream.State == PumpState.Finished)
             Exchange.Finish(keepsClient);
         else
-            Exchange.Release();
+            Response.ReleaseServer();
     }
 
     private void ReleaseRequest()

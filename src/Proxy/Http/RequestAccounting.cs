@@ -177,6 +177,12 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         Discard();
     }
 
+    /// <summary>Describes the request for the messages that its script sends after its end.</summary>
+    public RequestOrigin DescribeOrigin(Guid id) => new(
+        session.Frontend.DescribeFailure(exchange, Math.Max(_record.Status, 0), SessionOutcome.ServerClosed, isDenied: false),
+        id,
+        _excerpt);
+
     /// <summary>Ends the request without counting or logging it.</summary>
     public void Discard()
     {

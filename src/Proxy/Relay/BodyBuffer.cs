@@ -7,11 +7,13 @@ namespace HaActors.Proxy.Relay;
 /// never for a declared length, and is released as they are sent. Used by the loop's thread.
 /// </summary>
 /// <param name="readsAhead">True for a response, which continues at the pace of its sink once the buffer is full.</param>
-/// <param name="resume">Called when the pump need no longer wait for the disk.</param>
-internal sealed class BodyBuffer(EventLoop loop, bool readsAhead, Action resume)
+internal sealed class BodyBuffer(EventLoop loop, bool readsAhead)
 {
     private SegmentQueue _content = new(loop.Memory);
     private BodyFile? _file;
+
+    /// <summary>Called when the pump need no longer wait for the disk.</summary>
+    public required Action Resume { get; set; }
 
     public bool ReadsAhead => readsAhead;
 
@@ -40,7 +42,7 @@ internal sealed class BodyBuffer(EventLoop loop, bool readsAhead, Action resume)
         if (FileCapacity == 0 || !IsMemoryFull)
             return true;
         if (_content.Count > 0)
-            (_file ??= new BodyFile(loop, readsAhead, resume)).Store(ref _content);
+            (_file ??= new BodyFile(loop, readsAhead, OnDiskReady)).Store(ref _content);
         return _content.Count == 0 || !IsMemoryFull;
     }
 
@@ -62,4 +64,6 @@ internal sealed class BodyBuffer(EventLoop loop, bool readsAhead, Action resume)
         _file?.Release();
         _file = null;
     }
+
+    private void OnDiskReady() => Resume();
 }

@@ -181,9 +181,15 @@ internal sealed class Pump
     {
         if (!_input.IsAllRead || _input.End != MessageEnd.Complete)
             return false;
+        ReleaseSource();
+        return true;
+    }
+
+    /// <summary>Continues with only the <see cref="Buffer"/>, which must have all the rest of the body.</summary>
+    public void ReleaseSource()
+    {
         _input.Begin(BodyKind.None, 0, _sink!, _sink);
         _input.UseContent();
-        return true;
     }
 
     /// <summary>Sends a buffered body as plain content, because its head now declares the length.</summary>

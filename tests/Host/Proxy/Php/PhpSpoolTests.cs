@@ -89,6 +89,57 @@ public sealed class PhpSpoolTests : PhpTest
     }
 
     [SkippableTheory]
+    [InlineData(20_000_000, false)]
+    [InlineData(20_000_000, true)]
+    [InlineData(1_000_000, false)]
+    public async Task Script_gets_its_whole_body_although_the_client_resets_before_it_reads(int length, bool usesHttp2)
+    {
+        var text = WriteBody(length);
+        Write("""
+            <?php touch('../began'); while (!file_exists('../go')) usleep(10000);
+            file_put_contents('../part', fopen('php://input', 'r')); rename('../part', '../stored');
+            """, "index.php");
+        await StartAsync(SmallBuffer);
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = ConnectAsync });
+        client.DefaultRequestVersion = usesHttp2 ? new(2, 0) : new(1, 1);
+        client.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
+        using var cancel = new CancellationTokenSource();
+        var upload = client.PutAsync("http://a.test/", new StringContent(text), cancel.Token);
+        Assert.True(SpinWait.SpinUntil(() => File.Exists($"{Files.Folder}/began"), Timeout));
+
+        await cancel.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => upload);
+        client.Dispose();
+        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Frontends.All(each => each.Sessions == 0), Timeout));
+        Files.Write("go", "");
+
+        Assert.True(SpinWait.SpinUntil(() => File.Exists($"{Files.Folder}/stored"), Timeout));
+        Assert.True(text == await File.ReadAllTextAsync($"{Files.Folder}/stored"));
+        AssertSpaceIsFreed();
+
+        async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken token)
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(Endpoint, token);
+            return new ResettingStream(socket);
+        }
+    }
+
+    [SkippableFact]
+    public async Task Message_after_a_complete_response_is_collected()
+    {
+        Write(
+            "<?php header('Content-Length: 2'); echo 'ok'; flush(); while (!file_exists('../go')) usleep(10000); error_log('late');",
+            "index.php");
+        await StartAsync();
+        await ExpectAsync("/ = ok");
+
+        Files.Write("go", "");
+
+        Assert.EndsWith("late", ReasonOf("php-error"));
+    }
+
+    [SkippableTheory]
     [InlineData("-HA: b", "", 200_000, "507")]
     [InlineData(Chunked, "", 0, "507")]
     [InlineData(Chunked, "backend.max-body-size = 500KiB", 1 << 30, "413")]
@@ -121,5 +172,15 @@ public sealed class PhpSpoolTests : PhpTest
         await client.ConnectAsync(Endpoint);
         await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(head));
         return client;
+    }
+
+    /// <summary>Closes without the FIN that an owning <see cref="NetworkStream"/> sends first.</summary>
+    private sealed class ResettingStream(Socket socket) : NetworkStream(socket, ownsSocket: false)
+    {
+        protected override void Dispose(bool disposing)
+        {
+            Socket.Close(timeout: 0);
+            base.Dispose(disposing);
+        }
     }
 }
