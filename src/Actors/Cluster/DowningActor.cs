@@ -22,6 +22,7 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
     private readonly Dictionary<UniqueAddress, MemberStatus> _members = [];
     private readonly HashSet<UniqueAddress> _unreachable = [];
     private IActorRef? _resolver;
+    private TimeSpan _now;      // advances with each review, so that a stall of this node does not count
 
     public DowningActor(Props resolver, TimeSpan stableAfter)
     {
@@ -32,14 +33,12 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
         Receive<ClusterEvent.UnreachableMember>(lost => ApplyChange(() => _unreachable.Add(lost.Member.UniqueAddress)));
         Receive<ClusterEvent.ReachableMember>(found => ApplyChange(() => _unreachable.Remove(found.Member.UniqueAddress)));
         Receive<GossipMessages.ConnectionLost>(OnConnectionLost);
-        Receive<GossipMessages.PlanAwaited>(_ => _early.OnPlanAwaited(Now));
-        Receive<Review>(_ => DownEarly());
+        Receive<GossipMessages.PlanAwaited>(_ => OnPlanAwaited());
+        Receive<Review>(_ => OnReview());
         Receive<UnreachableTimeout>(_ => DownUnreachablePeer());
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
-
-    private static TimeSpan Now => Context.System.Scheduler.MonotonicClock;
 
     private IEnumerable<UniqueAddress> Others =>
         _members.Keys.Where(member => member != _cluster.SelfUniqueAddress && _members[member] != MemberStatus.Down);
@@ -90,7 +89,26 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
     {
         var host = HostText.WithoutBrackets(lost.Host);
         foreach (var member in Others.Except(_unreachable).Where(member => HostText.WithoutBrackets(member.Address.Host ?? "") == host))
-            _early.OnClosed(member, Now);
+            _early.OnClosed(member, _now);
+        ScheduleReview();
+    }
+
+    private void OnPlanAwaited()
+    {
+        _early.OnPlanAwaited(_now);
+        ScheduleReview();
+    }
+
+    private void OnReview()
+    {
+        _now += ReviewInterval;
+        DownEarly();
+    }
+
+    private void ScheduleReview()
+    {
+        if ((_unreachable.Count > 0 || _early.HasRecentEvent(_now)) && !Timers.IsTimerActive(nameof(Review)))
+            Timers.StartSingleTimer(nameof(Review), new Review(), ReviewInterval);
     }
 
     private void DownEarly()
@@ -104,15 +122,14 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
                     let isSilent = isUnreachable && !_cluster.FailureDetector.IsAvailable(member.Address)
                     select new EarlyRemoval<UniqueAddress>.Peer(member, isUnreachable, isSilent);
         var isMemberWaiting = _members.Values.Any(status => status is not (MemberStatus.Up or MemberStatus.Down));
-        foreach (var lost in _early.Select([.. peers], isMemberWaiting, Now))
+        foreach (var lost in _early.Select([.. peers], isMemberWaiting, _now))
         {
             _log.Warning("{0} is unreachable and is removed now, because its process has ended or the cluster must change", lost.Address);
             _members[lost] = MemberStatus.Down;
             _cluster.Down(lost.Address);
         }
 
-        if (_unreachable.Count > 0)
-            Timers.StartSingleTimer(nameof(Review), new Review(), ReviewInterval);
+        ScheduleReview();
     }
 
     private void DownUnreachablePeer()

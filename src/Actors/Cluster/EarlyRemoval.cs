@@ -25,7 +25,10 @@ internal sealed class EarlyRemoval<T>
     /// <summary>Reports that an operator waits for a plan.</summary>
     public void OnPlanAwaited(TimeSpan now) => _awaitedUntil = now + Validity;
 
-    /// <summary>Call this several times a second while a member is unreachable, and after each change.</summary>
+    /// <summary>True until the closed connections and the commands have expired.</summary>
+    public bool HasRecentEvent(TimeSpan now) => _closedAt.Count > 0 || now < _awaitedUntil;
+
+    /// <summary>Call this after each change, and several times a second while a member is unreachable or an event is recent.</summary>
     /// <param name="peers">The other members, without those that are down or have left.</param>
     /// <param name="isMemberWaiting">True if a member is joining or leaving.</param>
     public List<T> Select(IReadOnlyList<Peer> peers, bool isMemberWaiting, TimeSpan now)
@@ -53,6 +56,7 @@ internal sealed class EarlyRemoval<T>
         bool IsMajority(int missing) => peers.Count == 1 || missing * 2 <= peers.Count;
     }
 
+    /// <summary>Another member.</summary>
     /// <param name="IsUnreachable">True if any member misses its heartbeats. After an outage, that includes healthy members.</param>
     /// <param name="IsSilent">True if this node misses them.</param>
     public readonly record struct Peer(T Id, bool IsUnreachable, bool IsSilent);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Akka.Remote;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Commands;
 using HaActors.Config;
@@ -56,7 +57,7 @@ internal static class AkkaConfigBuilder
                 log-info = off
                 # A fixed deadline: Akka's default detector adds a margin that grows by seconds with the uneven heartbeats after a start.
                 failure-detector {
-                  implementation-class = "Akka.Remote.DeadlineFailureDetector, Akka.Remote"
+                  implementation-class = {{HoconText.Quote(typeof(DeadlineFailureDetector).AssemblyQualifiedName!)}}
                   heartbeat-interval = {{FormatMilliseconds(cluster.HeartbeatInterval)}}
                   acceptable-heartbeat-pause = {{FormatMilliseconds(cluster.AcceptablePause)}}
                 }

@@ -22,6 +22,14 @@ public sealed class SilenceTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
+    public void Killed_process_is_removed_without_waiting_for_down_after()
+    {
+        using var cluster = ClusterUnderTest.Start("down-after = 1h");
+        cluster.Nodes[2].Kill();
+        cluster.AwaitMembers(cluster.Nodes[..2], up: 2);
+    }
+
+    [SkippableFact]
     public void Stop_of_a_node_does_not_wait_for_down_after_of_a_lost_one()
     {
         using var cluster = ClusterUnderTest.Start("down-after = 1h");
