@@ -52,8 +52,8 @@ internal static class ConfigWarnings
         from backend in settings.Backends
         where backend.Check?.Probe is MysqlProbeSettings { Role: { Required: DatabaseRole.Primary, IsSingleWriter: false } }
         where backend.Discovery is not null || backend.Servers.Count(server => !server.Backup) > 1
-        select $"if the servers of {backend.Title} run Galera, all of them get writes. For one writer, set role = single-writer or make "
-            + "the others backups. To keep them all, set role = writable.";
+        select $"{backend.Title}: role = primary selects one server under ordinary replication, but all writers of Galera. "
+            + "role = single-writer selects one in both cases, and role = writable all.";
 
     private static IEnumerable<string> FindUnusedCertificates(ServiceSettings settings) =>
         from frontend in settings.Frontends

@@ -3,13 +3,19 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Install;
 
-/// <summary>Runs every command in docs/install.md, and creates a cluster of copied files, on two minimal Debian machines.</summary>
+/// <summary>Runs every command of the installation pages, and creates a cluster of copied files, on two minimal Debian machines.</summary>
 [StartsFirst]
 [Trait("Tier", "Release")]
 public sealed class InstallPageTests
 {
     private const string Vip = "10.0.0.100";
     private const string Tool = "As a .NET tool";
+
+    private static readonly string[] Pages =
+    [
+        "install.md", "install-without-package.md", "cluster-key.md", "firewall.md", "privileges.md", "requirements.md",
+        "how-to/configuration-management.md",
+    ];
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
@@ -27,8 +33,7 @@ public sealed class InstallPageTests
         Programs.Serve("s2", "s2", "10.0.0.22:8080");
         using var h1 = DebianMachine.Boot(PackageBuild.Tree, "h1");
         using var h2 = DebianMachine.Boot(PackageBuild.Tree, "h2");
-        var docs = Path.GetDirectoryName(PackageBuild.Page)!;
-        var page = new InstallPage(PackageBuild.Page, Path.Combine(docs, "how-to", "configuration-management.md"));
+        var page = ReadPages();
 
         // An older version first, so that there is something to upgrade.
         Shell.Run("sh", DebianMachine.Script("older.sh"), deb, h1.Home);
@@ -68,13 +73,16 @@ public sealed class InstallPageTests
         var folder = Directory.CreateDirectory(Path.Combine(LabNetwork.StateFolder, "tool")).FullName;
         foreach (var package in PackageBuild.FindTools())
             File.Copy(package, Path.Combine(folder, Path.GetFileName(package)));
-        PackageBuild.Run("env", "-C", folder, "sh", "-ec", new InstallPage(PackageBuild.Page).TakeCommands(Tool));
+        PackageBuild.Run("env", "-C", folder, "sh", "-ec", ReadPages().TakeCommands(Tool));
         using var proxy = Shell.Start(
             Path.Combine(LabNetwork.StateFolder, "tool.log"),
             "ip", "netns", "exec", LabNetwork.NamespaceOf("h1"),
             Path.Combine(folder, "haactors"), "proxy", "--from", ":80", "--to", "10.0.0.21:8080", "--vip", $"{Vip}/24");
         WaitUntilVipIsServed("the tool");
     }
+
+    private static InstallPage ReadPages() =>
+        new([.. Pages.Select(page => Path.Combine(Path.GetDirectoryName(PackageBuild.Page)!, page))]);
 
     /// <summary>A node keeps serving from the old files until it is restarted.</summary>
     private static void Upgrade(DebianMachine machine, string deb, string[] commands)
