@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Traffic;
@@ -11,7 +12,7 @@ namespace HaActors.Actors.Messages;
 public static partial class AdminMessages
 {
     /// <summary>Opens or closes a frontend on all nodes. Its open sessions continue. The reply is <see cref="ChangeResult"/>.</summary>
-    public sealed record SetFrontend(string Frontend, AdminState State) : IIntentQuery;
+    public sealed record SetFrontend(string Frontend, AdminState State) : IIntentQuery, IChangesTraffic;
 
     /// <summary>Requests the admin state last set for a frontend. The reply is <see cref="FrontendAdminState"/>.</summary>
     public sealed record GetFrontendAdminState(string Frontend) : IIntentQuery;
@@ -23,10 +24,10 @@ public static partial class AdminMessages
     public sealed record FrontendAdminState(AdminState State) : INodeMessage;
 
     /// <summary>Asks for the <see cref="SessionTable"/> of this node.</summary>
-    public sealed record GetSessions(SessionFilter Which) : ISessionQuery;
+    public sealed record GetSessions(SessionFilter Which) : ISessionQuery, INeedsWorker;
 
     /// <summary>Kills sessions of this node with RST to both sides. The reply is <see cref="ChangeResult"/>.</summary>
-    public sealed record KillSessions(SessionFilter Which) : ISessionQuery
+    public sealed record KillSessions(SessionFilter Which) : ISessionQuery, INeedsWorker
     {
         /// <summary>The filters that <see cref="Which"/> stands for, if it names a site or an address; otherwise null.</summary>
         public ImmutableArray<SessionFilter>? Parts { get; init; }
@@ -35,13 +36,13 @@ public static partial class AdminMessages
     /// <summary>
     /// Resets this node's peak values without resetting its cumulative counters. The reply is <see cref="ChangeResult"/>.
     /// </summary>
-    public sealed record ResetPeaks : ISessionQuery
+    public sealed record ResetPeaks : ISessionQuery, INeedsWorker
     {
         public static readonly ResetPeaks Instance = new();
     }
 
     /// <summary>Asks for <see cref="StickTables"/>.</summary>
-    public sealed record GetStickTables : IStickQuery
+    public sealed record GetStickTables : IStickQuery, INeedsWorker
     {
         public static readonly GetStickTables Instance = new();
     }
@@ -58,7 +59,7 @@ public static partial class AdminMessages
     /// <summary>Asks for <see cref="StickEntries"/>.</summary>
     /// <param name="Key">A key to filter by, or null.</param>
     /// <param name="Server">A server to filter by, or null.</param>
-    public sealed record GetStickEntries(string Backend, string? Key, string? Server) : IStickQuery;
+    public sealed record GetStickEntries(string Backend, string? Key, string? Server) : IStickQuery, INeedsWorker;
 
     /// <summary>The reply to <see cref="GetStickEntries"/>: at most 10000 entries, unordered.</summary>
     /// <param name="Failure">The error, or null on success.</param>
@@ -92,6 +93,7 @@ public static partial class AdminMessages
     /// <param name="Phase">request, queue, connect, answer, data or last.</param>
     /// <param name="Age">In seconds.</param>
     /// <param name="BytesIn">Bytes received from the client.</param>
+    [BriefColumns("id client backend server phase age")]
     public sealed record SessionRow(
         long Id, string Client, string Frontend, string Backend, string Server, string Phase, double Age, long BytesIn, long BytesOut);
 
@@ -123,6 +125,7 @@ public static partial class AdminMessages
     /// <param name="Waiting">Sessions in its queue.</param>
     /// <param name="LatencyMs">The recent average time from request or connection to the server's response; 0 without a server.</param>
     /// <param name="BytesIn">Bytes received from clients.</param>
+    [BriefColumns("type backend name node sessions rate errors")]
     public sealed record TrafficRow(
         string Type,
         string Backend,
@@ -203,6 +206,7 @@ public static partial class AdminMessages
     /// <param name="Key">The configuration key that names it.</param>
     /// <param name="Certificate">The PEM file that it was loaded from.</param>
     /// <param name="Ends">Its expiry time, in UTC, ISO 8601 with milliseconds.</param>
+    [BriefColumns("names state ends error?")]
     public sealed record CertificateRow(string Subject, string Key, string Certificate, string Ends)
     {
         /// <summary>valid, expiring or expired; with ACME also pending, ordering or failing.</summary>

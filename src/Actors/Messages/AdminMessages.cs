@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 
 namespace HaActors.Actors.Messages;
@@ -109,7 +110,7 @@ public static partial class AdminMessages
     /// <param name="Backend">With <paramref name="Server"/>, as for <see cref="ServiceMap.SelectServers"/>.</param>
     /// <param name="State">Null leaves it unchanged.</param>
     /// <param name="Weight">0-256, or -1 for the configured weight. Null leaves it unchanged.</param>
-    public sealed record SetServer(string Backend, string Server, AdminState? State, int? Weight) : IIntentQuery;
+    public sealed record SetServer(string Backend, string Server, AdminState? State, int? Weight) : IIntentQuery, IChangesTraffic;
 
     /// <summary>The reply to <see cref="GetVips"/>, in name order.</summary>
     public sealed record VipTable(ImmutableArray<VipRow> Rows) : INodeMessage
@@ -128,6 +129,7 @@ public static partial class AdminMessages
     /// <param name="Cause">
     /// Why the owner is Master, or details of an external Master, plus any fault that keeps this node out of the election.
     /// </param>
+    [BriefColumns("name addresses owner since pin? route? slots? cause")]
     public sealed record VipRow(
         string Name, string Addresses, string Owner, string State, int Priority, string Ranking, string Since, string Cause)
     {
@@ -174,6 +176,7 @@ public static partial class AdminMessages
     /// <param name="Epoch">The epoch of its active plan, or 0.</param>
     /// <param name="ReportAge">Seconds since this node received its last report; null if it never has.</param>
     /// <param name="Unreachable">Members that it cannot reach, space-separated.</param>
+    [BriefColumns("name address status vips sessions version drained? downSince? unreachable?")]
     public sealed record NodeRow(
         string Name,
         string Address,
@@ -219,6 +222,7 @@ public static partial class AdminMessages
     /// <param name="Weight">The effective weight.</param>
     /// <param name="Sessions">Open sessions on all reporting nodes.</param>
     /// <param name="Total">Sessions since each node started.</param>
+    [BriefColumns("backend server condition since sessions suspect? check")]
     public sealed record ServerRow(
         string Backend, string Server, string Address, string State, string Admin, string Check, int Weight, long Sessions, long Total)
     {
@@ -292,6 +296,7 @@ public static partial class AdminMessages
     /// <param name="Detail">The result of the last check.</param>
     /// <param name="Vips">The VIPs that depend on it, space-separated.</param>
     /// <param name="Since">When the state last changed, in UTC, ISO 8601 with milliseconds.</param>
+    [BriefColumns("name state since vips detail")]
     public sealed record TrackRow(
         string Name, string Type, string Target, string State, int Weight, string Detail, string Vips, string Since);
 

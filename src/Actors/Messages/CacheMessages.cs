@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
+using HaActors.Net.Common;
 using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Messages;
@@ -8,7 +9,7 @@ namespace HaActors.Actors.Messages;
 public static class CacheMessages
 {
     /// <summary>Removes stored responses on all nodes. The reply is <see cref="AdminMessages.ChangeResult"/>.</summary>
-    public sealed record Purge(ImmutableArray<CachePurge> Selections) : IPurgeQuery;
+    public sealed record Purge(ImmutableArray<CachePurge> Selections) : IPurgeQuery, INeedsWorker;
 
     /// <summary>Asks for <see cref="CacheTable"/>.</summary>
     public sealed record GetCaches : ITableQuery;
@@ -18,6 +19,7 @@ public static class CacheMessages
 
     /// <summary>The cache of one backend on one node. The columns are those of <see cref="CacheReport"/>.</summary>
     /// <param name="HitPercent">The share of lookups that received a stored response. Null before the first lookup.</param>
+    [BriefColumns("backend node hitPercent objects bytes notStored?")]
     public sealed record CacheRow(
         string Backend, string Node, double? HitPercent, long Hits, long Stale, long Revalidated, long Misses, long Bypassed, long Objects,
         long Bytes, long MaxBytes, long Evictions, string NotStored);

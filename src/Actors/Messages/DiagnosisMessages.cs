@@ -14,7 +14,7 @@ public static class DiagnosisMessages
     public sealed record FailureGroups(ImmutableArray<FailureGroup> Groups) : INodeMessage;
 
     /// <summary>Requests a <see cref="Route"/> from this node's proxy.</summary>
-    public sealed record TraceRoute(RouteQuery Query) : IDiagnosisQuery;
+    public sealed record TraceRoute(RouteQuery Query) : IDiagnosisQuery, INeedsWorker;
 
     /// <summary>The steps that a request would take.</summary>
     public sealed record Route(ImmutableArray<RouteStep> Steps) : INodeMessage;

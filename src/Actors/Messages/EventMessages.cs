@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
+using HaActors.Net.Common;
 
 namespace HaActors.Actors.Messages;
 
@@ -54,5 +55,6 @@ public static class EventMessages
     /// <summary>One event. The field names are the JSON keys of <c>pbm … events tail -o json</c>.</summary>
     /// <param name="Time">UTC, ISO 8601 with milliseconds, by the clock of <paramref name="Node"/>.</param>
     /// <param name="GapMs">As in <see cref="NodeEvent"/>; null if not measured.</param>
+    [BriefColumns("time node subject text")]
     public sealed record EventRow(string Time, string Node, string Kind, string Subject, string Text, double? GapMs);
 }

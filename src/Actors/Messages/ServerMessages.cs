@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
+using HaActors.Net.Common;
 using HaActors.Net.Discovery;
 using HaActors.Net.Model;
 
@@ -10,10 +11,10 @@ public static class ServerMessages
 {
     /// <summary>Adds a server on all nodes, or replaces one that was added before.</summary>
     /// <param name="State">Null leaves the admin state unchanged.</param>
-    public sealed record AddServer(string Backend, ServerEntry Server, AdminState? State = null) : IIntentQuery;
+    public sealed record AddServer(string Backend, ServerEntry Server, AdminState? State = null) : IIntentQuery, IChangesTraffic;
 
     /// <summary>Removes an added server from all nodes. Its open sessions continue.</summary>
-    public sealed record RemoveServer(string Backend, string Server) : IIntentQuery
+    public sealed record RemoveServer(string Backend, string Server) : IIntentQuery, IChangesTraffic
     {
         /// <summary>If set, the command is refused unless <see cref="ServerStatus.IsStillDrained"/> holds for this version.</summary>
         public long? IfDrainedAt { get; init; }
@@ -21,10 +22,10 @@ public static class ServerMessages
 
     /// <summary>Changes the address of a configured or added server on all nodes.</summary>
     /// <param name="Target">The server entry with the new address, or null to restore the configured address.</param>
-    public sealed record SetAddress(string Backend, string Server, ServerEntry? Target) : IIntentQuery;
+    public sealed record SetAddress(string Backend, string Server, ServerEntry? Target) : IIntentQuery, IChangesTraffic;
 
     /// <summary>Drains or undrains an address or a host in all sites and backends. Servers in maintenance stay there.</summary>
-    public sealed record DrainAddress(string Address, bool Drain) : IIntentQuery;
+    public sealed record DrainAddress(string Address, bool Drain) : IIntentQuery, IChangesTraffic;
 
     /// <summary>Asks for <see cref="ServerStatus"/>.</summary>
     public sealed record GetServerStatus(string Backend, string Server) : IIntentQuery;
@@ -62,6 +63,7 @@ public static class ServerMessages
     /// <param name="Node">The node that read the source or received the command.</param>
     /// <param name="Age">Seconds since <paramref name="Updated"/>; null if no lookup has succeeded.</param>
     /// <param name="Updated">The time of the last successful lookup, in UTC, ISO 8601.</param>
+    [BriefColumns("backend source node servers age error?")]
     public sealed record SourceRow(
         string Backend, string Type, string Source, string Node, int Servers, long? Age, string Updated, string Error)
     {

@@ -156,12 +156,24 @@ internal sealed partial class WorkerProcess : IDisposable
     /// <param name="check">Throws <see cref="InvalidDataException"/> if the reply is not plausible.</param>
     /// <exception cref="ListenException">The worker has rejected the request.</exception>
     /// <exception cref="WorkerEndedException">The worker has not replied.</exception>
-    public T Call<T>(WorkerRequest<T> request, ReadOnlySpan<int> descriptors = default, Action<T>? check = null)
+    public T Call<T>(WorkerRequest<T> request, ReadOnlySpan<int> descriptors = default, Action<T>? check = null) =>
+        Exchange(request, descriptors, check);
+
+    /// <summary>Sends a query. Returns the fallback if the worker has ended or cannot answer.</summary>
+    public T CallOr<T>(T fallback, WorkerRequest<T> request, Action<T>? check = null) => ExchangeOr(fallback, request, check);
+
+    /// <inheritdoc cref="CallOr"/>
+    public T Ask<T>(ProxyQuery<T> query) => ExchangeOr(query.CreateFallback(), new WorkerRequest.Ask(query), check: null);
+
+    private static string NameOf(WorkerRequest request) =>
+        request is WorkerRequest.Ask ask ? ask.Query.GetType().Name : request.GetType().Name;
+
+    private T Exchange<T>(WorkerRequest request, ReadOnlySpan<int> descriptors, Action<T>? check)
     {
         using var turn = _callLock.EnterScope();
         if (_isDisposed)
             throw new WorkerEndedException();
-        var json = JsonSerializer.SerializeToUtf8Bytes<WorkerRequest>(request, WorkerJson.Trusted);
+        var json = JsonSerializer.SerializeToUtf8Bytes(request, WorkerJson.Trusted);
         RequestFailure failure;
         try
         {
@@ -179,7 +191,7 @@ internal sealed partial class WorkerProcess : IDisposable
         }
         catch (Exception error)
         {
-            _monitor.Kill(error is EndOfStreamException ? null : $"sent an invalid reply to {request.GetType().Name} ({error.Message})");
+            _monitor.Kill(error is EndOfStreamException ? null : $"sent an invalid reply to {NameOf(request)} ({error.Message})");
             throw new WorkerEndedException();
         }
         finally
@@ -190,16 +202,15 @@ internal sealed partial class WorkerProcess : IDisposable
         throw new ListenException(PrintableText.From(failure.Failure), failure.Errno);
     }
 
-    /// <summary>Sends a query. Returns the fallback if the worker has ended or cannot answer.</summary>
-    public T CallOr<T>(T fallback, WorkerRequest<T> request, Action<T>? check = null)
+    private T ExchangeOr<T>(T fallback, WorkerRequest request, Action<T>? check)
     {
         try
         {
-            return Call(request, check: check);
+            return Exchange(request, descriptors: default, check);
         }
         catch (ListenException error)
         {
-            LogQueryFailed(_logger, Id, request.GetType().Name, error.Message);
+            LogQueryFailed(_logger, Id, NameOf(request), error.Message);
             return fallback;
         }
         catch (WorkerEndedException)

@@ -191,18 +191,12 @@ public sealed class WorkerProxy : IDataPlane
         return CallAsync(all, new WorkerRequest.MergeStickEntries(all));
     }
 
-    public Task<ImmutableArray<StickTableInfo>> ListStickTablesAsync() => CallAsync([], new WorkerRequest.ListStickTables());
+    public Task<T> AskAsync<T>(ProxyQuery<T> query) =>
+        _control.RunAsync(() => Current is null ? query.CreateFallback() : Current.Ask(query));
 
     // The previous worker keeps its cache if an upgrade fails.
     public Task<int> PurgeCacheAsync(CachePurge purge) =>
         _control.RunAsync(() => (Current ?? _proxy.Workers.FindResumable())?.CallOr(0, new WorkerRequest.PurgeCache(purge)) ?? 0);
-
-    public Task<ImmutableArray<FailureCount>> TakeFailuresAsync() => CallAsync([], new WorkerRequest.TakeFailures());
-
-    public Task<TopSample> TakeTopSampleAsync() => CallAsync(TopSample.Empty, new WorkerRequest.TakeTopSample());
-
-    public Task<ImmutableArray<RouteStep>> TraceRouteAsync(RouteQuery query) => CallAsync(
-        [new RouteStep("result", "The worker has not answered. The node's log has the reason.")], new WorkerRequest.TraceRoute(query));
 
     public Task ResetPeaksAsync() => _control.RunAsync(_proxy.Workers.ResetPeaksAsync).Unwrap();
 

@@ -89,12 +89,6 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
         return closing;
     }
 
-    public Task<ImmutableArray<FailureCount>> TakeFailuresAsync() => proxy.TakeFailuresAsync();
-
-    public Task<TopSample> TakeTopSampleAsync() => proxy.TakeTopSampleAsync();
-
-    public Task<ImmutableArray<RouteStep>> TraceRouteAsync(RouteQuery query) => proxy.TraceRouteAsync(query);
-
     // The kernel does not wait for the worker, which may be stopped.
     public Task ReplacePoolAsync(ServerPool pool)
     {
@@ -134,7 +128,7 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
     public Task<ImmutableArray<StickEntry>> MergeStickEntriesAsync(IReadOnlyCollection<StickEntry> entries) =>
         proxy.MergeStickEntriesAsync(entries);
 
-    public Task<ImmutableArray<StickTableInfo>> ListStickTablesAsync() => proxy.ListStickTablesAsync();
+    public Task<T> AskAsync<T>(ProxyQuery<T> query) => proxy.AskAsync(query);
 
     public Task<int> PurgeCacheAsync(CachePurge purge) => proxy.PurgeCacheAsync(purge);
 

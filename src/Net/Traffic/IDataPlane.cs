@@ -63,7 +63,7 @@ public interface IDataPlane : IDisposable
     /// <returns>The entries of backends that have no table on this node, or none yet.</returns>
     Task<ImmutableArray<StickEntry>> MergeStickEntriesAsync(IReadOnlyCollection<StickEntry> entries);
 
-    Task<ImmutableArray<StickTableInfo>> ListStickTablesAsync();
+    Task<T> AskAsync<T>(ProxyQuery<T> query);
 
     /// <summary>
     /// Removes the matching responses from the caches of this node. Matching responses that are in flight are not stored either, so after
@@ -80,15 +80,6 @@ public interface IDataPlane : IDisposable
 
     /// <summary>The keys of TLS session tickets, for all frontends.</summary>
     TicketKeyRing TicketKeys { get; }
-
-    /// <summary>Returns the requests and connections that have failed since the previous call.</summary>
-    Task<ImmutableArray<FailureCount>> TakeFailuresAsync();
-
-    /// <summary>Returns requests by path and by client. Does not wait for the loops, so the result lags by one call.</summary>
-    Task<TopSample> TakeTopSampleAsync();
-
-    /// <summary>Determines the route of a request without sending it.</summary>
-    Task<ImmutableArray<RouteStep>> TraceRouteAsync(RouteQuery query);
 
     /// <summary>Resets the peak values and maximum times. Cumulative counters are not affected.</summary>
     Task ResetPeaksAsync();

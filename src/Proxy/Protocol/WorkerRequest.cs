@@ -40,7 +40,6 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(TakeStickChanges), nameof(TakeStickChanges))]
 [JsonDerivedType(typeof(ReadStickEntries), nameof(ReadStickEntries))]
 [JsonDerivedType(typeof(MergeStickEntries), nameof(MergeStickEntries))]
-[JsonDerivedType(typeof(ListStickTables), nameof(ListStickTables))]
 [JsonDerivedType(typeof(TakeLimitHits), nameof(TakeLimitHits))]
 [JsonDerivedType(typeof(TakeChangedCounts), nameof(TakeChangedCounts))]
 [JsonDerivedType(typeof(ReadCounts), nameof(ReadCounts))]
@@ -48,9 +47,7 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(SweepCounts), nameof(SweepCounts))]
 [JsonDerivedType(typeof(ReadRefusals), nameof(ReadRefusals))]
 [JsonDerivedType(typeof(PurgeCache), nameof(PurgeCache))]
-[JsonDerivedType(typeof(TakeFailures), nameof(TakeFailures))]
-[JsonDerivedType(typeof(TakeTopSample), nameof(TakeTopSample))]
-[JsonDerivedType(typeof(TraceRoute), nameof(TraceRoute))]
+[JsonDerivedType(typeof(Ask), nameof(Ask))]
 [JsonDerivedType(typeof(ResetPeaks), nameof(ResetPeaks))]
 [JsonDerivedType(typeof(ReadCounters), nameof(ReadCounters))]
 [JsonDerivedType(typeof(PushReports), nameof(PushReports))]
@@ -118,8 +115,6 @@ internal abstract record WorkerRequest
 
     internal sealed record MergeStickEntries(ImmutableArray<StickEntry> Entries) : WorkerRequest<ImmutableArray<StickEntry>>;
 
-    internal sealed record ListStickTables : WorkerRequest<ImmutableArray<StickTableInfo>>;
-
     internal sealed record TakeLimitHits(int Max) : WorkerRequest<ImmutableArray<NamedLimitHit>>;
 
     internal sealed record TakeChangedCounts : WorkerRequest<ImmutableArray<LimitCountBatch>>;
@@ -136,11 +131,8 @@ internal abstract record WorkerRequest
 
     internal sealed record PurgeCache(CachePurge Purge) : WorkerRequest<int>;
 
-    internal sealed record TakeFailures : WorkerRequest<ImmutableArray<FailureCount>>;
-
-    internal sealed record TakeTopSample : WorkerRequest<TopSample>;
-
-    internal sealed record TraceRoute(RouteQuery Query) : WorkerRequest<ImmutableArray<RouteStep>>;
+    /// <summary>The reply has the type that the query declares.</summary>
+    internal sealed record Ask(ProxyQuery Query) : WorkerRequest;
 
     internal sealed record ResetPeaks : Command;
 

@@ -81,7 +81,6 @@ internal sealed class RequestHandler : IDisposable
         TakeStickChanges take => _plane.TakeStickChanges(take.Max).ToImmutableArray(),
         ReadStickEntries read => _plane.ReadStickEntries(read.Backend, read.From, read.Max),
         MergeStickEntries merge => _plane.MergeStickEntries(merge.Entries).ToImmutableArray(),
-        ListStickTables => _plane.ListStickTables().ToImmutableArray(),
         TakeLimitHits take => _plane.Limits.TakeHits(take.Max)
             .Select(hit => new NamedLimitHit(new(hit.Frontend, hit.Limit.Name), hit.Network, hit.Source)).ToImmutableArray(),
         TakeChangedCounts => _plane.Limits.TakeChangedCounts().ToImmutableArray(),
@@ -91,9 +90,10 @@ internal sealed class RequestHandler : IDisposable
         ReadRefusals => _plane.Limits.ReadLimits()
             .Select(limit => new LimitRefusals(new(limit.Frontend, limit.Limit.Name), limit.Refused)).ToImmutableArray(),
         PurgeCache purge => _plane.PurgeCache(purge.Purge),
-        TakeFailures => _plane.TakeFailures(),
-        TakeTopSample => _plane.TakeTopSample(),
-        TraceRoute trace => _plane.TraceRoute(trace.Query),
+        Ask { Query: ProxyQuery.ListStickTables } => _plane.ListStickTables().ToImmutableArray(),
+        Ask { Query: ProxyQuery.TakeFailures } => _plane.TakeFailures(),
+        Ask { Query: ProxyQuery.TakeTopSample } => _plane.TakeTopSample(),
+        Ask { Query: ProxyQuery.TraceRoute trace } => _plane.TraceRoute(trace.Query),
         ReadCounters read => (read.IsFirst ? _counters = new() : _counters).Omit(_plane.ReadCounters()),
         _ => throw new NotSupportedException(request.GetType().Name),
     };

@@ -4,7 +4,6 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Admin.Details;
 using HaActors.Host.Tests.Admin.Commands;
 using HaActors.Net.Model;
 using HaActors.PbmProtocol.Terminal;
@@ -15,8 +14,7 @@ namespace HaActors.Host.Tests.Admin;
 public sealed class DetailConsoleTests : IDisposable
 {
     private readonly ActorSystem _system = ActorSystem.Create("detail-test");
-    private readonly DetailConsole _console;
-    private readonly FilteredTables _tables;
+    private readonly NodeConsole _console;
 
     public DetailConsoleTests()
     {
@@ -25,8 +23,7 @@ public sealed class DetailConsoleTests : IDisposable
             """);
         var reloader = new Reloader(ConfigSource.FromFile("node.conf"), read, () => TestConfig.Machine);
         var guardian = _system.ActorOf(Props.Create(() => new Guardian(reloader.Current.Services)));
-        var node = new NodeConsole(guardian, TimeSpan.FromSeconds(20), reloader);
-        (_console, _tables) = (new DetailConsole(node), new FilteredTables(node));
+        _console = new NodeConsole(guardian, TimeSpan.FromSeconds(20), reloader);
     }
 
     public void Dispose() => _system.Dispose();
@@ -35,7 +32,7 @@ public sealed class DetailConsoleTests : IDisposable
     [InlineData("", "blog.test shop.test")]
     [InlineData("WWW.shop.test", "shop.test")]
     public async Task Name_or_alias_selects_a_site(string name, string expected) =>
-        Assert.Equal(expected, ReadColumn(await _console.ShowSiteAsync(name, "json"), "site"));
+        Assert.Equal(expected, ReadColumn(await _console.ShowAsync("site", "json", name), "site"));
 
     [Theory]
     [InlineData("", "a:80 a:81 b:80")]
@@ -43,19 +40,19 @@ public sealed class DetailConsoleTests : IDisposable
     [InlineData("a:81", "a:81")]
     [InlineData("www.shop.test", "a:80 b:80")]
     public async Task Address_or_host_selects_servers(string address, string expected) =>
-        Assert.Equal(expected, ReadColumn(await _console.ShowServerAsync(address, "json"), "address"));
+        Assert.Equal(expected, ReadColumn(await _console.ShowAsync("server", "json", address), "address"));
 
     [Fact]
     public async Task Text_lists_only_the_related_servers()
     {
-        Assert.Matches(@"\n\nbackend .*\nshop.test +a:80 .*\n.*b:80 .*$", (await _console.ShowSiteAsync("shop.test", "table")).Text);
-        Assert.Matches(@"\n\nbackend .*\nblog.test +a:81 .*$", (await _console.ShowServerAsync("a:81", "table")).Text);
+        Assert.Matches(@"\n\nbackend .*\nshop.test +a:80 .*\n.*b:80 .*$", (await _console.ShowAsync("site", "table", "shop.test")).Text);
+        Assert.Matches(@"\n\nbackend .*\nblog.test +a:81 .*$", (await _console.ShowAsync("server", "table", "a:81")).Text);
     }
 
     [Fact]
     public async Task Details_fit_a_narrow_terminal()
     {
-        var text = TableLayout.Fit((await _console.ShowSiteAsync("shop.test", "table")).Table!, new Screen(40, 24, false), default);
+        var text = TableLayout.Fit((await _console.ShowAsync("site", "table", "shop.test")).Table!, new Screen(40, 24, false), default);
 
         Assert.Matches(@"(?s)^site +shop.test\n.*\nserver +shop.test a:80:.*\nserver +shop.test b:80:", text);
         Assert.All(text.Split('\n'), line => Assert.InRange(line.Length, 1, 40));
@@ -64,16 +61,16 @@ public sealed class DetailConsoleTests : IDisposable
     [Fact]
     public async Task Site_filters_the_table_of_servers()
     {
-        Assert.Equal("a:80 a:81", ReadColumn(await _tables.ShowAsync("lb", "blog.test", "json"), "address"));
-        Assert.Equal("a:80 a:80 a:81 b:80", ReadColumn(await _tables.ShowAsync("lb", "", "json"), "address"));
-        Assert.Equal(new(false, "x: no such site, service, frontend or backend"), await _tables.ShowAsync("health", "x", "table"));
+        Assert.Equal("a:80 a:81", ReadColumn(await _console.ShowAsync("lb", "json", "blog.test"), "address"));
+        Assert.Equal("a:80 a:80 a:81 b:80", ReadColumn(await _console.ShowAsync("lb", "json", ""), "address"));
+        Assert.Equal(new(false, "x: no such site, service, frontend or backend"), await _console.ShowAsync("health", "table", "x"));
     }
 
     [Fact]
     public async Task Unknown_name_fails_with_advice()
     {
-        Assert.Equal(new(false, "shp.test: no such site; did you mean shop.test?"), await _console.ShowSiteAsync("shp.test", "json"));
-        Assert.Equal(new(false, "db: no such server; haactors server show lists them"), await _console.ShowServerAsync("db", "table"));
+        Assert.Equal(new(false, "shp.test: no such site; did you mean shop.test?"), await _console.ShowAsync("site", "json", "shp.test"));
+        Assert.Equal(new(false, "db: no such server; haactors server show lists them"), await _console.ShowAsync("server", "table", "db"));
     }
 
     private static string ReadColumn(CommandResult result, string key) =>

@@ -47,7 +47,8 @@ public sealed class WorkerReplacementTests : WorkerTest
 
         Assert.Equal("app", await GetAsync(endpoint: added));
         await AssertClosedAsync(Endpoint);
-        var route = await Proxy.TraceRouteAsync(new("added", IPAddress.Parse("192.0.2.1"), added, "", "GET / HTTP/1.1\r\nHost: a\r\n\r\n"));
+        var route = await Proxy.AskAsync(
+            new ProxyQuery.TraceRoute(new("added", IPAddress.Parse("192.0.2.1"), added, "", "GET / HTTP/1.1\r\nHost: a\r\n\r\n")));
         Assert.Contains(route, step => step.Text.Contains("banned"));
     }
 

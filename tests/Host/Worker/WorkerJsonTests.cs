@@ -20,6 +20,7 @@ public sealed class WorkerJsonTests
 
     [Theory]
     [InlineData(typeof(WorkerRequest))]
+    [InlineData(typeof(ProxyQuery))]
     [InlineData(typeof(HttpCondition))]
     [InlineData(typeof(HttpAction))]
     [InlineData(typeof(LimitAction))]
@@ -57,7 +58,7 @@ public sealed class WorkerJsonTests
                 Visit(derived.DerivedType);
             for (var parent = type.BaseType; parent is not null; parent = parent.BaseType)
             {
-                if (parent.IsGenericType && parent.GetGenericTypeDefinition() == typeof(WorkerRequest<>))
+                if (parent.Name == typeof(WorkerRequest<>).Name || parent.Name == typeof(ProxyQuery<>).Name)
                     Visit(parent.GenericTypeArguments[0]);
             }
         }

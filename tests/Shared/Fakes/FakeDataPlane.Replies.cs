@@ -51,15 +51,14 @@ public sealed partial class FakeDataPlane : IDataPlane, ILimitRegistry
     public Task<ImmutableArray<StickEntry>> MergeStickEntriesAsync(IReadOnlyCollection<StickEntry> entries) =>
         ReplyAsync(MergeStickEntries(entries).ToImmutableArray());
 
-    public Task<ImmutableArray<StickTableInfo>> ListStickTablesAsync() => ReplyAsync(ListStickTables().ToImmutableArray());
+    public Task<T> AskAsync<T>(ProxyQuery<T> query) => ReplyAsync(query switch
+    {
+        ProxyQuery.ListStickTables => (T)(object)ListStickTables().ToImmutableArray(),
+        ProxyQuery.TakeTopSample => (T)(object)TakeTopSample(),
+        _ => query.CreateFallback(),
+    });
 
     public Task<int> PurgeCacheAsync(CachePurge purge) => ReplyAsync(PurgeCache(purge));
-
-    public Task<ImmutableArray<FailureCount>> TakeFailuresAsync() => ReplyAsync<ImmutableArray<FailureCount>>([]);
-
-    public Task<TopSample> TakeTopSampleAsync() => ReplyAsync(TakeTopSample());
-
-    public Task<ImmutableArray<RouteStep>> TraceRouteAsync(RouteQuery query) => ReplyAsync<ImmutableArray<RouteStep>>([]);
 
     public Task<ImmutableArray<LimitHit>> TakeHitsAsync(int max) => ReplyAsync(Limits.TakeHits(max));
 

@@ -42,8 +42,8 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
         Receive<DiagnosisMessages.GetFailures>(_ =>
             Task.WhenAny(CollectFailuresAsync(), plane.Silence).PipeTo(Self, Sender, _ => new ListFailures()));
         Receive<ListFailures>(_ => Sender.Tell(new DiagnosisMessages.FailureGroups(_table.Read())));
-        Receive<DiagnosisMessages.TraceRoute>(trace =>
-            plane.TraceRouteAsync(trace.Query).PipeTo(Sender, Self, steps => new DiagnosisMessages.Route(steps)));
+        Receive<DiagnosisMessages.TraceRoute>(trace => plane.AskAsync(new ProxyQuery.TraceRoute(trace.Query))
+            .PipeTo(Sender, Self, steps => new DiagnosisMessages.Route(steps)));
     }
 
     public static Props Props(ReplicationContext context, IDataPlane plane, ActiveSettings settings) =>
@@ -93,14 +93,14 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
         if (isIdle && ++_idlePolls % IdlePollsPerQuery != 0)
             return;
         _poll = CollectFailuresAsync();
-        Replies.Add(_plane.TakeTopSampleAsync(), _top.Add);
+        Replies.Add(_plane.AskAsync(new ProxyQuery.TakeTopSample()), _top.Add);
     }
 
     /// <summary>Completes when the table has the worker's latest failures.</summary>
     private Task CollectFailuresAsync()
     {
         var collected = new TaskCompletionSource();
-        Replies.Add(_plane.TakeFailuresAsync(), failures =>
+        Replies.Add(_plane.AskAsync(new ProxyQuery.TakeFailures()), failures =>
         {
             if (!failures.IsEmpty)
                 Publish([.. failures.Select(_table.Add).Reverse().DistinctBy(group => group.Key)]);

@@ -41,13 +41,13 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
         (_dataPlane, _time, _timings) = (dataPlane, context.Time, timings);
         _interval = timings.WithIdleIntervals(settings).StickInterval;
 
-        Receive<AdminMessages.GetStickTables>(_ => dataPlane.ListStickTablesAsync()
+        Receive<AdminMessages.GetStickTables>(_ => dataPlane.AskAsync(new ProxyQuery.ListStickTables())
             .PipeTo(Sender, Self, tables => new AdminMessages.StickTables([.. tables.Select(StickEntryMapper.ToRow)])));
         Receive<AdminMessages.GetStickEntries>(query => ListEntriesAsync(query).PipeTo(Sender, Self));
         Receive<TrafficMessages.ListenersReady>(_ => RefillChangedTables());
         Receive<TrafficMessages.WorkerReplaced>(_ => RequestFullCopies());
         Receive<Tick>(_ => Poll());
-        Receive<CheckSizes>(_ => Replies.Add(dataPlane.ListStickTablesAsync(), ReportFullTables));
+        Receive<CheckSizes>(_ => Replies.Add(dataPlane.AskAsync(new ProxyQuery.ListStickTables()), ReportFullTables));
     }
 
     public static Props Props(ReplicationContext context, IDataPlane dataPlane, ServiceSettings settings, NodeTimings timings) =>
@@ -140,7 +140,7 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
 
     private async Task<AdminMessages.StickEntries> ListEntriesAsync(AdminMessages.GetStickEntries query)
     {
-        var tables = await _dataPlane.ListStickTablesAsync();
+        var tables = await _dataPlane.AskAsync(new ProxyQuery.ListStickTables());
         if (tables.FirstOrDefault(table => table.Backend == query.Backend) is not { } table)
         {
             var others = tables.Length == 0

@@ -1,48 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using HaActors.Actors.Messages;
-using HaActors.Actors.Model.Alerts;
-using HaActors.Config;
-using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
-using HaActors.Host.Admin.Rollout;
 
 namespace HaActors.Host.Admin.Api;
 
 /// <summary>Describes the operations in OpenAPI 3.0, the version that most client generators support.</summary>
 internal sealed class OpenApiDescription
 {
-    /// <summary>The row type of each query's result. The rows of unlisted queries are described as free-form objects.</summary>
-    private static readonly Dictionary<string, Type> RowTypes = new()
-    {
-        ["cluster show"] = typeof(MemberRow),
-        ["status show"] = typeof(StatusRow),
-        ["alerts show"] = typeof(AlertRow),
-        ["site show"] = typeof(SiteRow),
-        ["service show"] = typeof(ServiceRow),
-        ["server show"] = typeof(AddressRow),
-        ["vip show"] = typeof(AdminMessages.VipRow),
-        ["vip explain"] = typeof(AdminMessages.ExplainRow),
-        ["vip plan"] = typeof(AdminMessages.WhatIfRow),
-        ["node show"] = typeof(AdminMessages.NodeRow),
-        ["lb show"] = typeof(AdminMessages.ServerRow),
-        ["lb sessions"] = typeof(AdminMessages.SessionRow),
-        ["lb paths"] = typeof(TopConsole.PathRow),
-        ["lb clients"] = typeof(TopConsole.ClientRow),
-        ["discovery show"] = typeof(ServerMessages.SourceRow),
-        ["traffic show"] = typeof(AdminMessages.TrafficRow),
-        ["cache show"] = typeof(CacheMessages.CacheRow),
-        ["config show"] = typeof(WrittenValue),
-        ["config history"] = typeof(RevisionRow),
-        ["events tail"] = typeof(EventMessages.EventRow),
-        ["counters show"] = typeof(AdminMessages.CounterRow),
-        ["track show"] = typeof(AdminMessages.TrackRow),
-        ["certificate show"] = typeof(AdminMessages.CertificateRow),
-        ["limit show"] = typeof(ClientMessages.LimitRow),
-        ["ban show"] = typeof(ClientMessages.BanRow),
-        ["health show"] = typeof(AdminMessages.HealthRow),
-    };
-
     private readonly JsonObject _schemas = [];
 
     public static JsonNode Create(IEnumerable<ApiOperation> operations) => new OpenApiDescription().Describe(operations);
@@ -78,7 +42,7 @@ internal sealed class OpenApiDescription
 
     private JsonNode DescribeQuery(ApiOperation operation)
     {
-        var items = RowTypes.TryGetValue($"{operation.Command}", out var row) ? SchemaOf(row) : ToJson(new { type = "object" });
+        var items = operation.Command.RowType is { } row ? SchemaOf(row) : ToJson(new { type = "object" });
         var success = DescribeResponse("The rows.", ApiResponses.ContentType, ToJson(new { type = "array", items }));
         success["headers"] = new JsonObject
         {

@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Common;
 
 namespace HaActors.Host.Admin.Commands;
 
@@ -12,6 +13,7 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="Since">When its health last changed, in UTC, ISO 8601 with milliseconds.</param>
 /// <param name="Check">The last probe of a failing check, or else of the first.</param>
 /// <param name="Serves">The first of its sites and backends.</param>
+[BriefColumns("address state since sessions check serves")]
 internal sealed record AddressRow(
     string Address, string State, string Usable, long Sessions, long Total, string Since, string Check, string Serves);
 

@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 
@@ -71,9 +72,11 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
     private static string FormatTime(long unixMs) => DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(unixMs));
 
     /// <param name="Target">The site and path, or else the backend or the frontend.</param>
+    [BriefColumns("count last target server? status cause")]
     internal sealed record SummaryRow(
         long Count, string Last, string Frontend, string Backend, string Server, int? Status, string Cause, string Reason, string Target);
 
+    [BriefColumns("time target request? status cause")]
     internal sealed record RequestRow(
         string Time, string Node, string Id, string Request, string Frontend, string Backend, string Server, int? Status, string Reason,
         string Cause, string Target);

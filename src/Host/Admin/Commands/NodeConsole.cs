@@ -23,13 +23,6 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="issuer">The issuer of the commands, as recorded in events.</param>
 internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloader reloader, string issuer = "an operator")
 {
-    /// <summary>The tables that can be shown.</summary>
-    public static readonly string[] Subjects =
-    [
-        "status", "site", "service", "server", "vip", "node", "lb", "traffic", "health", "track", "certificate", "limit", "counters",
-        "discovery", "cache",
-    ];
-
     private const int VipHistoryLength = 20;
     private const int MaxEvents = 2000;
 
@@ -59,44 +52,16 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     public NodeConsole WithIssuer(string newIssuer) =>
         new(guardian, limit, reloader, newIssuer) { ClusterPort = ClusterPort, Worker = Worker };
 
-    /// <summary>Shows a table.</summary>
-    /// <param name="subject">One of <see cref="Subjects"/>.</param>
-    /// <param name="output">table or json.</param>
-    public Task<CommandResult> ShowAsync(string subject, string output) => ExecuteAsync(output, format => ShowAsync(subject, format));
+    public Task<CommandResult> ShowConfigAsync(string output) => ExecuteAsync(output, format => Task.FromResult(reloader.Show(format)));
 
-    /// <summary>Shows a table.</summary>
-    /// <param name="subject">
-    /// One of <see cref="Subjects"/>, "metrics", "config" or "ban". The last two have no web page, because they reveal the topology and
-    /// client addresses.
-    /// </param>
-    public Task<CommandResult> ShowAsync(string subject, RowFormat format) => ExecuteAsync(async () => subject switch
-    {
-        "status" => Render(StatusRow.From(await GetStatusLinesAsync(), format), format),
-        "site" => Render(await SiteTable.ReadAsync(this), format),
-        "service" => Render(await ServiceTable.ReadAsync(this), format),
-        "server" => Render(await AddressTable.ReadAsync(this), format),
-        "vip" => Render((await Ask<AdminMessages.VipTable>(AdminMessages.GetVips.Instance)).Rows, format),
-        "node" => Render((await Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows, format),
-        "lb" => Render(await Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance), format),
-        "traffic" => Render((await Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.Instance)).Rows, format),
-        "health" => Render(await Ask<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance), format),
-        "discovery" => Render(await GetSourcesAsync(), format),
-        "config" => reloader.Show(format),
-        "track" => Render((await Ask<AdminMessages.TrackTable>(AdminMessages.GetTracks.Instance)).Rows, format),
-        "certificate" => Render((await Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance)).Rows, format),
-        "limit" => Render((await Ask<ClientMessages.LimitTable>(ClientMessages.GetLimits.Instance)).Rows, format),
-        "ban" => Render(await Ask<ClientMessages.BanTable>(ClientMessages.GetBans.Instance), format),
-        "counters" => Render((await Ask<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance)).Rows, format),
-        "cache" => Render((await Ask<CacheMessages.CacheTable>(new CacheMessages.GetCaches())).Rows, format),
-        "metrics" => new CommandResult(true, await MetricRow.RenderAsync(this, format)),
-        _ => Failure($"{subject}: nothing to show"),
-    });
+    public async Task<CommandResult> ShowStatusAsync(RowFormat format) =>
+        Render(StatusRow.From(await GetStatusLinesAsync(), format), format);
 
     /// <summary>Shows status as a table, or as the output of a Nagios plugin.</summary>
     /// <param name="check">yes or no.</param>
     public Task<CommandResult> ShowStatusAsync(string check, string output) => (check, output) switch
     {
-        ("no", _) => ShowAsync("status", output),
+        ("no", _) => ExecuteAsync(output, ShowStatusAsync),
         ("yes", "table") => ExecuteAsync(async () => new CommandResult(true, NagiosText.Format(await GetStatusLinesAsync()))),
         ("yes", _) => FailureTask($"-o {output}: cannot be combined with -check yes"),
         _ => FailureTask($"-check {check}: must be yes or no"),
@@ -471,15 +436,4 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <summary>Renders rows with the names that the operator wrote.</summary>
     public CommandResult Render<T>(IReadOnlyCollection<T> rows, RowFormat format) => Rows.ToResult(rows, format, Names);
-
-    public CommandResult Render(AdminMessages.HealthTable table, RowFormat format) =>
-        format == RowFormat.Table ? Rows.ToResult(HealthMatrix.ToTable(table.Rows, Names)) : Render(table.Rows, format);
-
-    public CommandResult Render(AdminMessages.ServerTable table, RowFormat format) => Render(table.Rows, format) with
-    {
-        Warning = table.CutOff.IsEmpty ? null : $"The sessions of unreachable nodes are unknown: {string.Join(", ", table.CutOff)}.",
-    };
-
-    private CommandResult Render(ClientMessages.BanTable table, RowFormat format) =>
-        Render(table.Rows, format) with { Warning = table.Warning };
 }

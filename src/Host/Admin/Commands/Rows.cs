@@ -56,8 +56,21 @@ internal static class Rows
     /// <summary>Formats the rows as aligned columns with a header line.</summary>
     public static string ToTable<T>(IReadOnlyCollection<T> rows) => AlignColumns(ToCells(rows, null));
 
-    private static CommandResult ToBriefResult(Type rowType, TextTable table) =>
-        ToResult(table) with { Table = BriefColumns.Select(rowType, table) };
+    private static CommandResult ToBriefResult(Type rowType, TextTable table)
+    {
+        if (rowType.GetCustomAttribute<BriefColumnsAttribute>() is not { } brief)
+            return ToResult(table);
+
+        var head = table.Head.ToList();
+        var columns = (from name in brief.Names.Split(' ')
+                       let column = head.IndexOf(name.TrimEnd('?'))
+                       where !name.EndsWith('?') || table.Rows.Any(row => row[column] is not ("-" or "no"))
+                       select column).ToList();
+        return ToResult(table) with
+        {
+            Table = new(columns.ConvertAll(i => head[i]), [.. table.Rows.Select(row => columns.ConvertAll(i => row[i]))]),
+        };
+    }
 
     public static TextTable ToCells<T>(IReadOnlyCollection<T> rows, ServiceMap? names)
     {

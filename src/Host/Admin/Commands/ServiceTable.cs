@@ -1,5 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Admin.Commands;
@@ -11,6 +12,7 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="Total">Connections since the nodes started.</param>
 /// <param name="Listen">Separated by spaces.</param>
 /// <param name="FailsOn">The nodes that cannot serve it, separated by spaces.</param>
+[BriefColumns("service protocol state servers primary? sessions total failsOn?")]
 internal sealed record ServiceRow(
     string Service, string Protocol, string State, string Servers, long Sessions, long Total, string Listen, bool Served, string FailsOn)
 {

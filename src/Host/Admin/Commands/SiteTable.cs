@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Admin.Commands;
@@ -19,6 +20,7 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="Expires">The certificate's expiry time, in UTC, ISO 8601 with milliseconds.</param>
 /// <param name="Aliases">Separated by spaces.</param>
 /// <param name="Backends">Separated by spaces.</param>
+[BriefColumns("site state servers requests errors certificate? failsOn?")]
 internal sealed record SiteRow(
     string Site,
     string State,

@@ -1,4 +1,5 @@
 using HaActors.Actors.Findings;
+using HaActors.Net.Common;
 
 namespace HaActors.Host.Admin.Commands;
 
@@ -6,6 +7,7 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="Level">One of "bad", "warning", "wanted" (requested by an operator, or transient) and "good".</param>
 /// <param name="About">Names of the affected objects, separated by spaces.</param>
 /// <param name="Command">What to run next; empty if nothing is wrong.</param>
+[BriefColumns("level text since?")]
 internal sealed record StatusRow(string Level, string Text, string Since, string About, string Command)
 {
     /// <summary>A table has the counts directly after an outage. JSON stays worst first and keeps the generated names.</summary>

@@ -17,7 +17,7 @@ internal sealed class WorkerLink(IDataPlane plane)
     /// <exception cref="WorkerSilentException">Only the worker can reply, and it is silent.</exception>
     public async Task<T> AskAsync<T>(INodeQuery query, Func<Task<T>> ask)
     {
-        if (!NeedsWorker(query))
+        if (query is not INeedsWorker)
             return await ask();
 
         // The other nodes need a purge anyway.
@@ -50,19 +50,11 @@ internal sealed class WorkerLink(IDataPlane plane)
     /// <summary>Whether an accepted command has no effect on this node's traffic yet, because the worker is silent.</summary>
     public async Task<bool> IsUnconfirmedAsync(INodeQuery command)
     {
-        if (!ChangesTraffic(command))
+        if (command is not IChangesTraffic)
             return false;
         var silence = plane.Silence;
         return silence.IsCompleted || await Task.WhenAny(plane.PingAsync(), silence, Task.Delay(PingTimeout)) == silence;
     }
-
-    private static bool ChangesTraffic(INodeQuery command) => command is AdminMessages.SetServer or AdminMessages.SetFrontend
-        or ServerMessages.AddServer or ServerMessages.RemoveServer or ServerMessages.SetAddress or ServerMessages.DrainAddress
-        or ClientMessages.AddBan or ClientMessages.RemoveBan;
-
-    private static bool NeedsWorker(INodeQuery query) => query is AdminMessages.GetSessions or AdminMessages.KillSessions
-        or AdminMessages.ResetPeaks or AdminMessages.GetStickTables or AdminMessages.GetStickEntries or DiagnosisMessages.TraceRoute
-        or CacheMessages.Purge;
 }
 
 /// <summary>A request got no reply because the worker is silent. The message is for the operator.</summary>

@@ -7,14 +7,11 @@ using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Admin.Details;
 
-/// <summary>Executes <c>show</c> for sites, services and servers. With a name, JSON has only that one's rows of the whole table.</summary>
+/// <summary>Executes <c>show</c> for one site, service or server. JSON has only that one's rows of the whole table.</summary>
 internal sealed class DetailConsole(NodeConsole console)
 {
-    /// <param name="name">Empty for all sites.</param>
     public Task<CommandResult> ShowSiteAsync(string name, string output) => console.ExecuteAsync(output, async format =>
     {
-        if (name.Length == 0)
-            return await console.ShowAsync("site", format);
         var sites = console.Settings.Sites;
         if ((sites.FirstOrDefault(each => each.Name == name) ?? new SiteIndex(sites).Find(name.ToLowerInvariant())) is not { } site)
             return RejectName("site", name, sites.Select(each => each.Name));
@@ -23,11 +20,8 @@ internal sealed class DetailConsole(NodeConsole console)
         return await RenderAsync(rows, format, server => site.Backends.Contains(server.Backend));
     });
 
-    /// <param name="name">Empty for all services.</param>
     public Task<CommandResult> ShowServiceAsync(string name, string output) => console.ExecuteAsync(output, async format =>
     {
-        if (name.Length == 0)
-            return await console.ShowAsync("service", format);
         var services = console.Settings.Frontends.Where(frontend => frontend.ServiceProtocol is not null).ToList();
         if (services.Find(each => each.Name == name) is not { } service)
             return RejectName("service", name, services.Select(each => each.Name));
@@ -36,11 +30,9 @@ internal sealed class DetailConsole(NodeConsole console)
         return await RenderAsync(rows, format, server => server.Backend == service.Backend);
     });
 
-    /// <param name="address">HOST:PORT, a host, a site, a service, or empty for all servers.</param>
+    /// <param name="address">HOST:PORT, a host, a site or a service.</param>
     public Task<CommandResult> ShowServerAsync(string address, string output) => console.ExecuteAsync(output, async format =>
     {
-        if (address.Length == 0)
-            return await console.ShowAsync("server", format);
         var all = await AddressTable.ReadAsync(console);
         var servers = console.Names.SelectAddress(address);
         if (servers.Count == 0)

@@ -1,3 +1,4 @@
+using HaActors.Actors.Model.Alerts;
 using HaActors.Config;
 using HaActors.Host.Admin.Alerts;
 using static HaActors.Host.Admin.Management.Argument;
@@ -13,7 +14,8 @@ internal static class AlertPalette
     [
         new("alerts", "show", PbmLevel.User, "Shows the open alerts, those that are not delivered, and the silences.",
             [Output],
-            run => CommandsOf(run).ShowAsync(run.Output)),
+            run => CommandsOf(run).ShowAsync(run.Output))
+        { RowType = typeof(AlertRow) },
         new("alerts", "silence", PbmLevel.Admin, "Holds back new alerts on all nodes. A problem that outlasts the silence is sent then.",
             [
                 Optional("name", $"{Names} Without it, all alerts.") with { IsPositional = true },

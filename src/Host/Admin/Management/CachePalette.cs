@@ -1,6 +1,6 @@
+using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Admin.Details;
 using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;
@@ -10,9 +10,8 @@ internal static class CachePalette
 {
     public static readonly PbmCommand[] Commands =
     [
-        new("cache", "show", PbmLevel.User, "Shows the response caches of all nodes: hit rate, size, and why responses were not stored.",
-            [EntryName, Output],
-            run => new FilteredTables(run.Console).ShowAsync("cache", run["name"], run.Output)),
+        Table.Of(new CacheMessages.GetCaches(), (CacheMessages.CacheTable reply) => reply.Rows).ByBackend(row => row.Backend)
+            .Show("cache", "Shows the response caches of all nodes: hit rate, size, and why responses were not stored."),
         new("cache", "purge", PbmLevel.Admin, "Removes stored responses on all nodes. A node that is away does so when it returns.",
             [
                 Optional("url", "One URL with all its variants, a path on all hosts, or a whole site.") with { IsPositional = true },

@@ -18,7 +18,8 @@ internal static class ClusterPalette
     [
         new("cluster", "show", PbmLevel.User, "Shows the members of the cluster as this node sees them.",
             [Argument.Output],
-            run => Task.FromResult(Show(Cluster.Get(run.Node.System), run.Output))),
+            run => Task.FromResult(Show(Cluster.Get(run.Node.System), run.Output)))
+        { RowType = typeof(MemberRow) },
         new("cluster", "join", PbmLevel.Admin, "Connects a configured node to a member. To add a machine, use haactors join.",
             [Member with { IsRequired = true }],
             run => WithAddress(run, (cluster, address) => Join(cluster, address, run.Console.ClusterPort))),

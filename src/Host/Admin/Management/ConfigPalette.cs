@@ -112,7 +112,8 @@ internal static class ConfigPalette
         },
         new("config", "history", PbmLevel.Operator, "Shows the revisions that were applied, oldest first.",
             [Output],
-            run => Task.FromResult(Rows.ToResult(CreateCoordinator(run).GetHistory(), FormatOf(run)))),
+            run => Task.FromResult(Rows.ToResult(CreateCoordinator(run).GetHistory(), FormatOf(run))))
+        { RowType = typeof(RevisionRow) },
     ];
 
     private static Argument ForEdit(string name, string description, params string[] values) =>

@@ -19,8 +19,9 @@ internal static class DiagnosisPalette
                 Output,
             ],
             run => new ErrorConsole(run.Console).ShowAsync(run["site"], run["frontend"], run["backend"], run["view"], run.Output)),
-        CreateRanking("paths", TopSubject.Paths, "Shows the busiest, slowest or most failing paths of the last five minutes."),
-        CreateRanking("clients", TopSubject.Clients, "Shows the busiest clients of the last five minutes."),
+        CreateRanking<TopConsole.PathRow>(
+            "paths", TopSubject.Paths, "Shows the busiest, slowest or most failing paths of the last five minutes."),
+        CreateRanking<TopConsole.ClientRow>("clients", TopSubject.Clients, "Shows the busiest clients of the last five minutes."),
         new("lb", "route", PbmLevel.Operator, "Shows the rules that a request would match and its backend, without sending it.",
             [
                 Required("url", "An http or https URL."),
@@ -31,13 +32,15 @@ internal static class DiagnosisPalette
                 Output,
             ],
             run => new RouteConsole(run.Console).TraceAsync(
-                run["url"], run["frontend"], run["method"], run["client"], run["header"], run.Output)),
+                run["url"], run["frontend"], run["method"], run["client"], run["header"], run.Output))
+        { PageName = "route" },
         new("lb", "frontends", PbmLevel.Operator, "Shows the ports, host names, certificates and rules of each frontend.",
             [Output],
-            run => new RouteConsole(run.Console).ShowFrontendsAsync(run.Output)),
+            run => new RouteConsole(run.Console).ShowFrontendsAsync(run.Output))
+        { PageName = "frontends" },
     ];
 
-    private static PbmCommand CreateRanking(string name, TopSubject subject, string description) => new(
+    private static PbmCommand CreateRanking<TRow>(string name, TopSubject subject, string description) => new(
         "lb", name, PbmLevel.Operator, description,
         [
             WithShortSwitch("site", "Only this site or host name.") with { IsPositional = true },
@@ -45,5 +48,6 @@ internal static class DiagnosisPalette
             Optional("count", $"Number of rows, 1-{TopMessages.MaxRows}.", "20"),
             Output,
         ],
-        run => new TopConsole(run.Console).ShowAsync(subject, run["site"], run["by"], run["count"], run.Output));
+        run => new TopConsole(run.Console).ShowAsync(subject, run["site"], run["by"], run["count"], run.Output))
+    { RowType = typeof(TRow), PageName = name };
 }

@@ -1,6 +1,10 @@
+using HaActors.Actors.Messages;
 using HaActors.Config;
+using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Host.Admin.Details;
 using HaActors.Host.Admin.Drill;
+using static HaActors.Actors.Messages.AdminMessages;
 using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;
@@ -20,32 +24,37 @@ internal static class Palettes
 
         new("status", "show", PbmLevel.User, "Shows how many sites and addresses are served and lists problems, most severe first.",
             [Output, Optional("check", "yes: use the output format and exit status of a Nagios plugin.", "no", "yes")],
-            run => run.Console.ShowStatusAsync(run["check"], run.Output)),
+            run => run.Console.ShowStatusAsync(run["check"], run.Output))
+        { RowType = typeof(StatusRow), ReadTable = (node, format) => node.ShowStatusAsync(format) },
 
         .. AlertPalette.Commands,
 
-        new("site", "show", PbmLevel.User, "Shows the state, traffic, errors and certificate of each site.",
-            [Optional("site", "Only the site with this name or alias, and its servers.") with { IsPositional = true }, Output],
-            run => new DetailConsole(run.Console).ShowSiteAsync(run["site"], run.Output)),
-        new("service", "show", PbmLevel.User, "Shows the state, servers, database primary and connections of each service.",
-            [Optional("service", "Only the service with this name, and its servers.") with { IsPositional = true }, Output],
-            run => new DetailConsole(run.Console).ShowServiceAsync(run["service"], run.Output)),
+        Table.Of(SiteTable.ReadAsync).Show("site", "Shows the state, traffic, errors and certificate of each site.")
+            .WithDetail("site", "Only the site with this name or alias, and its servers.",
+                run => new DetailConsole(run.Console).ShowSiteAsync(run["site"], run.Output)),
+        Table.Of(ServiceTable.ReadAsync).Show("service", "Shows the state, servers, database primary and connections of each service.")
+            .WithDetail("service", "Only the service with this name, and its servers.",
+                run => new DetailConsole(run.Console).ShowServiceAsync(run["service"], run.Output)),
 
         .. ServerPalette.AddressCommands,
-        CreateFilteredShowCommand("vip", "Shows the owner of each VIP, when and why it took over, and the failover order."),
+        Table.Of(GetVips.Instance, (VipTable reply) => reply.Rows).ByName(row => row.Name)
+            .Show("vip", "Shows the owner of each VIP, when and why it took over, and the failover order."),
         new("vip", "move", PbmLevel.Admin, "Moves a VIP to a node, where it stays until it is released.",
             [Vip, Node],
-            run => run.Console.MoveVipAsync(run["vip"], run["node"])),
+            run => run.Console.MoveVipAsync(run["vip"], run["node"]))
+        { PageName = "move" },
         new("vip", "release", PbmLevel.Admin, "Unpins a moved VIP, so that it is placed automatically again.",
             [Vip],
-            run => run.Console.ReleaseVipAsync(run["vip"])),
+            run => run.Console.ReleaseVipAsync(run["vip"]))
+        { PageName = "release" },
         new("vip", "drill", PbmLevel.Admin, "Tests failover: moves each VIP to its successor, verifies its frontends and moves it back.",
             [WithShortSwitch("vip", "Only this VIP.") with { IsPositional = true }, Output],
             run => VipDrill.RunAsync(run.Console, run["vip"], run.Output, run.Progress, run.Disconnected)),
         new("vip", "explain", PbmLevel.User,
             "Explains the placement of a VIP: the deciding rule, why each other node was not chosen, and recent events.",
             [Vip, Output],
-            run => run.Console.ExplainVipAsync(run["vip"], run.Output)),
+            run => run.Console.ExplainVipAsync(run["vip"], run.Output))
+        { RowType = typeof(ExplainRow), PageName = "explain" },
         new("vip", "plan", PbmLevel.User, "Previews which VIPs would move and what would fail, now or after a change to a node.",
             [
                 Optional("lose", "Simulate the failure of this node."),
@@ -53,9 +62,11 @@ internal static class Palettes
                 Optional("join", "Simulate this node joining or being undrained."),
                 Output,
             ],
-            run => run.Maintenance.PlanAsync(run["lose"], run["drain"], run["join"], run.Output)),
+            run => run.Maintenance.PlanAsync(run["lose"], run["drain"], run["join"], run.Output))
+        { RowType = typeof(WhatIfRow), PageName = "plan" },
 
-        CreateFilteredShowCommand("node", "Shows the nodes of the cluster."),
+        Table.Of(GetNodes.Instance, (NodeTable reply) => reply.Rows).ByName(row => row.Name)
+            .Show("node", "Shows the nodes of the cluster."),
         new("node", "drain", PbmLevel.Admin, "Moves every VIP off a node and keeps it empty until undrain; existing connections continue.",
             [
                 Node,
@@ -63,15 +74,19 @@ internal static class Palettes
                 new("timeout", "Maximum time to wait. Allow more than drain-timeout.", "-timeout", "--timeout") { Values = ["6m"] },
                 ServerPalette.AllowOutage,
             ],
-            run => run.Maintenance.DrainNodeAsync(run["node"], run["wait"], run["timeout"], run[ServerPalette.AllowOutage.Name])),
+            run => run.Maintenance.DrainNodeAsync(run["node"], run["wait"], run["timeout"], run[ServerPalette.AllowOutage.Name]))
+        { PageName = "drain" },
         new("node", "undrain", PbmLevel.Admin, "Allows a drained node to own VIPs again.",
             [Node],
-            run => run.Console.UndrainAsync(run["node"])),
+            run => run.Console.UndrainAsync(run["node"]))
+        { PageName = "undrain" },
         new("node", "forget", PbmLevel.Admin, "Removes a node that is permanently down from the node list of the whole cluster.",
             [Node],
-            run => run.Console.ForgetNodeAsync(run["node"])),
+            run => run.Console.ForgetNodeAsync(run["node"]))
+        { PageName = "forget" },
 
-        CreateFilteredShowCommand("lb", "Shows the servers as this node sees them, with the sessions of all nodes.")
+        Table.Of(GetServers.Instance, (ServerTable reply) => reply.Rows).ByBackend(row => row.Backend).WithWarning(WarnOfCutOffNodes)
+            .Show("lb", "Shows the servers as this node sees them, with the sessions of all nodes.")
             with { IsHidden = true },
         new("lb", "set-server", PbmLevel.Admin,
             "Sets the admin state or the weight of a server on all nodes, until it is set again.",
@@ -81,12 +96,14 @@ internal static class Palettes
                 Optional("state", "ready, drain (accepts only sticky sessions) or maint (accepts no sessions)."),
                 WithShortSwitch("weight", "0-256, or 'configured' to restore the weight from the configuration."),
             ],
-            run => run.Console.SetServerAsync(run["backend"], run["server"], run["state"], run["weight"])),
+            run => run.Console.SetServerAsync(run["backend"], run["server"], run["state"], run["weight"]))
+        { PageName = "server" },
         .. ServerPalette.Commands,
         .. DiagnosisPalette.Commands,
         new("lb", "set-frontend", PbmLevel.Admin, "Opens or closes a frontend on all nodes; existing sessions continue.",
             [Required("frontend", "Name of the frontend."), new("state", "ready or drain.", "-state") { IsRequired = true }],
-            run => run.Console.SetFrontendAsync(run["frontend"], run["state"])),
+            run => run.Console.SetFrontendAsync(run["frontend"], run["state"]))
+        { PageName = "frontend" },
         new("lb", "sessions", PbmLevel.Operator, "Shows the open sessions of this node.",
             [
                 WithShortSwitch("frontend", "Filter by frontend."),
@@ -94,7 +111,8 @@ internal static class Palettes
                 WithShortSwitch("server", "Filter by server."),
                 Output,
             ],
-            run => run.Console.ShowSessionsAsync(run["frontend"], run["backend"], run["server"], run.Output)),
+            run => run.Console.ShowSessionsAsync(run["frontend"], run["backend"], run["server"], run.Output))
+        { RowType = typeof(SessionRow) },
         new("lb", "table", PbmLevel.Operator, "Lists the stick tables, or the entries of one. The tables are replicated to all nodes.",
             [
                 WithShortSwitch("backend", "Show the entries of this site, service or backend.") with { IsPositional = true },
@@ -110,16 +128,21 @@ internal static class Palettes
                 WithShortSwitch("backend", "Close all sessions of this backend."),
                 WithShortSwitch("server", "Close all sessions of this server."),
             ],
-            run => run.Console.KillSessionsAsync(run["id"], run["frontend"], run["backend"], run["server"])),
+            run => run.Console.KillSessionsAsync(run["id"], run["frontend"], run["backend"], run["server"]))
+        { PageName = "kill" },
 
-        CreateShowCommand(
-            "discovery", PbmLevel.User, "Shows each discovery source with its age, and the servers that commands have added or changed."),
+        Table.Of(node => node.GetSourcesAsync())
+            .Show("discovery", "Shows each discovery source with its age, and the servers that commands have added or changed."),
 
-        CreateFilteredShowCommand("traffic", "Shows the traffic of each node, by frontend, server and backend."),
+        Table.Of(GetTraffic.Instance, (TrafficTable reply) => reply.Rows).ByBackend(BackendOf)
+            .Show("traffic", "Shows the traffic of each node, by frontend, server and backend."),
 
         .. CachePalette.Commands,
 
-        CreateShowCommand("config", PbmLevel.Operator, "Shows the values that are set explicitly in this node's configuration."),
+        new("config", "show", PbmLevel.Operator, "Shows the values that are set explicitly in this node's configuration.",
+            [Output],
+            run => run.Console.ShowConfigAsync(run.Output))
+        { RowType = typeof(WrittenValue) },
         .. ConfigPalette.Commands,
 
         new("events", "tail", PbmLevel.User, "Shows recent cluster events, oldest first.",
@@ -129,19 +152,26 @@ internal static class Palettes
                 Optional("follow", "yes: keep printing new events.", "no", "yes"),
                 Output,
             ],
-            run => run.Console.ShowEventsAsync(run["last"], run["about"], run["follow"], run.Output, run.Progress, run.Disconnected)),
+            run => run.Console.ShowEventsAsync(run["last"], run["about"], run["follow"], run.Output, run.Progress, run.Disconnected))
+        { RowType = typeof(EventMessages.EventRow) },
 
-        CreateShowCommand("counters", PbmLevel.User,
-            "Shows this node's counters since it started: adverts, and drops and rejections by cause."),
-        CreateShowCommand("metrics", PbmLevel.User, "Shows this node's Prometheus metrics, also without ha.admin.http."),
-        CreateShowCommand("track", PbmLevel.User, "Shows the state of the tracks that this node's VIPs depend on."),
-        CreateShowCommand("certificate", PbmLevel.User, "Shows when this node's certificates expire."),
+        Table.Of(GetCounters.Instance, (CounterTable reply) => reply.Rows)
+            .Show("counters", "Shows this node's counters since it started: adverts, and drops and rejections by cause."),
+        new("metrics", "show", PbmLevel.User, "Shows this node's Prometheus metrics, also without ha.admin.http.",
+            [Output],
+            run => run.Console.ExecuteAsync(run.Output, async format => new(true, await MetricRow.RenderAsync(run.Console, format)))),
+        Table.Of(GetTracks.Instance, (TrackTable reply) => reply.Rows)
+            .Show("track", "Shows the state of the tracks that this node's VIPs depend on."),
+        Table.Of(GetCertificates.Instance, (CertificateTable reply) => reply.Rows)
+            .Show("certificate", "Shows when this node's certificates expire."),
         new("certificate", "retry", PbmLevel.Admin, "Repeats failed ACME orders now, instead of at their next planned attempt.",
             [],
             run => run.Console.RetryOrdersAsync()),
-        CreateShowCommand("limit", PbmLevel.User, "Shows the client limits of this node's frontends and how often they were exceeded."),
+        Table.Of(ClientMessages.GetLimits.Instance, (ClientMessages.LimitTable reply) => reply.Rows)
+            .Show("limit", "Shows the client limits of this node's frontends and how often they were exceeded."),
 
-        CreateShowCommand("ban", PbmLevel.Operator, "Lists the banned addresses and networks, with expiry time and reason."),
+        Table.Of(ClientMessages.GetBans.Instance, (ClientMessages.BanTable reply) => reply.Rows).WithWarning(reply => reply.Warning)
+            .Show("ban", "Lists the banned addresses and networks, with expiry time and reason.") with { Level = PbmLevel.Operator },
         new("ban", "add", PbmLevel.Admin, "Bans an address or a network on all nodes and frontends.",
             [
                 Required("network", "An address, or a network such as 192.0.2.0/24."),
@@ -153,17 +183,20 @@ internal static class Palettes
             [Required("network", "The address or network, as listed by ban show.")],
             run => run.Console.RemoveBanAsync(run["network"])),
 
-        CreateFilteredShowCommand("health", "Shows each node's health check result for each server."),
+        Table.Of(GetHealth.Instance, (HealthTable reply) => reply.Rows).ByBackend(row => row.Backend).WithLayout(HealthMatrix.ToTable)
+            .Show("health", "Shows each node's health check result for each server."),
     ];
 
-    private static PbmCommand CreateFilteredShowCommand(string palette, string description)
-    {
-        var name = palette is "vip" or "node" ? Optional(palette, $"Only this {palette}.") with { IsPositional = true } : EntryName;
-        return new(palette, "show", PbmLevel.User, description,
-            [name, Output],
-            run => new FilteredTables(run.Console).ShowAsync(palette, run[name.Name], run.Output));
-    }
+    /// <summary>The tables that the status pages show to every client.</summary>
+    public static readonly IReadOnlyList<PbmCommand> Pages = [.. All.Where(each => each is { ReadTable: not null, Level: PbmLevel.User })];
 
-    private static PbmCommand CreateShowCommand(string palette, PbmLevel level, string description) =>
-        new(palette, "show", level, description, [Output], run => run.Console.ShowAsync(palette, run.Output));
+    private static string? WarnOfCutOffNodes(ServerTable table) =>
+        table.CutOff.IsEmpty ? null : $"The sessions of unreachable nodes are unknown: {string.Join(", ", table.CutOff)}.";
+
+    private static string BackendOf(TrafficRow row) => row switch
+    {
+        { Type: "frontend" } => "",
+        { Backend: "" } => row.Name,
+        _ => row.Backend,
+    };
 }

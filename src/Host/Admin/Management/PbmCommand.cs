@@ -23,6 +23,22 @@ internal sealed record PbmCommand(
     /// <summary>True if the help of haactors omits the command, because another one replaces it for everyday use.</summary>
     public bool IsHidden { get; init; }
 
+    /// <summary>The rows of a query, for the REST API's description. Null describes them as free-form objects.</summary>
+    public Type? RowType { get; init; }
+
+    /// <summary>Reads all rows of a <c>show</c> command. At level user, that makes the table a status page.</summary>
+    public Func<NodeConsole, RowFormat, Task<CommandResult>>? ReadTable { get; init; }
+
+    /// <summary>Offers the command to the live page: a change as <c>POST /order/NAME</c>, a query as <c>GET /NAME.json</c>.</summary>
+    public string? PageName { get; init; }
+
+    /// <summary>Adds an argument with which a <c>show</c> command prints the details of one row.</summary>
+    public PbmCommand WithDetail(string name, string description, Func<Invocation, Task<CommandResult>> detail) => this with
+    {
+        Arguments = [Argument.Optional(name, description) with { IsPositional = true }, .. Arguments],
+        Handler = run => run[name].Length > 0 ? detail(run) : Handler(run),
+    };
+
     /// <summary>Runs the command. An exception from the handler becomes a failed result.</summary>
     /// <param name="progress">Sends a line to the client before the result. Must be thread-safe.</param>
     /// <param name="disconnected">Signaled when the client has left.</param>
@@ -65,8 +81,11 @@ internal sealed record PbmCommand(
 }
 
 /// <summary>The current actor system of the node, as the target of commands.</summary>
-internal sealed record ManagedNode(NodeConsole Console, ActorSystem System)
+/// <param name="ActorSystem">Null for the web pages, whose commands need only the console.</param>
+internal sealed record ManagedNode(NodeConsole Console, ActorSystem? ActorSystem = null)
 {
+    public ActorSystem System => ActorSystem ?? throw new InvalidOperationException("this interface does not offer the command");
+
     public RolloutCoordinator? Rollouts { get; init; }
 
     public JoinServer? Joins { get; init; }

@@ -23,9 +23,9 @@ internal static class ServerPalette
     /// <summary>The commands that treat an address as one server, in all sites and backends.</summary>
     public static readonly PbmCommand[] AddressCommands =
     [
-        new("server", "show", PbmLevel.User, "Shows each server address once, with the sites and backends that use it.",
-            [Optional("host", "Only this HOST:PORT or HOST, or the servers of this site or service.") with { IsPositional = true }, Output],
-            run => new DetailConsole(run.Console).ShowServerAsync(run["host"], run.Output)),
+        Table.Of(AddressTable.ReadAsync).Show("server", "Shows each server address once, with the sites and backends that use it.")
+            .WithDetail("host", "Only this HOST:PORT or HOST, or the servers of this site or service.",
+                run => new DetailConsole(run.Console).ShowServerAsync(run["host"], run.Output)),
         new("server", "drain", PbmLevel.Admin, "Sends no new clients to an address or a host, in all sites and backends and on all nodes.",
             [
                 Host,

@@ -4,6 +4,7 @@ using HaActors.Config;
 using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Commands.Metrics;
+using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.Web.Live;
 using HaActors.Net.Model.Tls;
 using Microsoft.AspNetCore.Builder;
@@ -195,8 +196,8 @@ internal sealed partial class StatusPages : IAsyncDisposable
                 : Results.Redirect("/").ExecuteAsync(context));
         app.MapMethods("/proxies/{names}", ReadMethods, ServeProxiesAsync);
         app.MapMethods("/metrics", ReadMethods, ServeMetricsAsync);
-        foreach (var subject in NodeConsole.Subjects)
-            app.MapGet($"/{subject}.json", (RequestDelegate)(context => ServeTableAsync(context, subject)));
+        foreach (var table in Palettes.Pages)
+            app.MapGet($"/{table.Palette}.json", (RequestDelegate)(context => ServeTableAsync(context, table)));
         app.Use(ServeAliasAsync);
         return app;
     }
@@ -242,9 +243,9 @@ internal sealed partial class StatusPages : IAsyncDisposable
         listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(certificate.Options) });
     }
 
-    private async Task ServeTableAsync(HttpContext context, string subject)
+    private async Task ServeTableAsync(HttpContext context, PbmCommand table)
     {
-        var result = await ShowAsync(subject, RowFormat.Json);
+        var result = await ShowAsync(table, RowFormat.Json);
         context.Response.StatusCode = result.Ok ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         context.Response.ContentType = result.Ok ? "application/json" : "text/plain; charset=utf-8";
         await context.Response.WriteAsync(result.Text + "\n");
@@ -297,7 +298,9 @@ internal sealed partial class StatusPages : IAsyncDisposable
     }
 
     private async Task ServePageAsync(HttpContext context) => await WritePageAsync(
-        context, NodeConsole.Subjects, await Task.WhenAll(NodeConsole.Subjects.Select(subject => ShowAsync(subject, RowFormat.Html))));
+        context,
+        Palettes.Pages.Select(table => table.Palette),
+        await Task.WhenAll(Palettes.Pages.Select(table => ShowAsync(table, RowFormat.Html))));
 
     private async Task WritePageAsync(HttpContext context, IEnumerable<string> subjects, CommandResult[] tables)
     {
@@ -307,8 +310,8 @@ internal sealed partial class StatusPages : IAsyncDisposable
         await context.Response.WriteAsync(StatusPage.Render(_node, subjects.Zip(tables)));
     }
 
-    private Task<CommandResult> ShowAsync(string subject, RowFormat format) =>
-        _console is { } console ? console.ShowAsync(subject, format) : Task.FromResult(NotInService);
+    private Task<CommandResult> ShowAsync(PbmCommand table, RowFormat format) =>
+        _console is { } console ? console.ExecuteAsync(() => table.ReadTable!(console, format)) : Task.FromResult(NotInService);
 
     /// <summary>Keeps the web server from handling process signals, which belong to the node.</summary>
     private sealed class ProcessLifetime : IHostLifetime

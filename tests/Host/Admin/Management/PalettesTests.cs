@@ -26,9 +26,9 @@ public sealed class PalettesTests : IDisposable
     }
 
     [Fact]
-    public void Unprivileged_accounts_can_view_every_table_that_the_status_pages_show() => Assert.All(
-        NodeConsole.Subjects,
-        subject => Assert.Equal(PbmLevel.User, Palettes.All.Single(known => known.Palette == subject && known.Name == "show").Level));
+    public void Status_pages_show_the_released_tables_and_neither_bans_nor_the_configuration() => Assert.Equal(
+        "cache certificate counters discovery health lb limit node server service site status track traffic vip",
+        string.Join(' ', Palettes.Pages.Select(table => table.Palette).Order(StringComparer.Ordinal)));
 
     [Fact]
     public void Only_read_only_commands_are_allowed_below_admin_level() => Assert.All(

@@ -1,5 +1,8 @@
+using System.Reflection;
 using System.Text.Json;
+using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands;
+using HaActors.Net.Common;
 using HaActors.PbmProtocol;
 using HaActors.PbmProtocol.Terminal;
 
@@ -52,8 +55,15 @@ public sealed class PbmTerminalTests
     }
 
     [Fact]
-    public void Brief_columns_exist() => Assert.All(BriefColumns.ByRow, table => Assert.Empty(table.Value.Replace("?", "").Split(' ')
-        .Except(table.Key.GetProperties().Select(property => JsonNamingPolicy.CamelCase.ConvertName(property.Name)))));
+    public void Brief_columns_exist()
+    {
+        var rows = typeof(Rows).Assembly.GetTypes().Concat(typeof(AdminMessages).Assembly.GetTypes())
+            .Where(type => type.IsDefined(typeof(BriefColumnsAttribute))).ToList();
+
+        Assert.Contains(typeof(AdminMessages.VipRow), rows);
+        Assert.All(rows, row => Assert.Empty(row.GetCustomAttribute<BriefColumnsAttribute>()!.Names.Replace("?", "").Split(' ')
+            .Except(row.GetProperties().Select(property => JsonNamingPolicy.CamelCase.ConvertName(property.Name)))));
+    }
 
     [Fact]
     public void Terminal_gets_the_cause_of_an_error_and_a_pipe_gets_all_columns()

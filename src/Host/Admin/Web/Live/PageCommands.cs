@@ -1,9 +1,9 @@
 using System.Net;
 using HaActors.Actors.Admin;
-using HaActors.Actors.Messages;
+using HaActors.Config;
 using HaActors.Host.Admin.Api;
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Admin.Maintenance;
+using HaActors.Host.Admin.Management;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 
@@ -15,46 +15,19 @@ namespace HaActors.Host.Admin.Web.Live;
 /// <param name="console">Returns null while the node is not in service.</param>
 internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, EventTally tally)
 {
-    private const string RankingLength = "10";
-
-    private delegate Task<CommandResult> CommandHandler(NodeConsole console, Func<string, string> value);
-
-    private static readonly Dictionary<string, CommandHandler> Handlers = new()
-    {
-        ["move"] = (node, value) => node.MoveVipAsync(value("vip"), value("node")),
-        ["release"] = (node, value) => node.ReleaseVipAsync(value("vip")),
-        ["drain"] = (node, value) => MaintenanceOf(node).DrainNodeAsync(value("node"), "no", "1s", "no"),
-        ["undrain"] = (node, value) => node.UndrainAsync(value("node")),
-        ["forget"] = (node, value) => node.ForgetNodeAsync(value("node")),
-        ["frontend"] = (node, value) => node.SetFrontendAsync(value("frontend"), value("state")),
-        ["server"] = (node, value) => node.SetServerAsync(value("backend"), value("server"), value("state"), value("weight")),
-        ["kill"] = (node, value) => node.KillSessionsAsync("", "", value("backend"), value("server")),
-    };
-
     public void MapEndpoints(WebApplication app)
     {
-        foreach (var (name, handler) in Handlers)
-            app.MapPost($"/order/{name}", context => ExecuteAsync(context, handler));
-        // Read-only previews of what a command would do.
-        app.MapGet("/plan.json", ServePlanAsync);
-        app.MapGet("/explain.json", ServeExplanationAsync);
+        foreach (var command in Palettes.All.Where(each => each.PageName is not null))
+        {
+            if (command.Level == PbmLevel.Admin)
+                app.MapPost($"/order/{command.PageName}", context => ExecuteAsync(context, command));
+            else
+                app.MapGet($"/{command.PageName}.json", context => QueryAsync(context, command));
+        }
+
+        // Unlike lb errors, it is open to read-only users, who get no paths.
         app.MapGet("/errors.json", ServeErrorsAsync);
-        app.MapGet("/frontends.json", ServeFrontendsAsync);
-        app.MapGet("/route.json", ServeRouteTraceAsync);
-        app.MapGet("/paths.json", context => ServeRankingAsync(context, TopSubject.Paths));
-        app.MapGet("/clients.json", context => ServeRankingAsync(context, TopSubject.Clients));
     }
-
-    private static MaintenanceConsole MaintenanceOf(NodeConsole node) => new(node, isInteractive: false, _ => { }, CancellationToken.None);
-
-    private Task ServeRankingAsync(HttpContext context, TopSubject subject) => RespondToOperatorAsync(context, node =>
-        new TopConsole(node).ShowAsync(subject, GetQueryValue(context, "site"), GetQueryValue(context, "by"), RankingLength, "json"));
-
-    private Task ServeFrontendsAsync(HttpContext context) =>
-        RespondToOperatorAsync(context, node => new RouteConsole(node).ShowFrontendsAsync("json"));
-
-    private Task ServeRouteTraceAsync(HttpContext context) => RespondToOperatorAsync(context, node =>
-        new RouteConsole(node).TraceAsync(GetQueryValue(context, "url"), "", "GET", RouteConsole.DefaultClient, "", "json"));
 
     private Task ServeErrorsAsync(HttpContext context) => RespondAsync(context, node =>
         new ErrorConsole(node, showsPaths: context.User.IsInRole(PageAuthentication.Operator)).ShowAsync(
@@ -64,20 +37,13 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
             GetQueryValue(context, "view"),
             "json"));
 
-    // Responds only to operators, because read-only users may see neither the configuration nor what clients requested.
-    private Task RespondToOperatorAsync(HttpContext context, Func<NodeConsole, Task<CommandResult>> query) =>
-        context.User.IsInRole(PageAuthentication.Operator)
-            ? RespondAsync(context, query)
+    // Read-only users may see neither the configuration nor what clients requested.
+    private Task QueryAsync(HttpContext context, PbmCommand command) =>
+        command.Level == PbmLevel.User || context.User.IsInRole(PageAuthentication.Operator)
+            ? RunAsync(context, command, issuer: "")
             : WriteResponseAsync(context, StatusCodes.Status403Forbidden, "To see this, log in (see ha.admin.http.auth).");
 
-    private Task ServePlanAsync(HttpContext context) =>
-        RespondAsync(context, node => MaintenanceOf(node).PlanAsync(
-            GetQueryValue(context, "lose"), GetQueryValue(context, "drain"), GetQueryValue(context, "join"), "json"));
-
-    private Task ServeExplanationAsync(HttpContext context) =>
-        RespondAsync(context, node => node.ExplainVipAsync(GetQueryValue(context, "vip"), "json"));
-
-    private async Task ExecuteAsync(HttpContext context, CommandHandler handler)
+    private async Task ExecuteAsync(HttpContext context, PbmCommand command)
     {
         if (guard.Validate(context) is { } reason)
         {
@@ -86,10 +52,15 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
             return;
         }
 
-        await RespondAsync(
-            context,
-            node => handler(
-                node.WithIssuer($"{CsrfGuard.UserOf(context)} from {AddressOf(context)}"), name => GetQueryValue(context, name)));
+        await RunAsync(context, command, $"{CsrfGuard.UserOf(context)} from {AddressOf(context)}");
+    }
+
+    private Task RunAsync(HttpContext context, PbmCommand command, string issuer)
+    {
+        var switches = command.Arguments
+            .Select(each => (each.Switches[0], each == Argument.Output ? "json" : GetQueryValue(context, each.Name)));
+        return RespondAsync(
+            context, node => command.RunAsync(new ManagedNode(node) { Origin = new(issuer) }, switches, _ => { }, context.RequestAborted));
     }
 
     private async Task RespondAsync(HttpContext context, Func<NodeConsole, Task<CommandResult>> query)

@@ -11,7 +11,7 @@ const rankings = [
 ];
 
 export const loadRankings = (site = '') => Promise.all(rankings.map(async ([title, kind, by]) =>
-  ({ title, kind, by, site, ...await table(`${kind}.json`, { site, by }) })));
+  ({ title, kind, by, site, ...await table(`${kind}.json`, { site, by, count: 10 }) })));
 
 export function rankingContent(loaded) {
   if (!loaded) return ['…'];

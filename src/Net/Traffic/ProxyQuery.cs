@@ -1,0 +1,44 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+
+namespace HaActors.Net.Traffic;
+
+/// <summary>A query whose reply has this type.</summary>
+public abstract record ProxyQuery<T> : ProxyQuery
+{
+    /// <summary>The reply while there is no worker, or if it cannot answer.</summary>
+    public abstract T CreateFallback();
+}
+
+/// <summary>A query that <see cref="IDataPlane.AskAsync"/> passes unchanged to the current worker.</summary>
+[JsonDerivedType(typeof(ListStickTables), nameof(ListStickTables))]
+[JsonDerivedType(typeof(TakeFailures), nameof(TakeFailures))]
+[JsonDerivedType(typeof(TakeTopSample), nameof(TakeTopSample))]
+[JsonDerivedType(typeof(TraceRoute), nameof(TraceRoute))]
+public abstract record ProxyQuery
+{
+    /// <summary>Lists the stick tables with their sizes.</summary>
+    public sealed record ListStickTables : ProxyQuery<ImmutableArray<StickTableInfo>>
+    {
+        public override ImmutableArray<StickTableInfo> CreateFallback() => [];
+    }
+
+    /// <summary>Returns the requests and connections that have failed since the previous query.</summary>
+    public sealed record TakeFailures : ProxyQuery<ImmutableArray<FailureCount>>
+    {
+        public override ImmutableArray<FailureCount> CreateFallback() => [];
+    }
+
+    /// <summary>Returns requests by path and by client. Does not wait for the loops, so the result lags by one query.</summary>
+    public sealed record TakeTopSample : ProxyQuery<TopSample>
+    {
+        public override TopSample CreateFallback() => TopSample.Empty;
+    }
+
+    /// <summary>Determines the route of a request without sending it.</summary>
+    public sealed record TraceRoute(RouteQuery Query) : ProxyQuery<ImmutableArray<RouteStep>>
+    {
+        public override ImmutableArray<RouteStep> CreateFallback() =>
+            [new RouteStep("result", "The worker has not answered. The node's log has the reason.")];
+    }
+}
