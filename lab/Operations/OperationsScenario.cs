@@ -190,10 +190,11 @@ internal sealed class OperationsScenario : IDisposable
 
     private void RestartNodes()
     {
-        _judge.Step("Both nodes restart, as the manual's loop does it");
+        _judge.Step("Each node is drained and restarted, while its database server runs on");
         foreach (var node in _site.Nodes)
         {
-            OperationsPair.Command(node, "node", "drain", node.Name, "--wait");
+            OperationsPair.Command(node, "node", "drain", node.Name);
+            _reporter.Await(Timeout, $"{node.Name} has given up the VIP", () => _site.Nodes.Except([node]).Any(IsOwner));
             _reporter.Check(node.Stop() == 0, $"{node.Name} stops cleanly");
             node.Start();
             _pair.RequirePair();
