@@ -123,19 +123,24 @@ internal static class CheckCommand
 
     private static int ReportSuccess(string file, HostSettings settings, TextWriter output)
     {
-        var all = settings.Services;
-        var services = all.Frontends.Where(frontend => frontend.ServiceProtocol is not null).ToList();
-        var frontends = all.Frontends.Except(services).Select(frontend => frontend.Name)
-            .Count(name => !all.Sites.Any(site => site.IsKnownTo(name)));
-        var backends = all.Backends.Select(backend => backend.Name).Except(all.Sites.SelectMany(site => site.Backends))
-            .Except([SiteSettings.RedirectBackend, SiteSettings.UnknownBackend, .. services.Select(service => service.Backend)]).Count();
-        (int Count, string Noun)[] counts =
-            [(all.Sites.Length, "site"), (services.Select(service => service.Backend).Distinct().Count(), "service"),
-                (frontends, "frontend"), (backends, "backend")];
-        var shown = counts[0].Count + counts[1].Count > 0 ? counts.Where(each => each.Count > 0) : counts[2..];
-        var texts = shown.Prepend((Count: all.Vips.Length, Noun: "VIP")).Select(each => FormatCount(each.Count, each.Noun));
-        output.WriteLine($"{file} is good: {string.Join(", ", texts)}");
+        output.WriteLine($"{file} is good: {string.Join(", ", CountEntries(settings.Services))}");
         return ExitStatus.Success;
+    }
+
+    /// <summary>Omits the frontends and backends that sites and services generate.</summary>
+    private static IEnumerable<string> CountEntries(ServiceSettings all)
+    {
+        var services = all.Frontends.Where(frontend => frontend.ServiceProtocol is not null).Select(service => service.Backend).ToHashSet();
+        var frontends = all.Frontends.Count(each => each.ServiceProtocol is null && !all.Sites.Any(site => site.IsKnownTo(each.Name)));
+        var generated = all.Sites.SelectMany(site => site.Backends).Concat([SiteSettings.RedirectBackend, SiteSettings.UnknownBackend]);
+        var backends = all.Backends.Select(backend => backend.Name).Except(generated).Except(services).Count();
+        yield return FormatCount(all.Vips.Length, "VIP");
+        if (!all.Sites.IsEmpty)
+            yield return FormatCount(all.Sites.Length, "site");
+        if (services.Count > 0)
+            yield return FormatCount(services.Count, "service");
+        if (frontends + backends > 0 || all.Sites.Length + services.Count == 0)
+            yield return $"{FormatCount(frontends, "frontend")}, {FormatCount(backends, "backend")}";
     }
 
     private static string FormatCount(int count, string what) => $"{count} {what}{(count == 1 ? "" : "s")}";

@@ -33,6 +33,7 @@ public sealed record SegmentSnapshot(
 
     /// <summary>The VIPs on whose IPv6 addresses this node cannot reply.</summary>
     public ImmutableDictionary<string, (string Interface, bool IsOwned)> WithoutV6Route { get; init; } = [];
+
     /// <summary>For each VIP, the last owner since the start that has never sent a heartbeat, such as a keepalived.</summary>
     public ImmutableDictionary<string, string> FormerRouters { get; init; } = [];
 
