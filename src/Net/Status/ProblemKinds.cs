@@ -93,7 +93,7 @@ public static class ProblemKinds
         new("unknown-home", "node show") { Timing = AlertTiming.Slow },
         new("id-clash", "vip show", SubjectKind.Vip),
         new("address-in-use", "vip show", SubjectKind.Vip),
-        new("no-ipv6-route", "vip show", SubjectKind.Vip),
+        new("ipv6-route", "vip show", SubjectKind.Vip),
         new("misdirected", "vip show", SubjectKind.Vip),
         new("silent-gateway", "vip show", SubjectKind.Vip) { Timing = AlertTiming.Slow },
         new("provider-route", "vip show"),

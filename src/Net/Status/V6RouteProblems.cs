@@ -4,7 +4,7 @@ namespace HaActors.Net.Status;
 public static class V6RouteProblems
 {
     /// <summary>Subject: the VIP's name.</summary>
-    public const string Kind = "no-ipv6-route";
+    public const string Kind = "ipv6-route";
 
     public static void Update(NodeProblems problems, SegmentSnapshot observed)
     {
