@@ -27,6 +27,7 @@ public static class CommandJson
                 Confirmation = Has(json, "confirmation", out var asked)
                     ? new Confirmation(ReadText(asked.GetProperty("question")), ReadTexts(asked.GetProperty("arguments")))
                     : null,
+                IsUnchanged = Has(json, "isUnchanged", out var unchanged) ? unchanged.GetBoolean() : null,
                 Table = Has(json, "table", out var table)
                     ? new TextTable(ReadTexts(table.GetProperty("head")), ReadList(table.GetProperty("rows"), ReadTexts))
                     : null,

@@ -21,7 +21,13 @@ public sealed class CommandJsonTests
     [Fact]
     public void Reply_keeps_every_property() => Assert.All(Enum.GetValues<AnswerKind>(), kind =>
     {
-        var reply = new Answer(Text, true, kind) { Warning = "w", Confirmation = new("q", ["-f"]), Table = new(["h"], [["a"], ["b"]]) };
+        var reply = new Answer(Text, true, kind)
+        {
+            Warning = "w",
+            Confirmation = new("q", ["-f"]),
+            IsUnchanged = true,
+            Table = new(["h"], [["a"], ["b"]]),
+        };
 
         Assert.All(typeof(Answer).GetProperties(), property => Assert.NotNull(property.GetValue(reply)));
         Assert.Equal(Serialize(reply), Serialize(CommandJson.Decode(Serialize(reply))));
