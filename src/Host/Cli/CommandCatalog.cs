@@ -74,8 +74,11 @@ internal sealed class CommandCatalog(TextWriter output, TextWriter errors, strin
                 "server",
                 "server show [ADDRESS]: Shows all servers, or one with its sites",
                 "server drain ADDRESS: Sends no new clients to a server, until undrain"),
-            Group("node", "node show: Shows the nodes of the cluster", "node drain NODE: Moves all VIPs off a node, until undrain"),
-            Group("vip", "vip show: Shows the owner of each VIP"),
+            Group(
+                "node",
+                "node show [NODE]: Shows the nodes of the cluster",
+                "node drain NODE: Moves all VIPs off a node, until undrain"),
+            Group("vip", "vip show [VIP]: Shows the owner of each VIP"),
             new("certificate", CreateCertificateGroup),
             Group("cache"),
             Group("ban"),
