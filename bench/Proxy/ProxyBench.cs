@@ -71,6 +71,8 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
             report.Notes.AddRange([LimitCost.Measure(load, haproxy, options).Text, LimitCost.Measure(load, ours, options).Text]);
         }
 
+        if (options.IsSelected(LongestWait.Name))
+            report.Notes.AddRange(new LongestWait(workspace).Measure());
         if (options.IsSelected("idle memory"))
             report.Notes.AddRange(new[] { Service.Tcp, Service.Http, Service.Http2 }.Select(service => CompareMemory(workspace, service)));
         if (options.IsSelected(SteadyLoad.Name, isOptional: true))

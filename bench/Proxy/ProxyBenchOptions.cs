@@ -63,7 +63,10 @@ internal sealed record ProxyBenchOptions(int Rounds = 5, int Seconds = 1)
         Scenario.All.Any(each => !each.IsOptional && each.Name.Contains(part, StringComparison.Ordinal));
 
     private static IEnumerable<string> Names =>
-        [.. Scenario.All.Concat(FirstSeconds.Scenarios).Select(each => each.Name), LimitCost.Name, "idle memory", SteadyLoad.Name];
+    [
+        .. Scenario.All.Concat(FirstSeconds.Scenarios).Select(each => each.Name),
+        LimitCost.Name, LongestWait.Name, "idle memory", SteadyLoad.Name,
+    ];
 
     private static int ParseNumber(string option, string value, int max) =>
         int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 1 && number <= max
