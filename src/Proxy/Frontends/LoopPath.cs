@@ -22,6 +22,7 @@ internal sealed class LoopPath
         Prefix = Encoding.ASCII.GetBytes(Patterns.PercentEncode(settings.Prefix));
         _loosePrefix = LoosePath.Write(Prefix, new byte[Prefix.Length + 1]).ToArray();
         _text = text;
+        InheritsLogin = (settings.Guards & GuardKinds.Login) != 0 && !settings.Keys.Any(key => key.Name == "forward-auth");
         if (settings.Pattern is not { } pattern)
             return;
         _pattern = Patterns.Compile(pattern, ignoreCase: false);
@@ -39,6 +40,9 @@ internal sealed class LoopPath
 
     /// <summary>True if it has a guard or a limit, so that its other spellings must be checked too.</summary>
     public bool IsRestricted => Settings.Guards != GuardKinds.None || Settings.HasRateLimit;
+
+    /// <summary>True if it has a login without naming one, as with <c>forward-auth-headers</c> alone.</summary>
+    public bool InheritsLogin { get; }
 
     /// <summary>Null once the backend has been released.</summary>
     public EntryRules? Rules => Backend.Http?.Entry;

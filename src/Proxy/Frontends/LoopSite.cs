@@ -177,6 +177,18 @@ internal sealed class LoopSite
         matches.MayAllowBackendRules = rules.Includes(backendRules) || backendRules.Includes(rules);
     }
 
+    /// <summary>True if an entry that does not enclose the pattern replaces or lifts the login that the pattern has inherited.</summary>
+    private static bool HasOtherLogin(LoopPath pattern, List<LoopPath> entries)
+    {
+        foreach (var other in entries)
+        {
+            if ((other.Settings.Replaces & GuardKinds.Login) != 0 && !other.InheritsLogin && !pattern.Includes(other))
+                return true;
+        }
+
+        return false;
+    }
+
     private void FindEntries(ReadOnlySpan<byte> path, List<LoopPath> entries)
     {
         entries.Clear();
@@ -207,11 +219,12 @@ internal sealed class LoopSite
 
             if (keys.HasRateLimit)
                 matches.AddLimit(entry);
-            _found.Add((entry, keys.Guards & ~(entry.IsPattern ? lifted : byPaths)));
+            var ignored = entry is { IsPattern: true, InheritsLogin: true } && HasOtherLogin(entry, entries) ? GuardKinds.Login : default;
+            _found.Add((entry, keys.Guards & ~ignored & ~(entry.IsPattern ? lifted : byPaths)));
             if (!entry.IsPattern)
                 byPaths |= keys.Replaces;
             else if (keys.Role == PathRole.Target || (keys.Replaces != GuardKinds.None && !ScriptPaths.MayEndEarlier(path, keys.Prefix)))
-                (byPatterns, lifted) = (byPatterns | keys.Replaces, lifted | keys.Lifts);
+                (byPatterns, lifted) = (byPatterns | (keys.Replaces & ~ignored), lifted | keys.Lifts);
         }
 
         if (_restricted.Length > 0)

@@ -49,6 +49,20 @@ public sealed class PathRuleTests : SiteProxyTest
     }
 
     [Fact]
+    public async Task Headers_of_a_login_do_not_restore_it_where_a_path_lifts_it()
+    {
+        Configure($$"""
+            "a.test" { to = @A, forward-auth = "http://{{B.Endpoint}}/?h=X-Group:staff"
+              paths { "*.php".forward-auth-headers = [X-Group], "/open".forward-auth = "" } }
+            """);
+
+        await GetAsync("a.test/open/a.php");
+        Assert.Empty(B.Requests);
+        await GetAsync("a.test/a.php");
+        Assert.Equal([null, "staff"], A.Requests.Select(sent => sent.Headers.GetValueOrDefault("X-Group")));
+    }
+
+    [Fact]
     public async Task Rules_under_the_name_of_a_backend_hold_beside_a_pattern()
     {
         Configure("\"a.test\" { to = @A, paths.\"*.js\".headers.X = 1 }", "ha.backends.site-a_test.rules = [\"deny 410\"]");
