@@ -105,7 +105,6 @@ internal sealed class HttpsScenario
         orderer.Kill();
         _ca.ReleaseValidations();
         AwaitNewCertificate([.. _site.Nodes.Except([orderer])]);
-        File.Delete(Path.Combine(LabNetwork.StateFolder, $"{orderer.Name}.state", "acme.json"));
         Directory.Delete(Path.Combine(LabNetwork.StateFolder, $"{orderer.Name}.state", "acme"), recursive: true);
         orderer.Start();
         AwaitOneCluster();

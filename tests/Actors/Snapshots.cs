@@ -24,7 +24,11 @@ internal static class Snapshots
         var view = new Membership(addresses[$"h{leader}"], addresses["h1"], members);
         var reports = members.Keys.Select(name => new ClusterMessages.NodeReport(
             name, 1, 1, 1, plan.Epoch, plan.Leader, 100, false, [],
-            [.. plan.Rankings.Where(pair => pair.Value.Nodes[0] == name).Select(pair => new ClusterMessages.OwnedVip(pair.Key, 0, ""))]));
+            [.. plan.Rankings.Where(pair => pair.Value.Nodes[0] == name).Select(pair => new ClusterMessages.OwnedVip(pair.Key, 0, ""))])
+        {
+            Leader = $"{view.Leader}",
+            Release = "0.6.0",
+        });
         return reports.Aggregate(ClusterSnapshot.Empty(addresses["h1"]).With(view).With(plan), (snapshot, report) => snapshot.With(report));
     }
 

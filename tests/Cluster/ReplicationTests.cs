@@ -1,12 +1,11 @@
 using Akka.Actor;
-using Akka.Configuration;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
 using HaActors.Proxy.Limits;
 
 namespace HaActors.Cluster.Tests;
 
-/// <summary>Replicated tables across the death of a node, and with a node of release 0.1.</summary>
+/// <summary>Replicated tables across the death of a node.</summary>
 public sealed class ReplicationTests
 {
     [Fact]
@@ -32,30 +31,6 @@ public sealed class ReplicationTests
         // By now h1 has usually discarded the counts, because it has no limit for them yet.
         await AllOverAsync(AddLimit("h1"), "the counts on the restarted h1");
         await AllOverAsync(second, "the counts still on h2");
-    }
-
-    [Fact]
-    public async Task Node_of_release_0_1_is_reported_as_a_skipped_release()
-    {
-        await using var cluster = new TestCluster();
-        await cluster.StartAsync(1);
-        var node = cluster["h1"];
-        var configuration = ConfigurationFactory.ParseString("akka.cluster.app-version = \"0.1.0\"")
-            .WithFallback(ConfigurationFactory.ParseString(TestNode.Configuration("old", 0)));
-        var old = ActorSystem.Create("ha", configuration);
-        try
-        {
-            Akka.Cluster.Cluster.Get(old).Join(node.Address);
-
-            await TestCluster.UntilAsync(
-                async () => (await node.AskAsync<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows
-                    .Any(row => row is { Kind: "skipped-release", Nodes: ["old"] }),
-                "the warning");
-        }
-        finally
-        {
-            await old.Terminate();
-        }
     }
 
     private static Task HasEventAsync(TestNode node, string subject) => TestCluster.UntilAsync(

@@ -75,7 +75,7 @@ internal sealed class AcmeActor : ReplicatedTableActor<AcmeEntry>
 
         foreach (var departed in _others.Select(IdOf).Except(members.Select(IdOf)))
             _digests.Remove(departed);
-        (_ownId, _others) = (IdOf(own), [.. members.Where(node => node != own && !node.IsLegacy)]);
+        (_ownId, _others) = (IdOf(own), [.. members.Where(node => node != own)]);
         UpdatePeers(Quorum.GetReachableShare(snapshot, _seeds) switch
         {
             ReachableShare.Majority => TimeSpan.Zero,

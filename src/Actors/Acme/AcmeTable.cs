@@ -147,7 +147,7 @@ public sealed class AcmeTable(TimeProvider time)
         lock (_lock)
         {
             var peers = Peers;
-            if (IsEmpty || peers.ReasonNotToOrder(time) is not null || !peers.Digests.Values.All(each => each is { RemovesUnused: true }))
+            if (IsEmpty || peers.ReasonNotToOrder(time) is not null || peers.Digests.Values.Any(each => each is null))
                 return;
             // The newest entry limits the clock, so that nodes with different clocks remove the same records.
             var now = Math.Min(time.GetUtcNow().ToUnixTimeMilliseconds(), Entries.Max(entry => entry.Stamp));
@@ -179,7 +179,7 @@ public sealed class AcmeTable(TimeProvider time)
         Changed?.Invoke(toSend);
     }
 
-    // Nodes of release 0.3 compute the same hash.
+    // Nodes of all releases must compute the same hash.
     private AcmeDigest ComputeDigest()
     {
         lock (_lock)

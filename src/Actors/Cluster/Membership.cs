@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Util;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
 
@@ -19,15 +18,11 @@ public sealed record Membership(
     /// <summary>Prefix of the member role that carries the node's name, as in <c>ha-node-h1</c>.</summary>
     public const string RolePrefix = "ha-node-";
 
-    /// <summary>
-    /// The cluster role of the members that replicate the state set by operator commands. Nodes of release 0.1 lack this role.
-    /// </summary>
+    /// <summary>The cluster role of the members that replicate the state set by operator commands.</summary>
     public const string IntentRole = "ha-intent";
 
-    /// <summary>The version of the cluster protocol, announced as <c>akka.cluster.app-version</c>. Release 0.1 announces 0.1.0.</summary>
+    /// <summary>The version of the cluster protocol, announced as <c>akka.cluster.app-version</c>.</summary>
     public const string ProtocolVersion = "0.2.0";
-
-    private static readonly AppVersion FirstReplicatingVersion = AppVersion.Create("0.2.0");
 
     /// <summary>Whether this node is the leader, which makes the plans.</summary>
     public bool IsLeader => Leader is not null && Leader.Equals(Self);
@@ -82,9 +77,6 @@ public sealed record Membership(
                         member.Address,
                         member.Status,
                         !unreachable.Contains(member.UniqueAddress))
-                    {
-                        IsLegacy = member.AppVersion.CompareTo(FirstReplicatingVersion) < 0,
-                    }
                     group node by node.Name into incarnations
                     select incarnations.OrderByDescending(node => node.Reachable).ThenByDescending(node => node.IsUp).First();
         return new Membership(
@@ -97,9 +89,6 @@ public sealed record Membership(
 /// <param name="Reachable">Whether the failure detectors in this partition consider it reachable.</param>
 public sealed record NodeMember(string Name, long Incarnation, Address Address, MemberStatus Status, bool Reachable)
 {
-    /// <summary>True if the member runs release 0.1, with which this release exchanges neither commands nor tables.</summary>
-    public bool IsLegacy { get; init; }
-
     /// <summary>"HOST:PORT" of its cluster port.</summary>
     public string Endpoint => $"{Address.Host}:{Address.Port}";
 

@@ -23,9 +23,8 @@ internal static class Quorum
         var members = snapshot.View.Nodes.Values.Where(node => node.IsFullMember).ToList();
         return members.Count(Follows) * 2 > members.Count ? leader : null;
 
-        // A node of release 0.1 does not report which node it regards as the leader.
         bool Follows(NodeMember node) => node.Address.Equals(snapshot.View.Self)
-            || (snapshot.HasCurrentReport(node.Name) && snapshot.HasReported(node) && (snapshot.Reports[node.Name].Leader ?? name) == name);
+            || (snapshot.HasCurrentReport(node.Name) && snapshot.HasReported(node) && snapshot.Reports[node.Name].Leader == name);
     }
 
     /// <summary>

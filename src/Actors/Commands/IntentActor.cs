@@ -57,7 +57,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
 
     private OperatorIntent Intent => _memory.Current;
 
-    private IEnumerable<NodeMember> Replicas => _view?.ReachablePeers.Where(node => !node.IsLegacy) ?? [];
+    private IEnumerable<NodeMember> Replicas => _view?.ReachablePeers ?? [];
 
     // Akka's replicator does not name the members that failed to confirm a write, but their reports show it.
     private IEnumerable<string> LaggingMembers => (_view?.Nodes.Keys ?? [])

@@ -164,10 +164,6 @@ internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot s
     /// </summary>
     private List<(string Backend, ServerSettings Server)> WithoutFollowers(IReadOnlyList<(string Backend, ServerSettings Server)> servers)
     {
-        // In release 0.3, a path does not follow its site.
-        if (snapshot.Reports.Values.Any(report => report.Release?.StartsWith("0.3.", StringComparison.Ordinal) == true))
-            return [.. servers];
-
         var map = ServiceMap.Of(settings);
         var backends = servers.Select(each => each.Backend).ToHashSet();
         return [.. servers.Where(each => !FollowsSelected(each.Backend) || HasOwnSetting(each.Backend, each.Server.Name))];

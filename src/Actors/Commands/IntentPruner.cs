@@ -21,13 +21,11 @@ internal sealed class IntentPruner(TimeProvider time)
 
     private Dictionary<IntentKey, long> _vanishedAt = [];
 
-    /// <summary>
-    /// True on the leader if all members have the same commands and configuration, and none runs release 0.2, which ignores horizons.
-    /// </summary>
+    /// <summary>True on the leader if all members have the same commands and configuration.</summary>
     public static bool MayPrune(ClusterSnapshot snapshot) =>
         snapshot.View.IsLeader
         && snapshot.View.Nodes.Values.All(snapshot.HasReported)
-        && snapshot.Reports.Values.All(report => report.IntentDigest == snapshot.Intent.Digest && report.ClockUnixMs is not null)
+        && snapshot.Reports.Values.All(report => report.IntentDigest == snapshot.Intent.Digest)
         && snapshot.Reports.Values.DistinctBy(report => report.ConfigHash).Count() == 1;
 
     /// <summary>Returns the entries to merge into the intent.</summary>

@@ -164,10 +164,7 @@ internal sealed class EventLogActor : ReplicatedTableActor<EventMessages.NodeEve
         Sender.Tell(new EventMessages.EventTable([.. rows], _buffer.Last));
     }
 
-    /// <summary>
-    /// Returns the subjects under which events name the servers of a site, of an address or of BACKEND/SERVER. Nodes of release 0.3 use
-    /// only the last form.
-    /// </summary>
+    /// <summary>Returns the subjects under which events name the servers of a site, of an address or of BACKEND/SERVER.</summary>
     private IEnumerable<string> AliasesOf(string subject)
     {
         if (_settings is null || subject.Length == 0)

@@ -151,8 +151,6 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers, IWithUnboundedSta
                 SendFullState(Context.SelectOnNode(node.Address));
             if (isNew && wasIn)
                 _log.Info("{0} has joined the cluster from {1}", node.Name, node.Endpoint);
-            if (isNew && node.IsLegacy)
-                _log.Warning("{0}", SkippedRelease.Describe(node.Name));
         }
 
         if (!wasIn && view.SelfIsUp)

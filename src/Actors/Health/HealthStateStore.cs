@@ -106,9 +106,6 @@ public sealed class HealthStateStore
             SetPrimary(backend, primary);
     }
 
-    /// <summary>Names the server that is chosen if the first checks find several equal primaries.</summary>
-    public void PreferPrimary(string backend, string server) => SetPrimary(backend, PrimaryChoice.None with { Preferred = server });
-
     /// <summary>Adds an entry of <see cref="StalePrimaries"/> from before a restart.</summary>
     public void Restore(StalePrimary stale) =>
         SetPrimary(stale.Backend, Primaries.GetValueOrDefault(stale.Backend, PrimaryChoice.None).With(stale));

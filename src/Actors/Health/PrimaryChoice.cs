@@ -31,9 +31,6 @@ internal sealed record PrimaryChoice
     /// <summary>True while the peers' first reports are expected.</summary>
     public bool AwaitsPeers { get; init; }
 
-    /// <summary>The server that the previous program used last. It decides a tie in the first choice.</summary>
-    public string? Preferred { get; init; }
-
     /// <summary>The primary, which only the peers may be able to reach; null if there is none.</summary>
     [JsonInclude]
     public string? Server { get; private init; }
@@ -157,7 +154,6 @@ internal sealed record PrimaryChoice
         var seesSuccessor = servers.Any(each => each.Name == Latest && each.IsPrimary);
         var next = this with
         {
-            Preferred = Own is null ? Preferred : null,
             Claims = servers.Where(each => ClaimOf(each) is not null).ToImmutableDictionary(each => each.Name, each => ClaimOf(each)!),
             Promotable = [.. servers.Where(IsPromotable).Select(each => each.Name)],
             Stale = servers.Where(each => StaysStale(each, servers, now))
@@ -177,12 +173,12 @@ internal sealed record PrimaryChoice
         var votes = current is null ? PeerVotes : PeerVotes.Add(current);
         var elected = appointed is null ? PrimaryVote.Count(votes.Where(vote => eligible.Exists(each => each.Name == vote.Server))) : null;
         // Any server that is not a replica may have taken over while this node was stopped.
-        var needsPeers = AwaitsPeers && Own is null && Preferred is null && eligible.Count > 1;
+        var needsPeers = AwaitsPeers && Own is null && eligible.Count > 1;
         if (appointed is null && elected is null && (needsPeers || eligible.Exists(IsAwaited)))
             return this with { Server = null, AwaitsFirstChecks = true };
 
         var chosen = appointed?.Name ?? elected ?? eligible.Where(each => Claims.ContainsKey(each.Name))
-            .MinBy(each => (-Claims[each.Name].Seniority, each.Name != Preferred, each.Server.Backup, Claims[each.Name].StartedAt))?.Name;
+            .MinBy(each => (-Claims[each.Name].Seniority, each.Server.Backup, Claims[each.Name].StartedAt))?.Name;
         // A node may follow its peers to a writer that it cannot reach.
         var isShared = chosen is not null && Claims.GetValueOrDefault(chosen)?.IsShared != false;
         var rivals = servers.FindAll(each => each.IsPrimary && each.Name != chosen && !(isShared && each.IsSharedWriter));
@@ -251,9 +247,7 @@ internal sealed record PrimaryChoice
         return known == Unverified && seesSuccessor ? current : Math.Min(known, current);
     }
 
-    // The first probes of a program may time out. That must not cost the preferred server its turn before it counts as down.
-    private bool IsAwaited(PrimaryCandidate candidate) => candidate.Check is null or { Last.Code: ProbeCode.Unknown }
-        || (candidate.Server.Name == Preferred && candidate.Check.State == HealthState.Starting);
+    private static bool IsAwaited(PrimaryCandidate candidate) => candidate.Check is null or { Last.Code: ProbeCode.Unknown };
 
     private bool IsPromoted(PrimaryCandidate candidate) =>
         candidate is { IsPrimary: true, IsSharedWriter: false } && Promotable.Contains(candidate.Server.Name);

@@ -26,6 +26,7 @@ public static class ClusterMessages
     /// The failed tracks of weight 0, sorted. Such a failure prevents the node from owning the VIPs that use the track. Null from a node of
     /// an earlier version.
     /// </param>
+    /// <remarks>Properties that were added later are nullable, so that even the report of an unsupported release is read.</remarks>
     public sealed record NodeReport(
         string Node,
         long Incarnation,
@@ -44,26 +45,23 @@ public static class ClusterMessages
         /// <summary><see cref="Plan.Origin"/> of the newest plan that the node knows; 0 from a node of an earlier version.</summary>
         public long PlanOrigin { get; init; }
 
-        /// <summary><see cref="Plan.MadeAt"/> of that plan. Null from release 0.2.</summary>
+        /// <summary><see cref="Plan.MadeAt"/> of that plan.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public long? PlanMadeAt { get; init; }
 
-        /// <summary>
-        /// The cluster address of the node that the sender regards as leader. Empty if the sender has no leader; null if the sender runs
-        /// release 0.1.
-        /// </summary>
+        /// <summary>The cluster address of the node that the sender regards as leader. Empty if the sender has no leader.</summary>
         public string? Leader { get; init; }
 
-        /// <summary>A hash of the sender's copy of the state set by operator commands. Null if the sender runs release 0.1.</summary>
+        /// <summary>A hash of the sender's copy of the state set by operator commands.</summary>
         public long? IntentDigest { get; init; }
 
-        /// <summary>All backends that have no usable server or no readable folder on the node. Null from release 0.2.</summary>
+        /// <summary>All backends that have no usable server or no readable folder on the node.</summary>
         public ImmutableArray<string>? EmptyBackends { get; init; }
 
-        /// <summary>The sender's clock when it built the report, in Unix milliseconds. Null from release 0.2.</summary>
+        /// <summary>The sender's clock when it built the report, in Unix milliseconds.</summary>
         public long? ClockUnixMs { get; init; }
 
-        /// <summary>The version of the sender's program. Null from release 0.2.</summary>
+        /// <summary>The version of the sender's program.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? Release { get; init; }
 
@@ -86,7 +84,7 @@ public static class ClusterMessages
         /// </summary>
         public ImmutableArray<string>? Kept { get; init; }
 
-        /// <summary>Where the node receives TCP segments that a peer does not recognize. Null from a node of release 0.2.</summary>
+        /// <summary>Where the node receives TCP segments that a peer does not recognize.</summary>
         public ImmutableArray<RelayEndpoint>? Relay { get; init; }
 
         /// <summary>True while the node is being upgraded and may be silent. It then also reports itself as drained.</summary>
@@ -97,7 +95,7 @@ public static class ClusterMessages
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public ImmutableArray<string>? Reclaims { get; init; }
 
-        /// <summary>Acknowledges the pauses of these nodes. Null from release 0.3, which ignores them.</summary>
+        /// <summary>Acknowledges the pauses of these nodes.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public ImmutableArray<string>? PausedPeers { get; init; }
 
@@ -154,7 +152,7 @@ public static class ClusterMessages
     /// <param name="Mac">The MAC address of the node's interface for the VIP, as a number.</param>
     public sealed record SpreadMember(string Vip, NodeRoute Route, long Mac)
     {
-        /// <summary>The hash of the node's slot table; 0 until it has rules. Release 0.3 compares it with its own.</summary>
+        /// <summary>The hash of the node's slot table; 0 until it has rules.</summary>
         public long Table { get; init; }
 
         /// <summary>The node's open connections to the VIP.</summary>

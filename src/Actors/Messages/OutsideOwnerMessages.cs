@@ -13,7 +13,7 @@ public static class OutsideOwnerMessages
     /// </summary>
     public sealed record BeginForwarding(string Vip, NodeRoute Route) : IClusterMessage
     {
-        /// <summary>Always 0. Release 0.3 requires the property.</summary>
+        /// <summary>Always 0. It is part of the serialized form.</summary>
         public long Attempt { get; init; }
     }
 
@@ -24,7 +24,7 @@ public static class OutsideOwnerMessages
     /// <param name="Keeper">The name of that owner.</param>
     public sealed record EndForwarding(string Vip, string Keeper) : IClusterMessage
     {
-        /// <summary>Always null. Release 0.3 requires the property.</summary>
+        /// <summary>Always null. It is part of the serialized form.</summary>
         public NodeRoute? Next { get; init; }
     }
 }

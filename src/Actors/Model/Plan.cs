@@ -19,7 +19,7 @@ public sealed record Plan(
     /// <summary>The drained nodes that the plan was made with. Copied from the state set by operator commands.</summary>
     public ImmutableSortedSet<string> Drains { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
-    /// <summary>The nodes that the planner considered. Null in a plan of release 0.1.</summary>
+    /// <summary>The nodes that the planner considered.</summary>
     public ImmutableSortedSet<string>? Members { get; init; }
 
     /// <summary>When the cluster's first plan was made, in Unix seconds. 0 if an earlier version made it or there is no plan.</summary>
@@ -27,7 +27,6 @@ public sealed record Plan(
 
     /// <summary>
     /// When the plan was made, in Unix milliseconds. A leader forgets its plans when it rejoins the cluster, so it can use an epoch twice.
-    /// Null if a node of release 0.2 made or forwarded the plan.
     /// </summary>
     public long? MadeAt { get; init; }
 

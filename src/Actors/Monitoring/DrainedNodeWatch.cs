@@ -26,11 +26,10 @@ internal sealed class DrainedNodeWatch
         var mayLackHeartbeats = snapshot.IsDrainedOrStopping(observation.Self)
             || snapshot.Reports.GetValueOrDefault(observation.Self)?.Load is { Idle.IsEmpty: false };
 
-        // Release 0.2, which reports no clock, does not reply to pings.
         Watched =
         [
             .. from report in observation.CurrentReports
-               where report.Node != observation.Self && report.ClockUnixMs is not null && !observation.Settings.Vips.IsEmpty
+               where report.Node != observation.Self && !observation.Settings.Vips.IsEmpty
                let node = snapshot.View.Nodes[report.Node]
                where mayLackHeartbeats || snapshot.IsDrainedOrStopping(node.Name)
                    || _unanswered.GetValueOrDefault(node.Incarnation) > 0

@@ -17,7 +17,7 @@ internal sealed class UnreachedNodes(ActiveSettings settings, SegmentMonitor wir
         return
         [
             .. snapshot.View.Nodes.Keys.Union(alive)
-                .Where(node => node != observation.Self && (!snapshot.HasCurrentReport(node) || snapshot.View.Nodes[node].IsLegacy))
+                .Where(node => node != observation.Self && !snapshot.HasCurrentReport(node))
                 .Order(StringComparer.Ordinal),
         ];
     }

@@ -183,7 +183,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     private void OnMembership(Membership view)
     {
         _members = view.Nodes.Values
-            .Where(node => !node.Address.Equals(view.Self) && !node.IsLegacy)
+            .Where(node => !node.Address.Equals(view.Self))
             .DistinctBy(node => node.Endpoint)
             .ToDictionary(node => node.Endpoint);
         _replicator.SetMembers([.. _members.Select(each => new Replicator.Member(each.Key, each.Value.Incarnation, IsPeer(each.Value)))]);

@@ -8,7 +8,7 @@ namespace HaActors.Host.Acme;
 /// <summary>
 /// The limits that the certificates of an account share: the CA's published token buckets, and holds, which are its requests to wait.
 /// Each is an <see cref="AcmeRenewal"/> with an id of its own and its time in <see cref="AcmeRenewal.RetryAt"/>. All nodes therefore know
-/// it, also after a restart, and nodes of release 0.3 replicate it too.
+/// it, also after a restart.
 /// </summary>
 internal sealed class AccountLimits(AcmeContext context)
 {

@@ -10,11 +10,11 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Acme;
 
 /// <summary>
-/// Stores the <see cref="AcmeTable"/> as one record per id, <c>acme/ID.json</c>. Release 0.3 knows only <c>acme.json</c>, so that file is
-/// merged at each start and kept as a copy for a rollback. A failed write is reported and repeated. Thread-safe.
+/// Stores the <see cref="AcmeTable"/> as one record per id, <c>acme/ID.json</c>. Releases up to 0.5 also wrote a single file,
+/// <c>acme.json</c>, which is merged, and deleted once all records are written. A failed write is reported and repeated. Thread-safe.
 /// </summary>
 /// <param name="path">The path of <c>acme.json</c>.</param>
-internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProblems problems, TimeProvider time, ILogger logger)
+internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProblems problems, ILogger logger)
 {
     public const string Name = "acme.json", FolderName = "acme";
 
@@ -23,20 +23,15 @@ internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProble
     // Each record is flushed to disk, so a migration or a peer's whole table is written in parts.
     private const int MaxRecordsPerSave = 50;
 
-    // A larger copy is rewritten less often, which keeps the rate of writing constant.
-    private const int EntriesPerSecondOfCopyDelay = 10;
-
     private static readonly AcmeFormat Format = new();
 
     private readonly string _folder = Path.Combine(Path.GetDirectoryName(path)!, FolderName);
-    private readonly StateFile<AcmeEntry[]> _copy = new(path, Format, problems, logger);
     private readonly Dictionary<string, StateFile<AcmeEntry[]>> _rejected = [];
     private readonly Dictionary<string, AcmeEntry[]> _records = [];
     private readonly Lock _lock = new();
-    private HashSet<(string, long)> _copied = [];
-    private long? _copiedAt;
     private long _savedVersion;
     private bool _isLoaded;
+    private bool _hasMergedSingleFile;
     private bool _isFailing;
 
     /// <summary>
@@ -56,10 +51,10 @@ internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProble
             if (_isLoaded)
                 return;
             _isLoaded = true;
-            var copied = _copy.Load() ?? [];
-            _copied = ListKeyVersions(copied);
+            var single = Open(path).Load() ?? [];
+            _hasMergedSingleFile = single.Length > 0;
             TryFileOperation(LoadRecords);
-            table.Merge(_records.Values.SelectMany(record => record).Concat(copied), isLocal: true);
+            table.Merge(_records.Values.SelectMany(record => record).Concat(single), isLocal: true);
         }
     }
 
@@ -83,48 +78,27 @@ internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProble
                 return false;
             var changed = table.Entries.Select(entry => entry.Id).Union(_records.Keys)
                 .Where(id => !table.FindAll(id).SequenceEqual(_records.GetValueOrDefault(id, []))).Take(MaxRecordsPerSave).ToList();
-            var isWritten = TryFileOperation(() => changed.ForEach(WriteRecord));
-            var isCopied = UpdateCopy(TimeSpan.FromSeconds(_copied.Count / EntriesPerSecondOfCopyDelay));
-            if (!isWritten)
+            if (!TryFileOperation(() => changed.ForEach(WriteRecord)))
                 return false;
 
             _isFailing = false;
             problems.Clear(WriteProblem, _folder);
-            if (isCopied && changed.Count < MaxRecordsPerSave)
-                _savedVersion = version;
-            return changed.Count == MaxRecordsPerSave;
+            if (changed.Count == MaxRecordsPerSave)
+                return true;
+            _savedVersion = version;
+            // It would otherwise keep the keys of removed sites for ever.
+            if (_hasMergedSingleFile && TryFileOperation(() => File.Delete(path)))
+                _hasMergedSingleFile = false;
+            return false;
         }
     }
 
-    /// <summary>Puts all accounts and certificates on disk for the next program, which may be of release 0.3.</summary>
+    /// <summary>Puts all accounts and certificates on disk.</summary>
     public void Flush()
     {
-        lock (_lock)
-        {
-            _copiedAt = null;
-            SaveChanges();
-        }
-    }
-
-    private static HashSet<(string, long)> ListKeyVersions(IEnumerable<AcmeEntry> entries) =>
-        [.. entries.Where(entry => entry is not AcmeRenewal).Select(entry => (entry.Id, entry.Stamp))];
-
-    private bool UpdateCopy(TimeSpan interval)
-    {
-        if (_copiedAt is { } last && time.GetElapsedTime(last) < interval)
-            return false;
-        // Release 0.3 keeps only its 3,000 newest entries, so those that it can do without are left out.
-        AcmeEntry[] entries = [.. table.Entries.Where(entry => entry is not AcmeRenewal || IsUnfinished(table.RenewalOf(entry.Id)))];
-        var versions = ListKeyVersions(entries);
-        if (versions.SetEquals(_copied))
-            return true;
-        _ = _copy.SaveAsync(entries);
-        _copy.Flush();
-        _copied = versions;
-        _copiedAt = time.GetTimestamp();
-        return true;
-
-        static bool IsUnfinished(AcmeRenewal renewal) => renewal.Failures > 0 || renewal.OrderUrl is not null;
+        var hasMore = true;
+        while (hasMore)
+            hasMore = SaveChanges();
     }
 
     private void LoadRecords()

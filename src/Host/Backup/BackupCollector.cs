@@ -121,7 +121,7 @@ internal sealed class BackupCollector(string stateFolder, Action<string> note)
         if (string.Join(", ", folders) is { Length: > 0 } roots)
             note($"these static folders are not in the backup: {roots}");
         if (AcmeSettings.ListAll(settings.Services).Any() && !_files.ContainsKey(AcmeStore.Name) && !_files.Keys.Any(IsAcmeRecord))
-            note($"{stateFolder} has no {AcmeStore.Name}, so a restored node orders its certificates again");
+            note($"{stateFolder} has no folder {AcmeStore.FolderName}, so a restored node orders its certificates again");
     }
 
     private void Add(string name, string source)

@@ -34,7 +34,7 @@ internal sealed class CertificateService : IDisposable
     {
         _settings = settings;
         var logger = services.Logs.CreateLogger("acme");
-        var file = new AcmeStore(AcmeStore.DefaultPath, services.Acme, services.Problems, services.Time, logger);
+        var file = new AcmeStore(AcmeStore.DefaultPath, services.Acme, services.Problems, logger);
         _acme = new AcmeContext(settings().Services.Node.Name, services.Acme, file, services.Problems, services.Time, logger);
         _installer = new AcmeInstaller(_acme, services.Certificates);
         _renewer = new Renewer(_acme, WakeUp);

@@ -64,13 +64,13 @@ internal sealed record NodeHandoff
     /// <summary>Bans in the format of their file.</summary>
     public required byte[] Bans { get; init; }
 
-    /// <summary>Null from release 0.3.</summary>
+    /// <summary>Null only if there is an obstacle; see <see cref="FindObstacle"/>.</summary>
     public RetainedState? Retained { get; init; }
 
     /// <summary>Null unless the node has announced a pause to its cluster.</summary>
     public PauseHandoff? Pause { get; init; }
 
-    /// <summary>See <see cref="OwnProgram.FindStartCommand"/>. Null from release 0.3.</summary>
+    /// <summary>See <see cref="OwnProgram.FindStartCommand"/>.</summary>
     public string[]? StartCommand { get; init; }
 
     /// <summary>Identifies the request of a peer, which polls for the result.</summary>
@@ -83,6 +83,12 @@ internal sealed record NodeHandoff
         [Redundancy?.Nftables ?? -1, Forwarding.Nftables, HandoverTables, BanTable, .. Pause?.Descriptors ?? []];
 
     public static NodeHandoff Parse(byte[] json) => JsonSerializer.Deserialize(json, HandoffJson.Default.NodeHandoff)!;
+
+    public static string DescribeTooOld(string program) =>
+        $"{program} is of a release before 0.4, with which this release cannot switch in place; go one release at a time, or restart";
+
+    /// <summary>Returns why this program cannot take over, or null. The trial cannot tell, because the formats are the same.</summary>
+    public string? FindObstacle() => Retained is null ? DescribeTooOld("the running node") : null;
 
     /// <summary>Executes a program and passes this handoff to it. Returns only if it is cancelled.</summary>
     public void PassTo(string[] command, Func<bool> isCancelled) => ProgramSwitch.Execute(

@@ -34,7 +34,7 @@ internal sealed record NodeParts(
     {
         State.Flush();
         var forwarding = Forwarding.CreateHandoff();
-        var redundancy = Engine?.HoldAddresses(AddressLifetime, restrictsArp: pause is null);
+        var redundancy = Engine?.HoldAddresses(AddressLifetime);
         var proxy = Proxy.Detach();
         return new NodeHandoff
         {
@@ -72,9 +72,6 @@ internal sealed record NodeParts(
         Services.Intent.Current = Services.Intent.Current.Merge(intent.Entries.Values);
         foreach (var ban in new BanFormat().Decode(handoff.Bans))
             Services.Bans.TryMerge(ban, Services.DataPlane.Guard.Bans, DateTimeOffset.UtcNow);
-        if (handoff.Retained is { } retained)
-            retained.Restore(Services);
-        else
-            RetainedState.InferPrimaries(Services, Proxy.Counters.Backends);
+        handoff.Retained!.Restore(Services);
     }
 }

@@ -40,7 +40,7 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
             await call.ReportAsync($"The node runs {OwnProgram.Description}.");
             await call.ReportAsync($"Testing {call.Program[^1]} with the node's configuration.");
             var trial = await TryAsync(call.Program, call.Release);
-            failure = trial.Failure ?? await ReloadAsync(call) ?? await parts.Reloader.WithoutReloadsAsync(() => SwitchAsync(call, trial));
+            failure = trial.Failure ?? await ReloadAsync(call) ?? await parts.Reloader.WithoutReloadsAsync(() => SwitchAsync(call));
         }
         catch (Exception e) when (e is LinuxException or IOException or TimeoutException)
         {
@@ -65,9 +65,9 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
         var trial = await UpgradeTrial.RunAsync(program);
         if (trial.Failure is not null)
             return trial;
-        if (release is not null && trial.Program?.StartsWith($"{release} from ", StringComparison.Ordinal) != true)
-            return new($"{program[^1]} is {trial.Program ?? "an earlier release"}; install {release} there");
-        return trial with { Failure = await FindObstacleAsync(trial, await NeedsPauseAsync()) };
+        if (release is not null && !trial.Program!.StartsWith($"{release} from ", StringComparison.Ordinal))
+            return new($"{program[^1]} is {trial.Program}; install {release} there");
+        return trial with { Failure = await FindObstacleAsync(await NeedsPauseAsync()) };
     }
 
     // Both programs then run the same settings, so the kernel's state fits the new one, and this one can start again if it must.
@@ -85,10 +85,10 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
         return null;
     }
 
-    private async Task<string> SwitchAsync(UpgradeCall call, TrialResult trial)
+    private async Task<string> SwitchAsync(UpgradeCall call)
     {
         var needsPause = await NeedsPauseAsync();
-        if (await FindObstacleAsync(trial, needsPause) is { } obstacle)
+        if (await FindObstacleAsync(needsPause) is { } obstacle)
             return obstacle;
         if (needsPause)
         {
@@ -126,7 +126,7 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
         }
     }
 
-    private async Task<string?> FindObstacleAsync(TrialResult trial, bool needsPause)
+    private async Task<string?> FindObstacleAsync(bool needsPause)
     {
         if (node.IsStopping)
             return Stopping;
@@ -145,7 +145,7 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
         if (!needsPause)
             return null;
 
-        var harm = trial.Program is null ? "the new program is of an earlier release" : await pause.FindObstacleAsync();
+        var harm = await pause.FindObstacleAsync();
         var name = parts.Reloader.Current.Services.Node.Name;
         return harm is null
             ? null

@@ -27,7 +27,7 @@ internal static class OwnProgram
 
     /// <summary>
     /// Returns the command with which the process was started, with its symbolic links. It leads to the installed program, which a
-    /// restart would run. Release 0.3 does not pass it on, so the program is then searched in PATH.
+    /// restart would run.
     /// </summary>
     public static string[] FindStartCommand(NodeHandoff? inherited)
     {
@@ -35,7 +35,7 @@ internal static class OwnProgram
             return known;
 
         var count = Environment.GetCommandLineArgs().Length;
-        var words = inherited is null ? File.ReadAllText("/proc/self/cmdline").Split('\0')[..^count] : ["haactors"];
+        var words = File.ReadAllText("/proc/self/cmdline").Split('\0')[..^count];
         if (words[0].Contains('/'))
             return words;
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Where(Path.IsPathRooted);

@@ -3,7 +3,6 @@ using HaActors.Actors;
 using HaActors.Actors.Model;
 using HaActors.Host.State;
 using HaActors.Net.Names;
-using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Host.Upgrade;
 
@@ -22,20 +21,6 @@ internal sealed record RetainedState(string Health, ResolvedName[] Names, byte[]
         new TemplateFormat().Encode(names.Templates.GetUsedAssignments()),
         new DiscoveryFormat().Encode([.. services.Discovered.All]),
         [.. services.TicketKeys.Export()]);
-
-    /// <summary>
-    /// For release 0.3, which passes none of this on. Its worker's counters show which server of each backend was used last, and so which
-    /// of two database primaries it had chosen.
-    /// </summary>
-    public static void InferPrimaries(NodeServices services, IEnumerable<BackendCounters> backends)
-    {
-        foreach (var backend in backends)
-        {
-            var used = backend.Servers.Where(server => server.Exchanges.SinceLast is not null);
-            if (used.MinBy(server => server.Exchanges.SinceLast) is { } last)
-                services.HealthStates.PreferPrimary(backend.Backend, last.Server);
-        }
-    }
 
     /// <summary>Call it before the actors start. The names are imported earlier, before their first lookup.</summary>
     /// <exception cref="JsonException">The state is of another format.</exception>

@@ -56,6 +56,8 @@ internal sealed partial class Takeover
         var takeover = new Takeover(NodeHandoff.Parse(message), errors);
         ProgramSwitch.EndPrograms(takeover.Handoff.Children);
         AppDomain.CurrentDomain.UnhandledException += (_, args) => takeover.Abandon($"internal error: {args.ExceptionObject}");
+        if (takeover.Handoff.FindObstacle() is { } obstacle)
+            takeover.Abandon(obstacle);
 
         // The previous program has nothing to return to, so it may take longer.
         if (takeover.Handoff.Failure is null)
@@ -159,7 +161,7 @@ internal sealed partial class Takeover
         }
     }
 
-    // For example, the new program reads a check differently, or the name server is down and release 0.3 has passed on no addresses.
+    // For example, the new program reads a check differently.
     private string? FindLostBackend(NodeParts parts) => Handoff.ServedBackends.Except(parts.ServedBackends).FirstOrDefault() is { } lost
         ? $"backend {lost} has no usable server in the new program"
         : null;
@@ -170,7 +172,7 @@ internal sealed partial class Takeover
         try
         {
             var handoff = Handoff with { Failure = reason };
-            Engine?.HoldAddresses(NodeParts.AddressLifetime, restrictsArp: Handoff.Pause is null);
+            Engine?.HoldAddresses(NodeParts.AddressLifetime);
             if (Proxy?.Detach() is { } proxy)
                 handoff = handoff with { Proxy = proxy.ToJson(), ProxyDescriptors = [.. proxy.Descriptors] };
             handoff.PassTo(Handoff.PreviousCommand, () => false);

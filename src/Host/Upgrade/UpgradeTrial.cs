@@ -6,7 +6,7 @@ namespace HaActors.Host.Upgrade;
 
 /// <summary>The outcome of an <see cref="UpgradeTrial"/>.</summary>
 /// <param name="Failure">Null on success.</param>
-/// <param name="Program">The program's <see cref="OwnProgram.Description"/>. Null from release 0.3, which cannot end a pause.</param>
+/// <param name="Program">The program's <see cref="OwnProgram.Description"/>; null after a failure.</param>
 internal sealed record TrialResult(string? Failure, string? Program = null);
 
 /// <summary>Runs the new program as a child, to find out whether it can replace this one.</summary>
@@ -32,7 +32,7 @@ internal static class UpgradeTrial
             var lines = output.Split('\n');
             var described = lines.FirstOrDefault(line => line.StartsWith(ProgramPrefix, StringComparison.Ordinal));
             if (status == ExitStatus.Success && lines.Contains(Success))
-                return new(null, described?[ProgramPrefix.Length..]);
+                return described is null ? new(NodeHandoff.DescribeTooOld(program[^1])) : new(null, described[ProgramPrefix.Length..]);
             return new($"{program[^1]} cannot take over (exit status {status}):\n{output.Trim()}");
         }
         catch (LinuxException e)

@@ -21,7 +21,7 @@ public sealed partial record ProxyHandoff(
     /// <summary>The process that serves the broker's queue meanwhile; null if there is none.</summary>
     public HeldBroker? Standby { get; init; }
 
-    /// <summary>The endpoints with HTTP/3. Null from release 0.3.</summary>
+    /// <summary>The endpoints with HTTP/3.</summary>
     public ImmutableArray<HeldQuicEndpoint>? Quic { get; init; }
 
     /// <summary>The descriptors that must stay open.</summary>
@@ -47,7 +47,7 @@ public sealed partial record ProxyHandoff(
 /// <summary>A running worker and the node's ends of its sockets.</summary>
 public sealed record HeldWorker(int Id, int Generation, bool IsRetired, int Output, int Control, int Lifeline)
 {
-    /// <summary>The build of the program that it runs. Null from release 0.3.</summary>
+    /// <summary>The build of the program that it runs. Null for a worker that has outlasted several upgrades.</summary>
     public Guid? Build { get; init; }
 
     public bool HasTransparentSockets { get; init; }

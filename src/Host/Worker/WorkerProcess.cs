@@ -288,9 +288,6 @@ internal sealed partial class WorkerProcess : IDisposable
     public void Retire()
     {
         Send(new WorkerRequest.Retire());
-        // A worker of release 0.3 does not free its cache by itself.
-        if (Build is null)
-            CallOr(0, new WorkerRequest.PurgeCache(new CachePurge()));
         // It is stopped once it has no sessions, so the count must include the last client that it accepted.
         TryReadCounters();
         IsRetired = true;

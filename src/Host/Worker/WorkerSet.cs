@@ -128,7 +128,7 @@ internal sealed partial class WorkerSet(ControlThread control, Action<string> on
             CopyStickEntries(worker, to);
     }
 
-    /// <summary>Lets the old workers end the idle sessions of a dead server. Those of release 0.3 cannot.</summary>
+    /// <summary>Lets the old workers end the idle sessions of a dead server. One without a known build cannot.</summary>
     public void SendToOld(KeepAliveChange change)
     {
         foreach (var worker in _old.Where(worker => worker.Build is not null))

@@ -28,7 +28,6 @@ public sealed class ArpSettings
 
     private readonly Dictionary<(string Namespace, string Interface), SharedSettings> _known = [];
     private readonly Lock _gate = new();
-    private bool _isRestricted;
 
     /// <summary>
     /// Returns the values from before this process changed them. Persist them before acquiring the settings, so that a later run can
@@ -58,7 +57,7 @@ public sealed class ArpSettings
         {
             var (key, current) = (KeyOf(interfaceName), Read(interfaceName));
             var shared = _known.TryGetValue(key, out var known) ? known : new SharedSettings { Original = current };
-            shared.IsRestricted |= replies == ArpReplies.OwnInterface || _isRestricted;
+            shared.IsRestricted |= replies == ArpReplies.OwnInterface;
             ApplyChanges(interfaceName, shared);
             shared.Users++;
             _known[key] = shared;
@@ -85,37 +84,6 @@ public sealed class ArpSettings
                 return null;
             }
         });
-
-    /// <summary>
-    /// Changes all interfaces to <see cref="ArpReplies.OwnInterface"/> before another program replaces this one. That may be release 0.3,
-    /// whose VIPs have host scope and would get no replies.
-    /// </summary>
-    internal void RestrictAll()
-    {
-        lock (_gate)
-        {
-            _isRestricted = true;
-            foreach (var (key, shared) in _known)
-            {
-                shared.IsRestricted = true;
-                try
-                {
-                    ApplyChanges(key.Interface, shared);
-                }
-                catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-                {
-                    // The interface no longer exists.
-                }
-            }
-        }
-    }
-
-    /// <summary>Reverts <see cref="RestrictAll"/> for the settings that are acquired from now on.</summary>
-    internal void StopRestricting()
-    {
-        lock (_gate)
-            _isRestricted = false;
-    }
 
     /// <summary>Takes the original values from the program before an upgrade, whose settings are still in effect.</summary>
     internal void Inherit(

@@ -108,7 +108,7 @@ public sealed record DataPlaneCounters(
     /// <summary>The servers of all backends.</summary>
     public ImmutableArray<ServerCounters> Servers => [.. Backends.SelectMany(backend => backend.Servers)];
 
-    /// <summary>Numbers the readings of one worker. Always 0 from release 0.3.</summary>
+    /// <summary>Numbers the readings of one worker.</summary>
     [Counter(CounterKind.Setting)]
     public long Sequence { get; init; }
 

@@ -27,7 +27,7 @@ public readonly ref struct Heartbeat
     private const int HeaderSize = 26;
     private const int EntrySize = sizeof(ulong);
 
-    // The first bytes of an entry that is not an incarnation. Release 0.3 reads every entry as one, and finds none that it knows.
+    // The first bytes of an entry that is not an incarnation.
     private const ulong TraitMarker = 0x4841_5400_0000_0000, TraitMask = 0xffff_ff00_0000_0000;
     private const ulong HeardMarker = 0x4848_0000_0000_0000, HeardMask = 0xffff_0000_0000_0000;
 

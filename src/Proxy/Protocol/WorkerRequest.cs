@@ -17,7 +17,7 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 /// <remarks>
 /// After an upgrade, the node sends these requests to workers of the previous release: ConfigureLog, KillSessions, ListSessions,
 /// ReadStickEntries, ReadCounts, TakeChangedCounts, ReadCounters, ResetPeaks, PurgeCache, Retire and Stop. They and their replies may gain
-/// only numbers and nullable properties. The same holds for WatchServers and the requests about QUIC, which release 0.3 lacks.
+/// only numbers and nullable properties. The same holds for WatchServers and the requests about QUIC.
 /// </remarks>
 [JsonDerivedType(typeof(Start), nameof(Start))]
 [JsonDerivedType(typeof(Apply), nameof(Apply))]

@@ -100,9 +100,9 @@ public sealed class AcmeActorTests : ActorTest
     [Theory]
     [InlineData(true, "id own peers recent valid")]
     [InlineData(false, "failed id own peers recent removed valid")]
-    public void Only_expired_records_that_no_node_wants_are_removed_and_none_beside_release_0_3(bool isPeerCurrent, string kept)
+    public void Only_expired_records_that_no_node_wants_are_removed_once_all_peers_have_reported(bool hasReported, string kept)
     {
-        var peer = new AcmeDigest("", "", ["peers"]) { RemovesUnused = isPeerCurrent };
+        var peer = hasReported ? new AcmeDigest("", "", ["peers"]) : null;
         var table = new AcmeTable(TimeProvider.System) { Peers = new AcmePeers([new("h2", peer)], default, 0) };
         var expired = new AcmeCertificate("removed", new("", ""), default, DateTimeOffset.UnixEpoch);
         var valid = expired with { Id = "valid", NotAfter = DateTimeOffset.MaxValue };

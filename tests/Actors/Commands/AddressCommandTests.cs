@@ -60,17 +60,6 @@ public sealed class AddressCommandTests
     }
 
     [Fact]
-    public void Path_is_set_while_a_node_runs_the_previous_release()
-    {
-        _settings = _settings with { Backends = _settings.Backends.SetItem(1, _settings.Backends[1] with { SharesServersOf = "a" }) };
-        var mixed = Snapshots.Of(2).Reporting("h2", report => report with { Release = "0.3.0" });
-
-        Run(new IntentCommands(_settings, mixed).DrainAddress(new("10.0.0.21", true)));
-
-        Assert.Equal("a1 b1 c1", In(AdminState.Drain));
-    }
-
-    [Fact]
     public void Drain_is_one_entry_that_covers_later_sites_and_ends_for_absent_ones()
     {
         Configure("ab");

@@ -163,19 +163,6 @@ public sealed class PrimaryChoiceTests
         Assert.Equal("", Step("primary down"));
     }
 
-    [Theory]
-    [InlineData("b", "b", "unchecked unchecked", "primary unchecked", "primary primary")]
-    [InlineData("b", "b", "primary slow", "primary primary")]
-    [InlineData("b", "a", "primary slow", "primary down")]
-    [InlineData("a", "b", "primary senior")]
-    [InlineData("b", "a", "primary replica", "primary restarted")]
-    public void Server_that_the_previous_program_used_last_decides_only_a_tie(string preferred, string usable, params string[] steps)
-    {
-        _choice = _choice with { Preferred = preferred };
-
-        Assert.Equal(usable, steps.Select(Step).ToList()[^1]);
-    }
-
     [Fact]
     public void Restarted_node_follows_the_older_choice_of_its_peer()
     {

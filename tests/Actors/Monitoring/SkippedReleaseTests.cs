@@ -4,13 +4,15 @@ namespace HaActors.Actors.Tests.Monitoring;
 
 public sealed class SkippedReleaseTests
 {
-    [Fact]
-    public void Member_of_release_0_2_is_reported_and_one_of_the_previous_release_is_not()
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("0.3.0", true)]
+    [InlineData("0.4.0", false)]
+    [InlineData("0.10.0", false)]
+    public void Only_a_member_before_release_0_4_is_reported(string? release, bool isReported)
     {
-        var snapshot = Snapshots.Of(3)
-            .Reporting("h2", report => report with { Leader = "h1", Release = null })
-            .Reporting("h3", report => report with { Leader = "h1", Release = "0.3.0" });
+        var snapshot = Snapshots.Of(3).Reporting("h2", report => report with { Release = release });
 
-        Assert.StartsWith("h2 runs release 0.2", Assert.Single(SkippedRelease.Find(snapshot)).Text);
+        Assert.Equal(isReported ? ["h2"] : [], SkippedRelease.Find(snapshot).SelectMany(row => row.Nodes));
     }
 }

@@ -4,37 +4,32 @@ using static System.TimeSpan;
 
 namespace HaActors.Host.Tests.Acme;
 
-/// <summary>The records in the state folder, and the copy that release 0.3 reads.</summary>
+/// <summary>The records in the state folder, and the single file of earlier releases.</summary>
 public sealed class AcmeRecordTests : AcmeTest
 {
-    private IEnumerable<AcmeCertificate> Copied => new AcmeFormat().Decode(File.ReadAllBytes(StateFile)).OfType<AcmeCertificate>();
-
     [Fact]
-    public async Task File_of_release_0_3_is_migrated_and_left_unchanged()
+    public async Task Single_file_is_deleted_only_after_all_its_entries_are_records()
     {
         var original = await StartFromOldFileAsync(certificates: 60);
         Assert.True(Node.File.SaveChanges());
-        Assert.False(Node.File.SaveChanges());
         Assert.Equal(original, File.ReadAllBytes(StateFile));
+        Assert.False(Node.File.SaveChanges());
 
-        var hash = Node.Table.Digest.Hash;
-        File.Delete(StateFile);
-        Assert.Equal(hash, Start("h1").Table.Digest.Hash);
+        Assert.False(File.Exists(StateFile));
+        Assert.Equal(Node.Table.Digest.Hash, Start("h1").Table.Digest.Hash);
     }
 
     [Fact]
-    public async Task Copy_is_not_rewritten_for_each_change_but_is_complete_for_a_rollback()
+    public async Task Flush_writes_all_records_for_the_next_program()
     {
-        await StartFromOldFileAsync(certificates: 20);
-        await RenewAsync(FromDays(61));
-        Node.File.SaveChanges();
-        Assert.Contains(Issued, Copied);
+        await RenewAsync();
+        foreach (var i in Enumerable.Range(0, 60))
+            Node.Store(Issued! with { Id = $"{i}" });
 
-        var next = Node.Store(Issued! with { Id = "next" });
-        Node.File.SaveChanges();
-        Assert.DoesNotContain(next, Copied);
         Node.File.Flush();
-        Assert.Contains(next, Copied);
+
+        Assert.False(File.Exists(StateFile));
+        Assert.Equal(Node.Table.Digest.Hash, Start("h1").Table.Digest.Hash);
     }
 
     [Fact]
@@ -49,16 +44,15 @@ public sealed class AcmeRecordTests : AcmeTest
     }
 
     [Fact]
-    public async Task Damaged_record_is_restored_from_the_copy_and_reported_at_each_start()
+    public async Task Damaged_record_is_reported_at_each_start()
     {
         await RenewAsync();
         Node.File.Flush();
         File.WriteAllText(RecordFile, "{");
         Start("h1").File.SaveChanges();
-        File.Delete(StateFile);
         Node = Start("h1");
 
-        Assert.NotNull(Issued);
+        Assert.Null(Issued);
         Assert.Equal("state", Assert.Single(Node.Problems.Current).Kind);
     }
 
@@ -87,7 +81,6 @@ public sealed class AcmeRecordTests : AcmeTest
         Node.File.SaveChanges();
 
         Assert.False(File.Exists(RecordFile));
-        Assert.Empty(Copied);
         Assert.Equal(2, Directory.GetFiles(RecordFolder).Length);
     }
 

@@ -54,7 +54,7 @@ public abstract class AcmeTest : CommandTest
     {
         var problems = new NodeProblems(Clock);
         var table = new AcmeTable(Clock) { Peers = new AcmePeers([], TimeSpan.Zero, 0) };
-        var file = new AcmeStore(StateFile, table, problems, Clock, NullLogger.Instance);
+        var file = new AcmeStore(StateFile, table, problems, NullLogger.Instance);
         file.Load();
         return new AcmeContext(name, table, file, problems, Clock, NullLogger.Instance)
         {

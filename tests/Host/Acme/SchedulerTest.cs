@@ -17,7 +17,7 @@ public abstract class SchedulerTest : AcmeTest
         Issuer = new SimulatedCa(Clock);
         Node = Node with
         {
-            File = new AcmeStore(StateFile, Node.Table, Node.Problems, Clock, Node.Logger),
+            File = new AcmeStore(StateFile, Node.Table, Node.Problems, Node.Logger),
             Connect = Issuer.Connect,
             Resolve = (name, _) => Task.FromResult(Records(name)),
         };

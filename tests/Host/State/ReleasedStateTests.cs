@@ -85,7 +85,7 @@ public sealed class ReleasedStateTests : IDisposable
             """).Settings!.Services.Frontends[0].Tls!.Acme.Single();
         var table = new AcmeTable(TimeProvider.System);
 
-        new AcmeStore($"{_files.Folder}/{AcmeStore.Name}", table, _problems, TimeProvider.System, NullLogger.Instance).Load();
+        new AcmeStore($"{_files.Folder}/{AcmeStore.Name}", table, _problems, NullLogger.Instance).Load();
 
         var certificate = table.Find<AcmeCertificate>(acme.Id)!;
         Assert.Equal(new(_certificate.ExportCertificatePem(), Key), certificate.Pem);

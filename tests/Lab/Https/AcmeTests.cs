@@ -60,7 +60,10 @@ public sealed class AcmeTests
 
         AwaitCertificate(ca, "www.test", log);
         AwaitResponse(ca, "s1:8081\n200 https://www.test/ 2", "http://www.test/");
-        LabFixture.Until(() => File.ReadAllText($"{folder}/haactors/acme.json").Contains("BEGIN CERTIFICATE"), WaitTimeout, "it is stored");
+        LabFixture.Until(
+            () => Directory.GetFiles($"{folder}/haactors/acme", "*.json").Any(file => File.ReadAllText(file).Contains("BEGIN CERTIFICATE")),
+            WaitTimeout,
+            "it is stored");
     }
 
     [SkippableFact]

@@ -12,7 +12,7 @@ namespace HaActors.Lab.Tests.Worker;
 [RunsInPairs]
 public sealed class UpgradeFailureTests
 {
-    private const string PassTrial = """[ "$1" = node ] || { echo ready to take over; exit; }""" + "\n";
+    private const string PassTrial = """[ "$1" = node ] || { echo program: a script; echo ready to take over; exit; }""" + "\n";
 
     [SkippableFact]
     public void Node_keeps_serving_if_the_program_or_the_configuration_is_broken()
@@ -25,6 +25,7 @@ public sealed class UpgradeFailureTests
 
         AssertFails("no such library", UpgradeToScript("echo no such library >&2; exit 127"));
         AssertFails("cannot take over (exit status 0)", UpgradeToScript("exit 0"));
+        AssertFails("a release before 0.4", UpgradeToScript("echo ready to take over"));
         AssertFails("format 0", UpgradeToScript("exec $real upgrade-trial 0"));
 
         File.WriteAllText(Programs.SharedConfig, $"{settings}ha.frontends.www.colour = blue");

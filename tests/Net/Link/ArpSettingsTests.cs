@@ -34,18 +34,13 @@ public sealed class ArpSettingsTests
         Assert.Equal(0, SystemSettings.Read(ArpIgnore));
     });
 
-    [SkippableTheory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public Task Replies_are_narrowed_for_a_virtual_mac_and_before_an_upgrade(bool isUpgrade) => Run(() =>
+    [SkippableFact]
+    public Task Replies_are_narrowed_for_a_virtual_mac() => Run(() =>
     {
         var settings = new ArpSettings();
         using (settings.Acquire("eth0", ArpReplies.AllButHostScope))
         {
-            if (isUpgrade)
-                settings.RestrictAll();
-            else
-                settings.Acquire("eth0", ArpReplies.OwnInterface).Dispose();
+            settings.Acquire("eth0", ArpReplies.OwnInterface).Dispose();
             Assert.Equal(1, SystemSettings.Read(ArpIgnore));
         }
 

@@ -41,9 +41,7 @@ internal abstract record RolloutRequest
     /// <summary>Requests the revision history. The node returns it only if it descends from <paramref name="Known"/>.</summary>
     public sealed record GetHistory(Revision Known) : RolloutRequest
     {
-        /// <summary>
-        /// The sender's <see cref="RevisionHistory.Digest"/>, which saves sending an equal history. Null from release 0.2.
-        /// </summary>
+        /// <summary>The sender's <see cref="RevisionHistory.Digest"/>, which saves sending an equal history.</summary>
         public string? Digest { get; init; }
     }
 

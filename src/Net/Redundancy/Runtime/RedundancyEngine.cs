@@ -175,23 +175,16 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     }
 
     /// <summary>Makes the owned addresses outlast this program by a limited time. The engine keeps running.</summary>
-    /// <param name="restrictsArp">False if the next program is known to be later than release 0.3.</param>
     /// <exception cref="TimeoutException">A thread of the engine hangs.</exception>
-    public RedundancyHandoff HoldAddresses(TimeSpan lifetime, bool restrictsArp)
+    public RedundancyHandoff HoldAddresses(TimeSpan lifetime)
     {
-        if (restrictsArp)
-            _options.Arp.RestrictAll();
         var owned = SetLifetime((uint)lifetime.TotalSeconds);
         var links = _cleanup.OpenVips.Where(vip => owned.ContainsKey(vip.Name)).Select(vip => vip.VirtualMac?.Link).OfType<string>();
         return new RedundancyHandoff(Call(_notifier.Post, () => _nft.Descriptor), owned, [.. links]);
     }
 
     /// <summary>Reverts <see cref="HoldAddresses"/>.</summary>
-    public void StopHolding()
-    {
-        _options.Arp.StopRestricting();
-        SetLifetime(null);
-    }
+    public void StopHolding() => SetLifetime(null);
 
     /// <summary>
     /// Opens the VIPs of <see cref="RedundancyOptions.Inherited"/> as Master. Call it after setting the tracks and before subscribing. The
