@@ -48,13 +48,12 @@ public sealed class IntentPrunerTests
     }
 
     [Theory]
-    [InlineData(0, 1L, true)]
-    [InlineData(7, 1L, false)]
-    [InlineData(0, null, false)]
-    public void Pruning_waits_for_a_member_with_other_commands_or_an_older_release(long digest, long? clock, bool mayPrune) =>
+    [InlineData(0, true)]
+    [InlineData(7, false)]
+    public void Pruning_waits_for_a_member_with_other_commands(long digest, bool mayPrune) =>
         Assert.Equal(mayPrune, IntentPruner.MayPrune(Snapshots.Of(2)
-            .Reporting("h1", report => report with { IntentDigest = 0, ClockUnixMs = 1 })
-            .Reporting("h2", report => report with { IntentDigest = digest, ClockUnixMs = clock })));
+            .Reporting("h1", report => report with { IntentDigest = 0 })
+            .Reporting("h2", report => report with { IntentDigest = digest })));
 
     private static IEnumerable<string> ValuesOf(OperatorIntent intent) =>
         intent.Entries.Values.Where(entry => entry.Value.Length > 0).Select(OrphanedCommands.Describe);
