@@ -6,7 +6,6 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Actors.Monitoring;
 
 namespace HaActors.Actors.Gossip;
 
