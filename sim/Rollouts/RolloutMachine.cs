@@ -13,7 +13,7 @@ internal sealed class RolloutMachine(RolloutSite site, int number)
     /// <summary>The label of the configuration in each node's own file.</summary>
     public const string OwnLabel = "own";
 
-    public SiteNode Identity => new(Name, $"{Address}:4053");
+    public ClusterNode Identity => new(Name, $"{Address}:4053");
 
     public string Name => $"h{number}";
 

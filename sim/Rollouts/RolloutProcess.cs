@@ -56,12 +56,12 @@ internal sealed class RolloutProcess : IRolloutNetwork, IRolloutNode
 
     public bool FailsClients => Label.StartsWith(BrokenPrefix, StringComparison.Ordinal);
 
-    public IReadOnlyList<SiteNode> Members { get; private set; } = [];
+    public IReadOnlyList<ClusterNode> Members { get; private set; } = [];
 
     /// <summary>Starts asynchronous work in this process. An exception ends the simulation.</summary>
     public void Run(Func<Task> work) => _context.Post(async _ => await work(), null);
 
-    public Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request)
+    public Task<RolloutResponse> SendAsync(ClusterNode peer, RolloutRequest request)
     {
         _site.Ledger.OnRequest(this, request);
         var target = _site.Machines.Single(machine => machine.Identity == peer);
@@ -79,16 +79,16 @@ internal sealed class RolloutProcess : IRolloutNetwork, IRolloutNode
         return reply.Task;
     }
 
-    public Task<SiteRoster> GetRosterAsync(ServiceSettings settings) =>
-        Task.FromResult(new SiteRoster(Members, [.. _machine.Seeds.Select(seed => seed.Identity).Except(Members)], Forgotten: []));
+    public Task<ClusterRoster> GetRosterAsync(NodeConfiguration settings) =>
+        Task.FromResult(new ClusterRoster(Members, [.. _machine.Seeds.Select(seed => seed.Identity).Except(Members)], Forgotten: []));
 
-    public Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings) =>
+    public Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(NodeConfiguration settings) =>
         Task.FromResult<IReadOnlyDictionary<string, ServiceState>>(
             new Dictionary<string, ServiceState> { ["backend app"] = FailsClients ? ServiceState.Down : ServiceState.Served });
 
-    public Task<IEnumerable<string>> PredictMovesAsync(ServiceSettings next) => Task.FromResult(Enumerable.Empty<string>());
+    public Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next) => Task.FromResult(Enumerable.Empty<string>());
 
-    public IEnumerable<string> PredictOrphanedCommands(ServiceSettings current, ServiceSettings next) => [];
+    public IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next) => [];
 
     public void RecordEvent(string text) => _site.Simulation.Record(Name, text.Replace(_site.Folder, ""));
 
@@ -124,7 +124,7 @@ internal sealed class RolloutProcess : IRolloutNetwork, IRolloutNode
         }
     }
 
-    private async Task<GuardianMessages.Reconfigured> ReconfigureAsync(ServiceSettings next)
+    private async Task<GuardianMessages.Reconfigured> ReconfigureAsync(NodeConfiguration next)
     {
         await Task.Delay(ReloadTime, _clock);
         if (_machine.RefusesChanges)

@@ -41,7 +41,7 @@ internal static class NodeActors
     {
         var unreached = new UnreachedNodes(active, services.Wire, services.Time);
 
-        ReplicationContext Replication(ServiceSettings settings) =>
+        ReplicationContext Replication(NodeConfiguration settings) =>
             new(settings.Node.Name, settings.Replication, services.Problems, services.Time) { FindUnreached = unreached.Find };
 
         yield return new ChildSpec("events", settings => EventLogActor.Props(Replication(settings), services.DriftEvents, active))

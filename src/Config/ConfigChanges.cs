@@ -39,7 +39,7 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
     }
 
     /// <summary>Returns these changes plus the paths of the blocks in which entry order matters and has changed.</summary>
-    public ConfigChanges WithReorderedBlocks(ServiceSettings before, ServiceSettings after)
+    public ConfigChanges WithReorderedBlocks(NodeConfiguration before, NodeConfiguration after)
     {
         var reordered = OrderedBlocks(before)
             .Join(
@@ -53,7 +53,7 @@ internal sealed record ConfigChanges(ImmutableArray<string> Paths)
     }
 
     /// <summary>The blocks in which the order of entries matters.</summary>
-    public static IEnumerable<(string Path, IEnumerable<string> Names)> OrderedBlocks(ServiceSettings settings) =>
+    public static IEnumerable<(string Path, IEnumerable<string> Names)> OrderedBlocks(NodeConfiguration settings) =>
         settings.Backends.Select(backend => ($"{Backends}{backend.Name}.servers", backend.Servers.Select(server => server.Name)))
             .Concat(
                 settings.Frontends.Select(frontend =>

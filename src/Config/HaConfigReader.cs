@@ -184,7 +184,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         var defaultName = RunningNode?.Name ?? own.StoredName ?? hostName;
         var (node, shutdownTimeout) = NodeReader.Read(
             nodeSection, defaultName, interfaces, vips.SelectMany(v => v.Addresses).Select(a => a.Address).ToHashSet());
-        var services = new ServiceSettings(
+        var services = new NodeConfiguration(
             revision, node, vips, TrafficReader.ReadFrontends(ha), TrackChains.Resolve(TrafficReader.ReadBackends(ha)))
         {
             Placement = PlacementReader.Read(ha.GetSection("placement")),

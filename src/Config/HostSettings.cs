@@ -14,7 +14,7 @@ namespace HaActors.Config;
 /// <param name="Akka">The top-level <c>akka</c> block as HOCON text; empty if there is none.</param>
 /// <param name="ShutdownTimeout">How long open connections may take to finish at a stop, 1 s-1 h.</param>
 public sealed record HostSettings(
-    ServiceSettings Services,
+    NodeConfiguration Services,
     ClusterSettings Cluster,
     AdminSettings Admin,
     LogLevel LogLevel,

@@ -10,7 +10,7 @@ internal sealed record RemovedServices(IReadOnlyList<string> Guarded, IReadOnlyL
 {
     public IReadOnlyList<string> All => [.. Guarded, .. Noted];
 
-    public static RemovedServices Between(ServiceSettings current, ServiceSettings next)
+    public static RemovedServices Between(NodeConfiguration current, NodeConfiguration next)
     {
         var remaining = next.Frontends.SelectMany(PortsOf).ToList();
         var closed = current.Frontends.SelectMany(PortsOf).Where(port => !remaining.Exists(other => other.Covers(port)));
@@ -19,11 +19,11 @@ internal sealed record RemovedServices(IReadOnlyList<string> Guarded, IReadOnlyL
             [.. closed.Select(port => $"{port.Protocol} port {port.Bind}"), .. HostsOf(current).Except(HostsOf(next))]);
     }
 
-    private static IEnumerable<string> NamesOf(ServiceSettings settings) =>
+    private static IEnumerable<string> NamesOf(NodeConfiguration settings) =>
         settings.Vips.SelectMany(vip => vip.Addresses, (_, prefix) => $"address {prefix.Address}")
             .Concat(settings.Frontends.Select(frontend => $"frontend {frontend.Name}"));
 
-    private static IEnumerable<string> HostsOf(ServiceSettings settings) =>
+    private static IEnumerable<string> HostsOf(NodeConfiguration settings) =>
         settings.Sites.SelectMany(site => site.Hosts, (_, host) => $"site {host}");
 
     private static IEnumerable<Port> PortsOf(FrontendSettings frontend) =>

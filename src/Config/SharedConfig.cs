@@ -22,7 +22,7 @@ internal static class SharedConfig
     private const long SecretDigestMask = 0xffff;
 
     /// <param name="isLocal">Selects the paths that are left out.</param>
-    public static ConfigFingerprint FingerprintOf(IEnumerable<WrittenValue> written, ServiceSettings settings, Func<string, bool> isLocal)
+    public static ConfigFingerprint FingerprintOf(IEnumerable<WrittenValue> written, NodeConfiguration settings, Func<string, bool> isLocal)
     {
         var orders = ConfigChanges.OrderedBlocks(settings).Where(block => block.Names.Skip(1).Any())
             .Select(block => new WrittenValue($"{block.Path}.{OrderKey}", string.Join(' ', block.Names), ""));

@@ -74,7 +74,7 @@ public sealed class GuardianTests
         Assert.Equal(new GuardianMessages.Reconfigured(null), await first);
         Assert.Equal(["second"], node.DataPlane.Frontends.Keys);
 
-        ServiceSettings WithFrontend(int revision, string name) =>
+        NodeConfiguration WithFrontend(int revision, string name) =>
             Samples.Settings("h1", cluster.Vips) with { Revision = revision, Frontends = [Samples.Frontend with { Name = name }] };
     }
 
@@ -88,6 +88,6 @@ public sealed class GuardianTests
         return child!;
     }
 
-    private static Task<GuardianMessages.Reconfigured> ReloadAsync(TestNode node, ServiceSettings next) =>
+    private static Task<GuardianMessages.Reconfigured> ReloadAsync(TestNode node, NodeConfiguration next) =>
         node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next));
 }

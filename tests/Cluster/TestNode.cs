@@ -58,7 +58,7 @@ public sealed class TestNode
 
     public static TestNode Start(
         string name, int port, FakeLan lan, ImmutableArray<VipSettings> vips, PlacementSettings placement, BackendSettings backend,
-        bool canPartition = false, bool isAuthenticated = false, OperatorIntent? intent = null, ServiceSettings? settings = null)
+        bool canPartition = false, bool isAuthenticated = false, OperatorIntent? intent = null, NodeConfiguration? settings = null)
     {
         var configuration = ConfigurationFactory.ParseString(Configuration(name, port));
         var overrides = ConfigurationFactory.ParseString(canPartition ? PartitionableConfig : ExactFailureDetector.Configuration);

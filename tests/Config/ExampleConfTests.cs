@@ -45,7 +45,7 @@ public sealed class ExampleConfTests
     [MemberData(nameof(Examples))]
     public void Two_readings_of_an_example_are_equal_by_value(string name)
     {
-        ServiceSettings Read() => TestConfig.File(Path.Combine(Folder(), name)).Settings!.Services;
+        NodeConfiguration Read() => TestConfig.File(Path.Combine(Folder(), name)).Settings!.Services;
 
         Assert.True(new SettingsComparer().AreEqual(Read(), Read()));
     }

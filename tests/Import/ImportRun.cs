@@ -48,7 +48,7 @@ internal sealed record ImportRun(
     }
 
     /// <summary>Asserts that the import produced a valid configuration and returns its settings.</summary>
-    public ServiceSettings AssertValid()
+    public NodeConfiguration AssertValid()
     {
         Assert.Equal(0, Status);
         Assert.True(Errors.IsEmpty, string.Join('\n', Errors) + "\n" + Text);

@@ -16,7 +16,7 @@ internal sealed class ImportedProxy : IDisposable
     private readonly Dictionary<string, Socket> _servers = [];
     private readonly IPEndPoint _endpoint = TestPorts.NextEndpoint();
 
-    public ImportedProxy(ServiceSettings services)
+    public ImportedProxy(NodeConfiguration services)
     {
         foreach (var backend in services.Backends)
         {

@@ -38,12 +38,12 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     private readonly TimeProvider _time;
     private TrafficMessages.ClusterTraffic _clusterTraffic = TrafficMessages.ClusterTraffic.None;
     private DataPlaneCounters _counters = new([], []);
-    private ServiceSettings _settings;
+    private NodeConfiguration _settings;
     private ClusterSnapshot? _snapshot;
     private FailoverGapHistogram _gaps = FailoverGapHistogram.None;
     private long _lastOutside;
 
-    public AdminActor(ServiceSettings settings, LocalStatus status, TimeProvider time)
+    public AdminActor(NodeConfiguration settings, LocalStatus status, TimeProvider time)
     {
         (_settings, _status, _time) = (settings, status, time);
         _lastOutside = time.GetTimestamp();
@@ -108,7 +108,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         _ => _settings.Seeds.Length > 1 && _status.Membership.TimeOutside < MaxJoinTime && !_snapshot.IsStopping(_settings.Node.Name),
     };
 
-    public static Props Props(ServiceSettings settings, LocalStatus status, TimeProvider time) =>
+    public static Props Props(NodeConfiguration settings, LocalStatus status, TimeProvider time) =>
         Akka.Actor.Props.Create(() => new AdminActor(settings, status, time));
 
     private ClusterObservation Observe(ClusterSnapshot snapshot) =>

@@ -8,7 +8,7 @@ namespace HaActors.Actors.Admin;
 /// <summary>Builds the table of response caches from the nodes' traffic reports.</summary>
 internal static class CacheTables
 {
-    public static ImmutableArray<CacheMessages.CacheRow> BuildRows(ServiceSettings settings, TrafficMessages.ClusterTraffic traffic)
+    public static ImmutableArray<CacheMessages.CacheRow> BuildRows(NodeConfiguration settings, TrafficMessages.ClusterTraffic traffic)
     {
         var backends = settings.Backends.Where(backend => backend.Http.Cache is not null).ToList();
         if (backends.Count == 0)

@@ -17,7 +17,7 @@ internal static class ClusterTables
 {
     /// <summary>Lists every configured VIP with the node that reports owning it, and with this node's own state for the VIP.</summary>
     public static AdminMessages.VipTable BuildVipTable(
-        ServiceSettings settings,
+        NodeConfiguration settings,
         ClusterSnapshot? snapshot,
         IReadOnlyDictionary<string, VipMessages.VipStateChanged> own,
         IReadOnlyDictionary<string, ImmutableArray<SpreadMessages.SlotShare>>? slots = null)
@@ -62,7 +62,7 @@ internal static class ClusterTables
     }
 
     /// <summary>Lists the cluster members and the nodes that should be members. Includes this node even if it is not a member.</summary>
-    public static AdminMessages.NodeTable BuildNodeTable(ServiceSettings settings, ClusterSnapshot? snapshot, TimeProvider time)
+    public static AdminMessages.NodeTable BuildNodeTable(NodeConfiguration settings, ClusterSnapshot? snapshot, TimeProvider time)
     {
         var owned = (snapshot?.Owners() ?? ImmutableDictionary<string, string>.Empty).CountBy(pair => pair.Value).ToDictionary();
         var rows = snapshot?.View.Nodes.Values.Select(node => BuildNodeRow(
@@ -93,7 +93,7 @@ internal static class ClusterTables
 
     /// <summary>Lists every server as this node sees it, with the sessions of all nodes. This node's session counts are current.</summary>
     public static AdminMessages.ServerTable BuildServerTable(
-        ServiceSettings settings,
+        NodeConfiguration settings,
         IReadOnlyDictionary<string, HealthMessages.BackendChanged> backends,
         IReadOnlyDictionary<string, TrafficMessages.BackendTraffic> traffic,
         TrafficMessages.ClusterTraffic clusterTraffic)
@@ -137,7 +137,7 @@ internal static class ClusterTables
     }
 
     /// <summary>Lists each node's health state for every server of the checked backends.</summary>
-    public static AdminMessages.HealthTable BuildHealthTable(ServiceSettings settings, ClusterSnapshot? snapshot)
+    public static AdminMessages.HealthTable BuildHealthTable(NodeConfiguration settings, ClusterSnapshot? snapshot)
     {
         var rows = from backend in settings.Backends
                    let watched = backend.Servers.Where(server => backend.IsChecked(server) || server.Health.Agent is not null)
@@ -160,7 +160,7 @@ internal static class ClusterTables
         return new AdminMessages.HealthTable([.. rows.OrderBy(row => row.Backend).ThenBy(row => row.Server).ThenBy(row => row.Node)]);
     }
 
-    private static AdminMessages.NodeRow BuildJoiningSelfRow(ServiceSettings settings, ClusterSnapshot? snapshot, TimeProvider time) =>
+    private static AdminMessages.NodeRow BuildJoiningSelfRow(NodeConfiguration settings, ClusterSnapshot? snapshot, TimeProvider time) =>
         BuildNodeRow(
             snapshot,
             time,

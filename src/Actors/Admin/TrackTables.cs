@@ -11,7 +11,7 @@ internal static class TrackTables
 {
     /// <summary>Lists every configured track with its state on this node.</summary>
     public static AdminMessages.TrackTable BuildTable(
-        ServiceSettings settings, IReadOnlyDictionary<string, TrackState> states, TimeProvider time)
+        NodeConfiguration settings, IReadOnlyDictionary<string, TrackState> states, TimeProvider time)
     {
         var rows = from track in settings.Tracks
                    let state = states.GetValueOrDefault(track.Name)

@@ -9,7 +9,7 @@ namespace HaActors.Actors.Admin;
 internal static class TrafficTables
 {
     public static AdminMessages.TrafficTable BuildTable(
-        ServiceSettings settings, TrafficMessages.ClusterTraffic clusterTraffic, bool withServers = true)
+        NodeConfiguration settings, TrafficMessages.ClusterTraffic clusterTraffic, bool withServers = true)
     {
         var entries = new TrafficIndex(clusterTraffic.Reports);
         var names = settings.Frontends.Select(frontend => (Backend: "", frontend.Name)).Concat(settings.Backends.SelectMany(

@@ -10,7 +10,7 @@ internal static class AbsentNodes
     /// Returns failed members, and the expected nodes that no running member has seen. The latter have no timestamp.
     /// Returns nothing if this node is outside the cluster, because it then cannot know which nodes are missing.
     /// </summary>
-    public static IEnumerable<Absence> Find(ServiceSettings settings, ClusterSnapshot snapshot)
+    public static IEnumerable<Absence> Find(NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         if (!snapshot.View.SelfIsUp)
             return [];

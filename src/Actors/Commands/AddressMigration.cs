@@ -11,7 +11,7 @@ namespace HaActors.Actors.Commands;
 /// a server, and the new entries lose against any later command. Pure.
 /// </summary>
 /// <param name="settings">The effective settings.</param>
-internal sealed class AddressMigration(ServiceSettings settings, OperatorIntent intent)
+internal sealed class AddressMigration(NodeConfiguration settings, OperatorIntent intent)
 {
     private const string Drain = "drain";
 

@@ -27,7 +27,7 @@ internal sealed record IntentCommand(ImmutableArray<IntentValue> Values, Func<Op
 }
 
 /// <summary>Translates operator commands into changes to the replicated operator state. Has no side effects.</summary>
-internal sealed class IntentCommands(ServiceSettings settings, ClusterSnapshot snapshot)
+internal sealed class IntentCommands(NodeConfiguration settings, ClusterSnapshot snapshot)
 {
     public IntentCommand Pin(string vip, string node) => PlanningPolicy.ValidateMove(snapshot, settings, vip, node) is { } refusal
         ? IntentCommand.Refused(refusal)

@@ -30,7 +30,7 @@ internal sealed class IntentPruner(TimeProvider time)
 
     /// <summary>Returns the entries to merge into the intent.</summary>
     /// <param name="settings">The effective settings.</param>
-    public ImmutableArray<IntentEntry> Prune(ServiceSettings settings, ClusterSnapshot snapshot)
+    public ImmutableArray<IntentEntry> Prune(NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         var entries = snapshot.Intent.Entries;
         var ofServers = entries.Values.Where(entry => entry.Key.IsPrunable).ToList();
@@ -50,7 +50,7 @@ internal sealed class IntentPruner(TimeProvider time)
 
     // The settings of a missing backend stay, because the status reports them until an operator decides. A server that another node
     // reports has not vanished: each node reads its own discovery sources.
-    private static IEnumerable<IntentKey> FindVanished(List<IntentEntry> entries, ServiceSettings settings, ClusterSnapshot snapshot)
+    private static IEnumerable<IntentKey> FindVanished(List<IntentEntry> entries, NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         if (entries.Count == 0)
             return [];
@@ -66,7 +66,7 @@ internal sealed class IntentPruner(TimeProvider time)
                select entry.Key;
     }
 
-    private static IEnumerable<IntentKey> FindVanishedAddresses(ServiceSettings settings, OperatorIntent intent)
+    private static IEnumerable<IntentKey> FindVanishedAddresses(NodeConfiguration settings, OperatorIntent intent)
     {
         if (intent.Addresses.IsEmpty || settings.Backends.Any(backend => backend.IsDiscoveryPending))
             return [];

@@ -10,7 +10,7 @@ namespace HaActors.Actors.Commands;
 /// <summary>Translates the commands that add and remove servers or change their addresses. Pure.</summary>
 /// <param name="configured">The settings without discovered and added servers.</param>
 /// <param name="effective">The settings including discovered and added servers.</param>
-internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings effective, OperatorIntent intent)
+internal sealed class ServerCommands(NodeConfiguration configured, NodeConfiguration effective, OperatorIntent intent)
 {
     public IntentCommand Add(ServerMessages.AddServer command)
     {
@@ -122,9 +122,9 @@ internal sealed class ServerCommands(ServiceSettings configured, ServiceSettings
 
     private static IntentKey CreateKey(string kind, string backend, string name) => new(kind, $"{backend}/{name}");
 
-    private static BackendSettings? BackendOf(ServiceSettings settings, string name) =>
+    private static BackendSettings? BackendOf(NodeConfiguration settings, string name) =>
         settings.Backends.FirstOrDefault(backend => backend.Name == name);
 
-    private static ServerSettings? Find(ServiceSettings settings, string backend, string name) =>
+    private static ServerSettings? Find(NodeConfiguration settings, string backend, string name) =>
         BackendOf(settings, backend)?.Servers.FirstOrDefault(server => server.Name == name);
 }

@@ -11,7 +11,7 @@ internal static class TrafficCommandValidator
     private const int MaxNames = 50;
 
     /// <summary>Returns the error, or null if the command is valid.</summary>
-    public static string? Validate(ServiceSettings settings, AdminMessages.SetServer command)
+    public static string? Validate(NodeConfiguration settings, AdminMessages.SetServer command)
     {
         var map = ServiceMap.Of(settings);
         var backends = map.SelectBackends(command.Backend);
@@ -29,7 +29,7 @@ internal static class TrafficCommandValidator
     }
 
     /// <summary>Returns the error, or null if the command is valid.</summary>
-    public static string? Validate(ServiceSettings settings, AdminMessages.SetFrontend command)
+    public static string? Validate(NodeConfiguration settings, AdminMessages.SetFrontend command)
     {
         if (settings.Frontends.All(frontend => frontend.Name != command.Frontend))
             return $"there is no frontend {command.Frontend}; available: {string.Join(", ", settings.Frontends.Select(each => each.Name))}";
@@ -38,7 +38,7 @@ internal static class TrafficCommandValidator
     }
 
     /// <summary>Returns the error, or null if the command is valid.</summary>
-    public static string? Validate(ServiceSettings settings, ServerMessages.DrainAddress command) =>
+    public static string? Validate(NodeConfiguration settings, ServerMessages.DrainAddress command) =>
         ServiceMap.Of(settings).SelectAddress(command.Address).Count > 0
             ? null
             : $"no server has the address or host {command.Address}; available: "

@@ -6,19 +6,19 @@ namespace HaActors.Actors.Common;
 /// A node's active settings. One per process: it outlives actor systems and restarts of the actor tree, which always start from the latest
 /// settings. Thread-safe.
 /// </summary>
-public sealed class ActiveSettings(ServiceSettings start)
+public sealed class ActiveSettings(NodeConfiguration start)
 {
-    private volatile ServiceSettings _current = start;
-    private volatile ServiceSettings _effective = start;
+    private volatile NodeConfiguration _current = start;
+    private volatile NodeConfiguration _effective = start;
 
     /// <summary><see cref="Current"/> with the servers that were discovered or changed at run time. Set by the guardian.</summary>
-    public ServiceSettings Effective
+    public NodeConfiguration Effective
     {
         get => _effective;
         internal set => _effective = value;
     }
 
-    public ServiceSettings Current
+    public NodeConfiguration Current
     {
         get => _current;
         set => _current = value;

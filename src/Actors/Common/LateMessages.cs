@@ -9,7 +9,7 @@ namespace HaActors.Actors.Common;
 internal static class LateMessages
 {
     /// <summary>True if the message reports on an object that the effective settings do not have.</summary>
-    public static bool IsOutdated(object message, ServiceSettings settings) => message switch
+    public static bool IsOutdated(object message, NodeConfiguration settings) => message switch
     {
         HealthMessages.ServerChecked result => !IsStillChecked(result, ServiceMap.Of(settings)),
         HealthMessages.AgentStateChanged agent => !IsStillPolled(agent, ServiceMap.Of(settings)),

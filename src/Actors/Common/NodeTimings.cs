@@ -102,7 +102,7 @@ public sealed record NodeTimings
     /// Returns a copy of these timings in which features that the settings do not use are polled only once per report interval. This saves
     /// wake-ups on an idle node.
     /// </summary>
-    public NodeTimings WithIdleIntervals(ServiceSettings settings) => this with
+    public NodeTimings WithIdleIntervals(NodeConfiguration settings) => this with
     {
         StickInterval = settings.Backends.Any(backend => backend.Balancing.Stick is not null) ? StickInterval : ReportInterval,
         LimitInterval = settings.Frontends.Any(frontend => !frontend.Limits.IsEmpty) ? LimitInterval : ReportInterval,

@@ -31,10 +31,10 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
     private readonly DiscoveredServers _lists;
     private readonly RetainedClusterState _cluster;
     private readonly Dictionary<string, (BackendSettings Backend, ServerSource Source)> _sources = [];
-    private ServiceSettings _settings;
+    private NodeConfiguration _settings;
 
     public DiscoveryActor(
-        ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent, RetainedClusterState cluster)
+        NodeConfiguration settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent, RetainedClusterState cluster)
         : base("discovered servers", context)
     {
         (_settings, _context, _lists) = (settings, context, lists);
@@ -53,7 +53,8 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
     private long Now => _context.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public static Props Props(
-        ServiceSettings settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent, RetainedClusterState cluster) =>
+        NodeConfiguration settings, ReplicationContext context, DiscoveredServers lists, IntentHolder intent,
+        RetainedClusterState cluster) =>
         Akka.Actor.Props.Create(() => new DiscoveryActor(settings, context, lists, intent, cluster));
 
     protected override void PreStart() => OpenSources();
@@ -155,7 +156,7 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
 
     // Raises a problem for each backend whose discovery found no server. The status summary only looks at server states, so it would miss
     // such a backend.
-    private void ReportEmptyBackends(ServiceSettings settings)
+    private void ReportEmptyBackends(NodeConfiguration settings)
     {
         var empty = settings.Backends.Where(backend => backend is { Discovery: not null, IsDiscoveryPending: false, Servers.IsEmpty: true })
             .Select(backend => backend.Name).ToHashSet();

@@ -9,7 +9,7 @@ namespace HaActors.Actors.Discovery;
 /// </summary>
 internal static class EffectiveServers
 {
-    public static ServiceSettings Compute(ServiceSettings configured, OperatorIntent intent, DiscoveredServers discovered)
+    public static NodeConfiguration Compute(NodeConfiguration configured, OperatorIntent intent, DiscoveredServers discovered)
     {
         return configured.Backends.Any(IsDynamic)
             ? configured with { Backends = [.. configured.Backends.Select(backend => IsDynamic(backend) ? Combine(backend) : backend)] }
@@ -41,7 +41,7 @@ internal static class EffectiveServers
     }
 
     /// <summary>Returns the backends in both settings whose servers or discovery state differ. Such changes need no reload.</summary>
-    public static IEnumerable<BackendSettings> FindChangedBackends(ServiceSettings before, ServiceSettings after) =>
+    public static IEnumerable<BackendSettings> FindChangedBackends(NodeConfiguration before, NodeConfiguration after) =>
         from old in before.Backends
         join next in after.Backends on old.Name equals next.Name
         where !ReferenceEquals(old, next)

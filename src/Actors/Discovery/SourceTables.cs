@@ -9,7 +9,8 @@ namespace HaActors.Actors.Discovery;
 /// <summary>Builds the table of <c>pbm discovery show</c>.</summary>
 internal static class SourceTables
 {
-    public static ServerMessages.SourceTable Build(ServiceSettings settings, DiscoveredServers lists, OperatorIntent intent, long nowUnixMs)
+    public static ServerMessages.SourceTable Build(
+        NodeConfiguration settings, DiscoveredServers lists, OperatorIntent intent, long nowUnixMs)
     {
         var discovered = from backend in settings.Backends
                          let source = backend.Discovery

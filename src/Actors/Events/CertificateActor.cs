@@ -26,7 +26,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
     private readonly Action _onRenewed;
 
     public CertificateActor(
-        ServiceSettings settings,
+        NodeConfiguration settings,
         CertificateExpiry? cluster,
         LiveCertificates live,
         NodeProblems problems,
@@ -49,7 +49,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     public static Props Props(
-        ServiceSettings settings,
+        NodeConfiguration settings,
         CertificateExpiry? cluster,
         NodeProblems problems,
         TimeProvider time,
@@ -75,7 +75,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
     private static string Format(DateTime time) => DisplayText.Format(new DateTimeOffset(time, TimeSpan.Zero));
 
     private AdminMessages.CertificateTable BuildTable(
-        ImmutableArray<CertificateExpiry> certificates, ServiceSettings settings, DateTime now) =>
+        ImmutableArray<CertificateExpiry> certificates, NodeConfiguration settings, DateTime now) =>
         new([.. certificates.Select(each => RowOf(each, now))])
         {
             Sites = SiteCertificates.Find(settings, certificates)

@@ -13,7 +13,7 @@ internal static class SiteCertificates
     /// </summary>
     /// <param name="certificates">Those of each frontend are in its order.</param>
     public static IEnumerable<(string Site, CertificateExpiry Certificate)> Find(
-        ServiceSettings settings, ImmutableArray<CertificateExpiry> certificates)
+        NodeConfiguration settings, ImmutableArray<CertificateExpiry> certificates)
     {
         foreach (var sites in settings.Sites.Where(site => site.UsesTls).GroupBy(site => site.Frontend))
         {

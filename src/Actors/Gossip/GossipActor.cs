@@ -37,7 +37,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers, IWithUnboundedSta
     private int _unchangedRounds;
     private long _version;
 
-    public GossipActor(Net.Model.ServiceSettings settings, GossipServices services, NodeTimings timings)
+    public GossipActor(Net.Model.NodeConfiguration settings, GossipServices services, NodeTimings timings)
     {
         (_services, _timings, _facts) = (services, timings, LocalNodeState.Initial(settings));
         var self = Context.GetSelfMember();
@@ -59,7 +59,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers, IWithUnboundedSta
 
     public IStash Stash { get; set; } = null!;
 
-    public static Props Props(Net.Model.ServiceSettings settings, GossipServices services, NodeTimings timings) =>
+    public static Props Props(Net.Model.NodeConfiguration settings, GossipServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new GossipActor(settings, services, timings));
 
     protected override void PreStart()
@@ -305,7 +305,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers, IWithUnboundedSta
     /// <summary>
     /// Applies the settings and withdraws the health reports of removed backends, which peers would otherwise rely on forever.
     /// </summary>
-    private void ApplySettings(Net.Model.ServiceSettings settings)
+    private void ApplySettings(Net.Model.NodeConfiguration settings)
     {
         var backends = settings.Backends.Select(backend => backend.Name).ToImmutableHashSet();
         var former = _facts.Backends.Keys.Where(backend => !backends.Contains(backend)).ToList();

@@ -16,7 +16,7 @@ namespace HaActors.Actors.Gossip;
 /// <param name="Backends">The latest table of each backend.</param>
 /// <param name="Tracks">The latest state of each track.</param>
 public sealed record LocalNodeState(
-    ServiceSettings Settings,
+    NodeConfiguration Settings,
     ImmutableSortedDictionary<string, VipMessages.VipStateChanged> Vips,
     ImmutableSortedDictionary<string, HealthMessages.BackendChanged> Backends,
     ImmutableSortedDictionary<string, TrackState> Tracks,
@@ -31,7 +31,7 @@ public sealed record LocalNodeState(
     public TrafficMessages.NodeTraffic Traffic { get; init; } = new(0, 0, 0);
 
     /// <summary>The state of a node that has just started.</summary>
-    public static LocalNodeState Initial(ServiceSettings settings) => new(
+    public static LocalNodeState Initial(NodeConfiguration settings) => new(
         settings,
         ImmutableSortedDictionary.Create<string, VipMessages.VipStateChanged>(StringComparer.Ordinal),
         ImmutableSortedDictionary.Create<string, HealthMessages.BackendChanged>(StringComparer.Ordinal),

@@ -5,7 +5,7 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Guardian;
 
 /// <summary>Describes one child of the guardian. See <see cref="NodeActors"/> for the list.</summary>
-internal sealed class ChildSpec(string name, Func<ServiceSettings, Props> props)
+internal sealed class ChildSpec(string name, Func<NodeConfiguration, Props> props)
 {
     private readonly List<Subscription> _subscriptions = [];
 

@@ -17,7 +17,7 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
     private readonly List<IActorRef> _startRequesters = [];
     private GuardianMessages.StartResult? _startResult;
     private IActorRef? _requester;
-    private ServiceSettings? _previous;     // until the data plane has replied to a reload
+    private NodeConfiguration? _previous;     // until the data plane has replied to a reload
     private string? _rejection;             // while the previous settings are restored
 
     /// <summary>Set when a graceful stop has begun; reloads are refused from then on.</summary>
@@ -30,7 +30,7 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
         children.StartAll();
     }
 
-    public void OnReconfigure(ServiceSettings next, IActorRef requester)
+    public void OnReconfigure(NodeConfiguration next, IActorRef requester)
     {
         if (IsShuttingDown || _requester is not null)
         {
@@ -91,7 +91,7 @@ internal sealed class ReloadCoordinator(ChildRouter children, ActiveSettings set
         PublishOverrides(overrides);
     }
 
-    private void Activate(ServiceSettings next)
+    private void Activate(NodeConfiguration next)
     {
         _startResult = null;
         var (before, overrides) = (settings.Effective, services.Overrides.Last);

@@ -63,14 +63,14 @@ public sealed class HealthStateStore
     public HealthMessages.ServerChecked? Get(string backend, ServerSettings server) => _results.Get(backend, server);
 
     /// <summary>From now on, accepts states only for the servers of these settings.</summary>
-    public void Restrict(ServiceSettings settings) => _active = ServiceMap.Of(settings);
+    public void Restrict(NodeConfiguration settings) => _active = ServiceMap.Of(settings);
 
     /// <summary>
     /// Removes the state of servers that were removed, changed address, or no longer have a check or agent. Otherwise, a server that a
     /// later reload restores would start with a state that could be days old.
     /// </summary>
     /// <param name="changed">The backends that differ, or null if any may.</param>
-    public void Prune(ServiceSettings settings, IReadOnlySet<string>? changed)
+    public void Prune(NodeConfiguration settings, IReadOnlySet<string>? changed)
     {
         Restrict(settings);
         _results.Prune(changed);

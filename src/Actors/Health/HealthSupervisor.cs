@@ -29,13 +29,13 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
     private readonly ProbeAssignmentTracker _assignments;
     private readonly Dictionary<string, IActorRef> _checks = [];        // by backend
     private readonly Dictionary<ServerName, (ServerSettings Server, IActorRef Actor)> _agents = [];
-    private ServiceSettings _settings;
+    private NodeConfiguration _settings;
     private ILookup<ServerName, (string Backend, ServerSettings Server)> _trackers;
     private SharedChecks _shared;
     private long _lastSuffix;
     private long? _isolatedAt;
 
-    public HealthSupervisor(ServiceSettings settings, HealthServices services, NodeTimings timings)
+    public HealthSupervisor(NodeConfiguration settings, HealthServices services, NodeTimings timings)
     {
         (_settings, _services, _timings, _assignments) = (settings, services, timings, new ProbeAssignmentTracker(settings));
         _shared = new SharedChecks(settings);
@@ -56,7 +56,7 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ServiceSettings settings, HealthServices services, NodeTimings timings) =>
+    public static Props Props(NodeConfiguration settings, HealthServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new HealthSupervisor(settings, services, timings));
 
     protected override SupervisorStrategy SupervisorStrategy() => ChildSupervision.RestartWithLimit();
@@ -67,17 +67,17 @@ internal sealed class HealthSupervisor : ReceiveActor, IWithTimers
         StartMissingAgents(_settings.Backends);
     }
 
-    private static ILookup<ServerName, (string Backend, ServerSettings Server)> FindTrackers(ServiceSettings settings) =>
+    private static ILookup<ServerName, (string Backend, ServerSettings Server)> FindTrackers(NodeConfiguration settings) =>
         settings.Backends.SelectMany(backend => backend.Servers, (backend, server) => (Backend: backend.Name, Server: server))
             .Where(each => !each.Server.Health.Track.IsEmpty).ToLookup(each => each.Server.Health.Track[^1]);
 
     // Every reload starts these checks again.
-    private static IEnumerable<string> WithLimitedRuns(ServiceSettings settings) =>
+    private static IEnumerable<string> WithLimitedRuns(NodeConfiguration settings) =>
         settings.Backends.Where(backend => backend.Servers.Any(each => backend.CheckOf(each)?.Runs > 0)).Select(backend => backend.Name);
 
     /// <summary>Applies the settings of a reload or of discovery.</summary>
     /// <param name="changed">The backends that were added, changed or removed.</param>
-    private void Apply(ServiceSettings next, ImmutableHashSet<string> changed)
+    private void Apply(NodeConfiguration next, ImmutableHashSet<string> changed)
     {
         var before = _shared;
         (_settings, _shared, _trackers) = (next, new SharedChecks(next), FindTrackers(next));

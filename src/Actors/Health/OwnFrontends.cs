@@ -7,7 +7,7 @@ namespace HaActors.Actors.Health;
 /// Recognizes checks of a frontend of this node, as in a chain of a TCP and an HTTP frontend. Their first probe can run before the frontend
 /// listens. It is retried instead of delayed, because in a reload the frontends may be waiting for the first checks.
 /// </summary>
-internal sealed class OwnFrontends(ServiceSettings settings)
+internal sealed class OwnFrontends(NodeConfiguration settings)
 {
     public const int MaxRetries = 20;
 

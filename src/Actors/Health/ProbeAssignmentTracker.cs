@@ -11,7 +11,7 @@ namespace HaActors.Actors.Health;
 /// Works out from each cluster snapshot which servers this node must probe and which check results of its peers have changed. If all nodes
 /// probe a server, the peers' results matter only until this node has a result of its own.
 /// </summary>
-internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
+internal sealed class ProbeAssignmentTracker(NodeConfiguration settings)
 {
     private readonly string _self = settings.Node.Name;
     private readonly Dictionary<ServerName, ProbeAssignment?> _sent = [];     // null: must be sent again
@@ -23,7 +23,7 @@ internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
 
     /// <summary>Applies new settings.</summary>
     /// <param name="changed">The backends whose assignments are sent again, because their checks may have restarted.</param>
-    public void Update(ServiceSettings next, IReadOnlySet<string> changed)
+    public void Update(NodeConfiguration next, IReadOnlySet<string> changed)
     {
         var servers = ServersOf(next);
         var kept = servers.Intersect(_servers).Select(server => server.Name).ToHashSet();
@@ -89,7 +89,7 @@ internal sealed class ProbeAssignmentTracker(ServiceSettings settings)
         return new ProbeAssignment(isAssigned, SharedProbing.PeerHealthOf(snapshot, _self, server, address, probers));
     }
 
-    private static ImmutableArray<CheckedServer> ServersOf(ServiceSettings settings) =>
+    private static ImmutableArray<CheckedServer> ServersOf(NodeConfiguration settings) =>
     [
         .. from backend in settings.Backends
            from server in backend.Servers

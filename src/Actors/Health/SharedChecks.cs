@@ -12,7 +12,7 @@ internal sealed class SharedChecks
     private readonly Dictionary<ServerName, ServerName> _leaders = [];
     private readonly ILookup<ServerName, (string Backend, ServerSettings Server)> _followers;
 
-    public SharedChecks(ServiceSettings settings)
+    public SharedChecks(NodeConfiguration settings)
     {
         var first = new Dictionary<object, ServerName>();
         var followers = new List<(ServerName Leader, (string, ServerSettings) Follower)>();

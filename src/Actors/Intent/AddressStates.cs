@@ -8,7 +8,7 @@ namespace HaActors.Actors.Intent;
 /// latest decides, except that a server stays in maintenance. Pure.
 /// </summary>
 /// <param name="settings">The effective settings.</param>
-internal sealed class AddressStates(ServiceSettings settings, OperatorIntent intent)
+internal sealed class AddressStates(NodeConfiguration settings, OperatorIntent intent)
 {
     /// <summary>Returns the key for an address, a host or a DNS name, however the operator has spelled it.</summary>
     public static IntentKey KeyOf(string address) =>

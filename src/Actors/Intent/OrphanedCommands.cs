@@ -5,7 +5,7 @@ namespace HaActors.Actors.Intent;
 /// <summary>Finds operator commands that have no effect, because the configuration lacks their backend, frontend or VIP. Pure.</summary>
 public static class OrphanedCommands
 {
-    public static IEnumerable<IntentEntry> Find(ServiceSettings settings, OperatorIntent intent)
+    public static IEnumerable<IntentEntry> Find(NodeConfiguration settings, OperatorIntent intent)
     {
         var backends = settings.Backends.Select(backend => backend.Name).ToHashSet();
         return Deviations(intent).Where(entry => entry.Kind switch
@@ -17,7 +17,7 @@ public static class OrphanedCommands
     }
 
     /// <summary>Describes the commands that a change of configuration would orphan, including those for servers that it removes.</summary>
-    public static IEnumerable<string> Predict(ServiceSettings current, ServiceSettings next, OperatorIntent intent)
+    public static IEnumerable<string> Predict(NodeConfiguration current, NodeConfiguration next, OperatorIntent intent)
     {
         var removed = ServersOf(current).Except(ServersOf(next)).ToHashSet();
         return Find(next, intent).Except(Find(current, intent))
@@ -28,7 +28,7 @@ public static class OrphanedCommands
     public static string Describe(IntentEntry entry) => $"{entry.Key} = {entry.Value}";
 
     /// <summary>Each server as <c>BACKEND/SERVER</c>.</summary>
-    internal static IEnumerable<string> ServersOf(ServiceSettings settings) =>
+    internal static IEnumerable<string> ServersOf(NodeConfiguration settings) =>
         settings.Backends.SelectMany(backend => backend.Servers, (backend, server) => $"{backend.Name}/{server.Name}");
 
     private static IEnumerable<IntentEntry> Deviations(OperatorIntent intent) =>

@@ -93,7 +93,7 @@ public static partial class AdminMessages
     public sealed record WhatIf(string Change, string Node) : IPlannerQuery
     {
         /// <summary>A configuration to assume on all nodes, or null for the current ones.</summary>
-        public ServiceSettings? Settings { get; init; }
+        public NodeConfiguration? Settings { get; init; }
     }
 
     /// <summary>The reply to <see cref="WhatIf"/>: the VIPs that would change owner, in name order.</summary>

@@ -21,7 +21,7 @@ public static class GuardianMessages
     /// Applies a new revision of the settings without disturbing the unchanged parts. The reply is <see cref="Reconfigured"/>, sent after
     /// every listener has tried to open.
     /// </summary>
-    public sealed record Reconfigure(ServiceSettings Next) : INodeMessage;
+    public sealed record Reconfigure(NodeConfiguration Next) : INodeMessage;
 
     /// <summary>The sender of <see cref="Reconfigure"/> has stopped waiting for the reply.</summary>
     public sealed record ReloadAbandoned : INodeMessage;

@@ -18,7 +18,7 @@ public sealed record HaproxyServerDetails(int InitialWeight, int AdminFlags)
 
     /// <param name="tables">The current state of the servers, by backend.</param>
     public static ImmutableDictionary<ServerName, HaproxyServerDetails> BuildAll(
-        ServiceSettings settings, IReadOnlyDictionary<string, HealthMessages.BackendChanged> tables)
+        NodeConfiguration settings, IReadOnlyDictionary<string, HealthMessages.BackendChanged> tables)
     {
         var states = tables
             .SelectMany(table => table.Value.Servers, (table, server) => (new ServerName(table.Key, server.Server), server.Admin))

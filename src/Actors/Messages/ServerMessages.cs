@@ -45,7 +45,7 @@ public static class ServerMessages
     public sealed record DiscoveredServersChanged : INodeMessage;
 
     /// <summary>The servers of some backends have changed without a reload. The actors of these backends keep running.</summary>
-    public sealed record ServersReplaced(ServiceSettings Next, ImmutableArray<BackendSettings> Changed) : INodeMessage;
+    public sealed record ServersReplaced(NodeConfiguration Next, ImmutableArray<BackendSettings> Changed) : INodeMessage;
 
     /// <summary>Carries one backend's part of <see cref="ServersReplaced"/> to an actor of that backend.</summary>
     public sealed record UpdateServers(BackendSettings Backend) : INodeMessage;

@@ -9,11 +9,11 @@ namespace HaActors.Actors.Messages;
 /// A reload has activated new settings. Both settings include the discovered and added servers. Every subscriber receives this message
 /// before any message that another child of the guardian has produced under the new settings.
 /// </summary>
-public sealed class SettingsChanged(ServiceSettings previous, ServiceSettings next) : INodeMessage
+public sealed class SettingsChanged(NodeConfiguration previous, NodeConfiguration next) : INodeMessage
 {
-    public ServiceSettings Previous { get; } = previous;
+    public NodeConfiguration Previous { get; } = previous;
 
-    public ServiceSettings Next { get; } = next;
+    public NodeConfiguration Next { get; } = next;
 
     public EntryChanges<BackendSettings> Backends { get; } = new(previous.Backends, next.Backends, backend => backend.Name);
 

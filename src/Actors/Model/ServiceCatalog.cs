@@ -26,7 +26,7 @@ public sealed record ServiceCatalog(ImmutableArray<CatalogVip> Vips, ImmutableAr
 
     /// <summary>The catalog of a configuration, independent of the order in the file.</summary>
     /// <param name="isListening">Given a frontend's name, returns false if the frontend's port could not be opened.</param>
-    public static ServiceCatalog From(ServiceSettings settings, Func<string, bool> isListening) => new(
+    public static ServiceCatalog From(NodeConfiguration settings, Func<string, bool> isListening) => new(
         [.. settings.Vips.OrderBy(vip => vip.Name, StringComparer.Ordinal).Select(CatalogVip.From)],
         [
             .. settings.Frontends.Where(frontend => isListening(frontend.Name)).SelectMany(frontend => ListenersOf(frontend, settings))
@@ -37,7 +37,7 @@ public sealed record ServiceCatalog(ImmutableArray<CatalogVip> Vips, ImmutableAr
     internal IEnumerable<string> Keys() => Vips.SelectMany(vip => vip.Addresses.Select(vip.KeyOf))
         .Concat(Listeners.SelectMany(listener => listener.Backends.Select(listener.KeyOf).Append(listener.Key())));
 
-    private static IEnumerable<CatalogListener> ListenersOf(FrontendSettings frontend, ServiceSettings settings)
+    private static IEnumerable<CatalogListener> ListenersOf(FrontendSettings frontend, NodeConfiguration settings)
     {
         ImmutableArray<string> backends =
             [.. settings.Backends.Select(backend => backend.Name).Intersect(frontend.ServedBackends()).Order(StringComparer.Ordinal)];

@@ -13,9 +13,9 @@ namespace HaActors.Actors.Model;
 /// </summary>
 public sealed class ServiceMap
 {
-    private static readonly ConditionalWeakTable<ServiceSettings, ServiceMap> Maps = [];
+    private static readonly ConditionalWeakTable<NodeConfiguration, ServiceMap> Maps = [];
 
-    private readonly ServiceSettings _settings;
+    private readonly NodeConfiguration _settings;
     private readonly Dictionary<string, BackendSettings> _backends;
     private readonly Dictionary<string, SiteSettings> _sites;
     private readonly ILookup<string, FrontendSettings> _frontends;
@@ -27,7 +27,7 @@ public sealed class ServiceMap
     private readonly Lazy<Dictionary<(string Backend, string Server), ServerSettings>> _servers;
     private readonly Lazy<ILookup<string, (string Backend, ServerSettings Server)>> _addresses;
 
-    private ServiceMap(ServiceSettings settings)
+    private ServiceMap(NodeConfiguration settings)
     {
         _settings = settings;
         _backends = settings.Backends.ToDictionary(backend => backend.Name);
@@ -56,7 +56,7 @@ public sealed class ServiceMap
         _settings.Backends.SelectMany(backend => backend.Servers, (backend, server) => (backend.Name, server));
 
     /// <summary>Returns the map of these settings, which is built only once.</summary>
-    public static ServiceMap Of(ServiceSettings settings) => Maps.GetValue(settings, each => new ServiceMap(each));
+    public static ServiceMap Of(NodeConfiguration settings) => Maps.GetValue(settings, each => new ServiceMap(each));
 
     public BackendSettings? FindBackend(string name) => _backends.GetValueOrDefault(name);
 

@@ -24,7 +24,7 @@ public sealed class CatalogHistory(TimeProvider time)
     private const int MaxBytes = 300_000;
 
     private readonly Lock _lock = new();
-    private ServiceSettings? _settings;
+    private NodeConfiguration? _settings;
     private ImmutableArray<string> _failed = [];
     private HashSet<string> _keys = [];
     private Dictionary<string, long> _addedAt = [];
@@ -34,7 +34,7 @@ public sealed class CatalogHistory(TimeProvider time)
     /// Returns the catalog and its hash, or null if it is too large to send. The other nodes then assume that this node lacks nothing.
     /// </summary>
     /// <param name="failedFrontends">The frontends that cannot listen.</param>
-    public (string Hash, ServiceCatalog Catalog)? Update(ServiceSettings settings, ImmutableArray<string> failedFrontends)
+    public (string Hash, ServiceCatalog Catalog)? Update(NodeConfiguration settings, ImmutableArray<string> failedFrontends)
     {
         lock (_lock)
         {
@@ -55,7 +55,7 @@ public sealed class CatalogHistory(TimeProvider time)
         }
     }
 
-    private void RecordAdditions(ServiceSettings settings)
+    private void RecordAdditions(NodeConfiguration settings)
     {
         var keys = ServiceCatalog.From(settings, _ => true).Keys().ToHashSet();
         var added = _settings is null ? [] : keys.Except(_keys).Select(key => KeyValuePair.Create(key, time.GetTimestamp()));

@@ -7,7 +7,7 @@ using HaActors.Net.Status;
 namespace HaActors.Actors.Monitoring;
 
 /// <summary>Combines what a node knows from the cluster protocol with the heartbeats and adverts that it sees on the network.</summary>
-internal sealed record ClusterObservation(ServiceSettings Settings, ClusterSnapshot Snapshot, SegmentSnapshot Wire, TimeProvider Time)
+internal sealed record ClusterObservation(NodeConfiguration Settings, ClusterSnapshot Snapshot, SegmentSnapshot Wire, TimeProvider Time)
 {
     public string Self => Settings.Node.Name;
 

@@ -9,7 +9,7 @@ namespace HaActors.Actors.Monitoring;
 /// <summary>Reports operator commands that have no effect, and a full table of commands. Pure.</summary>
 internal static class IntentProblems
 {
-    public static IEnumerable<StatusMessages.ProblemRow> Find(ServiceSettings settings, OperatorIntent intent)
+    public static IEnumerable<StatusMessages.ProblemRow> Find(NodeConfiguration settings, OperatorIntent intent)
     {
         foreach (var orphans in OrphanedCommands.Find(settings, intent).GroupBy(RemedyFor, OrphanedCommands.Describe))
         {

@@ -44,7 +44,7 @@ public sealed record LocalStatus(
     }
 
     /// <summary>Adds the observations to a report of this node.</summary>
-    public ClusterMessages.NodeReport AddTo(ClusterMessages.NodeReport report, ServiceSettings settings, ClusterSnapshot snapshot)
+    public ClusterMessages.NodeReport AddTo(ClusterMessages.NodeReport report, NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         var wire = Wire.Current;
         GatewayProblems.Update(Problems, wire);

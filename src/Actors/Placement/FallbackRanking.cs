@@ -11,7 +11,7 @@ namespace HaActors.Actors.Placement;
 internal static class FallbackRanking
 {
     /// <summary>Returns a ranking for every VIP. It contains only this node and the nodes named in the settings.</summary>
-    public static ImmutableDictionary<string, ImmutableArray<string>> Compute(ServiceSettings settings)
+    public static ImmutableDictionary<string, ImmutableArray<string>> Compute(NodeConfiguration settings)
     {
         var known = settings.Vips
             .SelectMany(vip => vip.Home is null ? vip.Eligible : vip.Eligible.Add(vip.Home))

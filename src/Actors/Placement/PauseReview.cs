@@ -7,7 +7,7 @@ using HaActors.Net.Model.Vips;
 namespace HaActors.Actors.Placement;
 
 /// <summary>Determines whether this node can pause for an upgrade without loss, and how far its VIPs have moved. Pure.</summary>
-internal sealed class PauseReview(ServiceSettings settings, ClusterSnapshot snapshot, PlannerInput input)
+internal sealed class PauseReview(NodeConfiguration settings, ClusterSnapshot snapshot, PlannerInput input)
 {
     private const string Joining = "the members have not agreed on a plan yet";
 

@@ -30,7 +30,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     private readonly MoveBudget _budget;
     private readonly SiteLosses _losses;
     private readonly Dictionary<string, ImmutableArray<SpreadMessages.SlotShare>> _slots = [];
-    private ServiceSettings _settings;
+    private NodeConfiguration _settings;
     private ClusterSnapshot? _snapshot;
     private Plan _result = Plan.None;
     private ImmutableHashSet<string> _upAtLastPlan = [];
@@ -41,7 +41,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     private long _unsettledSince;
     private long _changedAt;
 
-    public PlannerActor(ServiceSettings settings, NodeTimings timings, TimeProvider time, OutsideNodes outside)
+    public PlannerActor(NodeConfiguration settings, NodeTimings timings, TimeProvider time, OutsideNodes outside)
     {
         (_settings, _timings, _time, _outside) = (settings, timings, time, outside);
         (_flaps, _budget) = (new FlapScores(settings.Placement, time), new MoveBudget(settings.Placement, time));
@@ -62,7 +62,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ServiceSettings settings, NodeTimings timings, TimeProvider time, OutsideNodes outside) =>
+    public static Props Props(NodeConfiguration settings, NodeTimings timings, TimeProvider time, OutsideNodes outside) =>
         Akka.Actor.Props.Create(() => new PlannerActor(settings, timings, time, outside));
 
     private bool SyncTimedOut => _time.GetElapsedTime(_unsettledSince) > _timings.ReportTimeout;

@@ -39,7 +39,7 @@ internal static class PlanningPolicy
     /// Whether all expected nodes are present and have reported everything that affects a plan, so the hold-down can be skipped. Always
     /// false without seeds, because the expected nodes are then unknown.
     /// </summary>
-    public static bool HaveAllNodesReported(ClusterSnapshot snapshot, ServiceSettings settings)
+    public static bool HaveAllNodesReported(ClusterSnapshot snapshot, NodeConfiguration settings)
     {
         var nodes = snapshot.View.Nodes;
         var addresses = nodes.Values.Select(node => node.Endpoint).ToHashSet();
@@ -62,7 +62,7 @@ internal static class PlanningPolicy
     /// </param>
     /// <param name="losses">Null if no loss has settled.</param>
     public static PlannerInput InputFrom(
-        ClusterSnapshot snapshot, ServiceSettings settings, PlanConstraints constraints, FlapScores flaps, bool moving,
+        ClusterSnapshot snapshot, NodeConfiguration settings, PlanConstraints constraints, FlapScores flaps, bool moving,
         SiteLosses? losses = null)
     {
         var flapping = flaps.Nodes;
@@ -96,13 +96,14 @@ internal static class PlanningPolicy
     /// Returns the VIPs in this node's configuration, plus the VIPs that only other members are configured with. The settings of that
     /// second group are incomplete and usable only for planning.
     /// </summary>
-    public static ImmutableArray<VipSettings> VipsOf(ClusterSnapshot snapshot, ServiceSettings settings) =>
+    public static ImmutableArray<VipSettings> VipsOf(ClusterSnapshot snapshot, NodeConfiguration settings) =>
         CatalogComparison.From(snapshot).Vips is { IsEmpty: false } all
             ? settings.Vips.AddRange(
                 all.ExceptBy(settings.Vips.Select(vip => vip.Name), vip => vip.Name).Select(vip => vip.ToPlanningSettings()))
             : settings.Vips;
 
-    private static IEnumerable<PlannerNode> MembersOf(ClusterSnapshot snapshot, ServiceSettings settings, ImmutableSortedSet<string> drains)
+    private static IEnumerable<PlannerNode> MembersOf(
+        ClusterSnapshot snapshot, NodeConfiguration settings, ImmutableSortedSet<string> drains)
     {
         var handicaps = ServiceHandicaps.Find(new ServiceCheck(settings, snapshot));
         return snapshot.View.Nodes.Values
@@ -113,7 +114,7 @@ internal static class PlanningPolicy
 
     // A node that has not sent its list of VIPs (its catalog) is assumed to be configured with this node's VIPs and with those that it
     // owns.
-    private static PlannerNode WithUnknownVipsMissing(PlannerNode node, ClusterSnapshot snapshot, ServiceSettings settings)
+    private static PlannerNode WithUnknownVipsMissing(PlannerNode node, ClusterSnapshot snapshot, NodeConfiguration settings)
     {
         var catalogs = CatalogComparison.From(snapshot);
         var assumed = settings.Vips.Select(vip => vip.Name).Concat(snapshot.Reports[node.Name].Owned.Select(owned => owned.Vip));
@@ -190,7 +191,7 @@ internal static class PlanningPolicy
             : $"{node} is not currently a cluster member";
 
     /// <summary>Returns the reason why the VIP cannot be moved to the node, or null if it can.</summary>
-    public static string? ValidateMove(ClusterSnapshot snapshot, ServiceSettings settings, string vip, string node)
+    public static string? ValidateMove(ClusterSnapshot snapshot, NodeConfiguration settings, string vip, string node)
     {
         var setting = VipsOf(snapshot, settings).FirstOrDefault(known => known.Name == vip);
         if (setting is null)

@@ -18,7 +18,7 @@ internal static class SiteHandicaps
     /// <param name="settled">See <see cref="SiteLosses.Settled"/>.</param>
     public static ImmutableArray<PlannerNode> Add(
         ImmutableArray<PlannerNode> nodes,
-        ServiceSettings settings,
+        NodeConfiguration settings,
         ClusterSnapshot snapshot,
         IReadOnlyDictionary<string, string> owners,
         IReadOnlySet<(string Node, string Backend)> settled)

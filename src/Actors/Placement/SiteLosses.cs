@@ -29,7 +29,7 @@ internal sealed class SiteLosses(TimeProvider time)
     public TimeSpan? NextDue { get; private set; }
 
     /// <returns>The nodes that had no settled loss before, and have one now.</returns>
-    public List<string> Observe(ServiceSettings settings, ClusterSnapshot snapshot)
+    public List<string> Observe(NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         var now = time.GetElapsedTime(0);
         var map = ServiceMap.Of(settings);

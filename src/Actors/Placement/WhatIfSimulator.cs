@@ -56,7 +56,7 @@ internal static class WhatIfSimulator
     /// <summary>
     /// Returns the planner input as it would be if all nodes used <c>next</c>. Returns <c>input</c> unchanged if <c>next</c> is null.
     /// </summary>
-    public static PlannerInput WithSettings(PlannerInput input, ServiceSettings? next) => next is null ? input : input with
+    public static PlannerInput WithSettings(PlannerInput input, NodeConfiguration? next) => next is null ? input : input with
     {
         Vips = next.Vips,
         ReturnHome = next.Placement.ReturnHome,

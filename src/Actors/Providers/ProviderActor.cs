@@ -24,10 +24,10 @@ internal sealed class ProviderActor : ReceiveActor
     private readonly Dictionary<string, string> _peerStates = [];       // by VIP
     private readonly RivalOwners _rivals = new();
     private readonly ProviderRoutes _routes;
-    private ServiceSettings _settings;
+    private NodeConfiguration _settings;
     private ImmutableArray<RouteStatus> _logged;
 
-    public ProviderActor(ServiceSettings settings, ProviderRoutes routes)
+    public ProviderActor(NodeConfiguration settings, ProviderRoutes routes)
     {
         (_settings, _routes, _logged) = (settings, routes, routes.Current);
 
@@ -36,7 +36,7 @@ internal sealed class ProviderActor : ReceiveActor
         Receive<RoutesChanged>(_ => LogChanges());
     }
 
-    public static Props Props(ServiceSettings settings, ProviderRoutes routes) =>
+    public static Props Props(NodeConfiguration settings, ProviderRoutes routes) =>
         Akka.Actor.Props.Create(() => new ProviderActor(settings, routes));
 
     protected override void PreStart()

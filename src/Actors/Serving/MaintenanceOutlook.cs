@@ -12,7 +12,7 @@ namespace HaActors.Actors.Serving;
 /// <summary>Changes the input of a <see cref="ServiceSurvey"/> to what the nodes would report after a planned command. Pure.</summary>
 /// <param name="own">This node's backends, by name.</param>
 internal sealed class MaintenanceOutlook(
-    ServiceSettings settings,
+    NodeConfiguration settings,
     ClusterSnapshot snapshot,
     IReadOnlyDictionary<string, HealthMessages.BackendChanged> own,
     StatusMessages.Maintenance planned)

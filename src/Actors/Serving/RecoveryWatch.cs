@@ -27,7 +27,7 @@ public sealed class RecoveryWatch
     /// <summary>The backends that this process has seen succeed, after their last reported failure.</summary>
     public IReadOnlySet<string> Working => _working;
 
-    public void OnSnapshot(ServiceSettings settings, ClusterSnapshot snapshot)
+    public void OnSnapshot(NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         var map = ServiceMap.Of(settings);
         var reported = new ServiceCheck(settings, snapshot).FindFailedRequests().Where(failure => NeedsRequest(failure, map)).ToList();

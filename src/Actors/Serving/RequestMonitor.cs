@@ -24,7 +24,7 @@ public sealed class RequestMonitor
     /// <param name="isEmpty">
     /// Whether a backend has no usable server or folder. That is a fault of its own, and its failures must not count once it has ended.
     /// </param>
-    public void Update(ServiceSettings settings, DataPlaneCounters counters, Func<string, bool> isEmpty, NodeProblems problems)
+    public void Update(NodeConfiguration settings, DataPlaneCounters counters, Func<string, bool> isEmpty, NodeProblems problems)
     {
         var map = ServiceMap.Of(settings);
         _backends = (from backend in settings.Backends

@@ -9,7 +9,7 @@ namespace HaActors.Actors.Serving;
 /// The definition of "served": a VIP is served if it has an owner, and the owner has no <see cref="ServiceFault"/> for it. Status, the
 /// planner, drains, drills and the watch of a rollout all use it. A pure function of the settings and the nodes' reports.
 /// </summary>
-internal sealed class ServiceCheck(ServiceSettings settings, ClusterSnapshot snapshot)
+internal sealed class ServiceCheck(NodeConfiguration settings, ClusterSnapshot snapshot)
 {
     private readonly ServiceMap _map = ServiceMap.Of(settings);
 

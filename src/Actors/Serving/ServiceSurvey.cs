@@ -16,7 +16,7 @@ internal sealed class ServiceSurvey
     // Stands for the owner of a VIP whose clients reach no node.
     private const string NoNode = "";
 
-    private readonly ServiceSettings _settings;
+    private readonly NodeConfiguration _settings;
     private readonly ClusterSnapshot _snapshot;
     private readonly ServiceMap _map;
     private readonly ServiceCheck _check;
@@ -31,7 +31,7 @@ internal sealed class ServiceSurvey
     /// <param name="own">This node's backends, by name.</param>
     /// <param name="owners">By VIP name, including the owners that are known only from their adverts.</param>
     public ServiceSurvey(
-        ServiceSettings settings,
+        NodeConfiguration settings,
         ClusterSnapshot snapshot,
         IReadOnlyDictionary<string, HealthMessages.BackendChanged> own,
         IReadOnlyDictionary<string, string> owners)

@@ -17,7 +17,7 @@ internal sealed class SiteComparison
     private readonly List<ServiceFault> _faults;
     private readonly HashSet<(string Node, string Backend)> _failed;
 
-    public SiteComparison(ServiceSettings settings, ClusterSnapshot snapshot)
+    public SiteComparison(NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         var check = new ServiceCheck(settings, snapshot);
         _snapshot = snapshot;
@@ -28,7 +28,7 @@ internal sealed class SiteComparison
     }
 
     /// <summary>False if there is nothing to compare.</summary>
-    public static bool Applies(ServiceSettings settings) => !settings.Vips.IsEmpty && ServiceMap.Of(settings).Entries.Any(IsCompared);
+    public static bool Applies(NodeConfiguration settings) => !settings.Vips.IsEmpty && ServiceMap.Of(settings).Entries.Any(IsCompared);
 
     /// <summary>Returns the backends that a node cannot serve although another node can.</summary>
     public IEnumerable<(string Node, string Backend)> FindLosses() =>

@@ -16,7 +16,7 @@ public static class SuspectServers
     private const int MaxNames = 3;
 
     /// <summary>Raises and clears the problems, and returns an event for each address that has become or ceased to be a suspect.</summary>
-    public static List<EventMessages.SuspicionChanged> Update(ServiceSettings settings, DataPlaneCounters counters, NodeProblems problems)
+    public static List<EventMessages.SuspicionChanged> Update(NodeConfiguration settings, DataPlaneCounters counters, NodeProblems problems)
     {
         var before = ReadProblems(problems);
         var suspected = counters.Servers.Where(server => server.Suspicion is not null).ToList();

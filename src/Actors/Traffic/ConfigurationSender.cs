@@ -29,7 +29,7 @@ internal sealed class ConfigurationSender(IDataPlane plane)
 
     /// <summary>Every backend must have sent a pool with these settings.</summary>
     /// <param name="closed">See <see cref="ProxyConfiguration.Closed"/>.</param>
-    public async Task<ApplyResult> ApplyAsync(ServiceSettings settings, ImmutableHashSet<string> closed)
+    public async Task<ApplyResult> ApplyAsync(NodeConfiguration settings, ImmutableHashSet<string> closed)
     {
         Task<ImmutableDictionary<string, string>> applying;
         lock (_order)

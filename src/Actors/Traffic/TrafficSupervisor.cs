@@ -43,7 +43,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private readonly ResourceWarnings _resourceWarnings;
     private readonly Http2Warnings _http2Warnings;
     private readonly Dictionary<string, ImmutableArray<ServerCounters>> _read = [];
-    private ServiceSettings _settings;
+    private NodeConfiguration _settings;
     private OverrideTable _overrides;
     private ClusterSnapshot? _snapshot;
     private string? _rejection;
@@ -54,7 +54,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private int _readings;
     private bool? _isStopping;
 
-    public TrafficSupervisor(ServiceSettings settings, TrafficServices services, NodeTimings timings)
+    public TrafficSupervisor(NodeConfiguration settings, TrafficServices services, NodeTimings timings)
     {
         (_settings, _services, _timings) = (settings, services, timings);
         _overrides = services.Overrides.Last;
@@ -93,7 +93,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    public static Props Props(ServiceSettings settings, TrafficServices services, NodeTimings timings) =>
+    public static Props Props(NodeConfiguration settings, TrafficServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new TrafficSupervisor(settings, services, timings));
 
     protected override SupervisorStrategy SupervisorStrategy() => ChildSupervision.RestartWithLimit();

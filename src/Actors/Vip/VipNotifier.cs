@@ -23,7 +23,7 @@ public sealed class VipNotifier
     public IDictionary<string, string> LastNotified => _lastNotified;
 
     /// <summary>Runs the programs for a transition. A fault also keeps the rest of the VIP's group from starting.</summary>
-    public void OnStateChanged(NotifyQueues queues, ServiceSettings settings, VipSettings vip, VipMessages.VipStateChanged changed)
+    public void OnStateChanged(NotifyQueues queues, NodeConfiguration settings, VipSettings vip, VipMessages.VipStateChanged changed)
     {
         Notify(queues, settings.Node.Name, vip, changed);
         if (vip.Together is { } group && changed is { State: VipState.Initialize, IsShutDown: false })
@@ -31,7 +31,7 @@ public sealed class VipNotifier
     }
 
     /// <summary>Runs the fault programs of the VIPs that a failed track keeps from starting.</summary>
-    public void OnTrackChanged(NotifyQueues queues, ServiceSettings settings, TrackState track)
+    public void OnTrackChanged(NotifyQueues queues, NodeConfiguration settings, TrackState track)
     {
         if (track is { IsPending: false, Effect.IsFault: true })
             NotifyInitialFault(queues, settings, vip => vip.Track.Contains(track.Name), $"{track.Name}: {track.Detail}");
@@ -83,7 +83,7 @@ public sealed class VipNotifier
     }
 
     // A VIP that has a fault from the start never enters the election, so it has no priority and no transition reports the fault.
-    private void NotifyInitialFault(NotifyQueues queues, ServiceSettings settings, Func<VipSettings, bool> isAffected, string cause)
+    private void NotifyInitialFault(NotifyQueues queues, NodeConfiguration settings, Func<VipSettings, bool> isAffected, string cause)
     {
         var node = settings.Node.Name;
         foreach (var vip in settings.Vips.Where(isAffected))

@@ -31,11 +31,11 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private readonly NodeTimings _timings;
     private readonly Dictionary<string, VipSettings> _vipSettings = [];
     private readonly Dictionary<string, TrackState> _tracks = [];
-    private readonly StrongBox<ServiceSettings> _latest;        // for children that restart
+    private readonly StrongBox<NodeConfiguration> _latest;        // for children that restart
     private readonly Dictionary<string, IActorRef> _vips = [];
     private readonly Dictionary<string, Assignment> _assignments = [];      // the last one sent to each VIP actor
     private readonly VipStates _states;
-    private ServiceSettings _settings;
+    private NodeConfiguration _settings;
     private ImmutableDictionary<string, ImmutableArray<string>> _configuredRankings;
     private IActorRef _network = ActorRefs.Nobody;
     private IActorRef _handover = ActorRefs.Nobody;
@@ -54,10 +54,10 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private bool _isReleased;
     private int _releasedCount;
 
-    public VipSupervisor(ServiceSettings settings, VipServices services, NodeTimings timings)
+    public VipSupervisor(NodeConfiguration settings, VipServices services, NodeTimings timings)
     {
         (_settings, _services, _timings) = (settings, services, timings);
-        _latest = new StrongBox<ServiceSettings>(settings);
+        _latest = new StrongBox<NodeConfiguration>(settings);
         _configuredRankings = FallbackRanking.Compute(settings);
         _states = new VipStates(services.Time);
 
@@ -107,7 +107,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         set => _services.Memory.Evidence = value;
     }
 
-    public static Props Props(ServiceSettings settings, VipServices services, NodeTimings timings) =>
+    public static Props Props(NodeConfiguration settings, VipServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new VipSupervisor(settings, services, timings));
 
     protected override SupervisorStrategy SupervisorStrategy() => ChildSupervision.RestartWithLimit();

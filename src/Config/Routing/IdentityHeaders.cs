@@ -8,7 +8,7 @@ namespace HaActors.Config.Routing;
 /// </summary>
 internal static class IdentityHeaders
 {
-    public static ServiceSettings CopyToBackends(ServiceSettings services)
+    public static NodeConfiguration CopyToBackends(NodeConfiguration services)
     {
         var trusted = (from frontend in services.Frontends
                        from rule in frontend.Http?.Rules ?? []

@@ -7,9 +7,9 @@ using HaActors.Net.Model;
 namespace HaActors.Config.Services;
 
 /// <summary>Completes the frontends and backends of the services, after those have been read.</summary>
-internal sealed class ServiceBinder(ServiceSettings settings, Interfaces interfaces)
+internal sealed class ServiceBinder(NodeConfiguration settings, Interfaces interfaces)
 {
-    public ServiceSettings Bind(List<Service> services)
+    public NodeConfiguration Bind(List<Service> services)
     {
         if (services.Count == 0)
             return settings;

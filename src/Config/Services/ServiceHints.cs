@@ -26,7 +26,7 @@ internal static class ServiceHints
         _ => $"; any other protocol over TCP needs only its port, as in {ForeignKeys.TcpExample}",
     };
 
-    public static IEnumerable<string> FindWarnings(ServiceSettings settings)
+    public static IEnumerable<string> FindWarnings(NodeConfiguration settings)
     {
         var backends = settings.Backends.ToLookup(backend => backend.Name);
         foreach (var site in settings.Sites)

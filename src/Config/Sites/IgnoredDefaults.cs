@@ -23,7 +23,7 @@ internal static class IgnoredDefaults
     ];
 
     /// <param name="root">The configuration with its sites as they were written.</param>
-    public static IEnumerable<string> FindWarnings(ConfigObject root, ServiceSettings services)
+    public static IEnumerable<string> FindWarnings(ConfigObject root, NodeConfiguration services)
     {
         foreach (var (key, used, remedy, differs) in Overrides)
         {

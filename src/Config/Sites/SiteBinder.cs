@@ -9,12 +9,12 @@ namespace HaActors.Config.Sites;
 
 /// <summary>Connects the sites with their frontends and backends, after those have been read.</summary>
 /// <param name="written">The configuration without the generated entries.</param>
-internal sealed class SiteBinder(ServiceSettings services, ConfigObject written, Interfaces interfaces, ConfigReadContext reading)
+internal sealed class SiteBinder(NodeConfiguration services, ConfigObject written, Interfaces interfaces, ConfigReadContext reading)
 {
     private readonly OrderedDictionary<string, BackendSettings> _backends =
         new(services.Backends.Select(backend => KeyValuePair.Create(backend.Name, backend)));
 
-    public ServiceSettings Bind(List<Site> sites)
+    public NodeConfiguration Bind(List<Site> sites)
     {
         if (sites.Count == 0 || !sites.SelectMany(site => site.Routes).All(route => _backends.ContainsKey(route.Path.Backend)))
             return services;
@@ -100,7 +100,7 @@ internal sealed class SiteBinder(ServiceSettings services, ConfigObject written,
             _backends[name] = backend with { Http = backend.Http with { Route = change(route) } };
     }
 
-    private FrontendSettings BindFrontend(FrontendSettings frontend, List<Site> sites, ServiceSettings bound)
+    private FrontendSettings BindFrontend(FrontendSettings frontend, List<Site> sites, NodeConfiguration bound)
     {
         var known = sites.Zip(bound.Sites).Where(site => site.Second.IsKnownTo(frontend.Name)).ToList();
         if (known.Count == 0 && !(frontend.Name == SiteSettings.PlainFrontend && sites.Exists(site => site.NeedsPort80)))

@@ -5,7 +5,7 @@ using HaActors.Net.Model;
 namespace HaActors.Config.Sites;
 
 /// <summary>Warns about rules that never apply because of a site. They are no errors, so that an upgrade never stops a node.</summary>
-internal sealed class UnreachableRules(ServiceSettings services, ConfigObject root, ConfigReadContext reading)
+internal sealed class UnreachableRules(NodeConfiguration services, ConfigObject root, ConfigReadContext reading)
 {
     // Null if the rule can apply in at least one of the routes that inherit it.
     private readonly Dictionary<ConfigValue, (HttpRule Rule, string? Reason)> _reasons = [];

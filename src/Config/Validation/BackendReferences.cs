@@ -6,7 +6,7 @@ namespace HaActors.Config.Validation;
 internal static class BackendReferences
 {
     /// <summary>Lists the backends referenced by rules and conditions, each with the path of the referencing key.</summary>
-    public static IEnumerable<(string Path, string Backend)> BackendsOf(ServiceSettings services) =>
+    public static IEnumerable<(string Path, string Backend)> BackendsOf(NodeConfiguration services) =>
     [
         .. services.Frontends.Where(frontend => frontend.Http is not null)
             .SelectMany(frontend => Of(frontend.Http!, $"ha.frontends.{frontend.Name}")),

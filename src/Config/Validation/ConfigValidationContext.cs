@@ -13,7 +13,7 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
 
     public HostSettings Settings => settings;
 
-    public ServiceSettings Services => settings.Services;
+    public NodeConfiguration Services => settings.Services;
 
     /// <summary>The interfaces of the target machine.</summary>
     public Interfaces Interfaces => interfaces;

@@ -34,7 +34,7 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
     private volatile IReadOnlyList<Challenge> _standing = [];
 
     /// <summary>Called by one thread at a time.</summary>
-    public void Update(ServiceSettings services)
+    public void Update(NodeConfiguration services)
     {
         var configured = ConfiguredCertificate.ListAll(services);
         var covered = configured.Where(new WantedCertificates(context).UsesWildcard).ToList();

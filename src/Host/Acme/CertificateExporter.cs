@@ -23,7 +23,7 @@ internal sealed class CertificateExporter(AcmeContext context)
     private Dictionary<string, (AcmeSettings Settings, AcmeCertificate Certificate, long At)> _checked = [];
 
     /// <summary>Makes one pass over the export folders.</summary>
-    public async Task RunAsync(ServiceSettings services, CancellationToken cancel)
+    public async Task RunAsync(NodeConfiguration services, CancellationToken cancel)
     {
         var previous = _checked;
         _checked = [];

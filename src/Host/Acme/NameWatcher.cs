@@ -23,7 +23,7 @@ internal sealed partial class NameWatcher(AcmeContext context)
 
     private long? _lastRound;
 
-    public async Task RunAsync(List<ConfiguredCertificate> wanted, ServiceSettings services, CancellationToken stop)
+    public async Task RunAsync(List<ConfiguredCertificate> wanted, NodeConfiguration services, CancellationToken stop)
     {
         var isRoundDue = _lastRound is not { } last || context.Time.GetElapsedTime(last) >= Interval;
         if (isRoundDue)

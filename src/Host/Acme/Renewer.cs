@@ -14,7 +14,7 @@ internal sealed class Renewer(AcmeContext context, Action? onAttemptEnded = null
     private readonly Dictionary<string, AccountScheduler> _schedulers = [];
     private readonly NameWatcher _names = new(context);
     private Task _watching = Task.CompletedTask;
-    private ServiceSettings? _services;
+    private NodeConfiguration? _services;
     private long? _vipsChangedAt;
     private volatile bool _isRetryRequested;
 
@@ -22,7 +22,7 @@ internal sealed class Renewer(AcmeContext context, Action? onAttemptEnded = null
     public void RequestRetry() => _isRetryRequested = true;
 
     /// <summary>Starts the work that is due. The task completes when that work has ended; the next pass need not wait for it.</summary>
-    public Task RunAsync(ServiceSettings services, CancellationToken stop)
+    public Task RunAsync(NodeConfiguration services, CancellationToken stop)
     {
         if (!ReferenceEquals(services, _services))
             OnSettingsChanged(services);
@@ -48,7 +48,7 @@ internal sealed class Renewer(AcmeContext context, Action? onAttemptEnded = null
         return Task.WhenAll(started);
     }
 
-    private void OnSettingsChanged(ServiceSettings services)
+    private void OnSettingsChanged(NodeConfiguration services)
     {
         var known = _services?.Vips.SelectMany(vip => vip.Addresses) ?? [];
         if (services.Vips.SelectMany(vip => vip.Addresses).Except(known).Any())
@@ -79,7 +79,7 @@ internal sealed class Renewer(AcmeContext context, Action? onAttemptEnded = null
     }
 
     /// <summary>Ends the backoff of the certificates that a reload has corrected or added again.</summary>
-    private void RetryChanged(ServiceSettings previous, ServiceSettings services)
+    private void RetryChanged(NodeConfiguration previous, NodeConfiguration services)
     {
         var before = ConfiguredCertificate.ListAll(previous).ToDictionary(each => each.Id);
         context.Table.WriteUnlessChanged(

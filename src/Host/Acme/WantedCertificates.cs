@@ -25,7 +25,7 @@ internal sealed class WantedCertificates(AcmeContext context)
     public static TlsCertificate Parse(AcmeCertificate entry) => Parsed.GetValue(entry, each => IssuedCertificates.Parse(each.Pem));
 
     /// <summary>The configured certificates that no wildcard replaces, and their reduced forms.</summary>
-    public List<ConfiguredCertificate> List(ServiceSettings services) =>
+    public List<ConfiguredCertificate> List(NodeConfiguration services) =>
         [.. ConfiguredCertificate.ListAll(services).Where(each => !UsesWildcard(each)).SelectMany(WithReductions).DistinctBy(x => x.Id)];
 
     /// <summary>True if the site's wildcard is in good order, or if its first certificate is expected soon.</summary>

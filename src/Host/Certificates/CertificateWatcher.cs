@@ -16,7 +16,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
 {
     private const string ProblemKind = "certificate-file";
 
-    private ServiceSettings? _settings;
+    private NodeConfiguration? _settings;
     private List<WatchedCertificate> _watched = [];
     private bool _hasChanges;
 
@@ -24,7 +24,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
     /// Reloads the files that have changed. To avoid partly written files, a file is loaded only once it has stayed the same since the
     /// previous call.
     /// </summary>
-    public void Poll(ServiceSettings settings)
+    public void Poll(NodeConfiguration settings)
     {
         if (!ReferenceEquals(settings, _settings))
         {

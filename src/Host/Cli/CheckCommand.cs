@@ -29,7 +29,7 @@ internal static class CheckCommand
     /// <param name="since">The release whose changes are listed. Null for that of the running node.</param>
     public static int Run(
         string file, Interfaces interfaces, TextWriter output, TextWriter errors, string? stateFolder = null,
-        Func<ServiceSettings, KernelCheck>? checkKernel = null, string? since = null)
+        Func<NodeConfiguration, KernelCheck>? checkKernel = null, string? since = null)
     {
         using var loader = NodeLoader.CreateReadOnly(file, stateFolder);
         loader.AcceptsOtherFile = true;
@@ -128,7 +128,7 @@ internal static class CheckCommand
     }
 
     /// <summary>Omits the frontends and backends that sites and services generate.</summary>
-    private static IEnumerable<string> CountEntries(ServiceSettings all)
+    private static IEnumerable<string> CountEntries(NodeConfiguration all)
     {
         var services = all.Frontends.Where(frontend => frontend.ServiceProtocol is not null).Select(service => service.Backend).ToHashSet();
         var frontends = all.Frontends.Count(each => each.ServiceProtocol is null && !all.Sites.Any(site => site.IsKnownTo(each.Name)));

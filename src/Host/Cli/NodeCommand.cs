@@ -19,18 +19,18 @@ internal static partial class NodeCommand
 {
     public static int Run(ConfigSource source, TextWriter errors)
     {
-        var takeover = Takeover.Begin(errors);
+        var arrival = UpgradeArrival.Begin(errors);
         ProxySupervisor.PrepareProtocol();
         ActorSystemFactory.Prepare();
-        if (takeover?.Handoff is { Failure: not null, Founding: { } founding })
+        if (arrival?.Handoff is { Failure: not null, Founding: { } founding })
             source = founding.Undo(source);
-        var status = LoadAndRun(source, takeover, takeover?.Errors ?? errors);
-        takeover?.Abandon();
+        var status = LoadAndRun(source, arrival, arrival?.Errors ?? errors);
+        arrival?.Abandon();
         return status;
     }
 
-    /// <param name="takeover">Null unless an upgrade started this program.</param>
-    private static int LoadAndRun(ConfigSource source, Takeover? takeover, TextWriter errors)
+    /// <param name="arrival">Null unless an upgrade started this program.</param>
+    private static int LoadAndRun(ConfigSource source, UpgradeArrival? arrival, TextWriter errors)
     {
         var interfaces = Interfaces.ReadLocal();
         var reader = new HaConfigReader(interfaces, Environment.MachineName);
@@ -78,7 +78,7 @@ internal static partial class NodeCommand
         members.Enroll(result);
         var reloader = new Reloader(loader, result, Interfaces.ReadLocal, logs.CreateLogger("reload")) { Members = members };
         reloader.Reloaded += next => (logs.Level, logs.Format) = (next.LogLevel, next.LogFormat);
-        var status = NodeProcess.Run(reloader, logs, takeover, errors);
+        var status = NodeProcess.Run(reloader, logs, arrival, errors);
         // systemd must not keep restarting a copy, which would take over during the next restart of its original.
         return members.Displacement is null ? status : ExitStatus.Retired;
     }

@@ -12,7 +12,8 @@ namespace HaActors.Host.Joining;
 /// <param name="NodeFile">The inviting node's local keys, without those that identify its machine.</param>
 /// <param name="Bundle">The bundle of the history's head.</param>
 /// <param name="Members">The running nodes.</param>
-internal sealed record JoinOffer(string Cluster, string NodeFile, RevisionHistory History, byte[] Bundle, ImmutableArray<SiteNode> Members)
+internal sealed record JoinOffer(
+    string Cluster, string NodeFile, RevisionHistory History, byte[] Bundle, ImmutableArray<ClusterNode> Members)
 {
     /// <summary>All nodes, including those that are not running.</summary>
     public ImmutableArray<KnownMember> Roster { get; init; } = [];

@@ -109,7 +109,7 @@ internal sealed class ActorSystemHost
 
     /// <summary>Applies new settings.</summary>
     /// <exception cref="RejoiningException">The actor system ended before the guardian had accepted them.</exception>
-    public async Task<GuardianMessages.Reconfigured> ReconfigureAsync(ServiceSettings next, ProgressWait progress)
+    public async Task<GuardianMessages.Reconfigured> ReconfigureAsync(NodeConfiguration next, ProgressWait progress)
     {
         using var abandon = new CancellationTokenSource();
         var reply = _guardian.Ask<GuardianMessages.Reconfigured>(

@@ -23,7 +23,7 @@ internal sealed class ClusterQueryClient(HostSettings settings) : IRolloutNetwor
     private readonly ClusterMessageSerializer _serializer = new(null);
     private readonly ConcurrentDictionary<string, QueryConnection> _connections = [];
 
-    IReadOnlyList<SiteNode> IRolloutNetwork.Members => [];
+    IReadOnlyList<ClusterNode> IRolloutNetwork.Members => [];
 
     /// <summary>Queries a node for the members of its cluster. Returns empty if it has not joined one, and null on timeout.</summary>
     public async Task<ImmutableArray<string>?> QueryMembersAsync(HostPort node, TimeSpan timeout, CancellationToken cancellation = default)
@@ -35,7 +35,7 @@ internal sealed class ClusterQueryClient(HostSettings settings) : IRolloutNetwor
         return (_serializer.FromBinary(reply, manifest) as ClusterMessages.ClusterHere)?.Members;
     }
 
-    public async Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request)
+    public async Task<RolloutResponse> SendAsync(ClusterNode peer, RolloutRequest request)
     {
         var timeout = AkkaRolloutNetwork.QueryTimeout;
         var payload = new RemotePayload(BytesSerializer, "", RevisionJson.Encode(request));

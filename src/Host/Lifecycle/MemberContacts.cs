@@ -43,7 +43,7 @@ internal sealed class MemberContacts(Reloader reloader, IRolloutNetwork network,
     {
         if (!IsEnabled && reloader.Members.Namesake is null)
             return true;
-        var introduction = (separate ?? network).IntroduceAsync(reloader.Members, new SiteNode($"{peer}", $"{peer}"));
+        var introduction = (separate ?? network).IntroduceAsync(reloader.Members, new ClusterNode($"{peer}", $"{peer}"));
         return await Task.WhenAny(introduction, Task.Delay(Introductions.Wait)) != introduction || await introduction;
     }
 }

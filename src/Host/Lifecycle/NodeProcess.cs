@@ -48,9 +48,9 @@ internal static partial class NodeProcess
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Creates the services, runs the node, and disposes of the services. Returns the exit status.</summary>
-    public static int Run(Reloader reloader, ProcessLog logs, Takeover? takeover, TextWriter errors)
+    public static int Run(Reloader reloader, ProcessLog logs, UpgradeArrival? arrival, TextWriter errors)
     {
-        var inherited = takeover?.Handoff;
+        var inherited = arrival?.Handoff;
         var logger = logs.CreateLogger("host");
         LogStarting(logger, VersionInfo.Product, VersionInfo.Commit);
         CrashReport.Install(logger, errors);
@@ -82,7 +82,7 @@ internal static partial class NodeProcess
             var hosts = reloader.Current.Services.Backends.SelectMany(backend => backend.Servers).Select(server => server.Lookup);
             var firstLookups = names.PrefetchAsync(hosts, FirstLookupTimeout);
             proxy = supervisor.CreateProxy(reloader.Current.Services, inherited);
-            takeover?.Proxy = proxy;
+            arrival?.Proxy = proxy;
             var forwarding = new KernelForwarding(
                 driftEvents, logs.CreateLogger("forward"), problems: problems, inherited: inherited?.Forwarding);
             dataPlane = new CompositeDataPlane(proxy, forwarding);
@@ -94,14 +94,14 @@ internal static partial class NodeProcess
             }
 
             // An upgrade takes nothing over before its worker runs. Other starts continue meanwhile, until the actors need the worker.
-            if (takeover is not null)
+            if (arrival is not null)
                 AwaitWorker();
             bans = new KernelBans(dataPlane.Guard, driftEvents, logs.CreateLogger("bans"), inherited?.BanTable ?? -1);
             handover = StartHandover(reloader.Current, arp, driftEvents, proxy.Quic, inherited, logs.CreateLogger("handover"));
             var served = state.OpenServedVips(reloader.Current.Services.Vips);
             var engine = redundancy = StartRedundancy(
                 reloader, arp, driftEvents, forwarding.Descriptor, handover, wire, served, inherited, logs.CreateLogger("redundancy"));
-            takeover?.Engine = engine as RedundancyEngine;
+            arrival?.Engine = engine as RedundancyEngine;
             tracks = TrackMonitor.Start(
                 reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail),
                 inherited?.Tracks);
@@ -129,7 +129,7 @@ internal static partial class NodeProcess
                 BanStore = banFile,
                 Intent = state.OpenIntent(reloader.Current.Cluster.Name),
                 Logs = logs,
-                IsUpgraded = takeover is not null,
+                IsUpgraded = arrival is not null,
             };
             state.Attach(services.HealthStates);
             state.Attach(services.Alerts);
@@ -149,9 +149,9 @@ internal static partial class NodeProcess
             var rejectedPeers = new RejectedPeerLog(logs.CreateLogger("cluster"), TimeProvider.System);
             rejectedPeers.Rejected += cause => services.Tally.Increment("connections", "refused", CountersActor.KindOf(cause));
             Task.WaitAny(firstLookups, signals.StopRequested);
-            var running = new NodeRunner(reloader, services, signals, rejectedPeers, parts, jobs, takeover)
-                .RunAsync(takeover is null ? AwaitWorker : null, errors);
-            takeover?.UnblockSignalsWhenComplete(running);
+            var running = new NodeRunner(reloader, services, signals, rejectedPeers, parts, jobs, arrival)
+                .RunAsync(arrival is null ? AwaitWorker : null, errors);
+            arrival?.UnblockSignalsWhenComplete(running);
             return running.GetAwaiter().GetResult();
         }
         catch (Exception e) when (e is LinkException or WorkerStartException or StartFailedException)
@@ -166,7 +166,7 @@ internal static partial class NodeProcess
         }
         finally
         {
-            takeover?.Abandon();
+            arrival?.Abandon();
             DisposeInOrder(logger, redundancy, handover, bans, dataPlane ?? proxy, tracks, checks, notify, state);
         }
     }

@@ -17,10 +17,10 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>Runs a node until it receives a stop signal. Starts a new actor system whenever the current one terminates.</summary>
-/// <param name="takeover">Null unless an upgrade started this program.</param>
+/// <param name="arrival">Null unless an upgrade started this program.</param>
 internal sealed partial class NodeRunner(
     Reloader reloader, NodeServices services, StopSignals signals, RejectedPeerLog rejectedPeers, NodeParts parts, JobRunner jobs,
-    Takeover? takeover) : IRunningNode
+    UpgradeArrival? arrival) : IRunningNode
 {
     /// <summary>How often a start continues with a new actor system. The cluster removes a member that is too busy to respond.</summary>
     private const int MaxRestartsDuringStart = 3;
@@ -45,7 +45,7 @@ internal sealed partial class NodeRunner(
     private readonly Backoff _backoff = new();
     private readonly SystemdNotifier _systemd = SystemdNotifier.FromEnvironment(services.Logs.CreateLogger("host"));
     private readonly ClusterPort _port = new(reloader.Current, services.Logs.CreateLogger("cluster"));
-    private readonly RunMarker _marker = new(StateFolder.PathOf(RunMarker.FileName), isUpgraded: takeover is not null);
+    private readonly RunMarker _marker = new(StateFolder.PathOf(RunMarker.FileName), isUpgraded: arrival is not null);
 
     // Held while an upgrade executes the next program, so that the actor system that it has ended is not restarted.
     private readonly SemaphoreSlim _upgrading = new(1, 1);
@@ -82,7 +82,7 @@ internal sealed partial class NodeRunner(
         reloader.ConfigureAdmin = admin.Configure;
         reloader.Problems = services.Problems;
         _port.OpenForPeersOn(services.Wire);
-        if (takeover?.Handoff.Pause is { } paused)
+        if (arrival?.Handoff.Pause is { } paused)
             Pause.Inherit(paused);
         var members = new MemberMonitor(reloader, Rollouts.Network, services);
         _ = StopWhenRetiredAsync();
@@ -107,7 +107,7 @@ internal sealed partial class NodeRunner(
             errors.WriteLine($"haactors: {failure}");
 
             // The previous program has to take over again without waiting for the actors to leave.
-            takeover?.Abandon();
+            arrival?.Abandon();
             await Task.WhenAny(incarnation.LeaveAsync(), Task.Delay(LeaveReserve));
             await StartupCatchUp.ReportFailureAsync(reloader.Loaded, Settings, failure, services.Logs);
             return ExitStatus.StartFailed;
@@ -179,7 +179,7 @@ internal sealed partial class NodeRunner(
     /// <returns>Null once the node serves, otherwise an error message.</returns>
     private async Task<string?> WaitForStartAsync(ActorSystemHost incarnation, Action<ActorSystemHost> onRestarted)
     {
-        var timeout = takeover is null ? StartTimeout : Takeover.ListenTimeout;
+        var timeout = arrival is null ? StartTimeout : UpgradeArrival.ListenTimeout;
         Task<string?> ListenAsync() => incarnation.WaitForStartAsync(Progress, timeout, () => _systemd.NotifyProgress(3 * timeout));
         var failure = await ListenAsync();
         for (var i = 0; i < MaxRestartsDuringStart && failure is not null && incarnation.Terminated.IsCompleted; i++)
@@ -190,28 +190,29 @@ internal sealed partial class NodeRunner(
             failure = await ListenAsync();
         }
 
-        if (takeover is null)
+        if (arrival is null)
             return failure;
 
         // The rules of the relay must list all peers from the first update on.
-        var paused = takeover.Handoff.Pause;
+        var paused = arrival.Handoff.Pause;
         if (failure is null)
-            await Task.WhenAll(Takeover.WaitForChecksAsync(parts), paused is null ? Task.CompletedTask : Pause.WaitUntilSettledAsync());
-        if (takeover.Commit(parts, failure) is { } refusal)
+            await Task.WhenAll(
+                UpgradeArrival.WaitForChecksAsync(parts), paused is null ? Task.CompletedTask : Pause.WaitUntilSettledAsync());
+        if (arrival.Commit(parts, failure) is { } refusal)
             return refusal;
         if (paused is not null)
             await Pause.ResumeRelayAsync(paused);
-        takeover.ReleaseInherited();
+        arrival.ReleaseInherited();
         return null;
     }
 
     private void AcceptUpgrades(AdminEndpoints admin)
     {
-        var upgrader = new NodeUpgrader(parts, this, Pause, OwnProgram.FindStartCommand(takeover?.Handoff), _logger);
-        var agent = new UpgradeAgent(upgrader, Pause, reloader, Rollouts, takeover?.Handoff, _logger);
+        var upgrader = new NodeUpgrader(parts, this, Pause, OwnProgram.FindStartCommand(arrival?.Handoff), _logger);
+        var agent = new UpgradeAgent(upgrader, Pause, reloader, Rollouts, arrival?.Handoff, _logger);
         admin.AcceptUpgrades(agent.RunAsync);
         Rollouts.AcceptUpgrades(agent);
-        _ = takeover?.CompleteAsync(Pause, agent.End, _logger);
+        _ = arrival?.CompleteAsync(Pause, agent.End, _logger);
     }
 
     private void AttachHost(ActorSystemHost incarnation)

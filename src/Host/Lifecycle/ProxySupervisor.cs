@@ -32,7 +32,7 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
     });
 
     /// <summary>Begins to start the worker. <see cref="Watch"/> waits for it.</summary>
-    public WorkerProxy CreateProxy(ServiceSettings settings, NodeHandoff? inherited = null)
+    public WorkerProxy CreateProxy(NodeConfiguration settings, NodeHandoff? inherited = null)
     {
         var node = settings.Node;
         var limits = new ProxyLimits(node.BufferSize, node.Http2MemoryMegabytes, node.MemoryBudgetMegabytes, node.MaxDescriptors);

@@ -75,11 +75,11 @@ internal static partial class StartupCatchUp
         }
     }
 
-    private static async Task ContactSeedsAsync(HostSettings machine, Func<IRolloutNetwork, SiteNode[], Task> exchange)
+    private static async Task ContactSeedsAsync(HostSettings machine, Func<IRolloutNetwork, ClusterNode[], Task> exchange)
     {
         var seeds = machine.Cluster.Seeds.Remove(new HostPort($"{machine.Services.Node.Address}", machine.Cluster.Port));
         var probes = await Task.WhenAll(seeds.Select(ClusterDiscovery.ProbePortAsync));
-        SiteNode[] running = [.. seeds.Where((_, index) => probes[index].Listens).Select(seed => new SiteNode($"{seed}", $"{seed}"))];
+        ClusterNode[] running = [.. seeds.Where((_, index) => probes[index].Listens).Select(seed => new ClusterNode($"{seed}", $"{seed}"))];
         if (running.Length == 0)
             return;
         await using var client = new ClusterQueryClient(machine);

@@ -14,7 +14,7 @@ namespace HaActors.Host.Peers;
 /// <param name="readInterfaces">Reads the machine's current interfaces.</param>
 /// <param name="onLost">Receives the warning for the operator.</param>
 internal sealed partial class NodeAddressMonitor(
-    ServiceSettings settings, Func<Interfaces> readInterfaces, Action<string> onLost, ILogger logger)
+    NodeConfiguration settings, Func<Interfaces> readInterfaces, Action<string> onLost, ILogger logger)
 {
     public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 

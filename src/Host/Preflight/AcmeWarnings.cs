@@ -6,7 +6,7 @@ namespace HaActors.Host.Preflight;
 /// <summary>Finds the names and the numbers of certificates that Let's Encrypt will refuse.</summary>
 internal static class AcmeWarnings
 {
-    public static IEnumerable<string> Find(ServiceSettings settings)
+    public static IEnumerable<string> Find(NodeConfiguration settings)
     {
         var ordered = ConfiguredCertificate.ListAll(settings).Where(each => each.Wildcard is null).ToList();
         var limited = ordered.FindAll(each => each.Settings.HasRateLimits);

@@ -41,21 +41,21 @@ internal static class ConfigWarnings
         + "can join this cluster and take its addresses; "
             + "run `haactors cluster-key` to require authentication";
 
-    private static IEnumerable<string> FindMissingInterfaces(ServiceSettings settings, Interfaces interfaces) =>
+    private static IEnumerable<string> FindMissingInterfaces(NodeConfiguration settings, Interfaces interfaces) =>
         settings.Vips.Select(vip => vip.Interface).Append(settings.Node.Interface).Distinct().Where(name => !interfaces.Has(name))
             .Select(name => $"there is no interface {name} on this machine, so its addresses were not checked"
                 + (name == settings.Node.Interface ? "" : "; the node can start here, but the VIPs on that interface stay down until it "
                     + "appears"));
 
     // Only a running server shows whether it is part of Galera.
-    private static IEnumerable<string> FindEqualWriters(ServiceSettings settings) =>
+    private static IEnumerable<string> FindEqualWriters(NodeConfiguration settings) =>
         from backend in settings.Backends
         where backend.Check?.Probe is MysqlProbeSettings { Role: { Required: DatabaseRole.Primary, IsSingleWriter: false } }
         where backend.Discovery is not null || backend.Servers.Count(server => !server.Backup) > 1
         select $"{backend.Title}: role = primary selects one server under ordinary replication, but all writers of Galera. "
             + "role = single-writer selects one in both cases, and role = writable all.";
 
-    private static IEnumerable<string> FindUnusedCertificates(ServiceSettings settings) =>
+    private static IEnumerable<string> FindUnusedCertificates(NodeConfiguration settings) =>
         from frontend in settings.Frontends
         where frontend.Tls is not null
         from certificate in new CertificateSelection(frontend.Tls!.Certificates, frontend.Tls.OwnCertificates).Unused
@@ -63,14 +63,14 @@ internal static class ConfigWarnings
         select $"ha.frontends.{frontend.Name}.tls.certificates: {certificate.ChainFile} is never used, because earlier certificates "
             + "with the same key type already cover all of its host names. Remove it or list it first.";
 
-    private static IEnumerable<string> FindCoveredNames(ServiceSettings settings) =>
+    private static IEnumerable<string> FindCoveredNames(NodeConfiguration settings) =>
         from frontend in settings.Frontends
         from acme in frontend.Tls?.Acme ?? []
         from name in acme.Names.Except(acme.GetNamesToOrder())
         select $"ha.frontends.{frontend.Name}.tls.{acme.ConfigKey}.names: {name} is left out of the order, "
             + "because a wildcard in the list covers it.";
 
-    private static IEnumerable<string> FindBlockedFrontends(ServiceSettings settings, Interfaces interfaces) =>
+    private static IEnumerable<string> FindBlockedFrontends(NodeConfiguration settings, Interfaces interfaces) =>
         from cause in ForwardingInspection.Run(
             interfaces.Has(settings.Node.Interface) ? settings.Frontends : [],
             name => settings.Backends.Where(backend => backend.Name == name).SelectMany(backend => backend.Servers))

@@ -11,7 +11,7 @@ namespace HaActors.Host.Preflight;
 internal sealed record ConfiguredProgram(string Key, string Program, string User)
 {
     /// <summary>Lists all programs of a configuration, including those in disabled sections.</summary>
-    public static IEnumerable<ConfiguredProgram> FindAll(ServiceSettings settings) =>
+    public static IEnumerable<ConfiguredProgram> FindAll(NodeConfiguration settings) =>
         settings.Vips.SelectMany(FindAll).Concat(settings.Tracks.SelectMany(FindAll)).Concat(settings.Backends.SelectMany(FindAll))
             .Concat(settings.Alerts.Program.Take(1).Select(path => new ConfiguredProgram("ha.alerts.program", path, settings.Alerts.User)))
             .Concat(settings.Frontends.SelectMany(FindAll))

@@ -10,7 +10,7 @@ namespace HaActors.Host.Preflight;
 internal static class ExpiredRevocationLists
 {
     /// <param name="now">UTC.</param>
-    public static IEnumerable<string> FindWarnings(ServiceSettings settings, DateTime now) =>
+    public static IEnumerable<string> FindWarnings(NodeConfiguration settings, DateTime now) =>
         from use in Files(settings).Distinct()
         where use.File is not null
         let expiry = ReadNextUpdateTimes(use.File!).DefaultIfEmpty(DateTime.MaxValue).Min()
@@ -18,7 +18,7 @@ internal static class ExpiredRevocationLists
         select $"{use.Key}: a revocation list in {use.File} expired on {expiry.ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture)} "
             + "UTC, so all certificates of its CA are rejected. Renew the list and reload.";
 
-    private static IEnumerable<(string Key, string? File)> Files(ServiceSettings settings) =>
+    private static IEnumerable<(string Key, string? File)> Files(NodeConfiguration settings) =>
     [
         .. from frontend in settings.Frontends
            where frontend.Tls is not null

@@ -6,7 +6,7 @@ using HaActors.Net.Model;
 namespace HaActors.Host.Preflight;
 
 /// <summary>Finds the links that a folder does not follow, and the folders that only an .htaccess file would close.</summary>
-internal sealed class FolderCheck(ServiceSettings services)
+internal sealed class FolderCheck(NodeConfiguration services)
 {
     private const int MaxNames = 10;
 

@@ -17,7 +17,7 @@ internal static class JoinCheck
         .. KernelCheck.Run(settings.Services).Errors,
     ];
 
-    private static IEnumerable<string> FindUnusableVips(ServiceSettings settings, Interfaces interfaces)
+    private static IEnumerable<string> FindUnusableVips(NodeConfiguration settings, Interfaces interfaces)
     {
         foreach (var vip in settings.Vips.Where(vip => vip.Eligible.IsEmpty || vip.Eligible.Contains(settings.Node.Name)))
         {

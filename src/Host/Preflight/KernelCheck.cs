@@ -10,7 +10,7 @@ internal sealed record KernelCheck(IReadOnlyList<string> Errors, IReadOnlyList<s
 {
     public static readonly KernelCheck Skipped = new([], []);
 
-    public static KernelCheck Run(ServiceSettings settings)
+    public static KernelCheck Run(NodeConfiguration settings)
     {
         var warnings = SavedRuleset.OfThisMachine().FindWarnings().ToList();
         if (RuleTrial.FindObstacle() is { } obstacle)

@@ -11,7 +11,7 @@ internal static class MissingPrograms
     private const UnixFileMode Execute = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>Returns one message per program, with the first key that refers to it.</summary>
-    public static IEnumerable<string> FindWarnings(ServiceSettings settings) => FindWarnings(ConfiguredProgram.FindAll(settings));
+    public static IEnumerable<string> FindWarnings(NodeConfiguration settings) => FindWarnings(ConfiguredProgram.FindAll(settings));
 
     public static IEnumerable<string> FindWarnings(IEnumerable<ConfiguredProgram> programs) =>
         from named in programs.DistinctBy(named => named.Program)

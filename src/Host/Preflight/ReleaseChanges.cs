@@ -16,7 +16,7 @@ internal sealed class ReleaseChanges(ConfigResult read)
 
     private const int MaxSubjects = 3;
 
-    private readonly ServiceSettings _services = read.Settings!.Services;
+    private readonly NodeConfiguration _services = read.Settings!.Services;
 
     private IEnumerable<string> Sites => _services.Sites.Select(site => site.Name);
 

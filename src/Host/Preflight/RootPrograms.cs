@@ -11,7 +11,7 @@ namespace HaActors.Host.Preflight;
 internal static class RootPrograms
 {
     /// <summary>Returns one message per finding.</summary>
-    public static IEnumerable<string> FindWarnings(ServiceSettings settings)
+    public static IEnumerable<string> FindWarnings(NodeConfiguration settings)
     {
         var programs = ConfiguredProgram.FindAll(settings).ToArray();
         if (ScriptUser.IsRootByDefault && programs.FirstOrDefault(program => program.User.Length == 0) is { } open)

@@ -47,7 +47,7 @@ internal static class UnreachableFrontends
         || IPAddress.IsLoopback(address)
         || clusterAddresses.Contains(address);
 
-    private static IEnumerable<(string Backend, ServerSettings Server)> ServersOf(FrontendSettings frontend, ServiceSettings settings) =>
+    private static IEnumerable<(string Backend, ServerSettings Server)> ServersOf(FrontendSettings frontend, NodeConfiguration settings) =>
         from backend in settings.Backends
         join served in frontend.ServedBackends().Distinct() on backend.Name equals served
         from server in backend.Servers

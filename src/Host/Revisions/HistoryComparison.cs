@@ -1,7 +1,7 @@
 namespace HaActors.Host.Revisions;
 
 /// <summary>The history that a running node has reported.</summary>
-internal sealed record PeerHistory(SiteNode Node, RevisionHistory History);
+internal sealed record PeerHistory(ClusterNode Node, RevisionHistory History);
 
 /// <summary>Decides from the histories of its peers which history a node follows. Pure; no clock takes part.</summary>
 /// <param name="self">This node's endpoint.</param>
@@ -77,6 +77,6 @@ internal sealed class HistoryComparison(string self, IReadOnlyList<string> seeds
     /// <summary>The nodes for which a history was committed, and those that follow it now.</summary>
     private IEnumerable<string> NodesOf(RevisionHistory history) => history.Nodes.Concat(HoldersOf(history)).Select(node => node.Endpoint);
 
-    private IEnumerable<SiteNode> HoldersOf(RevisionHistory history) =>
+    private IEnumerable<ClusterNode> HoldersOf(RevisionHistory history) =>
         peers.Where(peer => peer.History.Head.Id == history.Head.Id).Select(peer => peer.Node);
 }

@@ -23,7 +23,7 @@ internal sealed record RevisionHistory(int Format, ImmutableArray<Revision> Revi
     public ImmutableArray<Fork> Forks { get; init; } = [];
 
     /// <summary>The nodes of the cluster when the head was committed, including stopped ones. Without a head, the known peers.</summary>
-    public ImmutableArray<SiteNode> Nodes { get; init; } = [];
+    public ImmutableArray<ClusterNode> Nodes { get; init; } = [];
 
     [JsonIgnore]
     public Revision Head => Revisions.LastOrDefault(Revision.OwnFiles);

@@ -18,7 +18,8 @@ internal interface IRunningNode
 }
 
 /// <summary>
-/// The first half of an upgrade: checks that it loses nothing, and executes the new program. <see cref="Takeover"/> is the second half.
+/// The first half of an upgrade: checks that it loses nothing, and executes the new program. <see cref="UpgradeArrival"/> is the
+/// second half.
 /// </summary>
 /// <param name="startCommand">See <see cref="OwnProgram.FindStartCommand"/>.</param>
 internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, NodePause pause, string[] startCommand, ILogger logger)

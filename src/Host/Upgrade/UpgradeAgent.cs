@@ -107,7 +107,7 @@ internal sealed partial class UpgradeAgent(
         return own.IsCurrent ? null : await upgrader.RunAsync(call);
     }
 
-    private async Task<IReadOnlyList<SiteNode>> RequireAllMembersAsync(UpgradeCall call)
+    private async Task<IReadOnlyList<ClusterNode>> RequireAllMembersAsync(UpgradeCall call)
     {
         if (await pause.FindRivalAsync() is { } rival)
             throw new RevisionException(rival);
@@ -132,7 +132,7 @@ internal sealed partial class UpgradeAgent(
             .Select(each => each.Key).Order(StringComparer.Ordinal).Take(MaxUnserved),
     ];
 
-    private static string NamesOf(IEnumerable<SiteNode> nodes) => string.Join(", ", nodes.Select(node => node.Name));
+    private static string NamesOf(IEnumerable<ClusterNode> nodes) => string.Join(", ", nodes.Select(node => node.Name));
 
     [LoggerMessage(LogLevel.Warning, "the upgrade of the cluster has stopped: {Reason}")]
     private static partial void LogStopped(ILogger logger, string reason);

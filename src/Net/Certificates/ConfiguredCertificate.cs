@@ -6,9 +6,9 @@ using HaActors.Net.Model.Tls;
 namespace HaActors.Net.Certificates;
 
 /// <summary>An ACME certificate of the configuration, with the values that are derived from its settings once per reload.</summary>
-public sealed class ConfiguredCertificate(AcmeSettings settings, ServiceSettings services)
+public sealed class ConfiguredCertificate(AcmeSettings settings, NodeConfiguration services)
 {
-    private static readonly ConditionalWeakTable<ServiceSettings, List<ConfiguredCertificate>> Lists = [];
+    private static readonly ConditionalWeakTable<NodeConfiguration, List<ConfiguredCertificate>> Lists = [];
 
     public AcmeSettings Settings => settings;
 
@@ -28,7 +28,7 @@ public sealed class ConfiguredCertificate(AcmeSettings settings, ServiceSettings
     public bool HasWildcardName { get; } = settings.Names.Any(name => name[0] == '*');
 
     /// <summary>Lists each certificate once.</summary>
-    public static IReadOnlyList<ConfiguredCertificate> ListAll(ServiceSettings services) => Lists.GetValue(services, Build);
+    public static IReadOnlyList<ConfiguredCertificate> ListAll(NodeConfiguration services) => Lists.GetValue(services, Build);
 
     public ConfiguredCertificate WithNames(ImmutableArray<string> names) => new(settings with { Names = names }, services);
 
@@ -40,7 +40,7 @@ public sealed class ConfiguredCertificate(AcmeSettings settings, ServiceSettings
     private static AcmeSettings HowToOrder(AcmeSettings each) =>
         each with { Names = [], ConfigKey = "", DnsProgram = [], ExportFolder = "", Notify = [] };
 
-    private static List<ConfiguredCertificate> Build(ServiceSettings services)
+    private static List<ConfiguredCertificate> Build(NodeConfiguration services)
     {
         var uses = AcmeSettings.ListAll(services).ToLookup(each => each.Id);
         var all = uses.Select(each => new ConfiguredCertificate(each.First(), services)).ToList();

@@ -41,7 +41,7 @@ public static class RuleTrial
         return nft.FindObstacle();
     }
 
-    public static IEnumerable<RejectedFeature> Run(ServiceSettings settings)
+    public static IEnumerable<RejectedFeature> Run(NodeConfiguration settings)
     {
         foreach (var (feature, load) in ListTrials(settings))
         {
@@ -51,7 +51,7 @@ public static class RuleTrial
         }
     }
 
-    private static IEnumerable<(KernelFeature Feature, Func<Nft, string?> Load)> ListTrials(ServiceSettings settings)
+    private static IEnumerable<(KernelFeature Feature, Func<Nft, string?> Load)> ListTrials(NodeConfiguration settings)
     {
         ImmutableArray<VipSettings> relayed = [.. settings.Vips.Where(vip => vip.IsRelayed)];
         if (!relayed.IsEmpty)

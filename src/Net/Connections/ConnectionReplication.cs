@@ -49,7 +49,7 @@ public sealed class ConnectionReplication : IDisposable
     private TimeSpan _nextSocketPoll;
     private TimeSpan _nextConntrackPoll;
 
-    public ConnectionReplication(ServiceSettings settings, NodeProblems problems, TimeProvider time)
+    public ConnectionReplication(NodeConfiguration settings, NodeProblems problems, TimeProvider time)
         : this(ReplicationScope.Of(settings), new ConnectionKernel(), problems, time) =>
         _timer.Change(Interval, Timeout.InfiniteTimeSpan);
 
@@ -76,7 +76,7 @@ public sealed class ConnectionReplication : IDisposable
     /// <summary>All buckets of this node.</summary>
     public IEnumerable<ConnectionBucket> OwnBuckets => _own.Buckets;
 
-    public void Configure(ServiceSettings settings) => _scope = ReplicationScope.Of(settings);
+    public void Configure(NodeConfiguration settings) => _scope = ReplicationScope.Of(settings);
 
     public void Merge(ConnectionBucket bucket) => _peers.Merge(bucket);
 

@@ -9,7 +9,7 @@ namespace HaActors.Net.Connections;
 internal sealed record ReplicationScope(
     string Node, int MaxConnections, HashSet<WireAddress> Vips, HashSet<TcpEndpoint> MirroredBinds, bool HasKernelFrontend)
 {
-    public static ReplicationScope Of(ServiceSettings settings)
+    public static ReplicationScope Of(NodeConfiguration settings)
     {
         var max = settings.Replication.MaxConnections;
         var vips = settings.Vips.SelectMany(vip => vip.Addresses).Select(prefix => WireAddress.From(prefix.Address));

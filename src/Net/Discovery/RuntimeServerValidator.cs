@@ -9,7 +9,7 @@ public static class RuntimeServerValidator
     /// <summary>
     /// Skips the discovered servers that the backend cannot use. A file fails as a whole instead, as it does for any other invalid line.
     /// </summary>
-    public static LookupResult Filter(ServiceSettings settings, BackendSettings backend, LookupResult result)
+    public static LookupResult Filter(NodeConfiguration settings, BackendSettings backend, LookupResult result)
     {
         var byError = (result.Servers ?? []).ToLookup(server => Validate(settings, backend, server.ToSettings(backend.ServerDefaults)));
         if (byError.FirstOrDefault(servers => servers.Key is not null)?.Key is not { } error)
@@ -20,7 +20,7 @@ public static class RuntimeServerValidator
     }
 
     /// <summary>Returns the reason why the server cannot be added to the backend, or null if it can be added.</summary>
-    public static string? Validate(ServiceSettings settings, BackendSettings backend, ServerSettings server)
+    public static string? Validate(NodeConfiguration settings, BackendSettings backend, ServerSettings server)
     {
         if (!server.Health.Track.IsEmpty || server.AddressPosition > 0)
             return $"{server.Name}: a server with track or template can be defined only in the configuration";

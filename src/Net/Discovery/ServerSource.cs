@@ -19,7 +19,7 @@ public abstract class ServerSource : IDisposable
     /// <param name="members">Lists the name and cluster endpoint of each member. It is called on the thread pool.</param>
     public static ServerSource Create(
         BackendSettings backend,
-        ServiceSettings settings,
+        NodeConfiguration settings,
         DiscoveredServers stored,
         TimeProvider time,
         Func<IEnumerable<(string Name, string Endpoint)>> members)

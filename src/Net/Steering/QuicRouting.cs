@@ -15,7 +15,7 @@ public sealed record QuicRouting(string Node, ImmutableArray<IPEndPoint> Binds)
     public ImmutableDictionary<MacAddress, string> Peers { get; init; } = ImmutableDictionary<MacAddress, string>.Empty;
 
     /// <summary>Returns null if no frontend has HTTP/3.</summary>
-    public static QuicRouting? Of(ServiceSettings settings)
+    public static QuicRouting? Of(NodeConfiguration settings)
     {
         ImmutableArray<IPEndPoint> binds = [.. settings.Frontends.SelectMany(frontend => frontend.QuicBinds)];
         return binds.IsEmpty ? null : new QuicRouting(settings.Node.Name, binds);

@@ -23,7 +23,7 @@ public static class TlsValidation
         CheckWithContext(context => OpenSsl.UseCertificate(context, certificate));
 
     /// <summary>Builds the TLS contexts of all frontends and backends as a starting node does, and returns the errors.</summary>
-    public static IEnumerable<string> BuildContexts(ServiceSettings settings)
+    public static IEnumerable<string> BuildContexts(NodeConfiguration settings)
     {
         var frontends = settings.Frontends.Where(frontend => frontend.Tls is { Certificates: [_, ..] }).Select(frontend =>
             TryBuild(() => new TlsTerminator(frontend.Name, frontend.Tls!, new TicketKeyRing(), new LiveCertificates())));

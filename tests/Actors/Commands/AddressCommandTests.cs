@@ -9,7 +9,7 @@ namespace HaActors.Actors.Tests.Commands;
 public sealed class AddressCommandTests
 {
     private OperatorIntent _intent = OperatorIntent.Empty;
-    private ServiceSettings _settings = SampleSites.Settings;
+    private NodeConfiguration _settings = SampleSites.Settings;
 
     private IntentCommands Commands => new(_settings, Snapshots.Of(1) with { Intent = _intent });
 

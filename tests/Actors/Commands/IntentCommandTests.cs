@@ -9,7 +9,7 @@ namespace HaActors.Actors.Tests.Commands;
 /// <summary>Commands that overlap with each other or with a change of configuration.</summary>
 public sealed class IntentCommandTests
 {
-    private ServiceSettings _settings = Samples.Settings("h1", Samples.Vips(2));
+    private NodeConfiguration _settings = Samples.Settings("h1", Samples.Vips(2));
     private OperatorIntent _intent = OperatorIntent.Empty;
 
     private IntentCommands Commands => new(_settings, Snapshots.Of(3) with { Intent = _intent });

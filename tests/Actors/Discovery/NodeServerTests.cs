@@ -14,7 +14,7 @@ public sealed class NodeServerTests
 
     private static readonly OperatorIntent Drained = OperatorIntent.Empty.With(IntentKey.Drain, "h2", OperatorIntent.Drained);
 
-    private static readonly ServiceSettings Settings = Samples.Settings("h1", Samples.Vips(1)) with
+    private static readonly NodeConfiguration Settings = Samples.Settings("h1", Samples.Vips(1)) with
     {
         Node = new NodeSettings("h1", "eth0", IPAddress.Parse("10.0.0.11"), 100),
         Backends = [Samples.Backend with { Servers = [], Discovery = new NodeDiscovery(25) }],

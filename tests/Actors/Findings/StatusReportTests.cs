@@ -27,7 +27,7 @@ public sealed class StatusReportTests
     private readonly RecoveryWatch _recoveries = new();
     private HealthMessages.BackendServer _server = new(SampleSites.First, Address, 100, HealthState.Up, default, default);
 
-    private ServiceSettings _settings = Samples.Settings("h1", Samples.Vips(1)) with
+    private NodeConfiguration _settings = Samples.Settings("h1", Samples.Vips(1)) with
     {
         Frontends = [Samples.Frontend with { Backend = "s00", ServerNames = [.. Backends.Select(name => new ServerNameRule(name, name))] }],
         Backends = [.. Backends.Select(name => Backend with { Name = name, Title = $"{name}.test" })],

@@ -51,6 +51,6 @@ public sealed class HealthStateStoreTests
         Assert.True(LateMessages.IsOutdated(reply, SettingsWith(Moved)));
     }
 
-    private static ServiceSettings SettingsWith(ServerSettings server) =>
+    private static NodeConfiguration SettingsWith(ServerSettings server) =>
         Samples.Settings("h1", []) with { Backends = [Samples.Backend with { Servers = [server] }] };
 }

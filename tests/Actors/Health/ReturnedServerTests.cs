@@ -16,7 +16,7 @@ public sealed class ReturnedServerTests : ActorTest
     private static readonly TimeSpan Never = TimeSpan.FromHours(1);
     private static readonly HealthMessages.ServerReturned Returned = new("app", "s");
 
-    private static readonly ServiceSettings Settings = Samples.Settings("h1", []) with
+    private static readonly NodeConfiguration Settings = Samples.Settings("h1", []) with
     {
         Backends =
         [

@@ -16,7 +16,7 @@ public sealed class StartupSampleProbeTests : ActorTest
     private const int Many = 1001;
 
     private static readonly NodeTimings LongSampleTimeout = Timings with { DeferredChecksTimeout = TestTimeout * 4 };
-    private static readonly ServiceSettings Settings = Samples.Settings("h1", Samples.Vips(2)) with { Backends = [BackendOf(Many)] };
+    private static readonly NodeConfiguration Settings = Samples.Settings("h1", Samples.Vips(2)) with { Backends = [BackendOf(Many)] };
 
     [Fact]
     public async Task Only_one_server_is_probed_at_startup_until_every_vip_has_an_owner()

@@ -11,9 +11,9 @@ namespace HaActors.Actors.Tests.Monitoring;
 /// <summary>Planning for nodes with different configurations.</summary>
 public sealed class EligibilityTests
 {
-    private static readonly ServiceSettings FourVips = Full with { Vips = Samples.Vips(4) };
+    private static readonly NodeConfiguration FourVips = Full with { Vips = Samples.Vips(4) };
 
-    private static readonly ServiceSettings MoreBackends = Full with
+    private static readonly NodeConfiguration MoreBackends = Full with
     {
         Frontends = [Samples.Frontend with { ServerNames = [new ServerNameRule("api.example", "api")] }],
         Backends = [Samples.Backend, Samples.Backend with { Name = "api" }],

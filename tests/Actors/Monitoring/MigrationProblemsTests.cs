@@ -15,7 +15,7 @@ public sealed class MigrationProblemsTests
     private const string Router = "10.0.0.9";
 
     private readonly SegmentMonitor _wire = new(new ManualClock());
-    private ServiceSettings _settings = Samples.Settings("h1", Samples.Vips(1)) with { Seeds = [] };
+    private NodeConfiguration _settings = Samples.Settings("h1", Samples.Vips(1)) with { Seeds = [] };
 
     [Fact]
     public void Foreign_router_counts_as_an_owner_and_status_names_the_migration()

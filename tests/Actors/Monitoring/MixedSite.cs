@@ -13,18 +13,18 @@ namespace HaActors.Actors.Tests.Monitoring;
 /// <summary>Nodes h1 to hN, each with its own configuration, planned by h1. Plans take effect immediately.</summary>
 internal sealed class MixedSite
 {
-    public static readonly ServiceSettings Full = Samples.Settings("h1", Samples.Vips(6));
-    public static readonly ServiceSettings NoFrontend = Full with { Frontends = [], Backends = [] };
-    public static readonly ServiceSettings MorePorts = Full with
+    public static readonly NodeConfiguration Full = Samples.Settings("h1", Samples.Vips(6));
+    public static readonly NodeConfiguration NoFrontend = Full with { Frontends = [], Backends = [] };
+    public static readonly NodeConfiguration MorePorts = Full with
     {
         Frontends = [Samples.Frontend, Samples.Frontend with { Name = "tls", Binds = [new IPEndPoint(IPAddress.Any, 443)] }],
     };
 
-    private readonly ServiceSettings?[] _settings;
+    private readonly NodeConfiguration?[] _settings;
     private readonly CatalogHistory[] _histories;
 
     /// <param name="settings">Null: a node of an earlier version.</param>
-    public MixedSite(params ServiceSettings?[] settings)
+    public MixedSite(params NodeConfiguration?[] settings)
     {
         _settings = settings;
         _histories = [.. settings.Select(_ => new CatalogHistory(Clock))];
@@ -47,7 +47,7 @@ internal sealed class MixedSite
     public string[] Ranked(string vip) => [.. Plan.Rankings[vip].Nodes.Order(StringComparer.Ordinal)];
 
     /// <summary>Reloads a node, counted from 1, and returns how many VIPs move.</summary>
-    public int Reload(int node, ServiceSettings settings)
+    public int Reload(int node, NodeConfiguration settings)
     {
         _settings[node - 1] = settings;
         return Replan();

@@ -12,7 +12,7 @@ namespace HaActors.Actors.Tests.Monitoring;
 /// <summary>Status as h1 computes it. Node hN owns vN; the VIPs are on 10.0.0.0/24, and the cluster port is on another network.</summary>
 public sealed class ObservedProblemsTests
 {
-    private static readonly ServiceSettings Settings = Samples.Settings("h1", Samples.Vips(3));
+    private static readonly NodeConfiguration Settings = Samples.Settings("h1", Samples.Vips(3));
 
     private static readonly ClusterSnapshot Healthy = Enumerable.Range(1, 3).Aggregate(
         Snapshots.Of(3),

@@ -9,7 +9,7 @@ namespace HaActors.Actors.Tests.Placement;
 
 public sealed class PauseReviewTests
 {
-    private static readonly ServiceSettings Settings = Samples.Settings(
+    private static readonly NodeConfiguration Settings = Samples.Settings(
         "h1", [.. Samples.Vips(1).Select(vip => vip with { DrainTimeout = TimeSpan.FromMinutes(1), Requires = ["app"] })]);
 
     private static readonly ClusterSnapshot Pair =

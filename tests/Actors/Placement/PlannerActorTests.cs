@@ -13,13 +13,13 @@ namespace HaActors.Actors.Tests.Placement;
 
 public sealed class PlannerActorTests : VirtualTimeTest
 {
-    private static readonly ServiceSettings Settings = Samples.Settings("h1", Samples.Vips(2)) with
+    private static readonly NodeConfiguration Settings = Samples.Settings("h1", Samples.Vips(2)) with
     {
         Placement = new PlacementSettings { HoldDown = TimeSpan.FromSeconds(1) },
         Seeds = ["127.77.0.12:1"],
     };
 
-    private static readonly ServiceSettings WithThirdSeed = Settings with { Seeds = ["127.77.0.13:1"] };
+    private static readonly NodeConfiguration WithThirdSeed = Settings with { Seeds = ["127.77.0.13:1"] };
 
     private static TimeSpan HoldDown => Settings.Placement.HoldDown;
 

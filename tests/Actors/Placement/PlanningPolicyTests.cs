@@ -103,7 +103,7 @@ public sealed class PlanningPolicyTests
         Assert.Equal(preempt, PlanningPolicy.BuildReplanKey(before, 1, []) == PlanningPolicy.BuildReplanKey(after, 1, []));
     }
 
-    private static ServiceSettings Settings => Samples.Settings("h1", Samples.Vips(3));
+    private static NodeConfiguration Settings => Samples.Settings("h1", Samples.Vips(3));
 
     private static PlannerInput InputFrom(ClusterSnapshot snapshot, bool moving = false) =>
         PlanningPolicy.InputFrom(

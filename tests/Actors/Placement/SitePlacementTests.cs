@@ -103,9 +103,9 @@ public sealed class SitePlacementTests : VirtualTimeTest
             PlanningPolicy.ValidateMove(Healthy.Failing("h2", failed), SampleSites.Settings, "v1", "h2");
     }
 
-    private IActorRef StartPlanner(ServiceSettings settings) => Start(PlannerActor.Props(settings, Timings, Clock, Services.Outside));
+    private IActorRef StartPlanner(NodeConfiguration settings) => Start(PlannerActor.Props(settings, Timings, Clock, Services.Outside));
 
-    private string OwnerAfter(ClusterSnapshot snapshot, ServiceSettings? settings = null)
+    private string OwnerAfter(ClusterSnapshot snapshot, NodeConfiguration? settings = null)
     {
         StartPlanner(settings ?? SampleSites.Settings).Tell(snapshot);
         Advance(Settled);

@@ -17,7 +17,7 @@ internal static class SampleSites
         Servers = [new(First, "10.0.0.21", 80, 100, false), new(Second, "10.0.0.22", 80, 100, false)],
     };
 
-    public static ServiceSettings Settings { get; } = Samples.Settings("h1", Samples.Vips(1)) with
+    public static NodeConfiguration Settings { get; } = Samples.Settings("h1", Samples.Vips(1)) with
     {
         Frontends = [Samples.Frontend with { Backend = "a", ServerNames = [new("b.test", "b"), new("c.test", "c")] }],
         Backends = [.. Names.Select(name => Backend with { Name = name, Title = $"{name}.test" })],
@@ -25,7 +25,7 @@ internal static class SampleSites
     };
 
     /// <summary>One frontend for the backend a, which is a service if it has a protocol.</summary>
-    public static ServiceSettings OnlyFrontend(string? protocol) =>
+    public static NodeConfiguration OnlyFrontend(string? protocol) =>
         Settings with { Sites = [], Frontends = [Samples.Frontend with { Backend = "a", ServiceProtocol = protocol }] };
 
     /// <summary>The node has checked all backends, and found no usable server in those that are named by the letters.</summary>

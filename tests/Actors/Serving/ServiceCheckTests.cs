@@ -19,7 +19,7 @@ public sealed class ServiceCheckTests
 {
     private const string Expired = "ha.frontends.www.tls.certificates /a.pem";
 
-    private static readonly ServiceSettings Settings = Samples.Settings("h1", Samples.Vips(1));
+    private static readonly NodeConfiguration Settings = Samples.Settings("h1", Samples.Vips(1));
     private static readonly ClusterSnapshot Healthy = Snapshots.Of(3, PlanFor(Snapshots.Of(3)));
     private static readonly RouteStatus Refused = new("v1", "hoster", false, "", "403", 0);
 
@@ -137,10 +137,10 @@ public sealed class ServiceCheckTests
     private static IEnumerable<FaultKind> Unserved(ClusterSnapshot snapshot) =>
         new ServiceCheck(Settings, snapshot).FindUnserved().Select(fault => fault.Kind);
 
-    private static string Ranking(ClusterSnapshot snapshot, ServiceSettings? settings = null) =>
+    private static string Ranking(ClusterSnapshot snapshot, NodeConfiguration? settings = null) =>
         string.Join(' ', PlanFor(snapshot, settings).Rankings["v1"].Nodes);
 
-    private static Plan PlanFor(ClusterSnapshot snapshot, ServiceSettings? settings = null) =>
+    private static Plan PlanFor(ClusterSnapshot snapshot, NodeConfiguration? settings = null) =>
         PlacementPlanner.CreatePlan(PlanningPolicy.InputFrom(
             snapshot, settings ?? Settings, PlanConstraints.From(snapshot.Intent),
             new FlapScores(Settings.Placement, new ManualClock()), false));

@@ -113,7 +113,7 @@ public sealed class ServiceSurveyTests : VirtualTimeTest
     }
 
     private static EntryView Survey(
-        ClusterSnapshot snapshot, ServiceSettings? settings = null, HealthMessages.BackendServer[]? servers = null)
+        ClusterSnapshot snapshot, NodeConfiguration? settings = null, HealthMessages.BackendServer[]? servers = null)
     {
         var own = new Dictionary<string, HealthMessages.BackendChanged> { ["a"] = new("a", false, [.. servers ?? []]) };
         return new ServiceSurvey(settings ?? SampleSites.Settings, snapshot, own, snapshot.Owners()).Build().Sites[0];

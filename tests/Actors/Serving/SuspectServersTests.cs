@@ -13,7 +13,7 @@ public sealed class SuspectServersTests
 {
     private static readonly string[] Backends = ["blog", "shop"];
 
-    private static readonly ServiceSettings Settings = Samples.Settings("h1", []) with
+    private static readonly NodeConfiguration Settings = Samples.Settings("h1", []) with
     {
         Backends = [.. Backends.Select(name => Samples.Backend with { Name = name, Servers = [new("s1", "10.0.0.21", 80, 1, false)] })],
     };

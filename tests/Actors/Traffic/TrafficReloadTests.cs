@@ -18,7 +18,7 @@ public sealed class TrafficReloadTests : VirtualTimeTest
         Samples.Backend with { Servers = Samples.Backend.Servers.Add(new ServerSettings("s3", "127.0.0.1", 9003, 100, false)) };
 
     private readonly IActorRef _traffic;
-    private ServiceSettings _settings = Samples.Settings("h1", []) with { Backends = [Samples.Backend, Other] };
+    private NodeConfiguration _settings = Samples.Settings("h1", []) with { Backends = [Samples.Backend, Other] };
 
     public TrafficReloadTests()
     {

@@ -275,7 +275,7 @@ public sealed class ReloadTests
         return (from, to);
     }
 
-    private static ServiceSettings With(TestNode node, int revision, BackendSettings backend) =>
+    private static NodeConfiguration With(TestNode node, int revision, BackendSettings backend) =>
         Samples.Settings(node.Name, Samples.Vips(6)) with
         {
             Revision = revision,
@@ -299,6 +299,6 @@ public sealed class ReloadTests
             .Select(row => $"{row.Time} {row.Subject} {row.Text}"),
     ];
 
-    private static Task<GuardianMessages.Reconfigured> ReloadAsync(TestNode node, ServiceSettings next) =>
+    private static Task<GuardianMessages.Reconfigured> ReloadAsync(TestNode node, NodeConfiguration next) =>
         node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next));
 }

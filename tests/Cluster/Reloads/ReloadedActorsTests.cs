@@ -57,7 +57,7 @@ public sealed class ReloadedActorsTests : IAsyncLifetime
         Assert.All(before.Except(DescendantsOf(node.Guardian)), replaced => Assert.Contains("other", replaced.Path.Name));
     }
 
-    private static ServiceSettings Change(ServiceSettings settings, Random random)
+    private static NodeConfiguration Change(NodeConfiguration settings, Random random)
     {
         var name = $"b{random.Next(5)}";
         var others = settings.Backends.RemoveAll(backend => backend.Name == name);
@@ -95,7 +95,7 @@ public sealed class ReloadedActorsTests : IAsyncLifetime
         };
     }
 
-    private static async Task AssertBecomeEqualAsync(TestNode fresh, TestNode reloaded, ServiceSettings settings)
+    private static async Task AssertBecomeEqualAsync(TestNode fresh, TestNode reloaded, NodeConfiguration settings)
     {
         var (expected, actual) = ("", "");
         var timeout = await Record.ExceptionAsync(() => TestCluster.UntilAsync(
@@ -103,7 +103,7 @@ public sealed class ReloadedActorsTests : IAsyncLifetime
         Assert.True(timeout is null, $"{timeout?.Message}\nfresh:\n{expected}\nreloaded:\n{actual}");
     }
 
-    private static async Task<string> DescribeAsync(TestNode node, ServiceSettings settings)
+    private static async Task<string> DescribeAsync(TestNode node, NodeConfiguration settings)
     {
         var tables = await node.AskAsync<AdminMessages.Overview>(new AdminMessages.GetOverview());
         var pools = settings.Backends.SelectMany(backend => node.DataPlane.Pools.GetValueOrDefault(backend.Name)?.Servers ?? []);
@@ -127,10 +127,10 @@ public sealed class ReloadedActorsTests : IAsyncLifetime
 
     private static IEnumerable<IActorRef> DescendantsOf(IActorRef actor) => ChildrenOf(actor).SelectMany(DescendantsOf).Prepend(actor);
 
-    private static async Task ReloadAsync(TestNode node, ServiceSettings next) =>
+    private static async Task ReloadAsync(TestNode node, NodeConfiguration next) =>
         Assert.Null((await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next))).Failure);
 
-    private async Task<TestNode> StartAsync(ServiceSettings settings, OperatorIntent? intent = null)
+    private async Task<TestNode> StartAsync(NodeConfiguration settings, OperatorIntent? intent = null)
     {
         var node = TestNode.Start("h1", TestPorts.Next(), new FakeLan(), [], new(), Samples.Backend, intent: intent, settings: settings);
         _nodes.Add(node);

@@ -82,5 +82,5 @@ public sealed class SiteFormTests
     public void Wrong_form_is_rejected(string keys, string rule) =>
         Assert.Contains(rule, TestConfig.ReadSingleError($"ha.sites.\"*\" {{ {keys} }}").Rule);
 
-    private static ServiceSettings Read(string text) => TestConfig.ReadValid(text).Services;
+    private static NodeConfiguration Read(string text) => TestConfig.ReadValid(text).Services;
 }

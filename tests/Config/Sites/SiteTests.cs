@@ -154,7 +154,7 @@ public sealed class SiteTests
     public void Access_log_is_JSON_if_it_shares_stdout_with_a_JSON_process_log() =>
         Assert.Equal("json", Read("ha.log { format = json, sessions.to = stdout }").Frontends[0].LogFormat);
 
-    private static ServiceSettings Read(string text) => TestConfig.ReadValid(Shop + text).Services;
+    private static NodeConfiguration Read(string text) => TestConfig.ReadValid(Shop + text).Services;
 
     private static IEnumerable<string> RoutesOf(FrontendSettings frontend) =>
         frontend.Http!.Rules.Select(rule => ((HttpAction.UseBackend)rule.Action).Backend);

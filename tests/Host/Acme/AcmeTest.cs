@@ -30,7 +30,7 @@ public abstract class AcmeTest : CommandTest
 
     private protected AcmeContext Node { get; set; }
 
-    protected ServiceSettings Settings { get; set; } = Configure("");
+    protected NodeConfiguration Settings { get; set; } = Configure("");
 
     protected string Id => AcmeSettings.ListAll(Settings).Single().Id;
 
@@ -42,7 +42,7 @@ public abstract class AcmeTest : CommandTest
 
     protected string RecordFile => Path.Combine(RecordFolder, $"{Id}.json");
 
-    protected static ServiceSettings Configure(string keys, string names = FakeCa.Name) => TestConfig.ReadValid($$"""
+    protected static NodeConfiguration Configure(string keys, string names = FakeCa.Name) => TestConfig.ReadValid($$"""
         {{TestConfig.Node}}
         ha.frontends.www { bind = "*:443", mode = http, tls.acme { names = [{{names}}], directory = "{{FakeCa.Url}}/directory" } }
         ha.frontends.www.tls.acme { {{keys}} }

@@ -46,7 +46,7 @@ public sealed class WildcardTests : AcmeTest
         Assert.Contains("a.www.test", Wanted);
     }
 
-    private static ServiceSettings ReadSites(string sites) => TestConfig.ReadValid($$"""
+    private static NodeConfiguration ReadSites(string sites) => TestConfig.ReadValid($$"""
         {{TestConfig.Node}}
         ha.site-defaults.acme.directory = "{{FakeCa.Url}}/directory"
         ha.sites { {{sites}} }

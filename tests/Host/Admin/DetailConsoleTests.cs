@@ -78,7 +78,7 @@ public sealed class DetailConsoleTests : IDisposable
 
     private sealed class Guardian : ReceiveActor
     {
-        public Guardian(ServiceSettings settings)
+        public Guardian(NodeConfiguration settings)
         {
             var backends = from backend in settings.Backends
                            let servers = backend.Servers.Select(server => Views.Server(server.Name, server.Address))

@@ -121,10 +121,10 @@ public sealed class CertificateWatcherTests : IDisposable
         TestConfig.Text(
             $$"""{{TestConfig.Node}}ha.frontends.www { bind = "*:443", mode = http, tls { {{keys.Replace("LIVE", Folder)}} } }""");
 
-    private string Served(ServiceSettings settings) =>
+    private string Served(NodeConfiguration settings) =>
         _live.Resolve(TlsCertificate.ListFileBased(settings).First()).Pem!.Chain.TrimEnd();
 
-    private void Poll(ServiceSettings settings)
+    private void Poll(NodeConfiguration settings)
     {
         _watcher.Poll(settings);
         _watcher.Poll(settings);

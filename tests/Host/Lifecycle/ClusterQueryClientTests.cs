@@ -30,7 +30,7 @@ public sealed class ClusterQueryClientTests
         await using var client = new ClusterQueryClient(settings);
 
         var members = client.QueryMembersAsync(node, TestTimeout);
-        var response = client.SendAsync(new SiteNode("h2", $"{node}"), new RolloutRequest.StartFailed("h1", "no address"));
+        var response = client.SendAsync(new ClusterNode("h2", $"{node}"), new RolloutRequest.StartFailed("h1", "no address"));
 
         Assert.Equal("h2:4053", Assert.Single((await members).GetValueOrDefault()));
         Assert.Contains("no address", (await response).Error);

@@ -177,7 +177,7 @@ public sealed partial class HintTests : SiteProxyTest
 
     private static Observer AtServer(string name, string sent = "") => After((test, _) => test.A.Requests.Single().Headers[name], sent);
 
-    private static Observer Setting(Func<ServiceSettings, object> read) =>
+    private static Observer Setting(Func<NodeConfiguration, object> read) =>
         (test, text) => Task.FromResult($"{read(test.Read(OtherSite, text))}");
 
     private static Observer Listeners => Setting(services => string.Join(' ', services.Frontends.SelectMany(each => each.Endpoints)));

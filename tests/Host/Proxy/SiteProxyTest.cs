@@ -49,7 +49,7 @@ public abstract class SiteProxyTest : IAsyncLifetime
             server, HealthState.Up, IPAddress.Loopback, server.Disabled ? AdminState.Maint : AdminState.Ready, server.Weight)),
         IPAddress.Loopback);
 
-    private protected ServiceSettings Read(string sites, string more = "") => TestConfig.ReadValid(TextOf(sites, more)).Services;
+    private protected NodeConfiguration Read(string sites, string more = "") => TestConfig.ReadValid(TextOf(sites, more)).Services;
 
     private protected string TextOf(string sites, string more = "")
     {

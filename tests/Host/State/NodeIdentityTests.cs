@@ -85,13 +85,14 @@ public sealed class NodeIdentityTests : CommandTest
         var copy = Start("staging", 10, Files.Folder);
         var network = new Peer(_ => [.. """{"introduction":{"node":"lb1","removals":[],"isRetired":false}}"""u8]);
 
-        await network.IntroduceAsync(copy, new SiteNode(Lb1.Name, Lb1.Endpoint));
+        await network.IntroduceAsync(copy, new ClusterNode(Lb1.Name, Lb1.Endpoint));
 
         Assert.NotNull(copy.Displacement);
     }
 
     private static Task<bool> IntroduceAsync(MemberRoster from, MemberRoster to, string endpoint) =>
-        new Peer(request => RevisionJson.Encode(Introductions.Respond(to, request))).IntroduceAsync(from, new SiteNode(endpoint, endpoint));
+        new Peer(request => RevisionJson.Encode(Introductions.Respond(to, request)))
+            .IntroduceAsync(from, new ClusterNode(endpoint, endpoint));
 
     private ConfigResult Load(HaConfigReader reader, int address, string? folder)
     {
@@ -116,9 +117,9 @@ public sealed class NodeIdentityTests : CommandTest
 
     private sealed class Peer(Func<RolloutRequest.Introduce, byte[]> respond) : IRolloutNetwork
     {
-        public IReadOnlyList<SiteNode> Members => [];
+        public IReadOnlyList<ClusterNode> Members => [];
 
-        public Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request)
+        public Task<RolloutResponse> SendAsync(ClusterNode peer, RolloutRequest request)
         {
             var received = (RolloutRequest.Introduce)RevisionJson.Decode<RolloutRequest>(RevisionJson.Encode(request), "the request");
             return Task.FromResult(RevisionJson.Decode<RolloutResponse>(respond(received), "the response"));

@@ -53,7 +53,7 @@ public static class Samples
         1000,
         new TrafficTimeouts(TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(50), TimeSpan.FromSeconds(50)));
 
-    public static ServiceSettings Settings(string node, ImmutableArray<VipSettings> vips) => new(
+    public static NodeConfiguration Settings(string node, ImmutableArray<VipSettings> vips) => new(
         1,
         new NodeSettings(node, "eth0", IPAddress.Parse("10.77.0.11"), 100),
         vips,

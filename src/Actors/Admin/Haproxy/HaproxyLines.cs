@@ -41,7 +41,7 @@ public static class HaproxyLines
     /// <param name="tables">The health state, by backend.</param>
     /// <param name="time">The clock of the server histories in the tables.</param>
     public static ImmutableArray<ImmutableArray<string>> Build(
-        ServiceSettings settings,
+        NodeConfiguration settings,
         DataPlaneCounters counters,
         IReadOnlyDictionary<string, HealthMessages.BackendChanged> tables,
         TimeProvider time)

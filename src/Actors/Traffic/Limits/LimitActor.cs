@@ -41,7 +41,7 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
     private bool _isPolling;
     private bool _haveTablesChanged;
 
-    public LimitActor(ReplicationContext context, ILimitRegistry limits, ServiceSettings settings, NodeTimings timings)
+    public LimitActor(ReplicationContext context, ILimitRegistry limits, NodeConfiguration settings, NodeTimings timings)
         : base("limit counts", context)
     {
         _limits = limits;
@@ -57,7 +57,7 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
             limits.ReadLimitsAsync().PipeTo(Sender, Self, all => new ClientMessages.LimitTable([.. all.Select(BuildRow)])));
     }
 
-    public static Props Props(ReplicationContext context, ILimitRegistry limits, ServiceSettings settings, NodeTimings timings) =>
+    public static Props Props(ReplicationContext context, ILimitRegistry limits, NodeConfiguration settings, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new LimitActor(context, limits, settings, timings));
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
@@ -71,7 +71,7 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
         _interval = _timings.WithIdleIntervals(changed.Next).LimitInterval;
         Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
 
-        static object TablesOf(ServiceSettings settings) =>
+        static object TablesOf(NodeConfiguration settings) =>
             settings.Frontends.SelectMany(frontend => frontend.Limits, (frontend, limit) => (frontend.Name, limit)).ToArray();
     }
 

@@ -35,7 +35,7 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
     private bool _isPolling;
     private bool _haveTablesChanged;
 
-    public StickTableActor(ReplicationContext context, IDataPlane dataPlane, ServiceSettings settings, NodeTimings timings)
+    public StickTableActor(ReplicationContext context, IDataPlane dataPlane, NodeConfiguration settings, NodeTimings timings)
         : base("stick tables", context)
     {
         (_dataPlane, _time, _timings) = (dataPlane, context.Time, timings);
@@ -50,7 +50,7 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
         Receive<CheckSizes>(_ => Replies.Add(dataPlane.AskAsync(new ProxyQuery.ListStickTables()), ReportFullTables));
     }
 
-    public static Props Props(ReplicationContext context, IDataPlane dataPlane, ServiceSettings settings, NodeTimings timings) =>
+    public static Props Props(ReplicationContext context, IDataPlane dataPlane, NodeConfiguration settings, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new StickTableActor(context, dataPlane, settings, timings));
 
     protected override void PreStart() => Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
@@ -64,7 +64,7 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
         _interval = _timings.WithIdleIntervals(changed.Next).StickInterval;
         Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, _interval);
 
-        static object TablesOf(ServiceSettings settings) =>
+        static object TablesOf(NodeConfiguration settings) =>
             settings.Backends.Where(backend => backend.Balancing.Stick is not null)
                 .Select(backend => (backend.Name, backend.Balancing.Stick, backend.Servers)).ToArray();
     }

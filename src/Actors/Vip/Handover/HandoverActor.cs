@@ -24,11 +24,11 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     // The VIPs that this node should take but whose current owner it does not know yet.
     private readonly SortedSet<string> _awaitingOwner = new(StringComparer.Ordinal);
 
-    private ServiceSettings _settings;
+    private NodeConfiguration _settings;
     private ClusterSnapshot? _snapshot;
     private IActorRef? _drainRequester;
 
-    public HandoverActor(StrongBox<ServiceSettings> latest, HandoverServices services)
+    public HandoverActor(StrongBox<NodeConfiguration> latest, HandoverServices services)
     {
         _settings = latest.Value!;
         _services = services;
@@ -53,7 +53,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
 
     private string NodeName => _settings.Node.Name;
 
-    public static Props Props(StrongBox<ServiceSettings> latest, HandoverServices services) =>
+    public static Props Props(StrongBox<NodeConfiguration> latest, HandoverServices services) =>
         Akka.Actor.Props.Create(() => new HandoverActor(latest, services));
 
     protected override void PreStart()
@@ -64,7 +64,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
 
     protected override void PostStop() => _relay.Changed -= _onRelayChanged;
 
-    private void Configure(ServiceSettings settings)
+    private void Configure(NodeConfiguration settings)
     {
         _settings = settings;
         _relay.Configure(_settings.Vips, _settings.Node.SilenceGrace, expectedPeers: _settings.Seeds.Length - 1, QuicRouting.Of(_settings));

@@ -38,7 +38,7 @@ internal sealed partial class NetworkActor : ReceiveActor, IWithTimers
     private readonly Dictionary<string, NetworkMessages.Advertise> _requests = [];
     private readonly SuccessorSelector _succession = new();
     private readonly List<IDisposable> _subscriptions = [];
-    private ServiceSettings _settings;
+    private NodeConfiguration _settings;
     private Dictionary<string, VipSettings> _vips;
     private NetworkView _view = NetworkView.Empty;
     private ClusterSnapshot? _snapshot;
@@ -46,7 +46,7 @@ internal sealed partial class NetworkActor : ReceiveActor, IWithTimers
     private ImmutableSortedDictionary<string, long> _dropped;
     private (int Others, bool MayReturn)? _expected;
 
-    public NetworkActor(StrongBox<ServiceSettings> latest, NetworkServices services)
+    public NetworkActor(StrongBox<NodeConfiguration> latest, NetworkServices services)
     {
         (_settings, _services, _engine) = (latest.Value!, services, services.Engine);
         _vips = _settings.Vips.ToDictionary(vip => vip.Name);
@@ -73,7 +73,7 @@ internal sealed partial class NetworkActor : ReceiveActor, IWithTimers
     private string RemovalCause => $"it was removed in configuration generation {_settings.Revision}";
 
     /// <param name="latest">The current settings, for a restart.</param>
-    public static Props Props(StrongBox<ServiceSettings> latest, NetworkServices services) =>
+    public static Props Props(StrongBox<NodeConfiguration> latest, NetworkServices services) =>
         Akka.Actor.Props.Create(() => new NetworkActor(latest, services));
 
     protected override void PreStart()

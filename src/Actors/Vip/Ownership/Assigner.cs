@@ -13,7 +13,7 @@ namespace HaActors.Actors.Vip.Ownership;
 /// <param name="lastPlan">The active plan, or else the last one that this process had.</param>
 /// <param name="hasOutsideNodes">See <see cref="OutsideNodes.ArePresent"/>.</param>
 internal sealed class Assigner(
-    ServiceSettings settings,
+    NodeConfiguration settings,
     ClusterSnapshot snapshot,
     Plan lastPlan,
     ConnectivityEvidence evidence,

@@ -15,7 +15,7 @@ namespace HaActors.Actors.Vip.Ownership;
 internal static class TakeoverReadiness
 {
     /// <summary>Returns a backend for which this node must leave the VIP with its owner for now, or null.</summary>
-    public static string? FindUnreadyBackend(VipSettings vip, ServiceSettings settings, ClusterSnapshot snapshot)
+    public static string? FindUnreadyBackend(VipSettings vip, NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         if (snapshot.Owners().GetValueOrDefault(vip.Name) is not { } owner || owner == settings.Node.Name)
             return null;
@@ -28,7 +28,7 @@ internal static class TakeoverReadiness
     /// Returns a backend of the VIP's frontends that has no server on this node, if the owner serves the VIP. Such a backend causes no
     /// failover unless the VIP requires it, but only an operator may start a move that interrupts the service.
     /// </summary>
-    private static string? FindFailedBackend(VipSettings vip, string owner, ServiceSettings settings, ClusterSnapshot snapshot)
+    private static string? FindFailedBackend(VipSettings vip, string owner, NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         var self = settings.Node.Name;
         if (snapshot.Reports.GetValueOrDefault(self) is not { EmptyBackends: [_, ..] } || snapshot.Pins.GetValueOrDefault(vip.Name) == self)
@@ -43,7 +43,7 @@ internal static class TakeoverReadiness
     /// Returns a backend that the VIP requires and that its owner may be able to use, but that this node cannot use or has not yet
     /// confirmed as usable.
     /// </summary>
-    private static string? FindRequiredBackend(VipSettings vip, string owner, ServiceSettings settings, ClusterSnapshot snapshot)
+    private static string? FindRequiredBackend(VipSettings vip, string owner, NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         var unready = vip.Requires.FirstOrDefault(backend => !Serves(settings.Node.Name, backend));
         return unready is not null && vip.Requires.All(backend => Serves(owner, backend) || IsReportPending(owner, backend))

@@ -44,7 +44,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
     private readonly Dictionary<string, TimeSpan> _closedAt = [];       // when the cluster connection to a node last closed
     private NetworkView _network = NetworkView.Empty;
 
-    public SpreadActor(StrongBox<ServiceSettings> latest, SpreadServices services, NodeTimings timings)
+    public SpreadActor(StrongBox<NodeConfiguration> latest, SpreadServices services, NodeTimings timings)
     {
         (_self, _services, _timings, _state) = (latest.Value!.Node.Name, services, timings, services.Book);
         Configure(latest.Value);
@@ -67,7 +67,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
 
     private TimeSpan Now => _services.Time.GetElapsedTime(0);
 
-    public static Props Props(StrongBox<ServiceSettings> latest, SpreadServices services, NodeTimings timings) =>
+    public static Props Props(StrongBox<NodeConfiguration> latest, SpreadServices services, NodeTimings timings) =>
         Akka.Actor.Props.Create(() => new SpreadActor(latest, services, timings));
 
     protected override void PreStart()
@@ -84,7 +84,7 @@ internal sealed class SpreadActor : ReceiveActor, IWithTimers
     private static bool HasSameKernelState(VipSettings a, VipSettings b) =>
         (a.Id, a.Interface, a.Spread, a.IsV6) == (b.Id, b.Interface, b.Spread, b.IsV6) && a.Addresses.SequenceEqual(b.Addresses);
 
-    private void Configure(ServiceSettings settings)
+    private void Configure(NodeConfiguration settings)
     {
         var vips = settings.Vips.Where(vip => vip.Spread != VipSpread.None).ToDictionary(vip => vip.Name);
         foreach (var gone in _state.Vips.Values.Where(known =>

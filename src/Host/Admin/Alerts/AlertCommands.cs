@@ -14,7 +14,7 @@ internal sealed class AlertCommands(NodeConsole console, AlertTable table)
 
     private string Node => console.Settings.Node.Name;
 
-    public static async Task<CommandResult> TestAsync(ServiceSettings settings)
+    public static async Task<CommandResult> TestAsync(NodeConfiguration settings)
     {
         var node = settings.Node.Name;
         var entry = new AlertEntry("test", AlertState.Closed, node, IsBad: false, "an operator is testing the alerts", "");

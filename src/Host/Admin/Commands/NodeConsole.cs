@@ -100,7 +100,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     }
 
     /// <summary>The settings that the actors use, including the servers that were discovered or added at run time.</summary>
-    public ServiceSettings Settings => reloader.Active.Effective;
+    public NodeConfiguration Settings => reloader.Active.Effective;
 
     /// <summary>Translates between generated names and those that the operator wrote.</summary>
     public ServiceMap Names => ServiceMap.Of(Settings);

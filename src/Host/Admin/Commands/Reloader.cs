@@ -14,7 +14,7 @@ namespace HaActors.Host.Admin.Commands;
 
 /// <summary>Sends new settings to the running actors.</summary>
 /// <exception cref="RejoiningException">The actors ended before they accepted the settings.</exception>
-internal delegate Task<GuardianMessages.Reconfigured> ApplySettings(ServiceSettings next);
+internal delegate Task<GuardianMessages.Reconfigured> ApplySettings(NodeConfiguration next);
 
 /// <summary>
 /// Holds the active configuration and replaces it atomically. One instance per process. Thread-safe; reloads run one at a time.

@@ -32,7 +32,7 @@ internal static class ServiceTable
     }
 
     public static IReadOnlyCollection<ServiceRow> Build(
-        ServiceSettings settings, StatusMessages.ServiceReport report, IEnumerable<AdminMessages.TrafficRow> traffic) =>
+        NodeConfiguration settings, StatusMessages.ServiceReport report, IEnumerable<AdminMessages.TrafficRow> traffic) =>
     [
         .. from view in report.Services
            join frontend in settings.Frontends on view.Name equals frontend.Name

@@ -25,10 +25,10 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
-    private readonly ConditionalWeakTable<ClusterEvent.CurrentClusterState, SiteNode[]> _members = [];
+    private readonly ConditionalWeakTable<ClusterEvent.CurrentClusterState, ClusterNode[]> _members = [];
 
     /// <summary>The same instance until the state of the cluster changes.</summary>
-    public IReadOnlyList<SiteNode> Members
+    public IReadOnlyList<ClusterNode> Members
     {
         get
         {
@@ -43,7 +43,7 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
     public static string DescribeTimeout(TimeSpan timeout) =>
         $"no response within {timeout.TotalSeconds:0} s; the node may be down or run an earlier release";
 
-    public async Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request)
+    public async Task<RolloutResponse> SendAsync(ClusterNode peer, RolloutRequest request)
     {
         var isQuery = request is RolloutRequest.Ping or RolloutRequest.GetHistory or RolloutRequest.GetChunk or RolloutRequest.Renew
             or RolloutRequest.StartFailed or RolloutRequest.Introduce or RolloutRequest.CompareFiles or UpgradeRequest;
@@ -92,10 +92,10 @@ internal sealed class AkkaRolloutNetwork(Func<ActorSystem> currentSystem) : IRol
         }
     }
 
-    private static SiteNode[] ListMembers(ClusterEvent.CurrentClusterState state, Address self) =>
+    private static ClusterNode[] ListMembers(ClusterEvent.CurrentClusterState state, Address self) =>
     [
         .. Membership.From(state, self).Nodes.Values.Where(node => node.IsUp && node.Reachable)
-            .Select(node => new SiteNode(node.Name, node.Endpoint)),
+            .Select(node => new ClusterNode(node.Name, node.Endpoint)),
     ];
 
     private sealed class RequestReceiver : ReceiveActor

@@ -8,7 +8,7 @@ namespace HaActors.Host.Admin.Rollout;
 /// </summary>
 /// <param name="reportAsync">Throws if the operator has left, which ends the run before the next node.</param>
 internal sealed class ClusterUpgrade(
-    IRolloutNetwork network, IReadOnlyList<SiteNode> members, string release, Func<string, Task> reportAsync, TimeProvider time)
+    IRolloutNetwork network, IReadOnlyList<ClusterNode> members, string release, Func<string, Task> reportAsync, TimeProvider time)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
@@ -38,7 +38,7 @@ internal sealed class ClusterUpgrade(
         }
     }
 
-    private async Task<UpgradeState> AttemptAsync(SiteNode peer, Func<Guid, UpgradeRequest> createRequest)
+    private async Task<UpgradeState> AttemptAsync(ClusterNode peer, Func<Guid, UpgradeRequest> createRequest)
     {
         var id = Guid.NewGuid();
         var state = await RequireAsync(peer, createRequest(id));
@@ -62,7 +62,7 @@ internal sealed class ClusterUpgrade(
         return new UpgradeState { Failure = state.IsBusy ? "another upgrade is in progress" : "has restarted; see its log" };
     }
 
-    private async Task WatchServicesAsync(Dictionary<SiteNode, UpgradeState> before)
+    private async Task WatchServicesAsync(Dictionary<ClusterNode, UpgradeState> before)
     {
         await Task.Delay(MinWatch, time);
         var start = time.GetTimestamp();
@@ -73,7 +73,7 @@ internal sealed class ClusterUpgrade(
             await Task.Delay(PollInterval, time);
         }
 
-        List<string> FindLosses(Dictionary<SiteNode, UpgradeState> now) =>
+        List<string> FindLosses(Dictionary<ClusterNode, UpgradeState> now) =>
         [
             .. from node in members
                let lost = string.Join(", ", now[node].Unserved.Except(before[node].Unserved))
@@ -82,10 +82,10 @@ internal sealed class ClusterUpgrade(
         ];
     }
 
-    private async Task<Dictionary<SiteNode, UpgradeState>> InspectAsync() =>
+    private async Task<Dictionary<ClusterNode, UpgradeState>> InspectAsync() =>
         members.Zip(await Task.WhenAll(members.Select(node => RequireAsync(node, new UpgradeRequest.Inspect())))).ToDictionary();
 
-    private async Task<UpgradeState> RequireAsync(SiteNode node, UpgradeRequest request)
+    private async Task<UpgradeState> RequireAsync(ClusterNode node, UpgradeRequest request)
     {
         var response = await network.SendAsync(node, request);
         return response.Upgrade ?? throw new RevisionException($"{node.Name}: {response.Error ?? "is still starting; try again later"}");

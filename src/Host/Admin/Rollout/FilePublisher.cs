@@ -17,7 +17,7 @@ internal sealed class FilePublisher(
     private static readonly TimeSpan RetryStep = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RenewalRetryInterval = TimeSpan.FromMinutes(1);
 
-    private (long Time, IReadOnlyList<SiteNode> Members)? _failedRenewal;
+    private (long Time, IReadOnlyList<ClusterNode> Members)? _failedRenewal;
 
     /// <summary>Completes when no automatic publication is running.</summary>
     public Task Renewal { get; private set; } = Task.CompletedTask;

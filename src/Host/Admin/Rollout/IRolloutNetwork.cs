@@ -7,25 +7,25 @@ namespace HaActors.Host.Admin.Rollout;
 internal interface IRolloutNetwork
 {
     /// <summary>The reachable members, including this node.</summary>
-    IReadOnlyList<SiteNode> Members { get; }
+    IReadOnlyList<ClusterNode> Members { get; }
 
     /// <summary>Sends a request to a node. Never throws: a timeout is returned as a response with an error.</summary>
-    Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request);
+    Task<RolloutResponse> SendAsync(ClusterNode peer, RolloutRequest request);
 }
 
 /// <summary>The operations that a rollout needs from this node's actors.</summary>
 internal interface IRolloutNode
 {
-    Task<SiteRoster> GetRosterAsync(ServiceSettings settings);
+    Task<ClusterRoster> GetRosterAsync(NodeConfiguration settings);
 
     /// <summary>Returns the state of each VIP, frontend and backend, keyed by a name such as "backend app".</summary>
-    Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings);
+    Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(NodeConfiguration settings);
 
     /// <summary>Describes each VIP that would change its owner under the new settings.</summary>
-    Task<IEnumerable<string>> PredictMovesAsync(ServiceSettings next);
+    Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next);
 
     /// <summary>Describes each operator command that would lose its effect under the new settings.</summary>
-    IEnumerable<string> PredictOrphanedCommands(ServiceSettings current, ServiceSettings next);
+    IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next);
 
     /// <summary>Adds an event to the cluster's log.</summary>
     void RecordEvent(string text);

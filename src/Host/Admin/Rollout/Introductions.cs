@@ -10,7 +10,7 @@ internal static class Introductions
     public static readonly TimeSpan Wait = TimeSpan.FromSeconds(3);
 
     /// <summary>Returns false if either node was removed or is a copy. A peer of release 0.4 does not take part, and is accepted.</summary>
-    public static async Task<bool> IntroduceAsync(this IRolloutNetwork network, MemberRoster roster, SiteNode peer)
+    public static async Task<bool> IntroduceAsync(this IRolloutNetwork network, MemberRoster roster, ClusterNode peer)
     {
         var response = await network.SendAsync(peer, new RolloutRequest.Introduce(roster.Introduce()));
         if (response.Introduction is not { } other)

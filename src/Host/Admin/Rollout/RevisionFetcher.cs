@@ -7,7 +7,7 @@ namespace HaActors.Host.Admin.Rollout;
 internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork network)
 {
     /// <summary>Requests the histories of the other nodes. Those that do not respond are left out.</summary>
-    public async Task<HistoryComparison> CompareAsync(HostSettings settings, IEnumerable<SiteNode> nodes, RevisionHistory own)
+    public async Task<HistoryComparison> CompareAsync(HostSettings settings, IEnumerable<ClusterNode> nodes, RevisionHistory own)
     {
         var self = $"{new HostPort($"{settings.Services.Node.Address}", settings.Cluster.Port)}";
         var peers = await Task.WhenAll(nodes.Where(node => node.Endpoint != self).Select(node => QueryAsync(node, own)));
@@ -28,7 +28,7 @@ internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork netwo
             await TryDownloadAsync(bundle, sources);
     }
 
-    public async Task DownloadAsync(SiteNode peer, string bundle)
+    public async Task DownloadAsync(ClusterNode peer, string bundle)
     {
         if (bundle.Length == 0 || store.HasIntactBundle(bundle))
             return;
@@ -70,7 +70,7 @@ internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork netwo
         return error;
     }
 
-    private async Task<PeerHistory?> QueryAsync(SiteNode node, RevisionHistory own) =>
+    private async Task<PeerHistory?> QueryAsync(ClusterNode node, RevisionHistory own) =>
         await network.SendAsync(node, new RolloutRequest.GetHistory(Revision.OwnFiles) { Digest = own.Digest }) switch
         {
             { Error: not null } => null,

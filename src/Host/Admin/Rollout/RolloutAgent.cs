@@ -33,7 +33,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     private readonly SemaphoreSlim _changeLock = new(1, 1);
     private readonly RevisionStatus _status = new(problems);
     private volatile PendingRollout? _trial;
-    private IReadOnlyList<SiteNode> _polledMembers = [];
+    private IReadOnlyList<ClusterNode> _polledMembers = [];
     private ConfigResult? _polledConfig;
     private long _ticks;
 
@@ -329,7 +329,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         result.Ok ? result.Text : throw new RevisionException(result.Text, result.Retry);
 
     /// <summary>The state of one rollout on this node.</summary>
-    private sealed record PendingRollout(Guid Id, SiteNode Coordinator, string Bundle)
+    private sealed record PendingRollout(Guid Id, ClusterNode Coordinator, string Bundle)
     {
         public long RenewedAt { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

@@ -103,7 +103,7 @@ internal sealed class RolloutCoordinator(
         var nodes = network.Members.Where(member => target == "all" || member.Name == target).ToList();
         if (nodes.Count == 0)
             throw new RevisionException($"-node {target}: matches no reachable member of the cluster; see node show");
-        var roster = target == "all" ? await node.GetRosterAsync(reloader.Current.Services) : new SiteRoster([], [], []);
+        var roster = target == "all" ? await node.GetRosterAsync(reloader.Current.Services) : new ClusterRoster([], [], []);
         var absent = roster.Expected.Except(nodes).Select(each => each.Name).ToList();
         Report("These nodes are stopped and will read their configuration files when they start", roster.Stopped, options);
         var run = new RolloutRun(network, nodes, options.Progress, time);
@@ -294,7 +294,7 @@ internal sealed class RolloutCoordinator(
             : result;
     }
 
-    private async Task<CommandResult> RunStepsAsync(RolloutRun run, SiteNode self, SiteQuorum quorum, Change change)
+    private async Task<CommandResult> RunStepsAsync(RolloutRun run, ClusterNode self, ClusterQuorum quorum, Change change)
     {
         var (history, bundle, options) = change;
         var (head, settings) = (history.Head, reloader.Current.Admin.Apply!);
@@ -367,7 +367,7 @@ internal sealed class RolloutCoordinator(
         return losses.Count == 0 ? null : $"Warning: {string.Join(' ', losses)} If that is not intended, run config rollback.";
     }
 
-    private async Task<CommandResult> CommitAsync(RolloutRun run, SiteNode self, SiteQuorum quorum, Change change, int keep)
+    private async Task<CommandResult> CommitAsync(RolloutRun run, ClusterNode self, ClusterQuorum quorum, Change change, int keep)
     {
         var (history, bundle, options) = change;
         var draft = new Revision(0, time.GetUtcNow().ToUnixTimeMilliseconds(), bundle, self.Name, options.Issuer, options.Comment)
@@ -387,7 +387,7 @@ internal sealed class RolloutCoordinator(
     }
 
     /// <returns>For a dry run, also why the change would be refused, or null.</returns>
-    private async Task<(SiteQuorum Quorum, string? Minority)> RequireQuorumAsync(IReadOnlyList<SiteNode> present, Change change)
+    private async Task<(ClusterQuorum Quorum, string? Minority)> RequireQuorumAsync(IReadOnlyList<ClusterNode> present, Change change)
     {
         var roster = await node.GetRosterAsync(reloader.Current.Services);
         // The history remembers stopped nodes across a restart of all nodes. The override drops those that nothing else knows of, which
@@ -395,7 +395,7 @@ internal sealed class RolloutCoordinator(
         var remembered = change.Options.AllowsMinority
             ? []
             : change.Base.Nodes.ExceptBy(roster.Forgotten, each => each.Endpoint).ExceptBy(roster.Forgotten, each => each.Name);
-        var quorum = new SiteQuorum([.. present, .. roster.Expected, .. roster.Stopped, .. remembered]);
+        var quorum = new ClusterQuorum([.. present, .. roster.Expected, .. roster.Stopped, .. remembered]);
         var missing = quorum.Nodes.Except(present).ToList();
         if (!change.Options.AllowsMinority && !quorum.IsReachedBy(present.Select(member => member.Name)))
         {
@@ -409,7 +409,7 @@ internal sealed class RolloutCoordinator(
         return (quorum, null);
     }
 
-    private static void Report(string title, IEnumerable<SiteNode> nodes, RolloutOptions options)
+    private static void Report(string title, IEnumerable<ClusterNode> nodes, RolloutOptions options)
     {
         if (nodes.Select(each => each.Name).ToList() is [_, ..] names)
             options.Progress(FormatList(title, names));
@@ -429,7 +429,7 @@ internal sealed class RolloutCoordinator(
             .Append(settings.Watch).Max();
     }
 
-    private static string NamesOf(IEnumerable<SiteNode> nodes) => string.Join(", ", nodes.Select(member => member.Name));
+    private static string NamesOf(IEnumerable<ClusterNode> nodes) => string.Join(", ", nodes.Select(member => member.Name));
 
     private static string FormatList(string title, IEnumerable<string> lines) => string.Join("\n  ", lines.Prepend($"{title}:"));
 

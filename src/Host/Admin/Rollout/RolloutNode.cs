@@ -12,13 +12,13 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    public async Task<SiteRoster> GetRosterAsync(ServiceSettings settings)
+    public async Task<ClusterRoster> GetRosterAsync(NodeConfiguration settings)
     {
-        List<SiteNode> expected = [.. (await GetNodesAsync()).Rows.Select(row => new SiteNode(row.Name, row.Address))];
+        List<ClusterNode> expected = [.. (await GetNodesAsync()).Rows.Select(row => new ClusterNode(row.Name, row.Address))];
         var marks = services.Intent.Current.Forgotten;
-        var known = services.Memory.Roster.Select(member => new SiteNode(member.Name, member.Endpoint))
-            .Concat(services.Memory.Absent.Entries.Values.Select(absence => new SiteNode(absence.Node, absence.Address)));
-        var roster = new SiteRoster(expected, [], [.. marks.SelectMany(mark => new[] { mark.Node, mark.Address })]);
+        var known = services.Memory.Roster.Select(member => new ClusterNode(member.Name, member.Endpoint))
+            .Concat(services.Memory.Absent.Entries.Values.Select(absence => new ClusterNode(absence.Node, absence.Address)));
+        var roster = new ClusterRoster(expected, [], [.. marks.SelectMany(mark => new[] { mark.Node, mark.Address })]);
         // Another machine may have taken the address of a forgotten node, so only names are compared.
         var stopped = known.OrderBy(node => node.Name == node.Endpoint)
             .ExceptBy(expected.Select(node => node.Name).Concat(roster.Forgotten), node => node.Name)
@@ -26,10 +26,10 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
         return roster with { Stopped = [.. stopped] };
     }
 
-    public async Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings) =>
+    public async Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(NodeConfiguration settings) =>
         ServiceStates.Compute(settings, await guardian.AskAsync<StatusMessages.ServiceReport>(new StatusMessages.GetService(), Timeout));
 
-    public async Task<IEnumerable<string>> PredictMovesAsync(ServiceSettings next)
+    public async Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next)
     {
         var moves = await guardian.AskAsync<AdminMessages.WhatIfTable>(new AdminMessages.WhatIf("", "") { Settings = next }, Timeout);
         return moves.Failure is { } failure
@@ -37,7 +37,7 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
             : moves.Rows.Select(move => $"{move.Vip}: {(move.From.Length == 0 ? "(new)" : move.From)} -> {move.To} ({move.Reason})");
     }
 
-    public IEnumerable<string> PredictOrphanedCommands(ServiceSettings current, ServiceSettings next) =>
+    public IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next) =>
         OrphanedCommands.Predict(current, next, services.Intent.Current);
 
     public void RecordEvent(string text) => guardian.Tell(new EventMessages.CommandExecuted("config", text));

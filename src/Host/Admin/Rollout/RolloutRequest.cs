@@ -55,7 +55,7 @@ internal abstract record RolloutRequest
 
     /// <summary>Reserves the node for a rollout, downloads the bundle and validates it. Returns the differences.</summary>
     /// <param name="Base">The revision that the rollout replaces.</param>
-    public sealed record Prepare(Guid Rollout, SiteNode Coordinator, Revision Base, string Bundle) : RolloutRequest
+    public sealed record Prepare(Guid Rollout, ClusterNode Coordinator, Revision Base, string Bundle) : RolloutRequest
     {
         /// <summary>For <c>config resolve</c>, the ids of the other revisions that the rollout may replace.</summary>
         public string[] Resolves { get; init; } = [];

@@ -4,7 +4,7 @@ using static HaActors.Host.Admin.Rollout.RolloutRequest;
 namespace HaActors.Host.Admin.Rollout;
 
 /// <summary>The steps of one change on several nodes. A failed step throws <see cref="RevisionException"/>.</summary>
-internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<SiteNode> nodes, Action<string> progress, TimeProvider time)
+internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterNode> nodes, Action<string> progress, TimeProvider time)
 {
     /// <summary>
     /// After the watch time has ended, how much longer to wait for a VIP to get an owner or for a backend to get a health check result.
@@ -75,7 +75,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<SiteNode
     /// Asks the nodes to store the revision. It takes effect if at least one node accepts it, because the others copy it from that node.
     /// </summary>
     /// <returns>The nodes that did not confirm.</returns>
-    public async Task<IReadOnlyList<string>> CommitAsync(RevisionHistory history, SiteNode self)
+    public async Task<IReadOnlyList<string>> CommitAsync(RevisionHistory history, ClusterNode self)
     {
         await RequireAsync(nodes, new Renew(Id));
         progress("Committing");
@@ -123,14 +123,14 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<SiteNode
     private void RecordSaved(IEnumerable<(string Node, RolloutResponse Response)> results) =>
         Saved = [.. results.Where(each => each.Response is { Error: null, IsUnsaved: false }).Select(each => each.Node)];
 
-    private async Task<(string Node, RolloutResponse Response)[]> RequireAsync(IEnumerable<SiteNode> peers, RolloutRequest request)
+    private async Task<(string Node, RolloutResponse Response)[]> RequireAsync(IEnumerable<ClusterNode> peers, RolloutRequest request)
     {
         var results = await SendAsync(peers, request);
         RevisionException.ThrowIfAny(ErrorsOf(results), results.Select(each => each.Response.ReadRetry()).DefaultIfEmpty().Max());
         return results;
     }
 
-    private Task<(string Node, RolloutResponse Response)[]> SendAsync(IEnumerable<SiteNode> peers, RolloutRequest request) =>
+    private Task<(string Node, RolloutResponse Response)[]> SendAsync(IEnumerable<ClusterNode> peers, RolloutRequest request) =>
         Task.WhenAll(peers.Select(async peer => (peer.Name, await network.SendAsync(peer, request))));
 
     private static IEnumerable<string> ErrorsOf(IEnumerable<(string Node, RolloutResponse Response)> results) =>

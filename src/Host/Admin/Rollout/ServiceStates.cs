@@ -12,7 +12,7 @@ internal static class ServiceStates
     /// <summary>Begins the name of a state that is down if no request succeeds, even though rules may reject them on purpose.</summary>
     public const string RequestsPrefix = "requests to ";
 
-    public static Dictionary<string, ServiceState> Compute(ServiceSettings settings, StatusMessages.ServiceReport service)
+    public static Dictionary<string, ServiceState> Compute(NodeConfiguration settings, StatusMessages.ServiceReport service)
     {
         var states = new Dictionary<string, ServiceState>();
         var moving = service.Unserved.Where(fault => fault.Kind is FaultKind.NoOwner or FaultKind.Unrouted or FaultKind.RoutePending)

@@ -9,7 +9,8 @@ internal static class StartupRevision
     /// <summary>Updates the store from the running seeds, and repairs it if it is damaged.</summary>
     /// <param name="machine">Only the settings of the machine are used.</param>
     /// <exception cref="RevisionException">The cluster has a newer revision, which could not be downloaded.</exception>
-    public static async Task CatchUpAsync(HostSettings machine, RevisionStore store, IRolloutNetwork network, IEnumerable<SiteNode> seeds)
+    public static async Task CatchUpAsync(
+        HostSettings machine, RevisionStore store, IRolloutNetwork network, IEnumerable<ClusterNode> seeds)
     {
         var fetcher = new RevisionFetcher(store, network);
         var own = store.IsReadable ? store.History : RevisionHistory.Empty;

@@ -11,7 +11,7 @@ internal static class VipSurvey
 {
     /// <returns>Null if this process cannot listen. The node then checks the derived id itself.</returns>
     /// <exception cref="RevisionException">An address is in use, or no id is free.</exception>
-    public static byte? SelectId(string interfaceName, IReadOnlyList<IpPrefix> addresses, ServiceSettings current, TextWriter errors)
+    public static byte? SelectId(string interfaceName, IReadOnlyList<IpPrefix> addresses, NodeConfiguration current, TextWriter errors)
     {
         if (InterfaceInfo.Find(interfaceName) is not { HasCarrier: true } link)
             return null;
@@ -28,7 +28,7 @@ internal static class VipSurvey
         }
     }
 
-    private static byte SelectId(SegmentSurvey survey, IReadOnlyList<IpPrefix> addresses, ServiceSettings current)
+    private static byte SelectId(SegmentSurvey survey, IReadOnlyList<IpPrefix> addresses, NodeConfiguration current)
     {
         var derived = VipReader.DeriveId([.. addresses]);
         if (survey.Router?.Id == derived)

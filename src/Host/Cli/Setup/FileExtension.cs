@@ -14,7 +14,7 @@ internal sealed class FileExtension(string file) : IDisposable
 
     /// <summary>Formats a VIP with a name that the configuration does not use yet.</summary>
     /// <param name="id">Null for the default id.</param>
-    public static string FormatVip(IEnumerable<string> addresses, ServiceSettings current, byte? id = null)
+    public static string FormatVip(IEnumerable<string> addresses, NodeConfiguration current, byte? id = null)
     {
         var names = Enumerable.Range(2, current.Vips.Length).Select(number => $"main{number}").Prepend("main");
         var path = $"ha.vips.{names.Except(current.Vips.Select(vip => vip.Name)).First()}";

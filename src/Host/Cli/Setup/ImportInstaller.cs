@@ -16,7 +16,7 @@ internal sealed class ImportInstaller(string file, string stateFolder, TextWrite
     private const string ClusterLine = "# Lets haactors invite and edit share this configuration.\nha.admin.apply.enabled = on\n";
 
     /// <param name="checkKernel">Null to leave this machine's kernel, firewall and libraries out of the check.</param>
-    public int Run(ImportOptions options, Interfaces interfaces, Func<ServiceSettings, KernelCheck>? checkKernel)
+    public int Run(ImportOptions options, Interfaces interfaces, Func<NodeConfiguration, KernelCheck>? checkKernel)
     {
         try
         {

@@ -67,7 +67,7 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, string Directory
         Names.RemoveAll(name => name.Split('.', 2) is [not "*", var domain] && Names.Contains($"*.{domain}"));
 
     /// <summary>The ACME settings of all frontends.</summary>
-    public static IEnumerable<AcmeSettings> ListAll(ServiceSettings settings) =>
+    public static IEnumerable<AcmeSettings> ListAll(NodeConfiguration settings) =>
         settings.Frontends.SelectMany(frontend => frontend.Tls?.Acme ?? []);
 
     /// <summary>The challenge types to try, in order. Empty if no frontend listens on a port that CAs use for validation.</summary>

@@ -41,7 +41,7 @@ public sealed record CertificateExpiry(string Key, string Subject, string ChainF
 
     /// <summary>The certificates of frontends, and the client certificates of backends.</summary>
     /// <param name="resolve">Returns the certificate that is in use for a configured one.</param>
-    public static IEnumerable<CertificateExpiry> ListAll(ServiceSettings settings, Func<TlsCertificate, TlsCertificate>? resolve = null)
+    public static IEnumerable<CertificateExpiry> ListAll(NodeConfiguration settings, Func<TlsCertificate, TlsCertificate>? resolve = null)
     {
         foreach (var frontend in settings.Frontends)
         {

@@ -88,7 +88,7 @@ public sealed record TlsCertificate(string ChainFile, string KeyFile, ImmutableA
         (NotBefore == other.NotBefore ? NotAfter > other.NotAfter : NotBefore > other.NotBefore) && !other.Names.Except(Names).Any();
 
     /// <summary>The certificates of frontends and backends that come from files.</summary>
-    public static IEnumerable<TlsCertificate> ListFileBased(ServiceSettings settings) =>
+    public static IEnumerable<TlsCertificate> ListFileBased(NodeConfiguration settings) =>
         settings.Frontends.SelectMany(frontend => frontend.Tls?.Certificates ?? []).Where(certificate => certificate.IsFromFiles)
             .Concat(settings.Backends.Select(backend => backend.Tls?.Certificate).OfType<TlsCertificate>());
 }

@@ -286,7 +286,7 @@ public sealed class AssignerTests
 
     private sealed record Outcome(VipRole Role, Tenure Tenure, byte? WhileMaster);
 
-    private sealed class Node(ServiceSettings settings, ClusterSnapshot snapshot)
+    private sealed class Node(NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         public HeardPeers Peers { get; set; } = HeardPeers.None;
 

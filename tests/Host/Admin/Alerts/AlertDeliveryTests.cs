@@ -180,7 +180,7 @@ public sealed class AlertDeliveryTests
         return await received.WaitAsync(TimeSpan.FromSeconds(30));
     }
 
-    private static ServiceSettings Read(string keys) => TestConfig.ReadValid(TestConfig.Node + $"ha.alerts {{ {keys} }}").Services;
+    private static NodeConfiguration Read(string keys) => TestConfig.ReadValid(TestConfig.Node + $"ha.alerts {{ {keys} }}").Services;
 
     private static Task<string?> SendAsync(string keys) => AlertTarget.ListAll(Read(keys).Alerts).Single().TrySendAsync(Markup);
 

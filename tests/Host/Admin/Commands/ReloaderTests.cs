@@ -18,7 +18,7 @@ public sealed class ReloaderTests : IDisposable
         """;
 
     private readonly TempFiles _files = new();
-    private readonly List<ServiceSettings> _applied = [];
+    private readonly List<NodeConfiguration> _applied = [];
     private readonly string _file;
     private readonly Reloader _reloader;
 
@@ -229,7 +229,7 @@ public sealed class ReloaderTests : IDisposable
 
     private void Write(string more) => File.WriteAllText(_file, Start + more);
 
-    private Task<GuardianMessages.Reconfigured> Applied(ServiceSettings next)
+    private Task<GuardianMessages.Reconfigured> Applied(NodeConfiguration next)
     {
         _applied.Add(next);
         return Task.FromResult(new GuardianMessages.Reconfigured(null));

@@ -14,7 +14,7 @@ namespace HaActors.Host.Tests.Admin.Commands;
 /// <summary>Tests how the snapshot of what is served appears in the status, in the tables and in the metrics.</summary>
 public sealed class SiteStatusTests
 {
-    private static readonly ServiceSettings Settings = TestConfig.ReadValid(TestConfig.Node + """
+    private static readonly NodeConfiguration Settings = TestConfig.ReadValid(TestConfig.Node + """
         ha.sites {
           "shop.test" { aliases = [www.shop.test], to = "a:80" }
           "blog.test" { to = ["a:80", "b:80"], paths."/api".to = "a:80" }

@@ -21,7 +21,7 @@ public sealed class AkkaRolloutNetworkTests
         using var system = ActorSystem.Create("rollout-test", ConfigurationFactory.ParseString(Config));
         var self = Cluster.Get(system).SelfAddress;
         var response = new AkkaRolloutNetwork(() => system)
-            .SendAsync(new SiteNode("h1", $"{self.Host}:{self.Port}"), new RolloutRequest.Renew(Guid.NewGuid()));
+            .SendAsync(new ClusterNode("h1", $"{self.Host}:{self.Port}"), new RolloutRequest.Renew(Guid.NewGuid()));
 
         await system.Terminate();
 

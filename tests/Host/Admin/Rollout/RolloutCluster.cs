@@ -120,11 +120,11 @@ internal sealed class RolloutCluster : IDisposable
 
         public List<string> Events { get; } = [];
 
-        public ServiceSettings Services => Reloader.Current.Services;
+        public NodeConfiguration Services => Reloader.Current.Services;
 
         public int Weight => Services.Backends[0].Servers[0].Weight;
 
-        public IReadOnlyList<SiteNode> Members =>
+        public IReadOnlyList<ClusterNode> Members =>
             [.. _cluster.Nodes.Where(node => node.IsUp).Select(node => Identify(node.Name))];
 
         public void WriteOwnFile(string more) => File.WriteAllText(OwnFile, $$"""
@@ -153,7 +153,7 @@ internal sealed class RolloutCluster : IDisposable
             return string.Join('\n', start.Errors);
         }
 
-        public async Task<RolloutResponse> SendAsync(SiteNode peer, RolloutRequest request)
+        public async Task<RolloutResponse> SendAsync(ClusterNode peer, RolloutRequest request)
         {
             var target = _cluster.Nodes.Single(node => node.Name == peer.Name);
             await _cluster.BeforeRequest(target, request);
@@ -166,25 +166,25 @@ internal sealed class RolloutCluster : IDisposable
             return RevisionJson.Decode<RolloutResponse>(response, "response");
         }
 
-        public Task<SiteRoster> GetRosterAsync(ServiceSettings settings) => Task.FromResult(new SiteRoster(
+        public Task<ClusterRoster> GetRosterAsync(NodeConfiguration settings) => Task.FromResult(new ClusterRoster(
             Members,
-            [.. Seeds.Select(Identify).Except(Members), .. _cluster.StoppedSeeds.Select(seed => new SiteNode(seed, seed))],
+            [.. Seeds.Select(Identify).Except(Members), .. _cluster.StoppedSeeds.Select(seed => new ClusterNode(seed, seed))],
             Forgotten: []));
 
-        public Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(ServiceSettings settings) =>
+        public Task<IReadOnlyDictionary<string, ServiceState>> GetServiceStatesAsync(NodeConfiguration settings) =>
             Task.FromResult<IReadOnlyDictionary<string, ServiceState>>(new Dictionary<string, ServiceState>
             {
                 ["backend app"] = _cluster.StateOf(this),
                 [$"{ServiceStates.RequestsPrefix}frontend www"] = _cluster.RequestsOf(this),
             });
 
-        public Task<IEnumerable<string>> PredictMovesAsync(ServiceSettings next) => Task.FromResult(Enumerable.Empty<string>());
+        public Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next) => Task.FromResult(Enumerable.Empty<string>());
 
-        public IEnumerable<string> PredictOrphanedCommands(ServiceSettings current, ServiceSettings next) => [];
+        public IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next) => [];
 
         public void RecordEvent(string text) => Events.Add(text);
 
-        private static SiteNode Identify(string name) => new(name, $"10.77.0.11:405{name[1]}");
+        private static ClusterNode Identify(string name) => new(name, $"10.77.0.11:405{name[1]}");
 
         private NodeLoader CreateLoader() => new(ConfigSource.FromFile(OwnFile), _ => new RevisionStore(StoreFolder, (path, content) =>
             AtomicFile.WritePrivate(path, IsDiskFull ? throw new IOException("No space left on device") : content)));

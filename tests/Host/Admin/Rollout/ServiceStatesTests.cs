@@ -10,7 +10,7 @@ namespace HaActors.Host.Tests.Admin.Rollout;
 
 public sealed class ServiceStatesTests
 {
-    private static readonly ServiceSettings Site = TestConfig.ReadValid(
+    private static readonly NodeConfiguration Site = TestConfig.ReadValid(
         TestConfig.Node + RolloutCluster.Shared(1) + "ha.vips.web { id = 1, addresses = [\"10.77.0.101/24\"] }").Services;
 
     [Theory]

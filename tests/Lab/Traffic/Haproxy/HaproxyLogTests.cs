@@ -90,7 +90,7 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyComparisonFixture>
         }
     }
 
-    private static ServiceSettings Settings(HaproxyComparisonFixture fixture) => new(
+    private static NodeConfiguration Settings(HaproxyComparisonFixture fixture) => new(
         1,
         new NodeSettings("h1", "lo", IPAddress.Loopback, 100),
         [],

@@ -12,7 +12,7 @@ namespace HaActors.Net.Model;
 /// <param name="Revision">Counts configurations since the process started, from 1.</param>
 /// <param name="Node">This machine.</param>
 /// <param name="Vips">All VIPs of the cluster, in name order.</param>
-public sealed record ServiceSettings(
+public sealed record NodeConfiguration(
     int Revision,
     NodeSettings Node,
     ImmutableArray<VipSettings> Vips,

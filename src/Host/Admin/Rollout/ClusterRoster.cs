@@ -6,4 +6,5 @@ namespace HaActors.Host.Admin.Rollout;
 /// <param name="Expected">The members, and the nodes that are listed as down.</param>
 /// <param name="Stopped">The nodes and seeds that were stopped cleanly, and have therefore left the cluster.</param>
 /// <param name="Forgotten">The names and endpoints that <c>node forget</c> has removed.</param>
-internal sealed record SiteRoster(IReadOnlyList<SiteNode> Expected, IReadOnlyList<SiteNode> Stopped, IReadOnlyList<string> Forgotten);
+internal sealed record ClusterRoster(
+    IReadOnlyList<ClusterNode> Expected, IReadOnlyList<ClusterNode> Stopped, IReadOnlyList<string> Forgotten);

@@ -14,7 +14,7 @@ namespace HaActors.Host.Upgrade;
 /// The second half of an upgrade, in the new program. Until <see cref="Commit"/>, the previous worker serves, the previous crash guards
 /// guard, signals stay pending, and a failure executes the previous program again. Thread-safe.
 /// </summary>
-internal sealed partial class Takeover
+internal sealed partial class UpgradeArrival
 {
     /// <summary>The timeout for opening the frontends, which wait for their first health checks while the previous worker serves.</summary>
     public static readonly TimeSpan ListenTimeout = TimeSpan.FromSeconds(45);
@@ -31,7 +31,7 @@ internal sealed partial class Takeover
     private readonly RecordingWriter _errors;
     private bool _isCommitted;
 
-    private Takeover(NodeHandoff handoff, TextWriter errors)
+    private UpgradeArrival(NodeHandoff handoff, TextWriter errors)
     {
         Handoff = handoff;
         _errors = new RecordingWriter(errors);
@@ -49,24 +49,24 @@ internal sealed partial class Takeover
     public RedundancyEngine? Engine { private get; set; }
 
     /// <summary>Returns null at a normal start.</summary>
-    public static Takeover? Begin(TextWriter errors)
+    public static UpgradeArrival? Begin(TextWriter errors)
     {
         if (ProgramSwitch.Receive() is not { } message)
             return null;
-        var takeover = new Takeover(NodeHandoff.Parse(message), errors);
-        ProgramSwitch.EndPrograms(takeover.Handoff.Children);
-        AppDomain.CurrentDomain.UnhandledException += (_, args) => takeover.Abandon($"internal error: {args.ExceptionObject}");
-        if (takeover.Handoff.FindObstacle() is { } obstacle)
-            takeover.Abandon(obstacle);
+        var arrival = new UpgradeArrival(NodeHandoff.Parse(message), errors);
+        ProgramSwitch.EndPrograms(arrival.Handoff.Children);
+        AppDomain.CurrentDomain.UnhandledException += (_, args) => arrival.Abandon($"internal error: {args.ExceptionObject}");
+        if (arrival.Handoff.FindObstacle() is { } obstacle)
+            arrival.Abandon(obstacle);
 
         // The previous program has nothing to return to, so it may take longer.
-        if (takeover.Handoff.Failure is null)
+        if (arrival.Handoff.Failure is null)
         {
             _ = Task.Delay(StartTimeout).ContinueWith(
-                _ => takeover.Abandon($"the start took more than {StartTimeout.TotalSeconds:0} s"), TaskScheduler.Default);
+                _ => arrival.Abandon($"the start took more than {StartTimeout.TotalSeconds:0} s"), TaskScheduler.Default);
         }
 
-        return takeover;
+        return arrival;
     }
 
     /// <summary>
