@@ -122,6 +122,7 @@ internal sealed class ActorSystemHost
         await abandon.CancelAsync();
         _ = reply.ContinueWith(failed => failed.Exception, TaskContinuationOptions.OnlyOnFaulted);
         var isAccepted = ReferenceEquals(_active.Current, next);
+        var silence = $"the node did not respond within {ReconfigureTimeout.TotalSeconds:0} s; try again";
         return (isAccepted, Terminated.IsCompleted) switch
         {
             // The actor system ended after the settings were accepted. That counts as success, because the next guardian starts with those
@@ -129,8 +130,7 @@ internal sealed class ActorSystemHost
             (true, true) => new(null),
             (true, false) => new(DescribeStall(ReconfigureTimeout)),
             (false, true) => throw new RejoiningException(RejoiningException.Unavailable),
-            _ => GuardianMessages.Reconfigured.Refused($"the node did not respond within {ReconfigureTimeout.TotalSeconds:0} s; try again")
-                with { IsWorthRetrying = true },
+            _ => GuardianMessages.Reconfigured.Refused(silence) with { IsWorthRetrying = true },
         };
     }
 

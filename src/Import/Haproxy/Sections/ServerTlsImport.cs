@@ -115,7 +115,7 @@ internal static partial class ServerTlsImport
                 return;
         }
 
-                // If the server's traffic uses TLS, the check inherits certificate verification from the backend's tls block.
+        // If the server's traffic uses TLS, the check inherits certificate verification from the backend's tls block.
         var name = server.GetOption("check-sni");
         if (!server.Has("ssl"))
             WriteVerification(check, server, name is null ? null : $"str({name})", warnings);
