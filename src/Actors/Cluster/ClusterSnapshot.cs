@@ -152,6 +152,15 @@ public sealed record ClusterSnapshot(
             .ToImmutableDictionary(claims => claims.Key, claims => claims.MaxBy(vip => vip.Priority)!);
     }
 
+    /// <summary>
+    /// True if the host is a seed or a stored member, unless it was removed for good or its owner is known to be another router. A node
+    /// that has just started may not have received its heartbeats.
+    /// </summary>
+    public bool MayRunNode(string host, IEnumerable<string> seeds) =>
+        seeds.Concat(Roster.Select(member => member.Endpoint)).Any(endpoint => HostText.IsOnHost(endpoint, host))
+        && !Intent.Forgotten.Any(gone => HostText.IsOnHost(gone.Address, host))
+        && !ExternalMasters().Values.Any(vip => vip.Address == host);
+
     /// <summary>Whether the node is a reachable member and its last report is not stale.</summary>
     public bool HasCurrentReport(string node) =>
         !Stale.Contains(node) && View.Nodes.TryGetValue(node, out var member) && member.Reachable;

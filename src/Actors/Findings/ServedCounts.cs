@@ -47,7 +47,7 @@ public static class ServedCounts
     private static IEnumerable<Finding> CountAddresses(Observations seen)
     {
         // One failing entry does not keep an address from serving the others, and the count of the entries already shows it.
-        var affecting = seen.Problems.Where(problem => !problem.Vips.IsEmpty && problem.Kind != NodeProblems.ForeignOwner).ToList();
+        var affecting = seen.Problems.Where(problem => !problem.Vips.IsEmpty).ToList();
         var unowned = seen.Vips.Where(vip => vip.Owner.Length == 0).ToList();
         var isPartial = affecting.Count > 0 && affecting.TrueForAll(problem => problem.IsPartial) && unowned.Count == 0;
         if (seen.Vips.Count == 0 || (isPartial && seen.Service.Entries.Any(entry => entry.Kind != EntryKind.Frontend)))

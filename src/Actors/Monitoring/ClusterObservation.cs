@@ -37,12 +37,13 @@ internal sealed record ClusterObservation(NodeConfiguration Settings, ClusterSna
     /// </summary>
     public string? FindSendingNode(string address)
     {
-        if (Wire.Peers.FirstOrDefault(each => each.Addresses.Contains(address)) is not { } peer)
-            return FindNodeByAddress(address) is { } member && Snapshot.View.Nodes.ContainsKey(member) ? member : null;
+        var peer = Wire.Peers.FirstOrDefault(each => each.Addresses.Contains(address));
+        var node = peer is null ? FindNodeByAddress(address) : NameOf(peer);
+        if (node is null)
+            return Snapshot.MayRunNode(address, Settings.Seeds) ? address : null;
 
         // A machine that has left the cluster may run keepalived again.
-        var node = NameOf(peer);
-        return peer.IsSilent && node is not null && HasLeft(node) ? null : node;
+        return peer is null or { IsSilent: true } && HasLeft(node) ? null : node;
     }
 
     /// <summary>The node's entries in <see cref="SegmentSnapshot.Peers"/>, one per interface.</summary>
@@ -65,5 +66,5 @@ internal sealed record ClusterObservation(NodeConfiguration Settings, ClusterSna
     }
 
     private bool HasLeft(string node) =>
-        !Snapshot.View.Nodes.ContainsKey(node) && Snapshot.Absent.Entries.GetValueOrDefault(node) is { IsExpected: true };
+        !Snapshot.View.Nodes.ContainsKey(node) && Snapshot.Intent.Forgotten.Any(gone => gone.Node == node);
 }

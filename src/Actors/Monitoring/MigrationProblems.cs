@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Net.Status;
@@ -30,23 +31,30 @@ internal static class MigrationProblems
                let owner = ObservedOwners.ForeignOwnerOf(vip, observation) ?? reported.GetValueOrDefault(vip)?.Address
                where owner is not null
                group vip by owner into owned
-               select new StatusMessages.ProblemRow(
-                   NodeProblems.ForeignOwner,
-                   ProblemSeverity.Warning,
-                   $"{owned.Key} owns {NameList.Format(owned)} and is not a node of this cluster. {Unfinished} "
-                   + "If it is unrelated, give the VIP another id and address.",
-                   "")
-               {
-                   Vips = [.. owned],
-                   IsExpected = observation.Snapshot.View.Nodes.Keys.All(observation.Snapshot.IsDrainedOrStopping),
-               };
+               select DescribeOwner(owned.Key, [.. owned], observation);
+    }
+
+    private static StatusMessages.ProblemRow DescribeOwner(string owner, ImmutableArray<string> vips, ClusterObservation observation)
+    {
+        const string Advice = "give the VIP another id and address.";
+        var text = $"{owner} owns {NameList.Format(vips)} and is not a node of this cluster.";
+        var row = new StatusMessages.ProblemRow("foreign-owner", ProblemSeverity.Warning, text, "");
+
+        // A sender of heartbeats is a HaActors node that has not joined, so nothing is migrated, and its VIPs do not count as served.
+        if (observation.Wire.Peers.Any(peer => !peer.IsSilent && peer.Addresses.Contains(owner)))
+            return row with { Text = $"{text} It runs HaActors. Join it, or {Advice}", Vips = vips };
+        return row with
+        {
+            Text = $"{text} {Unfinished} If it is unrelated, {Advice}",
+            IsExpected = observation.Snapshot.View.Nodes.Keys.All(observation.Snapshot.IsDrainedOrStopping),
+        };
     }
 
     // A backup is silent, so a router that has yielded is assumed to be still there.
     private static IEnumerable<StatusMessages.ProblemRow> FindForeignBackups(ClusterObservation observation) =>
         from vip in observation.Settings.Vips
         let router = observation.Wire.FormerRouters.GetValueOrDefault(vip.Name)
-        where router is not null && observation.FindNodeByAddress(router) is null
+        where router is not null && observation.FindSendingNode(router) is null
         group vip.Name by router into shared
         let text = $"{shared.Key} had {NameList.Format(shared)} before this node, and is not a node of this cluster. {Unfinished}"
         select new StatusMessages.ProblemRow("migration", ProblemSeverity.Warning, text, "") { IsExpected = true };

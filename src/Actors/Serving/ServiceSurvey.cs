@@ -172,7 +172,8 @@ internal sealed class ServiceSurvey
 
     // The VIP table names a router outside the cluster by its address. Reports omit one on the machine of a former member.
     private bool HasForeignOwner(string vip) =>
-        _owners.TryGetValue(vip, out var owner) && IPAddress.TryParse(owner, out _) && !_snapshot.View.Nodes.ContainsKey(owner);
+        _owners.TryGetValue(vip, out var owner) && IPAddress.TryParse(owner, out _) && !_snapshot.View.Nodes.ContainsKey(owner)
+        && !_snapshot.MayRunNode(owner, _settings.Seeds);
 
     private bool MayBeEmpty(string backend) => _map.FindBackend(backend)?.MayBeEmpty == true;
 

@@ -21,9 +21,6 @@ public sealed class NodeProblems(TimeProvider time)
     /// <summary>The kind of the problem that a node has no current evidence for the owner of a VIP.</summary>
     public const string UnconfirmedOwner = "unconfirmed-owner";
 
-    /// <summary>A router outside the cluster owns a VIP. The VIP counts as served.</summary>
-    public const string ForeignOwner = "foreign-owner";
-
     /// <summary>The kind that lists a member which has stopped cleanly.</summary>
     public const string StoppedMember = "stopped-member";
 

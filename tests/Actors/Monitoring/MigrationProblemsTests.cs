@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Monitoring;
 using HaActors.Actors.Serving;
@@ -44,11 +45,39 @@ public sealed class MigrationProblemsTests
     }
 
     [Theory]
+    [InlineData("seed", null)]
+    [InlineData("stored member", null)]
+    [InlineData("sender of heartbeats", true)]
+    [InlineData("unknown host", false)]
+    public void Only_an_unknown_host_without_heartbeats_is_a_router_whose_vip_counts_as_served(string host, bool? isUnserved)
+    {
+        _settings = _settings with { Seeds = host == "seed" ? [$"{Router}:4053"] : [] };
+        var snapshot = Snapshots.Of(1) with { Roster = host == "stored member" ? [new("h2", $"{Router}:4053")] : [] };
+        var wire = SegmentSnapshot.Empty with
+        {
+            Peers = host == "sender of heartbeats" ? [new([Router], HeartbeatReception.Good)] : [],
+            Owners = ImmutableDictionary<string, ObservedOwner>.Empty.Add("v1", new(Router)),
+        };
+        var clock = new ManualClock();
+        clock.Advance(TimeSpan.FromSeconds(1));
+
+        var row = MigrationProblems.Find(new ClusterObservation(_settings, snapshot, wire, clock)).SingleOrDefault();
+
+        Assert.Equal(isUnserved, row?.Vips.Contains("v1"));
+        Assert.Equal(host == "unknown host", row?.Text.Contains("migration", StringComparison.Ordinal) == true);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Silent_machine_with_adverts_is_a_foreign_owner_only_if_its_node_has_left(bool hasLeft)
+    public void Silent_machine_with_adverts_is_a_foreign_owner_only_if_its_node_has_left_for_good(bool hasLeft)
     {
-        var snapshot = Snapshots.Of(1) with { Absent = AbsenceTable.Empty.With([new("h2", $"{Router}:4053", 1, hasLeft)]) };
+        var mark = IntentEntry.CreateNext(null, new(IntentKey.Forgotten, "h2"), $"{Router}:4053", nowUnixMs: 5, "h1");
+        var snapshot = Snapshots.Of(1) with
+        {
+            Absent = AbsenceTable.Empty.With([new("h2", $"{Router}:4053", 1, IsExpected: true)]),
+            Intent = hasLeft ? OperatorIntent.Empty.Merge([mark]) : OperatorIntent.Empty,
+        };
         var wire = SegmentSnapshot.Empty with
         {
             Peers = [new([Router], HeartbeatReception.Silent)],
