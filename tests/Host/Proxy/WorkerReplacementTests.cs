@@ -86,6 +86,7 @@ public sealed class WorkerReplacementTests : WorkerTest
     public async Task Worker_that_ends_while_it_loads_rejects_the_configuration()
     {
         Configure();
+        await Proxy.PingAsync();
         using var worker = Process.GetProcessById(Proxy.WorkerId!.Value);
         using (var stop = Process.Start("sh", ["-c", $"kill -STOP {worker.Id}"]))
             await stop.WaitForExitAsync();
@@ -95,6 +96,7 @@ public sealed class WorkerReplacementTests : WorkerTest
         worker.Kill();
 
         Assert.Contains("while it loaded the configuration", (await Assert.ThrowsAsync<ListenException>(() => reload)).Message);
+        await UntilAsync(() => Proxy.Worker.Failure is not null);
         Proxy.Worker.Restart();
         Assert.Equal("app", await GetAsync());
     }
