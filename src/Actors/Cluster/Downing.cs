@@ -17,5 +17,5 @@ public sealed class Downing(ActorSystem system, Akka.Cluster.Cluster cluster) : 
 
     public TimeSpan DownRemovalMargin => _resolver.DownRemovalMargin;
 
-    public Props DowningActorProps => DowningActor.Props(_resolver.DowningActorProps, _stableAfter);
+    public Props DowningActorProps => DowningActor.Props(_resolver, _stableAfter);
 }

@@ -16,7 +16,7 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
-    private readonly Props _resolverProps;
+    private readonly IDowningProvider _provider;
     private readonly TimeSpan _stableAfter;
     private readonly EarlyRemoval<UniqueAddress> _early = new();
     private readonly Dictionary<UniqueAddress, MemberStatus> _members = [];
@@ -24,9 +24,9 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
     private IActorRef? _resolver;
     private TimeSpan _now;      // advances with each review, so that a stall of this node does not count
 
-    public DowningActor(Props resolver, TimeSpan stableAfter)
+    public DowningActor(IDowningProvider resolver, TimeSpan stableAfter)
     {
-        (_resolverProps, _stableAfter) = (resolver, stableAfter);
+        (_provider, _stableAfter) = (resolver, stableAfter);
 
         Receive<ClusterEvent.MemberRemoved>(removed => ApplyChange(() => _members.Remove(removed.Member.UniqueAddress)));
         Receive<ClusterEvent.IMemberEvent>(changed => ApplyChange(() => _members[changed.Member.UniqueAddress] = changed.Member.Status));
@@ -43,9 +43,9 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
     private IEnumerable<UniqueAddress> Others =>
         _members.Keys.Where(member => member != _cluster.SelfUniqueAddress && _members[member] != MemberStatus.Down);
 
-    /// <param name="resolver">The props of Akka's resolver.</param>
+    /// <param name="resolver">The provider of Akka's resolver.</param>
     /// <param name="stableAfter">How long to wait for the other member of a pair.</param>
-    public static Props Props(Props resolver, TimeSpan stableAfter) =>
+    public static Props Props(IDowningProvider resolver, TimeSpan stableAfter) =>
         Akka.Actor.Props.Create(() => new DowningActor(resolver, stableAfter));
 
     protected override void PreStart()
@@ -69,7 +69,8 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
         var others = Others.Count();
         if (others > 1)
         {
-            _resolver ??= Context.ActorOf(_resolverProps);
+            // The props hold the resolver's list of members. Used again, they would bring back members that were removed meanwhile.
+            _resolver ??= Context.ActorOf(_provider.DowningActorProps);
         }
         else if (_resolver is not null)
         {
