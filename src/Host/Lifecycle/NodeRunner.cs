@@ -196,8 +196,11 @@ internal sealed partial class NodeRunner(
         // The rules of the relay must list all peers from the first update on.
         var paused = arrival.Handoff.Pause;
         if (failure is null)
+        {
             await Task.WhenAll(
                 UpgradeArrival.WaitForChecksAsync(parts), paused is null ? Task.CompletedTask : Pause.WaitUntilSettledAsync());
+        }
+
         if (arrival.Commit(parts, failure) is { } refusal)
             return refusal;
         if (paused is not null)
