@@ -56,8 +56,21 @@ internal sealed class BrowserSession : IAsyncDisposable
     public Task ClickButtonAsync(string button) => Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
 
     /// <summary>Waits until an element that matches the selector contains the text.</summary>
-    public Task WaitForTextAsync(string selector, string text) =>
-        Page.Locator(selector).Filter(new() { HasText = text }).First.WaitForAsync();
+    public async Task WaitForTextAsync(string selector, string text)
+    {
+        try
+        {
+            await Page.Locator(selector).Filter(new() { HasText = text }).First.WaitForAsync();
+        }
+        catch (TimeoutException)
+        {
+            Assert.Fail($"{selector} never contained \"{text}\". The page shows:\n{await Page.InnerTextAsync("body")}");
+        }
+    }
+
+    /// <summary>Waits until no element that matches the selector contains the text.</summary>
+    public Task WaitForAbsenceAsync(string selector, string text) =>
+        Page.Locator(selector).Filter(new() { HasText = text }).First.WaitForAsync(new() { State = WaitForSelectorState.Hidden });
 
     /// <summary>Saves desktop and phone screenshots of the page if HA_SCREENSHOTS names a folder.</summary>
     public async Task SaveScreenshotsAsync(string name = "live-page")

@@ -8,6 +8,7 @@ namespace HaActors.Lab.Tests.Site;
 public sealed class LivePageTests
 {
     private const string Login = "alice:secret";
+    private const string Cart = "http://shop.example.com:8088/cart?token=secret", CartServer = "127.0.0.1:1";
 
     [SkippableFact]
     public async Task Web_dashboard_can_drain_a_node_and_move_a_vip_and_shows_a_node_failure()
@@ -16,9 +17,9 @@ public sealed class LivePageTests
         using var site = new SiteUnderTest(nodes: 3, addresses: 6);
         LabSite.Configure($"ha.admin.http.auth = [\"{Login}\"]", site.Lab.GetNode("h1"));
         site.Lab.GetNode("h1").Login = Login;
-        LabSite.AppendSharedConfig("""
+        LabSite.AppendSharedConfig($$"""
             ha.frontends.shop { bind = "*:8088", mode = http, rules = ["use-backend cart if { host shop.example.com }"] }
-            ha.backends.cart { retries = 0, servers.c1.address = "127.0.0.1:1" }
+            ha.backends.cart { retries = 0, servers.c1.address = "{{CartServer}}" }
             """);
         var servers = Path.Combine(LabNetwork.StateFolder, "app.servers");
         File.WriteAllText(servers, "");
@@ -34,6 +35,7 @@ public sealed class LivePageTests
 
         await sites.CheckTrafficAsync(alice);
         await ExplainErrorAsync(site, alice);
+        await RepairCartAsync(site, alice);
         await DrainAsync(site, alice);
         await MoveAsync(site, alice);
 
@@ -53,12 +55,11 @@ public sealed class LivePageTests
     /// <summary>A request fails on h3, and the page of h1 explains why.</summary>
     private static async Task ExplainErrorAsync(SiteUnderTest site, BrowserSession alice)
     {
-        const string url = "http://shop.example.com:8088/cart?token=secret";
         var errors = alice.Page.Locator(".subject[data-kind=errors][data-name='frontend shop']");
         // The page counts errors from its first sample of the frontend.
         for (var attempt = 0; attempt < 120 && !await errors.IsVisibleAsync(); attempt++)
         {
-            Programs.RunIn("h3", "curl", "--noproxy", "*", "--max-time", "20", "--connect-to", "::127.0.0.1:", url);
+            RequestCart(times: 1);
             await Task.Delay(500);
         }
 
@@ -71,7 +72,7 @@ public sealed class LivePageTests
         await alice.SaveScreenshotsAsync("errors");
         await alice.Page.Keyboard.PressAsync("Escape");
 
-        await alice.Page.FillAsync("#url", url);
+        await alice.Page.FillAsync("#url", Cart);
         await alice.ClickButtonAsync("Show route");
         await alice.WaitForTextAsync("#details dd", "use-backend cart if");
         await alice.Page.Keyboard.PressAsync("Escape");
@@ -79,6 +80,25 @@ public sealed class LivePageTests
         await alice.OpenAsync("frontend", "shop");
         await alice.WaitForTextAsync("#details dt", "Host names");
         await alice.Page.Keyboard.PressAsync("Escape");
+    }
+
+    /// <summary>Enough failures make a finding. It takes a place in the header until requests succeed again.</summary>
+    private static async Task RepairCartAsync(SiteUnderTest site, BrowserSession alice)
+    {
+        RequestCart(times: 10);
+        await alice.WaitForTextAsync("#verdict", $"requests to {CartServer} fail");
+
+        Programs.Serve("h3", "cart", CartServer);
+        site.Await("the cart responds", () => RequestCart(times: 1));
+        Assert.True(RequestCart(times: 10));
+        await alice.WaitForAbsenceAsync("#verdict", CartServer);
+    }
+
+    /// <returns>True if the last request has succeeded.</returns>
+    private static bool RequestCart(int times)
+    {
+        string[] curl = ["curl", "--fail", "--noproxy", "*", "--max-time", "20", "--connect-to", "::127.0.0.1:"];
+        return Programs.RunIn("h3", [.. curl, .. Enumerable.Repeat(Cart, times)]).Status == 0;
     }
 
     private static async Task DrainAsync(SiteUnderTest site, BrowserSession alice)
