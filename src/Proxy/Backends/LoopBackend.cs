@@ -35,10 +35,10 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     public EventLoop Loop => loop;
 
     /// <summary>The backend's counters, indexed by <see cref="ExchangeCounter"/>.</summary>
-    public CounterCell Counters { get; private set; } = new(ExchangeCounter.Count);
+    public CounterCell Counters { get => field ??= new(ExchangeCounter.Count); private set; }
 
     /// <summary>The backend's configured settings, such as its balancing algorithm.</summary>
-    public BackendPolicy Settings { get; private set; } = new ServerPool(name, BalanceAlgorithm.RoundRobin, []);
+    public BackendPolicy Settings { get => field ??= new ServerPool(name, BalanceAlgorithm.RoundRobin, []); private set; }
 
     /// <summary>The number of servers that accept new sessions.</summary>
     public int ServerCount { get; private set; }

@@ -5,7 +5,7 @@ namespace HaActors.Proxy.Rules;
 /// <summary>The rules of a site or of one of its paths in parts, so that a request can take each key from another entry.</summary>
 internal sealed class EntryRules
 {
-    private readonly Dictionary<GuardKinds, RuleSet> _guards;
+    private readonly RuleSet _deny, _allow, _password, _login, _ownGuards, _response, _backendGuards;
 
     /// <param name="whole">Shares its compiled rules.</param>
     public EntryRules(HttpPoolSettings settings, HttpRules whole, RuleEnvironment environment)
@@ -13,17 +13,13 @@ internal sealed class EntryRules
         var route = settings.Route!;
         var own = Keys = route.Own!;
         var rules = RouteRules.List(route, settings.Rules);
-        _guards = new()
-        {
-            [GuardKinds.Deny] = Select((phase, _) => phase == RoutePhase.Deny),
-            [GuardKinds.Allow] = Select((phase, _) => phase == RoutePhase.Allow),
-            [GuardKinds.Password] = Select((phase, _) => phase == RoutePhase.Password),
-            [GuardKinds.Login] = Select((phase, _) => phase == RoutePhase.Login),
-            [GuardKinds.Rules] = SelectGuards(RoutePhase.OwnRules),
-            [GuardKinds.Response] = SelectGuards(RoutePhase.Target),
-            [GuardKinds.BackendRules] = SelectGuards(RoutePhase.BackendRules),
-        };
-        _guards[GuardKinds.NamedRules] = _guards[GuardKinds.BackendRules];
+        _deny = Select((phase, _) => phase == RoutePhase.Deny);
+        _allow = Select((phase, _) => phase == RoutePhase.Allow);
+        _password = Select((phase, _) => phase == RoutePhase.Password);
+        _login = Select((phase, _) => phase == RoutePhase.Login);
+        _ownGuards = SelectGuards(RoutePhase.OwnRules);
+        _response = SelectGuards(RoutePhase.Target);
+        _backendGuards = SelectGuards(RoutePhase.BackendRules);
         Forwarding = Select((phase, _) => phase == RoutePhase.Forwarding);
         RequestHeaders = new([.. route.RequestHeaders.Select(RouteRules.ToRule)], environment, seesChanges: true);
         OwnRequestHeaders = new([.. own.RequestHeaders.Select(RouteRules.ToRule)], environment, seesChanges: true);
@@ -75,5 +71,15 @@ internal sealed class EntryRules
     public RuleSet BackendResponseRules { get; }
 
     /// <param name="kind">A single one that the entry sets.</param>
-    public RuleSet GetGuard(GuardKinds kind) => _guards[kind];
+    public RuleSet GetGuard(GuardKinds kind) => kind switch
+    {
+        GuardKinds.Deny => _deny,
+        GuardKinds.Allow => _allow,
+        GuardKinds.Password => _password,
+        GuardKinds.Login => _login,
+        GuardKinds.Rules => _ownGuards,
+        GuardKinds.Response => _response,
+        GuardKinds.BackendRules or GuardKinds.NamedRules => _backendGuards,
+        _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, null),
+    };
 }

@@ -11,6 +11,8 @@ internal sealed class HostIndex
     // The minimum number of consecutive host rules for which a lookup is used. Evaluating fewer costs about as much as the lookup.
     private const int MinRunLength = 4;
 
+    private static readonly HostIndex None = new([]);
+
     // The positions of the rules in ascending order, by the hash of each name or domain that they require.
     private readonly Dictionary<ulong, int[]> _positions;
 
@@ -18,8 +20,7 @@ internal sealed class HostIndex
     // the entry is the rule's own position.
     private readonly int[] _runEnds;
 
-    /// <param name="conditions">The condition of each rule; null for an unconditional rule.</param>
-    public HostIndex(IEnumerable<CompiledCondition?> conditions)
+    private HostIndex(IEnumerable<CompiledCondition?> conditions)
     {
         var hashes =
             conditions.Select(condition => condition?.RequiredHosts?.Select(host => CaselessHash.Compute(host)).ToHashSet()).ToArray();
@@ -38,12 +39,15 @@ internal sealed class HostIndex
         }
     }
 
+    public static HostIndex Create(CompiledRule[] rules) =>
+        rules.Count(rule => rule.When is not null) < MinRunLength ? None : new HostIndex(rules.Select(rule => rule.When));
+
     /// <summary>
     /// Returns the first position, at or after the given one, whose rule may apply; the number of rules if there is none. Reads the host on
     /// each call, because the previous rule may have changed it.
     /// </summary>
     public int FindNextRule(int position, in MessageView message) =>
-        position == _runEnds.Length || _runEnds[position] == position ? position : SearchByHost(position, message);
+        position >= _runEnds.Length || _runEnds[position] == position ? position : SearchByHost(position, message);
 
     // This method must look up every form of the host that TextCondition.MatchesHeader compares.
     private int SearchByHost(int start, in MessageView message)

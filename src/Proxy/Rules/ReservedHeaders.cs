@@ -8,8 +8,8 @@ namespace HaActors.Proxy.Rules;
 /// <param name="exactOnly">Headers that a client may send, but not in another spelling, which rules and the proxy would overlook.</param>
 internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<string>? exactOnly = null)
 {
-    private readonly byte[][] _names = [.. names.Select(Encoding.ASCII.GetBytes)];
-    private readonly byte[][] _exactOnly = [.. (exactOnly ?? []).Select(Encoding.ASCII.GetBytes)];
+    private readonly string[] _names = [.. names];
+    private readonly string[] _exactOnly = [.. exactOnly ?? []];
 
     /// <summary>Returns the headers of a frontend or backend. Null if there are none, so that requests can skip the check.</summary>
     public static ReservedHeaders? CreateIfAny(HttpRuleSettings settings, IEnumerable<string> more)
@@ -57,13 +57,13 @@ internal sealed class ReservedHeaders(IEnumerable<string> names, IEnumerable<str
         return false;
     }
 
-    private static bool IsSameName(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
+    private static bool IsSameName(ReadOnlySpan<byte> one, string other)
     {
         if (one.Length != other.Length)
             return false;
         for (var i = 0; i < one.Length; i++)
         {
-            if (NormalizeCharacter(one[i]) != NormalizeCharacter(other[i]))
+            if (NormalizeCharacter(one[i]) != NormalizeCharacter((byte)other[i]))
                 return false;
         }
 

@@ -38,7 +38,8 @@ internal static class RouteRules
         "X-Forwarded-Protocol", "X-Forwarded-Scheme", "X-Forwarded-Ssl",
     ];
 
-    private static readonly HttpRule[] Forwarding =
+    /// <summary>The rules that every route to servers has.</summary>
+    public static readonly HttpRule[] Forwarding =
     [
         Phase("set-header X-Forwarded-Host %[host]", new HttpAction.SetHeader("X-Forwarded-Host", "%[host]")),
         Phase("set-header X-Real-IP %[src]", new HttpAction.SetHeader("X-Real-IP", "%[src]")),

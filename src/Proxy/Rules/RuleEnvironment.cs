@@ -1,3 +1,4 @@
+using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Limits;
@@ -7,6 +8,8 @@ namespace HaActors.Proxy.Rules;
 /// <summary>Everything that the rules of one loop can reach besides the message and its client.</summary>
 internal sealed class RuleEnvironment(LoopMemory memory)
 {
+    private readonly CompiledRule?[] _forwarding = new CompiledRule?[RouteRules.Forwarding.Length];
+
     public LoopMemory Memory => memory;
 
     /// <summary>The per-client rates that rules track. Shared by all loops.</summary>
@@ -25,6 +28,13 @@ internal sealed class RuleEnvironment(LoopMemory memory)
 
     /// <summary>The parser for the request that a connection rule inspects.</summary>
     public RequestHead InspectedRequest { get; } = new(new byte[memory.BufferSize]);
+
+    /// <summary>Compiles a rule for this loop. All routes share <see cref="RouteRules.Forwarding"/>.</summary>
+    public CompiledRule Compile(HttpRule rule)
+    {
+        var shared = Array.IndexOf(RouteRules.Forwarding, rule);
+        return shared < 0 ? new CompiledRule(rule, this) : _forwarding[shared] ??= new CompiledRule(rule, this);
+    }
 }
 
 /// <summary>A backend that a rule selects or tests.</summary>

@@ -19,14 +19,14 @@ internal sealed class RuleSet
     /// received.
     /// </param>
     public RuleSet(ImmutableArray<HttpRule> rules, RuleEnvironment environment, bool seesChanges)
-        : this([.. rules.Select(rule => new CompiledRule(rule, environment))], seesChanges)
+        : this([.. rules.Select(environment.Compile)], seesChanges)
     {
     }
 
     private RuleSet(CompiledRule[] rules, bool seesChanges)
     {
         _rules = rules;
-        _index = new HostIndex(_rules.Select(rule => rule.When));
+        _index = HostIndex.Create(rules);
         _seesChanges = seesChanges;
     }
 

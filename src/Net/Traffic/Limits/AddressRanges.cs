@@ -28,19 +28,25 @@ internal sealed class AddressRanges
 
     public AddressRanges(IEnumerable<IPNetwork> networks)
     {
-        var ranges = networks.Select(Range).ToArray();
-        Array.Sort(ranges, (one, other) => one.First.CompareTo(other.First));
+        var list = networks as IPNetwork[] ?? [.. networks];
+        _first = Array.ConvertAll(list, network => Range(network).First);
+        _last = Array.ConvertAll(list, network => Range(network).Last);
+        Array.Sort(_first, _last);
         var count = 0;
-        foreach (var range in ranges)
+        foreach (var (first, last) in _first.Zip(_last))
         {
-            if (count > 0 && range.First <= ranges[count - 1].Last)
-                ranges[count - 1].Last = UInt128.Max(range.Last, ranges[count - 1].Last);
-            else
-                ranges[count++] = range;
+            if (count > 0 && first <= _last[count - 1])
+            {
+                _last[count - 1] = UInt128.Max(last, _last[count - 1]);
+                continue;
+            }
+
+            _first[count] = first;
+            _last[count++] = last;
         }
 
-        _first = [.. ranges.Take(count).Select(range => range.First)];
-        _last = [.. ranges.Take(count).Select(range => range.Last)];
+        Array.Resize(ref _first, count);
+        Array.Resize(ref _last, count);
         if (count < MinIndexedCount)
             return;
         _prefixIndex = new int[(1 << Bits16) + 1];
