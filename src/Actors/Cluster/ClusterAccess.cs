@@ -20,14 +20,9 @@ public static class ClusterAccess
         FindReplacement(context)?.Replicator ?? DistributedData.Get(context.System).Replicator;
 
     /// <summary>Selects the counterpart of this actor, which has the same path on another node.</summary>
-    public static ActorSelection SelectOnNode(this IActorContext context, Address node) => Select(context, node, context.Self.Path);
-
-    /// <summary>Selects, on another node, the counterpart of a sibling of this actor.</summary>
-    public static ActorSelection SelectSiblingOnNode(this IActorContext context, Address node, string sibling) =>
-        Select(context, node, context.Self.Path.Parent / sibling);
-
-    private static ActorSelection Select(IActorContext context, Address node, ActorPath local) =>
-        FindReplacement(context)?.Select(node, local) ?? context.ActorSelection(new RootActorPath(node) / local.Elements);
+    public static ActorSelection SelectOnNode(this IActorContext context, Address node) =>
+        FindReplacement(context)?.Select(node, context.Self.Path)
+        ?? context.ActorSelection(new RootActorPath(node) / context.Self.Path.Elements);
 
     private static Replacement? FindReplacement(IActorContext context) =>
         context.System.Settings.Setup.Get<Replacement>() is { HasValue: true } found ? found.Value : null;

@@ -43,9 +43,6 @@ internal sealed class DeltaSelector<T>(Func<T, string> nameOf, Func<T, T, bool> 
         return next;
     }
 
-    /// <summary>Marks all entries as unsent, for a new peer.</summary>
-    public void MarkAllUnsent() => _sent.Clear();
-
     /// <summary>Drops a removed entry, so that a later entry with the same name counts as changed.</summary>
     public void Remove(string name) => _sent.Remove(name);
 

@@ -15,9 +15,6 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     /// <summary>The table's name, in the inet family. It has no owner, because it must outlive this process.</summary>
     public const string Table = "haactors_forwarding_was_off";
 
-    // Release 0.1 enabled ip_forward and left this table after a crash. The setting stays on, because other programs may depend on it.
-    private const string ObsoleteTable = "haactors_forward_was_off";
-
     private readonly HashSet<string> _changed = [];
     private HashSet<string> _known = [];
     private bool _isShared;
@@ -64,7 +61,6 @@ internal sealed partial class InterfaceForwarding(Nft nft)
     /// </summary>
     public void Restore()
     {
-        _ = nft.TryRun($"delete table inet {ObsoleteTable}\n", out _);
         Inherit();
         (_known, _isShared) = ([], false);
         try

@@ -24,14 +24,4 @@ public sealed class DeltaSelectorTests
             Assert.Empty(_filter.SelectForNextReport(table));
         }
     }
-
-    [Fact]
-    public void All_entries_are_sent_again_after_a_reset()
-    {
-        (string, int)[] table = [("b1", 0), ("b2", 0)];
-        _filter.SelectForNextReport(table);
-        Assert.Empty(_filter.SelectForNextReport(table));
-        _filter.MarkAllUnsent();
-        Assert.Equal(table, _filter.SelectForNextReport(table));
-    }
 }
