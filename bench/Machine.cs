@@ -14,19 +14,23 @@ internal static class Machine
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Waits until the machine is nearly idle. The compiler stays busy for a few seconds after building the programs.</summary>
-    public static void WaitUntilIdle()
+    /// <returns>The share of the CPU time that was in use at the end of the wait, 0-1.</returns>
+    public static double WaitUntilIdle()
     {
+        var idleShare = 0.0;
         var start = Stopwatch.GetTimestamp();
         for (var (before, idle) = Ticks(); Stopwatch.GetElapsedTime(start) < WaitTimeout;)
         {
             Thread.Sleep(SampleInterval);
             var (now, idleNow) = Ticks();
-            if (idleNow - idle >= MinIdleShare * (now - before))
-                return;
+            idleShare = (double)(idleNow - idle) / (now - before);
+            if (idleShare >= MinIdleShare)
+                return 1 - idleShare;
             (before, idle) = (now, idleNow);
         }
 
         Console.Error.WriteLine("bench: this machine is busy, so the measured times will be too high");
+        return 1 - idleShare;
     }
 
     private static (long All, long Idle) Ticks()

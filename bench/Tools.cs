@@ -77,7 +77,8 @@ internal static class Tools
         }
     }
 
-    private static string? FindProgram(string program) =>
+    /// <summary>Returns the path of a program or of a file with an absolute name; null if it is missing.</summary>
+    public static string? FindProgram(string program) =>
         $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin".Split(':')
             .Select(folder => Path.Combine(folder, program))
             .FirstOrDefault(File.Exists);

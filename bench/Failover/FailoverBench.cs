@@ -10,7 +10,7 @@ namespace HaActors.Bench.Failover;
 /// </summary>
 /// <param name="programs">The folder that contains haactors and pbm.</param>
 /// <param name="only">Runs only the failures or contenders whose name contains this text; empty for all.</param>
-internal sealed class FailoverBench(string programs, int trials, string only)
+internal sealed class FailoverBench(string programs, int trials, string only = "")
 {
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(90);
 
@@ -28,6 +28,9 @@ internal sealed class FailoverBench(string programs, int trials, string only)
     /// <summary>One contender and the failure applied to its owner in each trial.</summary>
     /// <param name="Restore">Undoes the failure. The address then moves back, which is also measured.</param>
     private sealed record Series(string Loss, string Contender, Func<Router> Make, Action<Router> Lose, Action<Router> Restore);
+
+    /// <summary>The shortest duration of a trial with a failure.</summary>
+    public TimeSpan MinLossDuration { get; init; }
 
     /// <summary>Reads <c>--trials N</c>, 1-1000, default 10, and <c>--only TEXT</c>.</summary>
     public static FailoverBench Parse(string programs, string[] options)
@@ -89,6 +92,22 @@ internal sealed class FailoverBench(string programs, int trials, string only)
         return passed ? 0 : 1;
     }
 
+    /// <summary>Runs the trials of one failure of one contender. The result omits the recoveries.</summary>
+    public List<Trial> Measure(string loss, string contender)
+    {
+        List<Trial> results = [];
+        using var cleanup = new InterruptCleanup();
+        try
+        {
+            Measure(AllSeries().Where(series => series.Loss == loss && series.Contender == contender), results);
+            return results.FindAll(trial => trial.Loss == loss);
+        }
+        finally
+        {
+            LabNetwork.Remove();
+        }
+    }
+
     private static string LoadNow => File.ReadAllText("/proc/loadavg").Split(' ')[0];
 
     private IEnumerable<Series> AllSeries()
@@ -99,7 +118,7 @@ internal sealed class FailoverBench(string programs, int trials, string only)
             (FailoverReport.Vrrp2, name => new HaActorsRouter(name, programs, "vip-defaults { protocol = vrrp2 }")),
             (FailoverReport.Carp, name => new HaActorsRouter(name, programs, "vip-defaults { protocol = carp, password = bench }")),
             (FailoverReport.Fast, name => new HaActorsRouter(name, programs, "vip-defaults { advert-interval = 10ms }")),
-            ("keepalived, default", name => new KeepalivedRouter(name, "", "1")),
+            (FailoverReport.DefaultKeepalived, name => new KeepalivedRouter(name, "", "1")),
             (FailoverReport.FastKeepalived, name => new KeepalivedRouter(name, "vrrp_version 3", "0.01")),
             ("ucarp, default", name => new UcarpRouter(name)),
         ];
@@ -107,7 +126,7 @@ internal sealed class FailoverBench(string programs, int trials, string only)
         {
             Series Of(string loss, Action<Router> lose, Action<Router> restore) => new(loss, name, () => make(name), lose, restore);
             yield return Of(
-                "host loss",
+                FailoverReport.HostLoss,
                 _ => LabNetwork.SetCable(PreferredHost, plugged: false),
                 _ => LabNetwork.SetCable(PreferredHost, plugged: true));
             yield return Of("SIGKILL", router => router.Kill(PreferredHost), Restart);
@@ -150,6 +169,7 @@ internal sealed class FailoverBench(string programs, int trials, string only)
             for (var number = 1; number <= trials; number++)
             {
                 WaitUntilStable(router, monitor);
+                var watch = Stopwatch.StartNew();
                 var lost = Trial.Run(
                     series.Loss,
                     router,
@@ -158,7 +178,7 @@ internal sealed class FailoverBench(string programs, int trials, string only)
                     PreferredHost,
                     series.Loss == "SIGTERM" ? ShortConnectionLifetime : null,
                     () => series.Lose(router),
-                    () => Segment.Hosts.Any(host => host != PreferredHost && monitor.HasAddress(host)));
+                    () => watch.Elapsed >= MinLossDuration && Segment.Hosts.Any(host => host != PreferredHost && monitor.HasAddress(host)));
                 var successor = Segment.Hosts.FirstOrDefault(host => host != PreferredHost && monitor.HasAddress(host)) ?? Segment.Hosts[1];
                 Record(lost, router.DescribeLastTakeover(successor));
                 Record(

@@ -11,12 +11,15 @@ internal static class FailoverReport
     public const string Vrrp2 = "haactors, vrrp2";
     public const string Carp = "haactors, carp";
     public const string Fast = "haactors, 10 ms";
+    public const string DefaultKeepalived = "keepalived, default";
     public const string FastKeepalived = "keepalived, 10 ms";
+
+    public const string HostLoss = "host loss";
 
     /// <summary>Prepended to the name of a failure to form the name of its recovery.</summary>
     public const string RecoveryPrefix = "back after ";
 
-    private static readonly string[] Losses = ["host loss", "SIGKILL", "SIGTERM", "planned move", "drain"];
+    private static readonly string[] Losses = [HostLoss, "SIGKILL", "SIGTERM", "planned move", "drain"];
 
     private const double HostLossTarget = 60;       // in milliseconds, with each protocol's default timing
     private const double DeathTarget = 35;
@@ -76,7 +79,7 @@ internal static class FailoverReport
         double? ours;
         foreach (var contender in new[] { Default, Vrrp2, Carp })
         {
-            ours = FindWorst(trials, "host loss", contender, trial => trial.OutageMilliseconds(trial.Ping));
+            ours = FindWorst(trials, HostLoss, contender, trial => trial.OutageMilliseconds(trial.Ping));
             yield return ($"host loss, {contender}: longest client gap {FormatMilliseconds(ours)}, target {HostLossTarget:0} ms",
                 IsWithinLimit(ours, HostLossTarget));
             ours = FindWorst(trials, "SIGKILL", contender, trial => trial.OutageMilliseconds(trial.Ping));
@@ -84,8 +87,8 @@ internal static class FailoverReport
                 IsWithinLimit(ours, DeathTarget));
         }
 
-        var theirs = FindWorst(trials, "host loss", FastKeepalived, trial => trial.OutageMilliseconds(trial.Ping));
-        ours = FindWorst(trials, "host loss", Fast, trial => trial.OutageMilliseconds(trial.Ping));
+        var theirs = FindWorst(trials, HostLoss, FastKeepalived, trial => trial.OutageMilliseconds(trial.Ping));
+        ours = FindWorst(trials, HostLoss, Fast, trial => trial.OutageMilliseconds(trial.Ping));
         yield return ($"host loss, 10 ms adverts: {FormatMilliseconds(ours)}, target keepalived's own {FormatMilliseconds(theirs)}",
             IsWithinLimit(ours, theirs));
         ours = FindWorst(trials, "SIGKILL", Fast, trial => trial.OutageMilliseconds(trial.Ping));

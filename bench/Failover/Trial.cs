@@ -23,6 +23,9 @@ internal sealed record Trial(
     /// <summary>The time until another host got the address; null if no other host was the sole owner at the end.</summary>
     public TimeSpan? TakenOverAfter { get; private init; }
 
+    /// <summary>Every ping of the trial.</summary>
+    public IReadOnlyList<(TimeSpan SentAt, bool IsAnswered)> Echoes { get; private init; } = [];
+
     /// <summary>Returns a client's outage in ms. An outage that has not ended counts as the whole trial.</summary>
     public double OutageMilliseconds(Gap gap) => (gap.IsOngoing ? Length : gap.Longest).TotalMilliseconds;
 
@@ -64,6 +67,7 @@ internal sealed record Trial(
         return new Trial(loss, router.Name, number, length, ping.Stop().Single(), requests, accepts, stream.Stop(), gone)
         {
             TakenOverAfter = taken,
+            Echoes = ping.ListEchoes(),
         };
     }
 }

@@ -28,17 +28,30 @@ internal sealed class IdleBench(string programs, string commit)
         using var current = new HaActorsSite("habenchidle", programs);
         using var earlier = new HaActorsSite("habenchearlier", Path.Combine(programs, "..", "earlier", commit, "bin"));
         using var haproxy = new HaproxySite("habenchpeer");
-        IdleSite[] sites = [current, earlier, haproxy];
+        var costs = Measure([current, earlier, haproxy]);
 
         Console.WriteLine($"| | this build | {commit} | HAProxy with keepalived | share of {commit} |\n|---|---|---|---|---|");
-        Print("start to the first request, s", Median(sites, Starts, site => MeasureStart(site, FewSites).Seconds));
-        var large = Array.ConvertAll(sites, site => MeasureStart(site, ManySites));
-        Print("the same with 1,000 sites, s", [.. large.Select(start => start.Seconds)]);
-        Print("its CPU time, s", [.. large.Select(start => start.Cpu)]);
-        Print("start of the first host to the first request at the VIP, s", Array.ConvertAll(sites, StartPair));
-        MeasureIdle(sites);
-        Print("status, s", Median(sites, StatusRuns, site => site.MeasureStatusSeconds()));
+        Print("start to the first request, s", costs, cost => cost.StartSeconds);
+        Print("the same with 1,000 sites, s", costs, cost => cost.LargeStart.Seconds);
+        Print("its CPU time, s", costs, cost => cost.LargeStart.CpuSeconds);
+        Print("start of the first host to the first request at the VIP, s", costs, cost => cost.VipSeconds);
+        Print("idle member: CPU, ms per second", costs, cost => cost.Idle.CoreShare * 1000);
+        Print("idle member: own memory, MB", costs, cost => cost.Idle.Megabytes);
+        Print("status, s", costs, cost => cost.StatusSeconds);
         return 0;
+    }
+
+    /// <summary>Returns one result for each site.</summary>
+    public static IdleCost[] Measure(IdleSite[] sites)
+    {
+        Console.Error.WriteLine("bench: measuring the starts");
+        var small = Median(sites, Starts, site => MeasureStart(site, FewSites).Seconds);
+        var large = Array.ConvertAll(sites, site => MeasureStart(site, ManySites));
+        var vip = Array.ConvertAll(sites, StartPair);
+        Console.Error.WriteLine($"bench: leaving the pairs idle for {(SettleTime + MeasureTime).TotalSeconds} s");
+        var idle = MeasureIdle(sites);
+        var status = Median(sites, StatusRuns, site => site.MeasureStatusSeconds());
+        return [.. sites.Select((_, i) => new IdleCost(small[i], large[i], vip[i], idle[i], status[i]))];
     }
 
     private static (double Seconds, double Cpu) MeasureStart(IdleSite site, int count)
@@ -62,17 +75,16 @@ internal sealed class IdleBench(string programs, string commit)
         return watch.Elapsed.TotalSeconds;
     }
 
-    private static void MeasureIdle(IdleSite[] sites)
+    private static (double CoreShare, double Megabytes)[] MeasureIdle(IdleSite[] sites)
     {
         Thread.Sleep(SettleTime);
         var before = Array.ConvertAll(sites, site => site.Cpu);
         var watch = Stopwatch.StartNew();
         Thread.Sleep(MeasureTime);
-        double[] cpu = [.. sites.Zip(before, (site, start) => (site.Cpu - start).TotalMilliseconds / watch.Elapsed.TotalSeconds)];
-        Print("idle member: CPU, ms per second", cpu);
-        Print("idle member: own memory, MB", Array.ConvertAll(sites, site => site.OwnMegabytes));
+        var costs = sites.Zip(before, (site, start) => ((site.Cpu - start) / watch.Elapsed, site.OwnMegabytes)).ToArray();
         if (!sites.All(site => site.IsPair()))
             throw new BenchException("a pair lacks a member or one owner of its VIP, so the idle figures are not valid");
+        return costs;
     }
 
     private static double[] Median(IdleSite[] sites, int runs, Converter<IdleSite, double> measure)
@@ -81,8 +93,9 @@ internal sealed class IdleBench(string programs, string commit)
         return [.. sites.Select((_, index) => rounds.Select(round => round[index]).Order().ElementAt(runs / 2))];
     }
 
-    private static void Print(string row, double[] values)
+    private static void Print(string row, IdleCost[] costs, Converter<IdleCost, double> select)
     {
+        var values = Array.ConvertAll(costs, select);
         var cells = values.Append(values[0] / values[1]).Select(value => double.IsNaN(value) ? "" : $"{value:0.00}");
         Console.WriteLine($"| {row} | {string.Join(" | ", cells)} |");
     }

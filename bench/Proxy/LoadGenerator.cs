@@ -9,6 +9,8 @@ namespace HaActors.Bench.Proxy;
 /// </summary>
 internal sealed partial class LoadGenerator(Workspace workspace)
 {
+    public const string SystemCallEvent = "raw_syscalls:sys_enter";
+
     private const string VaryingUrls = """
         local number = 0
         function request()
@@ -30,11 +32,12 @@ internal sealed partial class LoadGenerator(Workspace workspace)
     /// <summary>Returns the system calls per request at saturation. Counting slows each call, so this run measures no time.</summary>
     public double CountSystemCalls(Scenario scenario, Contender proxy)
     {
-        const string Event = "raw_syscalls:sys_enter";
         var file = Path.Combine(workspace.Folder, "calls.csv");
-        string[] perf = ["perf", "stat", "-x,", "-o", file, "-e", Event, "-p", string.Join(',', proxy.Processes.ListProcesses()), "--"];
+        var processes = string.Join(',', proxy.Processes.ListProcesses());
+        string[] perf = ["perf", "stat", "-x,", "-o", file, "-e", SystemCallEvent, "-p", processes, "--"];
         var requests = Saturate(scenario, proxy, seconds: 1, perf).Rate;
-        return ParseNumber(File.ReadLines(file).First(line => line.Contains(Event, StringComparison.Ordinal)).Split(',')[0]) / requests;
+        var counter = File.ReadLines(file).First(line => line.Contains(SystemCallEvent, StringComparison.Ordinal));
+        return ParseNumber(counter.Split(',')[0]) / requests;
     }
 
     /// <summary>

@@ -21,8 +21,8 @@ internal sealed class LongestWait(Workspace workspace)
 
     private LabNode Node => workspace.Cluster.Nodes[0];
 
-    /// <summary>Returns the lines of the report.</summary>
-    public List<string> Measure()
+    /// <summary>Returns the waits at the node, and those at HAProxy.</summary>
+    public ReloadWaits[] Measure()
     {
         var file = Configure(revision: 0);
         var log = Path.Combine(workspace.Folder, "wait.out");
@@ -32,7 +32,7 @@ internal sealed class LongestWait(Workspace workspace)
         try
         {
             var (ours, theirs) = Run(haproxy);
-            return [Describe(Contender.Ours, ours), Describe(Contender.HaProxyName, theirs)];
+            return [Summarize(Contender.Ours, ours), Summarize(Contender.HaProxyName, theirs)];
         }
         finally
         {
@@ -41,22 +41,19 @@ internal sealed class LongestWait(Workspace workspace)
         }
     }
 
-    private static string Describe(string proxy, double[] waits)
+    private static ReloadWaits Summarize(string proxy, double[] waits)
     {
-        List<string> parts = [$"steady {Longest(WarmUpSeconds, Reloads[0], origin: 0)}"];
-        foreach (var (reload, next) in Reloads.Zip([.. Reloads[1..], Seconds]))
-        {
-            parts.Add($"reload {Longest(reload, reload + ReloadSeconds, reload)}");
-            parts.Add($"after it {Longest(reload + ReloadSeconds, next, reload)}");
-        }
+        return new ReloadWaits(
+            proxy,
+            ProxyReport.Median(waits[WarmUpSeconds..]),
+            Longest(WarmUpSeconds, Reloads[0], origin: 0),
+            [.. Reloads.Select(reload => Longest(reload, reload + ReloadSeconds, reload))],
+            [.. Reloads.Zip([.. Reloads[1..], Seconds], (reload, next) => Longest(reload + ReloadSeconds, next, reload))]);
 
-        var median = ProxyReport.Median([.. waits[WarmUpSeconds..].Order()]);
-        return FormattableString.Invariant($"{Name}, {proxy}: {string.Join(", ", parts)}; in the median second {median:0.0} ms");
-
-        string Longest(int from, int to, int origin)
+        PeakWait Longest(int from, int to, int origin)
         {
             var second = Enumerable.Range(from, to - from).MaxBy(each => waits[each]);
-            return FormattableString.Invariant($"{waits[second]:0.0} ms at +{second - origin} s");
+            return new PeakWait(waits[second], second - origin);
         }
     }
 

@@ -9,6 +9,9 @@ internal sealed class PhpOrigin(Workspace workspace) : IDisposable
 
     private readonly Process _fpm = Start(workspace);
 
+    // The name of the program includes its version.
+    public static (string File, string Package) Requirement => (FindProgram() ?? "/usr/share/doc/php-fpm/copyright", "php-fpm");
+
     public static string TcpAddress => $"{Endpoints.Web[0].Address}:9000";
 
     public static string SocketOf(Workspace workspace) => $"{workspace.Folder}/fpm.sock";
@@ -21,8 +24,7 @@ internal sealed class PhpOrigin(Workspace workspace) : IDisposable
 
     private static Process Start(Workspace workspace)
     {
-        // The name of the program includes its version.
-        Tools.EnsureInstalled(FindProgram() ?? "/usr/share/doc/php-fpm/copyright", "php-fpm");
+        Tools.EnsureInstalled(Requirement.File, Requirement.Package);
         File.WriteAllText(workspace.Files + Script, "<?php echo str_repeat('x', 100);");
         var pools = new[] { TcpAddress, SocketOf(workspace) }
             .Select((address, i) => $"[pool{i}]\nlisten = {address}\npm = static\npm.max_children = 4\n");

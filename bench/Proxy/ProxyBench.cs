@@ -39,27 +39,7 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
             report.Notes.Add($"{Contender.EarlierName} is commit {commit}");
         var selected = Scenario.All.Where(each => options.IsSelected(each.Name, each.IsOptional));
         foreach (var group in selected.GroupBy(each => each.Cores).Where(group => group.Key <= Environment.ProcessorCount))
-        {
-            using var haproxy = Contender.StartHaProxy(workspace, group.Key);
-            using var nginx = group.Key == 1 ? Contender.StartNginx(workspace) : null;
-            using var relay = Contender.StartRelay(workspace);
-            using var ours = Contender.StartHaActors(workspace, group.Key);
-            using var earlier = Contender.StartEarlier(workspace, group.Key);
-            foreach (var node in new[] { ours, earlier }.OfType<Contender>().Where(each => group.Any(each.CanRun)))
-            {
-                // Run every scenario once before warming up, so that the runtime recompiles all hot methods together.
-                foreach (var scenario in group.Where(node.CanRun))
-                    load.Saturate(scenario, node, 1);
-                WarmUp(load, group.First(node.CanRun), node);
-            }
-
-            foreach (var scenario in group)
-            {
-                Contender?[] contenders = [haproxy, nginx, ours, earlier, relay];
-                report.Comparisons.AddRange(
-                    Compare(load, scenario, [.. contenders.OfType<Contender>().Where(each => each.CanRun(scenario))]));
-            }
-        }
+            report.Comparisons.AddRange(CompareAll(workspace, load, [.. group]));
 
         report.Notes.AddRange(load.Negotiated.Select(each => $"{each.Key} negotiated {each.Value}"));
         foreach (var scenario in FirstSeconds.Scenarios.Where(each => options.IsSelected(each.Name)))
@@ -72,11 +52,37 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
         }
 
         if (options.IsSelected(LongestWait.Name))
-            report.Notes.AddRange(new LongestWait(workspace).Measure());
+            report.Notes.AddRange(new LongestWait(workspace).Measure().Select(waits => waits.Describe()));
         if (options.IsSelected("idle memory"))
             report.Notes.AddRange(new[] { Service.Tcp, Service.Http, Service.Http2 }.Select(service => CompareMemory(workspace, service)));
         if (options.IsSelected(SteadyLoad.Name, isOptional: true))
             report.Notes.Add(SteadyLoad.Measure(workspace));
+    }
+
+    /// <summary>Starts the contenders, and yields each comparison when it ends.</summary>
+    /// <param name="scenarios">They must have the same number of cores.</param>
+    public IEnumerable<Comparison> CompareAll(Workspace workspace, LoadGenerator load, Scenario[] scenarios)
+    {
+        var cores = scenarios[0].Cores;
+        using var haproxy = Contender.StartHaProxy(workspace, cores);
+        using var nginx = cores == 1 ? Contender.StartNginx(workspace) : null;
+        using var relay = Contender.StartRelay(workspace);
+        using var ours = Contender.StartHaActors(workspace, cores);
+        using var earlier = Contender.StartEarlier(workspace, cores);
+        foreach (var node in new[] { ours, earlier }.OfType<Contender>().Where(each => scenarios.Any(each.CanRun)))
+        {
+            // Run every scenario once before warming up, so that the runtime recompiles all hot methods together.
+            foreach (var scenario in scenarios.Where(node.CanRun))
+                load.Saturate(scenario, node, 1);
+            WarmUp(load, scenarios.First(node.CanRun), node);
+        }
+
+        var contenders = new[] { haproxy, nginx, ours, earlier, relay }.OfType<Contender>();
+        foreach (var scenario in scenarios)
+        {
+            foreach (var comparison in Compare(load, scenario, [.. contenders.Where(each => each.CanRun(scenario))]))
+                yield return comparison;
+        }
     }
 
     /// <summary>Loads a proxy until its JIT compiler has been idle for a while.</summary>

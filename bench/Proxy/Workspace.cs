@@ -25,12 +25,14 @@ internal sealed class Workspace : IDisposable
 
         """;
 
-    private static readonly (string File, string Package)[] Requirements =
+    public static readonly (string File, string Package)[] Requirements =
     [
         ("haproxy", "haproxy"), ("nginx", "nginx-light"), (NginxStreamModule, "libnginx-mod-stream"), ("wrk", "wrk"),
         ("h2load", "nghttp2-client"), ("openssl", "openssl"), ("taskset", "util-linux"), ("ip", "iproute2"), ("cc", "gcc"),
         ("/usr/include/stdio.h", "libc6-dev"), ("/usr/include/openssl/ssl.h", "libssl-dev"), ("perf", "linux-perf"),
     ];
+
+    private readonly string? _previousOpenSslConfig = Environment.GetEnvironmentVariable("OPENSSL_CONF");
 
     private Workspace(string programs, string? earlierCommit)
     {
@@ -109,6 +111,7 @@ internal sealed class Workspace : IDisposable
     {
         Cluster.Dispose();
         EarlierCluster?.Dispose();
+        Environment.SetEnvironmentVariable("OPENSSL_CONF", _previousOpenSslConfig);
         Directory.Delete(Folder, recursive: true);
     }
 

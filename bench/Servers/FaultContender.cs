@@ -9,13 +9,15 @@ namespace HaActors.Bench.Servers;
 /// <param name="CreateCommand">Writes the configuration into a folder, and returns the command line.</param>
 internal sealed record FaultContender(string Name, Func<IReadOnlyList<FaultSite>, string, string[]> CreateCommand)
 {
+    public const string Ours = "HaActors", TunedHaproxy = "HAProxy tuned", TunedNginx = "nginx tuned";
+
     public static FaultContender[] ListAll(string programs) =>
     [
-        new("HaActors", (sites, folder) => Node(sites, folder, programs)),
+        new(Ours, (sites, folder) => Node(sites, folder, programs)),
         new("HAProxy", (sites, folder) => Haproxy(sites, folder, isTuned: false)),
-        new("HAProxy tuned", (sites, folder) => Haproxy(sites, folder, isTuned: true)),
+        new(TunedHaproxy, (sites, folder) => Haproxy(sites, folder, isTuned: true)),
         new("nginx", (sites, folder) => Nginx(sites, folder, isTuned: false)),
-        new("nginx tuned", (sites, folder) => Nginx(sites, folder, isTuned: true)),
+        new(TunedNginx, (sites, folder) => Nginx(sites, folder, isTuned: true)),
     ];
 
     private static string[] Node(IReadOnlyList<FaultSite> sites, string folder, string programs)

@@ -7,10 +7,10 @@ namespace HaActors.Bench.Servers;
 internal sealed record FaultScenario(string Name, int Servers, Action<FaultSite> Schedule)
 {
     /// <summary>Shows whether the machine itself has disturbed a run.</summary>
-    public static FaultScenario None { get; } = new("no fault (not in the sum)", 3, _ => { }) { IsInSum = false };
+    public static FaultScenario None { get; } = new("no fault", 3, _ => { }) { IsInSum = false };
 
     /// <summary>Healthy servers with one worker each, and sticky users. No request should run twice, and no user should move.</summary>
-    public static FaultScenario Busy { get; } = new("busy with reports (not in the sum)", 3, Report) { IsInSum = false, IsSticky = true };
+    public static FaultScenario Busy { get; } = new("busy with reports", 3, Report) { IsInSum = false, IsSticky = true };
 
     public static IReadOnlyList<FaultScenario> All { get; } =
     [
@@ -27,9 +27,9 @@ internal sealed record FaultScenario(string Name, int Servers, Action<FaultSite>
         Restart("the only one restarts, 7 s", 1, 7),
         new("a crawler hits a broken URL", 3, Crawl),
         new("one GET crashes its server", 3, Crash),
-        OfAll("all health URLs fail (not in the sum)", server => server.HealthStatus = 503) with { HasHealthUrl = true, IsInSum = false },
+        OfAll("all health URLs fail", server => server.HealthStatus = 503) with { HasHealthUrl = true, IsInSum = false },
         Busy,
-        OfAll("twice the capacity (not in the sum)", Overload) with { IsInSum = false },
+        OfAll("twice the capacity", Overload) with { IsInSum = false },
         None,
     ];
 

@@ -7,6 +7,8 @@ namespace HaActors.Bench.Servers;
 /// <summary>Counts what clients see while servers fail. Each fault has its own site, and all faults of a contender run together.</summary>
 internal static class ServerFaultBench
 {
+    public const double RequestsPerFault = Rate * FaultSite.WatchedSeconds;
+
     private const int Rate = 20;
     private const int MaxFailed = 50;
     private const int NameWidth = 38;
@@ -23,13 +25,17 @@ internal static class ServerFaultBench
         var contenders = FaultContender.ListAll(programs)[..(isAlone ? 1 : ^0)];
         var columns = Array.ConvertAll(contenders, Measure);
 
-        Console.WriteLine($"Requests that failed / took more than 1 s, of {Rate * FaultSite.WatchedSeconds} per fault; a fifth are POSTs");
+        Console.WriteLine($"Requests that failed / took more than 1 s, of {RequestsPerFault} per fault; a fifth are POSTs");
         PrintRow("", contenders.Select(contender => contender.Name));
         foreach (var fault in FaultScenario.All)
-            PrintRow(fault.Name, columns.Select(column => $"{column[fault].Failed}/{column[fault].Slow}"));
-        var failed = Array.ConvertAll(columns, column => column.Where(each => each.Key.IsInSum).Sum(each => each.Value.Failed));
+        {
+            var name = fault.IsInSum ? fault.Name : $"{fault.Name} (not in the sum)";
+            PrintRow(name, columns.Select(column => $"{column[fault].Failed}/{column[fault].Slow}"));
+        }
+
+        var failed = Array.ConvertAll(columns, SumFailed);
         var repeated = Array.ConvertAll(columns, column => column.Values.Sum(result => result.RepeatedPosts));
-        var total = Rate * FaultSite.WatchedSeconds * FaultScenario.All.Count(fault => fault.IsInSum);
+        var total = RequestsPerFault * FaultScenario.All.Count(fault => fault.IsInSum);
         PrintRow($"failed, of {total}", failed.Select(count => $"{count}"));
         PrintRow("repeated requests, in all rows", columns.Select(column => $"{column.Values.Sum(result => result.Repeated)}"));
         PrintRow("repeated POSTs", repeated.Select(count => $"{count}"));
@@ -45,10 +51,11 @@ internal static class ServerFaultBench
         return isMet ? 0 : 1;
     }
 
-    private static void PrintRow(string name, IEnumerable<string> cells) =>
-        Console.WriteLine(name.PadRight(NameWidth) + string.Concat(cells.Select(cell => cell.PadLeft(CellWidth))));
+    public static int SumFailed(Dictionary<FaultScenario, FaultResult> results) =>
+        results.Where(each => each.Key.IsInSum).Sum(each => each.Value.Failed);
 
-    private static Dictionary<FaultScenario, FaultResult> Measure(FaultContender contender)
+    /// <summary>Runs all faults. The calling thread stays in the benchmark's network namespace.</summary>
+    public static Dictionary<FaultScenario, FaultResult> Measure(FaultContender contender)
     {
         Console.Error.WriteLine($"bench: {contender.Name}, about 40 s");
         using var network = new LoopbackNamespace("habench-servers");
@@ -75,6 +82,9 @@ internal static class ServerFaultBench
             folder.Delete(recursive: true);
         }
     }
+
+    private static void PrintRow(string name, IEnumerable<string> cells) =>
+        Console.WriteLine(name.PadRight(NameWidth) + string.Concat(cells.Select(cell => cell.PadLeft(CellWidth))));
 
     private static void AwaitSites(FaultContender contender, Process proxy, List<FaultSite> sites)
     {

@@ -42,6 +42,9 @@ public sealed class PingProbe
         return _logs.Select(track => track.GetResult()).ToList();
     }
 
+    /// <summary>Returns the echoes to the first address, with the time since the first echo. Call it after <see cref="Stop"/>.</summary>
+    public IReadOnlyList<(TimeSpan SentAt, bool IsAnswered)> ListEchoes() => _logs[0].ListEchoes();
+
     private void Run()
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Raw, ProtocolType.Icmp) { ReceiveBufferSize = 1 << 20 };
@@ -153,6 +156,8 @@ public sealed class PingProbe
                     _answered[index] = true;
             }
         }
+
+        public List<(TimeSpan, bool)> ListEchoes() => [.. _sent.Select(sent => Stopwatch.GetElapsedTime(_sent[0], sent)).Zip(_answered)];
 
         public Gap GetResult()
         {
