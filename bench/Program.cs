@@ -1,5 +1,6 @@
 using HaActors.Bench;
 using HaActors.Bench.Failover;
+using HaActors.Bench.Figures;
 using HaActors.Bench.Fuzz;
 using HaActors.Bench.Growth;
 using HaActors.Bench.Health;
@@ -23,6 +24,8 @@ try
         Machine.WaitUntilIdle();
     switch (args)
     {
+        case ["figures", .. string[] sections]:
+            return FiguresBench.Run(programs, sections);
         case ["proxy", .. string[] options]:
             return new ProxyBench(programs, ProxyBenchOptions.Parse(options)).Run();
         case ["first-minute"]:
@@ -60,6 +63,8 @@ try
         default:
             Console.Error.WriteLine("""
                 usage: bench NAME [OPTION...]
+                  figures [SECTION...]               writes the tables of docs/figures.md and README.md, and docs/failover.svg; needs
+                                                     HAProxy 3; SECTION repeats a part: failover, idle, reloads, proxy or servers
                   proxy [--from COMMIT] [SCENARIO...] [--rounds N] [--seconds N] [--latency]
                                                      a VIP of two nodes vs. HAProxy, nginx and a bare relay: CPU time, packets, system
                                                      calls, memory; SCENARIO filters by a part of the name (tcp, http, h2, tls, bbr, site,

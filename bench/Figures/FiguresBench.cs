@@ -1,0 +1,65 @@
+using System.Diagnostics;
+
+namespace HaActors.Bench.Figures;
+
+/// <summary>Runs the benchmarks whose figures the manual publishes, and updates the pages after each one.</summary>
+internal static class FiguresBench
+{
+    // In the order of the README's table.
+    private static readonly Section[] Sections =
+    [
+        new("failover", 2, FailoverFigures.Measure),
+        new("servers", 3, ServerFigures.Measure),
+        new("proxy", 3, ProxyFigures.Measure),
+        new("reloads", 2, ReloadFigures.Measure),
+        new("idle", 3, IdleFigures.Measure),
+    ];
+
+    /// <param name="only">The sections to repeat; empty for a new run of all.</param>
+    /// <returns>The exit status: 1 if a section has no result.</returns>
+    public static int Run(string programs, string[] only)
+    {
+        var names = Array.ConvertAll(Sections, section => section.Name);
+        if (only.Except(names).FirstOrDefault() is { } unknown)
+            throw new BenchException($"figures: unknown section {unknown}; available: {string.Join(", ", names)}");
+        Prerequisites.Check();
+        var pages = new FigurePages(names);
+        pages.CheckMarkers();
+        var setup = Setup.Read(programs);
+        var run = only.Length == 0 ? new SavedRun(setup, []) : SavedRun.Load(setup);
+        Console.Error.WriteLine("bench: waiting up to a minute for an idle machine");
+        var load = Machine.WaitUntilIdle();
+        var watch = Stopwatch.StartNew();
+        foreach (var section in Sections.Where(each => only.Length == 0 || only.Contains(each.Name)))
+        {
+            Console.Error.WriteLine($"bench: at {watch.Elapsed:m\\:ss}, section {section.Name}, about {section.Minutes} minutes");
+            run.Results.Remove(section.Name);
+            if (TryMeasure(section, programs) is not { } result)
+                continue;
+            run.Results[section.Name] = result with { LoadBefore = load };
+            run.Save();
+            pages.Write(run);
+            Console.WriteLine($"\n{result.Tables}\n");
+        }
+
+        var missing = string.Join(' ', names.Except(run.Results.Keys));
+        Console.Error.WriteLine($"bench: at {watch.Elapsed:m\\:ss}, {run.Results.Count} of {names.Length} sections have results");
+        return missing == "" ? 0 : throw new BenchException($"to complete the pages, run ./ha bench figures {missing}");
+    }
+
+    private static SectionResult? TryMeasure(Section section, string programs)
+    {
+        try
+        {
+            // Each section gets its own thread, because a benchmark may change its thread's network namespace and lab name.
+            return Task.Factory.StartNew(() => section.Measure(programs), TaskCreationOptions.LongRunning).Result;
+        }
+        catch (AggregateException error)
+        {
+            Console.Error.WriteLine($"bench: section {section.Name} failed: {error.InnerException}");
+            return null;
+        }
+    }
+
+    private sealed record Section(string Name, int Minutes, Func<string, SectionResult> Measure);
+}
