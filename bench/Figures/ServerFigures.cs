@@ -9,6 +9,8 @@ internal static class ServerFigures
     {
         var contenders = FaultContender.ListAll(programs);
         var columns = Array.ConvertAll(contenders, ServerFaultBench.Measure);
+        if (Array.FindIndex(columns, column => column[FaultScenario.None].Failed > 0) is >= 0 and var invalid)
+            throw new BenchException($"{contenders[invalid].Name} failed requests without a fault, so its figures are not valid");
         var total = ServerFaultBench.RequestsPerFault * FaultScenario.All.Count(fault => fault.IsInSum);
         string[][] rows =
         [

@@ -70,9 +70,13 @@ internal static class ServerFaultBench
         using var proxy = Tools.Start(command[0], command[1..]);
         try
         {
-            AwaitSites(contender, proxy, sites);
+            var output = CollectOutput(proxy);
+            AwaitSites(contender, proxy, sites, output);
             RunSteps(steps);
-            return sites.ToDictionary(site => site.Fault, site => site.Finish());
+            var results = sites.ToDictionary(site => site.Fault, site => site.Finish());
+            return proxy.HasExited
+                ? throw new BenchException($"{contender.Name} ended with status {proxy.ExitCode}: {string.Join('\n', output.TakeLast(30))}")
+                : results;
         }
         finally
         {
@@ -86,7 +90,7 @@ internal static class ServerFaultBench
     private static void PrintRow(string name, IEnumerable<string> cells) =>
         Console.WriteLine(name.PadRight(NameWidth) + string.Concat(cells.Select(cell => cell.PadLeft(CellWidth))));
 
-    private static void AwaitSites(FaultContender contender, Process proxy, List<FaultSite> sites)
+    private static ConcurrentQueue<string?> CollectOutput(Process proxy)
     {
         // The output must be read, because a full pipe would block the proxy.
         var output = new ConcurrentQueue<string?>();
@@ -94,6 +98,11 @@ internal static class ServerFaultBench
         proxy.ErrorDataReceived += (_, line) => output.Enqueue(line.Data);
         proxy.BeginOutputReadLine();
         proxy.BeginErrorReadLine();
+        return output;
+    }
+
+    private static void AwaitSites(FaultContender contender, Process proxy, List<FaultSite> sites, ConcurrentQueue<string?> output)
+    {
         var start = Stopwatch.GetTimestamp();
         while (!sites.TrueForAll(site => site.SendAsync("GET /health").GetAwaiter().GetResult().Status == 200))
         {
