@@ -5,7 +5,7 @@ namespace HaActors.Bench.Figures;
 /// <summary>Draws the answered and lost pings of trials as an SVG timeline. Its own background makes it readable on any page.</summary>
 internal static class FailoverChart
 {
-    private const int Width = 860, Left = 250, PlotWidth = 510, Top = 56, LaneHeight = 36, BarHeight = 22;
+    private const int Width = 860, Left = 264, PlotWidth = 490, Top = 56, LaneHeight = 36, BarHeight = 22;
     private const double LeadMilliseconds = 150, TrailMilliseconds = 300, TickMilliseconds = 500;
 
     // Blue and orange remain distinct for readers with colour blindness.

@@ -5,7 +5,7 @@ namespace HaActors.Bench.Figures;
 /// <summary>The outage after the loss of a host, as a table and as docs/failover.svg.</summary>
 internal static class FailoverFigures
 {
-    private const int Trials = 5;
+    private const int Trials = 3;
 
     public static SectionResult Measure(string programs)
     {

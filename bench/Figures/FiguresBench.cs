@@ -8,11 +8,11 @@ internal static class FiguresBench
     // In the order of the README's table.
     private static readonly Section[] Sections =
     [
-        new("failover", 2, FailoverFigures.Measure),
+        new("failover", 3, FailoverFigures.Measure),
         new("servers", 3, ServerFigures.Measure),
         new("proxy", 3, ProxyFigures.Measure),
         new("reloads", 2, ReloadFigures.Measure),
-        new("idle", 3, IdleFigures.Measure),
+        new("idle", 2, IdleFigures.Measure),
     ];
 
     /// <param name="only">The sections to repeat; empty for a new run of all.</param>
