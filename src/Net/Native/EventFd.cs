@@ -3,7 +3,8 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native;
 
 /// <summary>
-/// A non-blocking eventfd(2). Any thread can signal it, which wakes the thread that polls the descriptor. That thread then drains it.
+/// A non-blocking eventfd(2). Any thread can signal it, which wakes the thread that polls the descriptor. That thread then drains it,
+/// unless it waits only for edges.
 /// </summary>
 internal sealed unsafe partial class EventFd : IDisposable
 {

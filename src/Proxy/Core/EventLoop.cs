@@ -48,7 +48,8 @@ internal sealed class EventLoop
         Index = index;
         Memory = new LoopMemory(budget, bufferSize);
         Wheel = new TimerWheel(Now);
-        Epoll.Add(_wake.Fd, EpollEvents.In, WakeToken);
+        // Each signal is an edge, so the loop never reads the counter, whose 64 bits do not fill up.
+        Epoll.Add(_wake.Fd, EpollEvents.In | EpollEvents.EdgeTriggered, WakeToken);
         _thread = NamedThread.Create($"ha-loop-{index}", Run);
     }
 
@@ -249,7 +250,6 @@ internal sealed class EventLoop
 
     private void ApplyChanges()
     {
-        _wake.Drain();
         while (_changes.TryDequeue(out var change))
             RunStep(this, change);
     }
