@@ -34,6 +34,7 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
         Receive<ClusterEvent.ReachableMember>(found => ApplyChange(() => _unreachable.Remove(found.Member.UniqueAddress)));
         Receive<GossipMessages.ConnectionLost>(OnConnectionLost);
         Receive<GossipMessages.PlanAwaited>(_ => OnPlanAwaited());
+        Receive<GossipMessages.PlanArrived>(_ => _early.OnPlanArrived());
         Receive<Review>(_ => OnReview());
         Receive<UnreachableTimeout>(_ => DownUnreachablePeer());
     }
@@ -54,6 +55,7 @@ internal sealed class DowningActor : ReceiveActor, IWithTimers
             Self, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         Context.System.EventStream.Subscribe(Self, typeof(GossipMessages.ConnectionLost));
         Context.System.EventStream.Subscribe(Self, typeof(GossipMessages.PlanAwaited));
+        Context.System.EventStream.Subscribe(Self, typeof(GossipMessages.PlanArrived));
     }
 
     protected override void PostStop()

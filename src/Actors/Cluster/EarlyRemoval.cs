@@ -25,6 +25,9 @@ internal sealed class EarlyRemoval<T>
     /// <summary>Reports that an operator waits for a plan.</summary>
     public void OnPlanAwaited(TimeSpan now) => _awaitedUntil = now + Validity;
 
+    /// <summary>Reports that the command has completed on all members. One that fails afterwards gets the whole time.</summary>
+    public void OnPlanArrived() => _awaitedUntil = TimeSpan.Zero;
+
     /// <summary>True until the closed connections and the commands have expired.</summary>
     public bool HasRecentEvent(TimeSpan now) => _closedAt.Count > 0 || now < _awaitedUntil;
 

@@ -23,6 +23,9 @@ public static class GossipMessages
     /// <summary>An operator's command waits for a plan, which an unreachable member can delay. Published on the event stream.</summary>
     public sealed record PlanAwaited : INodeMessage;
 
+    /// <summary>Ends <see cref="PlanAwaited"/>: the plan exists, and the command has reached all nodes.</summary>
+    public sealed record PlanArrived : INodeMessage;
+
     /// <summary>A snapshot that differs from the previous one only in values for display: counters, durations and report times.</summary>
     public sealed record UnchangedSnapshot(ClusterSnapshot Snapshot) : INodeMessage;
 

@@ -156,9 +156,15 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         {
             var text = pending.Command.Describe(_intent.Current);
             if (pending.Command.IsFollowedBy is not { } isFollowedBy)
+            {
                 Reply(id, true, text);
+            }
             else if (isFollowedBy(_snapshot.Plan) && IsPlanCurrent)
+            {
                 Reply(id, true, $"{text} by plan {_snapshot.Plan.Epoch}");
+                if (_pending.Count == 0 && FindUnreached(pending).IsEmpty)
+                    Context.System.EventStream.Publish(new GossipMessages.PlanArrived());
+            }
         }
     }
 
@@ -189,13 +195,15 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         _pending.Remove(id, out var pending);
         Timers.Cancel(id);
         text = pending!.Written?.Warning is { Length: > 0 } warning ? $"{text}\n{warning}" : text;
-        var unreached = ImmutableArray.CreateRange(_unreached.Find(_snapshot).Union(pending.Written?.Unconfirmed ?? []));
         pending.Requester.Tell(new AdminMessages.ChangeResult(isAccepted, text)
         {
             IsRedundant = isAccepted && pending.Command.IsRedundant,
-            Unreached = isAccepted ? unreached : [],
+            Unreached = isAccepted ? FindUnreached(pending) : [],
         });
     }
+
+    private ImmutableArray<string> FindUnreached(PendingCommand pending) =>
+        [.. _unreached.Find(_snapshot).Union(pending.Written?.Unconfirmed ?? [])];
 
     private sealed record PendingCommand(IntentCommand Command, IActorRef Requester, IntentMessages.Written? Written);
 

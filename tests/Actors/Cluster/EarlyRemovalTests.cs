@@ -44,6 +44,14 @@ public sealed class EarlyRemovalTests
     }
 
     [Fact]
+    public void Member_that_fails_after_a_completed_command_stays()
+    {
+        _removal.OnPlanAwaited(_now);
+        _removal.OnPlanArrived();
+        Assert.Empty(Run("S", seconds: 25));
+    }
+
+    [Fact]
     public void Second_failure_removes_the_first_member_so_that_the_rest_is_a_pair()
     {
         Run("S.", seconds: 5);
