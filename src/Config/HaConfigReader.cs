@@ -179,9 +179,9 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         reading.ScriptUser = ScriptUserReader.Read(nodeSection);
         reading.InternalCa = InternalCaReader.Read(ha, overlay?.InternalRoot);
         var localKeys = LocalKeys.Read(nodeSection);
-        var fixedName = nodeSection.Find("name") is ConfigScalar n ? n.Text : own.Enrollment?.Node ?? "";
-        var vips = VipReader.Read(ha, nodeSection.Find("interface") is ConfigScalar i ? i.Text : "", fixedName);
         var defaultName = RunningNode?.Name ?? own.StoredName ?? hostName;
+        var name = nodeSection.Find("name") is ConfigScalar { Text.Length: > 0 } n ? n.Text : own.Enrollment?.Node ?? defaultName;
+        var vips = VipReader.Read(ha, nodeSection.Find("interface") is ConfigScalar i ? i.Text : "", name);
         var (node, shutdownTimeout) = NodeReader.Read(
             nodeSection, defaultName, interfaces, vips.SelectMany(v => v.Addresses).Select(a => a.Address).ToHashSet());
         var services = new NodeConfiguration(

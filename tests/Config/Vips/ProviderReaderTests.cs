@@ -22,6 +22,12 @@ public sealed class ProviderReaderTests
     }
 
     [Theory]
+    [InlineData(Cloud + "ha.providers.p.servers.host-name = 12", "12")]
+    [InlineData(Programs, "host-name")]
+    public void Node_without_a_configured_name_goes_by_its_host_name(string text, string server) =>
+        Assert.Equal(server, TestConfig.ReadValid(text.Replace("name = h1, ", "")).Services.Vips[0].Provider!.Server);
+
+    [Theory]
     [InlineData(Cloud, "ha.vips.web.provider", "other")]
     [InlineData(Cloud, "ha.vips.web.drain-timeout", "0s")]
     [InlineData(Cloud, "ha.providers.p.type", "hetzner")]
