@@ -1,5 +1,6 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Model;
+using HaActors.Net.Health;
 using HaActors.Net.Status;
 
 namespace HaActors.Actors.Findings;
@@ -51,6 +52,8 @@ internal sealed class ServerFindings
             return " with a weight above 0";
         if (!conditions.Contains(ServerCondition.Standby))
             return "";
+        if (backend.Servers.FirstOrDefault(server => server is { Condition: ServerCondition.Draining, Health: HealthState.Up }) is { } able)
+            return $", because {able.Address} is drained and no other has its role";
         return backend.NeedsPrimary
             ? " with the required role"
             : " with the required role. If a backend is empty by design, set may-be-empty = on in it";

@@ -68,6 +68,15 @@ public sealed class StatusSummaryTests
         Assert.Equal((StatusLevel.Bad, "app has no server with a weight above 0"), (finding.Level, finding.Text));
     }
 
+    [Theory]
+    [InlineData(HealthState.Up, "app has no server, because a:80 is drained and no other has its role")]
+    [InlineData(HealthState.Standby, "app has no server with the required role")]
+    public void Drain_is_the_cause_of_an_outage_only_if_the_drained_server_has_the_role(HealthState drained, string text)
+    {
+        var service = Views.App(Views.Server("s1", "a:80", drained, AdminState.Drain), Views.Server("s2", "b:80", HealthState.Standby));
+        Assert.StartsWith(text, Views.Lines([], [Node], service, [], [])[0].Text);
+    }
+
     [Fact]
     public void Frontend_closed_on_several_nodes_is_listed_once()
     {
