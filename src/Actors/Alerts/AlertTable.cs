@@ -109,6 +109,8 @@ public sealed class AlertTable(TimeProvider time)
         {
             return later with
             {
+                // The recovery repeats the text, so it must be one that a target has received.
+                Text = later.Accepted.IsEmpty ? earlier.Text : later.Text,
                 Accepted = [.. later.Accepted.Union(earlier.Accepted).Order(StringComparer.Ordinal)],
                 AcceptedAt = Math.Max(later.AcceptedAt, earlier.AcceptedAt),
             };
