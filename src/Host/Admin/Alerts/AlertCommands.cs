@@ -78,7 +78,7 @@ internal sealed class AlertCommands(NodeConsole console, AlertTable table)
 
         name = ResolveAlias(name);
         if (name != Silences.All && !IsKnown(name, await console.GetStatusAsync()))
-            return new(false, $"{name}: must be a site, service, frontend, server address or host, VIP, node, or an id from alerts show");
+            return new(false, $"{name}: must be a site, service, frontend, backend, server address or host, VIP, node or alert id");
 
         var until = table.Now + (long)duration.TotalMilliseconds;
         table.Write([Silences.CreateEntry(name, Node, table.Now, until)]);
@@ -108,6 +108,7 @@ internal sealed class AlertCommands(NodeConsole console, AlertTable table)
         var servers = seen.Service.Backends.SelectMany(backend => backend.Servers).Select(server => server.Address);
         return servers.Any(address => address == name || address.StartsWith($"{name}:", StringComparison.Ordinal))
             || status.Entries.Select(entry => entry.Name)
+                .Concat(seen.Service.Backends.Where(backend => backend is { Site: "", Guards: [] }).Select(backend => backend.Title))
                 .Concat(seen.Vips.Select(vip => vip.Name))
                 .Concat(seen.Nodes.Select(node => node.Name))
                 .Concat(seen.Problems.SelectMany(problem => problem.Nodes))

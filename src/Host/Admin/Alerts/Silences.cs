@@ -24,7 +24,9 @@ internal sealed class Silences(IEnumerable<AlertEntry> entries, long now)
     public bool Covers(Finding cause)
     {
         var isBad = cause.Level == StatusLevel.Bad;
-        return CoversKey(cause.Key) || CoversAll(isBad ? cause.Unavailable : cause.Affected) || (!isBad && CoversAll(cause.Nodes));
+        var effects = cause.Effects.Where(effect => !isBad || effect.Impact == Impact.Unavailable);
+        var names = effects.SelectMany(effect => IsSilenced(effect.Title) ? [effect.Title] : effect.Entries);
+        return CoversKey(cause.Key) || CoversAll(names) || (!isBad && CoversAll(cause.Nodes));
     }
 
     public bool Covers(AlertEntry notice) => CoversKey(notice.Key) || notice.Nodes.Any(IsSilenced);

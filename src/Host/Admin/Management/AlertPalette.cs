@@ -8,7 +8,7 @@ namespace HaActors.Host.Admin.Management;
 /// <summary>The commands for the alerts.</summary>
 internal static class AlertPalette
 {
-    private const string Names = "A site, service, frontend, server address or host, VIP, node, or an id from alerts show.";
+    private const string Names = "A site, service, frontend, backend, server address or host, VIP, node, or an id from alerts show.";
 
     public static readonly PbmCommand[] Commands =
     [
