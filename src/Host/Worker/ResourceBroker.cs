@@ -116,8 +116,10 @@ internal sealed class ResourceBroker : IDisposable
             Thread.Sleep(1);    // a worker has shut the queue down, so it stays readable
         if (reply < 0 || (length > 0 && TryServe((BrokerRequest)buffer[0], buffer.AsSpan(1, length - 1), reply)))
             return;
-        if (NodeQueue >= 0 && length > 0)
-            _ = UnixSockets.Send(NodeQueue, buffer.AsSpan(0, length), reply, waits: false);
+        var isPassedOn = NodeQueue >= 0 && length > 0 && UnixSockets.Send(NodeQueue, buffer.AsSpan(0, length), reply, waits: false) > 0;
+        // Closing alone would not wake a worker that keeps a copy of the socket.
+        if (!isPassedOn)
+            UnixSockets.Shutdown(reply);
         _ = FileDescriptor.Close(reply);
     }
 

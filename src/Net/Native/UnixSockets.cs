@@ -93,6 +93,14 @@ internal static unsafe partial class UnixSockets
             _ = setsockopt(socket, LevelSocket, sendBuffer, &bytes, sizeof(int));
     }
 
+    /// <summary>Makes <see cref="Receive"/> fail after it has waited this long.</summary>
+    public static void SetReceiveTimeout(int socket, int seconds)
+    {
+        const int receiveTimeout = 20;      // SO_RCVTIMEO, with a struct timeval
+        var time = stackalloc long[] { seconds, 0 };
+        _ = setsockopt(socket, LevelSocket, receiveTimeout, time, 2 * sizeof(long));
+    }
+
     private static bool IsInterrupted(nint result) => result < 0 && Marshal.GetLastPInvokeError() == Errno.Interrupted;
 
     [LibraryImport(FileDescriptor.Libc, SetLastError = true)]

@@ -19,8 +19,8 @@ internal enum BrokerRequest : byte
 }
 
 /// <summary>
-/// Asks the node for the descriptors that the worker may not open itself. Each request carries a socket of its own for the reply, which is
-/// one byte and a descriptor or text. The node thus keeps no state for a request, and a lost request ends that socket. Thread-safe.
+/// Asks the node for the descriptors that the worker may not open itself. Each request carries a socket for its only reply, which is one
+/// byte and a descriptor or text. The node thus keeps no state for a request. Thread-safe.
 /// </summary>
 /// <param name="socket">The sending end of the node's request queue.</param>
 public sealed class BrokerClient(int socket)
@@ -28,18 +28,15 @@ public sealed class BrokerClient(int socket)
     /// <summary>Enough for four paths.</summary>
     internal const int MaxRequestLength = 16 * 1024;
 
-    private const long FirstAttemptNanoseconds = 1_000_000_000;
+    private readonly ReplyChannels _channels = new();
 
-    /// <summary>Sends a request without waiting or allocating.</summary>
+    /// <summary>Sends a request without waiting or allocating. If the request is lost, its socket ends.</summary>
     /// <returns>The socket that becomes readable with the reply; negative if descriptors have run out or the queue is full.</returns>
     internal int Begin(BrokerRequest kind, ReadOnlySpan<byte> argument)
     {
-        if (argument.Length >= MaxRequestLength || !UnixSockets.TryCreatePair(UnixSocketType.Stream, out var own, out var theirs))
+        if (!UnixSockets.TryCreatePair(UnixSocketType.Stream, out var own, out var theirs))
             return -1;
-        Span<byte> request = stackalloc byte[argument.Length + 1];
-        request[0] = (byte)kind;
-        argument.CopyTo(request[1..]);
-        var isSent = UnixSockets.Send(socket, request, theirs, waits: false) > 0;
+        var isSent = TrySend(kind, argument, theirs);
         _ = FileDescriptor.Close(theirs);
         if (isSent)
             return own;
@@ -55,7 +52,7 @@ public sealed class BrokerClient(int socket)
 
     /// <summary>Like <see cref="Call"/>, but also returns the text after the first byte.</summary>
     internal byte[]? CallForBytes(BrokerRequest kind, ReadOnlySpan<byte> argument, out int descriptor) =>
-        Attempt(kind, argument, FirstAttemptNanoseconds, out descriptor) ?? Attempt(kind, argument, -1, out descriptor);
+        CallWithTimeout(kind, argument, out descriptor) ?? CallWithoutTimeout(kind, argument, out descriptor);
 
     /// <summary>Takes the descriptor from a reply socket that has become readable. Negative if the request failed.</summary>
     internal static int TakeDescriptor(int reply)
@@ -64,18 +61,41 @@ public sealed class BrokerClient(int socket)
         return descriptor;
     }
 
-    /// <param name="timeout">In nanoseconds; negative for none.</param>
-    private byte[]? Attempt(BrokerRequest kind, ReadOnlySpan<byte> argument, long timeout, out int descriptor)
+    private static byte[]? Receive(int reply, out int descriptor)
+    {
+        Span<byte> result = stackalloc byte[MaxRequestLength];
+        var count = UnixSockets.Receive(reply, result, out descriptor);
+        return count > 0 ? result[..count].ToArray() : null;
+    }
+
+    private bool TrySend(BrokerRequest kind, ReadOnlySpan<byte> argument, int reply)
+    {
+        if (argument.Length >= MaxRequestLength)
+            return false;
+        Span<byte> request = stackalloc byte[argument.Length + 1];
+        request[0] = (byte)kind;
+        argument.CopyTo(request[1..]);
+        return UnixSockets.Send(socket, request, reply, waits: false) > 0;
+    }
+
+    private byte[]? CallWithTimeout(BrokerRequest kind, ReadOnlySpan<byte> argument, out int descriptor)
+    {
+        descriptor = -1;
+        if (_channels.Rent() is not { } channel)
+            return null;
+        var result = TrySend(kind, argument, channel.Sender) ? Receive(channel.Receiver, out descriptor) : null;
+        _channels.Return(channel, isAnswered: result is not null);
+        return result;
+    }
+
+    private byte[]? CallWithoutTimeout(BrokerRequest kind, ReadOnlySpan<byte> argument, out int descriptor)
     {
         descriptor = -1;
         var reply = Begin(kind, argument);
         if (reply < 0)
             return null;
-        if (timeout >= 0)
-            new PollSet(reply).Wait(timeout);
-        Span<byte> result = stackalloc byte[MaxRequestLength];
-        var count = UnixSockets.Receive(reply, result, out descriptor, waits: timeout < 0);
+        var result = Receive(reply, out descriptor);
         _ = FileDescriptor.Close(reply);
-        return count > 0 ? result[..count].ToArray() : null;
+        return result;
     }
 }

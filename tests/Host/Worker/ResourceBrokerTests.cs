@@ -13,6 +13,8 @@ namespace HaActors.Host.Tests.Worker;
 
 public sealed class ResourceBrokerTests : IDisposable
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
     private readonly TempFiles _files = new();
     private readonly ManualClock _clock = new();
     private readonly ResourceBroker _broker;
@@ -147,6 +149,26 @@ public sealed class ResourceBrokerTests : IDisposable
 
         Assert.Equal(1, await Task.Run(() => UnixSockets.Receive(reply, new byte[1], out _)));
         _ = FileDescriptor.Close(reply);
+    }
+
+    [Fact]
+    public async Task Rejection_ends_a_socket_of_which_the_worker_keeps_a_copy()
+    {
+        var (receiver, sender) = UnixSockets.CreatePair(UnixSocketType.SequencedPackets);
+
+        UnixSockets.Send(_broker.Queue[1], [99], sender);
+
+        Assert.Equal(0, await Task.Run(() => UnixSockets.Receive(receiver, new byte[1], out _)).WaitAsync(Patience));
+        FileDescriptor.CloseAll([receiver, sender]);
+    }
+
+    [Fact]
+    public void Concurrent_requests_get_their_own_files()
+    {
+        var names = Enumerable.Range(0, 200).Select(number => $"{number}.txt").ToList();
+        names.ForEach(name => _files.Write($"site/{name}", name));
+
+        Assert.Equal(names, names.AsParallel().AsOrdered().WithDegreeOfParallelism(4).Select(name => Read(_site, name)!).ToList());
     }
 
     private bool CanConnect(string path)
