@@ -185,6 +185,8 @@ public sealed class EnrollmentTests : IAsyncLifetime, IDisposable
         roster.Enroll(read);
         state.Attach(roster);
         events?.Invoke(roster);
+        // A later write would race with the removal of the folder.
+        roster.Attach(store: null, roster.Current);
         return roster;
     }
 }

@@ -105,6 +105,8 @@ public sealed class MemberRosterTests : CommandTest
         var roster = new MemberRoster(Read(seeds), StoredState.ReadMembers(Files.Folder));
         state.Attach(roster);
         events?.Invoke(roster);
+        // A later write would race with the removal of the folder.
+        roster.Attach(store: null, roster.Current);
         return roster;
     }
 }

@@ -26,6 +26,8 @@ public sealed class NodeIdentityTests : CommandTest
         _original.Observe([Lb1, Lb2], [], []);
         _original.ListRunning = () => [Lb1, Lb2];
         _original.CopyRefused += _refused.Add;
+        // A later write would race with the removal of the folder.
+        _original.Attach(store: null, _original.Current);
     }
 
     [Fact]

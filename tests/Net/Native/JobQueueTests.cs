@@ -1,5 +1,6 @@
 using System.Globalization;
 using HaActors.Net.Native;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Native;
 
@@ -28,12 +29,13 @@ public sealed class JobQueueTests
         Assert.Equal([0, Fifo, Fifo, 0], policies);
     }
 
+    /// <summary>The queue raises the priority of its thread, which other tests must not inherit.</summary>
     [Fact]
-    public void Waiting_for_a_job_times_out_when_the_queue_is_empty()
+    public Task Waiting_for_a_job_times_out_when_the_queue_is_empty() => DedicatedThread.Run(() =>
     {
         using var jobs = new JobQueue();
         Assert.False(jobs.TryRunNext(TimeSpan.FromMilliseconds(1)));
-    }
+    });
 
     /// <summary>The 41st field, proc_pid_stat(5); the second is a name in brackets.</summary>
     private static int Policy() =>
