@@ -17,9 +17,9 @@ public sealed class VisitCountTests
         using var site = new CacheFixture();
 
         foreach (var target in working.Split(' '))
-            site.Forward(Request(target), Response("Cache-Control: no-store"));
+            Visit(site, target, status: 200);
         foreach (var target in failing.Split(' '))
-            site.Forward(Request(target), Response("", status: 500));
+            Visit(site, target, status: 500);
 
         var counts = Read(site, requests: 7);
         Assert.Equal((7, 2, 5, outages), (counts.Visits, counts.GoodVisits, counts.FailedVisits, counts.OutageVisits));
@@ -31,9 +31,8 @@ public sealed class VisitCountTests
         using var site = new CacheFixture();
 
         foreach (var (target, status) in new[] { ("/a", 200), ("/a", 403), ("/x", 404), ("/y", 500) })
-            site.Forward(Request(target), Response("Cache-Control: no-store", status: status));
+            Visit(site, target, status);
 
-        Read(site, requests: 4);
         Assert.Equal(1, site.Proxy.Www.Regressions);
     }
 
@@ -65,7 +64,15 @@ public sealed class VisitCountTests
         Assert.Equal(0, backend.ReadCounters().RequestRate);
     }
 
-    private static ExchangeCounters Read(CacheFixture site, int requests)
+    /// <summary>A loop counts a request after its response. Without the wait, another loop could count the next request first.</summary>
+    private static void Visit(CacheFixture site, string target, int status)
+    {
+        var before = site.Backend.Exchanges.Requests;
+        site.Forward(Request(target), Response("Cache-Control: no-store", status: status));
+        Read(site, before + 1);
+    }
+
+    private static ExchangeCounters Read(CacheFixture site, long requests)
     {
         ProxyFixture.WaitUntil(() => site.Backend.Exchanges.Requests == requests, "the requests are counted");
         return site.Backend.Exchanges;
