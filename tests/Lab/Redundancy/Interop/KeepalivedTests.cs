@@ -39,7 +39,9 @@ public abstract class KeepalivedTests(VrrpVariant variant)
         Await(() => variant.Holders("a", "b") == "b", () => "keepalived holds the address alone");
         keepalived.Stop();
         a.AwaitState(VipState.Master);
-        Assert.Equal("priority", a.Transitions.Last().Cause);
+        Assert.True(
+            a.Transitions.Last().Cause == "priority",
+            $"{string.Join('\n', a.Transitions)}\ndropped: {string.Join(' ', a.DropReasons)}\n{keepalived.Log}");
         Assert.Equal("a", variant.Holders("a", "b"));
         Assert.Empty(a.DropReasons);
     }
