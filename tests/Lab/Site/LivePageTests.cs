@@ -35,7 +35,7 @@ public sealed class LivePageTests
 
         await sites.CheckTrafficAsync(alice);
         await ExplainErrorAsync(site, alice);
-        await RepairCartAsync(site, alice);
+        await RepairCartAsync(alice);
         await DrainAsync(site, alice);
         await MoveAsync(site, alice);
 
@@ -83,15 +83,18 @@ public sealed class LivePageTests
     }
 
     /// <summary>Enough failures make a finding. It takes a place in the header until requests succeed again.</summary>
-    private static async Task RepairCartAsync(SiteUnderTest site, BrowserSession alice)
+    private static async Task RepairCartAsync(BrowserSession alice)
     {
         RequestCart(times: 10);
         await alice.WaitForTextAsync("#verdict", $"requests to {CartServer} fail");
 
         Programs.Serve("h3", "cart", CartServer);
-        site.Await("the cart responds", () => RequestCart(times: 1));
-        Assert.True(RequestCart(times: 10));
-        await alice.WaitForAbsenceAsync("#verdict", CartServer);
+        // Counters are sampled, so a success in the same second as a failure proves no recovery.
+        var recovery = alice.WaitForAbsenceAsync("#verdict", CartServer);
+        while (await Task.WhenAny(recovery, Task.Delay(500)) != recovery)
+            RequestCart(times: 3);
+        await recovery;
+        Assert.True(RequestCart(times: 1));
     }
 
     /// <returns>True if the last request has succeeded.</returns>
