@@ -225,7 +225,9 @@ internal sealed class RedundancyLoop
             if (Announcer.TryDefer(machine, timer, now))
                 continue;
             if (timer == RedundancyTimer.MasterDown
-                && (_newVips.TryDeferTakeover(machine, now) || _syncGroups.TryDeferTakeover(machine, now)))
+                && (_newVips.TryDeferTakeover(machine, now)
+                    || _syncGroups.TryDeferTakeover(machine, now)
+                    || Announcer.TryDeferPreemption(machine, now)))
             {
                 continue;
             }

@@ -99,6 +99,23 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         return true;
     }
 
+    /// <summary>
+    /// Restarts Master_Down_Timer if a preemption could not be announced yet, and returns true in that case. The owner serves meanwhile. It
+    /// would otherwise yield while the clients still send to it.
+    /// </summary>
+    public bool TryDeferPreemption(VipMachine machine, long now)
+    {
+        if (machine.State.FastTakeoverReason != FastTakeoverReason.Preempting)
+            return false;
+
+        var allowedAt = machine.Link.Arp.Allows(ArpUse.Urgent, machine.V4Count, now) ? machine.AnnounceAfter : now + ArpBudget.RetryDelay;
+        if (allowedAt <= now)
+            return false;
+
+        vips.Timers.Start(machine.Slot, RedundancyTimer.MasterDown, allowedAt);
+        return true;
+    }
+
     /// <summary>Looks up the neighbours on the first call. Later calls probe those that have not replied.</summary>
     public void ProbeNeighbours(VipMachine machine)
     {
