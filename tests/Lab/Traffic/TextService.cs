@@ -85,8 +85,9 @@ internal sealed class TextService : IServiceMethodProvider<TextService>
         {
             return await work();
         }
-        catch (Exception) when (call.CancellationToken.IsCancellationRequested)
+        catch (Exception e) when (e is IOException || call.CancellationToken.IsCancellationRequested)
         {
+            // Kestrel can fail a read of a reset stream before it cancels the token.
             _cancelledCalls.Writer.TryWrite(call.Method);
             throw;
         }
