@@ -10,10 +10,12 @@ public static class LabKeepalived
     public static LabRouter Start(string host, int version, string instance)
     {
         var path = Path.Combine(LabNetwork.StateFolder, $"{host}-keepalived");
+        // By default the kernel kills a real-time keepalived that runs for 10 ms without sleeping, which happens on a busy machine.
         File.WriteAllText($"{path}.conf", $$"""
             global_defs {
                 vrrp_version {{version}}
                 vrrp_rt_priority 50
+                vrrp_rlimit_rttime 1000000
             }
             vrrp_instance {{host}} {
                 interface eth0
