@@ -103,6 +103,8 @@ public sealed class RelayRuleTests
     public void Link_local_address_keeps_its_connections_and_leaves_nothing_behind()
     {
         using var site = new HandoverSite("fe80::101/64");
+        // The client uses its global address until duplicate address detection has confirmed its link-local one.
+        EngineUnderTest.Await(() => !LabNetwork.HasTentativeAddress("client"), () => "the link-local address of the client");
         using var first = site.Connect();
         site.Move("h1", "h2");
         using var second = site.Connect();
