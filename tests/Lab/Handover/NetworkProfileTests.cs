@@ -183,6 +183,10 @@ public sealed class NetworkProfileTests
         var client = site.Connect();
         site.LastAccepted.SetRawSocketOption((int)ProtocolType.Tcp, Repair, BitConverter.GetBytes(1));
         site.LastAccepted.Close();
+
+        // A child process that another test is starting keeps the socket open until it executes its program.
+        var port = $":{((IPEndPoint)client.LocalEndPoint!).Port}";
+        EngineUnderTest.Await(() => !Run("h1", "ss", "-tn").Contains(port, StringComparison.Ordinal), () => "the connection is gone");
         return client;
     }
 
