@@ -60,6 +60,14 @@ public sealed class KeepalivedVmacTests
             AdvertPacket.TryRead(frame, out var packet) == DropReason.None && IsFromA(variant, packet.Source) && packet.Message[2] > 0)
             .ToList();
         Assert.NotEmpty(ours);
+
+        // If keepalived takes over before the handover times out, the engine yields with a last advert from its own MAC address.
+        if (all[all.IndexOf(ours[0])..all.IndexOf(ours[^1])].Exists(frame =>
+            AdvertPacket.TryRead(frame, out var packet) == DropReason.None && !IsFromA(variant, packet.Source)))
+        {
+            ours.RemoveAt(ours.Count - 1);
+        }
+
         Assert.Empty(theirs.Concat(ours).Where(frame => MacAddress.Read(frame.AsSpan(MacAddress.Size)) != mac).Select(Convert.ToHexString));
         foreach (var frame in theirs.Where(IsAdvert))
         {
