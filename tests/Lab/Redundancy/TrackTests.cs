@@ -47,6 +47,7 @@ public sealed class TrackTests(ITestOutputHelper output)
         b.AwaitState(VipState.Backup);
         Ip("a", "link", "delete", "up0");
         b.AwaitState(VipState.Master);
+        a.AwaitState(VipState.Initialize);
         Assert.Equal("track failed: uplink: no such interface", a.Transitions.Last().Cause);
     }
 
