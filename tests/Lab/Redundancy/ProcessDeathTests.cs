@@ -7,6 +7,7 @@ using static HaActors.Lab.Tests.Redundancy.EngineUnderTest;
 namespace HaActors.Lab.Tests.Redundancy;
 
 /// <summary>Peers detect a dead process by its closed cluster connection, long before its adverts time out.</summary>
+[Collection(LabCollection.Name)]
 public sealed class ProcessDeathTests(ITestOutputHelper output)
 {
     private static readonly string[] Hosts = ["h1", "h2", "h3"];
