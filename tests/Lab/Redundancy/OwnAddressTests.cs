@@ -50,8 +50,8 @@ public sealed class OwnAddressTests
 
         Ip("addr", "del", $"{Own}/24", "dev", "eth0");
         b.AwaitState(VipState.Master);
-        a.AwaitState(VipState.Initialize);
         Assert.Equal("b", Holders("a", "b"));
+        a.AwaitState(VipState.Initialize);
         Assert.Contains("no IPv4 address to send adverts from", a.Transitions.Last().Cause, StringComparison.Ordinal);
         Ip("addr", "add", $"{Own}/24", "dev", "eth0");
         a.AwaitState(VipState.Master);
