@@ -47,11 +47,14 @@ public sealed class AdminCommandTests
         }, "both servers have three");
 
         RunCommand(node, "set-server", "-backend", "app", "-server", "s1", "-state", "drain");
+        AwaitListed("s1", "admin", "drain");
         AllGoTo("s2");
         RunCommand(node, "set-server", "-backend", "app", "-server", "s1", "-state", "ready", "-weight", "0");
+        AwaitListed("s1", "weight", "0");
         AllGoTo("s2");
         RunCommand(node, "set-server", "-backend", "app", "-server", "s1", "-weight", "configured");
         RunCommand(node, "set-server", "-backend", "app", "-server", "s2", "-state", "maint");
+        AwaitListed("s2", "admin", "maint");
         AllGoTo("s1");
         Assert.Equal("maint", node.ShowTable("lb").Single(row => row["server"] == "s2")["admin"]);
         RunCommand(node, "set-server", "-backend", "app", "-state", "ready");
@@ -103,6 +106,10 @@ public sealed class AdminCommandTests
         Assert.All(held, each => Assert.True(each.WaitForReset()));
         Until(() => Rows(node).Length == 0, "none is listed");
         Assert.Equal(0, node.Stop());
+
+        // A command can return before the pool has changed. The table changes only after the pool.
+        void AwaitListed(string name, string column, string value) => Until(
+            () => node.ShowTable("lb").Any(row => row["server"] == name && row[column] == value), $"{name} has {column} {value}");
 
         void AllGoTo(string name)
         {
