@@ -52,6 +52,8 @@ internal sealed class UpgradeSite : IDisposable
     public void Start(string settings)
     {
         Programs.Serve("s", "s1", "10.77.0.21:8080");
+        // A server that refuses its first check stays down for the check's interval, which some tests set to an hour.
+        Until(() => ConnectProbe.Fetch("c", "10.77.0.21", 8080) is not null, "the web server runs");
         Programs.Start($$"""
             ha.vips.web { id = 51, addresses = ["{{Vip}}/24"] }
             ha.frontends.www { mode = http, bind = "*:80", backend = app }
