@@ -80,14 +80,22 @@ public sealed class UpgradeFailureTests
     public void Signals_between_the_two_programs_take_effect_after_the_upgrade()
     {
         using var site = new UpgradeSite();
-        site.Start("");
+        site.Start("""
+            ha.node.shutdown-timeout = 2m
+            ha.frontends.tcp { bind = "*:81", backend = app, timeout-client = 10m }
+            """);
+        // The stop does not wait for a reload, but it waits for this client.
+        var client = new LongConnection("c", Vip, 81);
 
         Assert.Equal((0, ""), UpgradeToScript($"""{PassTrial}kill -HUP $$; kill -TERM $$; exec $real "$@" """));
 
+        Until(() => ReadLog().Contains("matches the active configuration"), "the node has reloaded");
+        Assert.Equal("s1", client.CompleteRequest());
         Until(() => !site.Node.IsRunning, "the node has stopped");
-        var log = File.ReadAllText(site.Node.Log).Split("upgrading: executing")[1];
-        Assert.Contains("matches the active configuration", log);
-        Assert.EndsWith("stopped", log.Trim());
+        // A periodic poll reports the end of the old worker.
+        Assert.EndsWith("stopped", ReadLog().Trim().Split('\n').Last(line => !line.Contains("has finished its connections")));
+
+        string ReadLog() => File.ReadAllText(site.Node.Log).Split("upgrading: executing")[1];
     }
 
     [SkippableFact]
