@@ -85,7 +85,7 @@ internal sealed class ObservedCheck : IDisposable
 
     /// <summary>
     /// Asserts, with the check's own timestamps, that it passed through going-down, went down as soon as the interval and timeouts allow,
-    /// and kept each probe within its timeout. A probe that ends too late on a busy machine is counted by the scheduler and not seen here.
+    /// and kept each probe within its timeout.
     /// </summary>
     public void AssertWentDownInTime(string when)
     {
@@ -94,8 +94,9 @@ internal sealed class ObservedCheck : IDisposable
         Assert.Contains(since, entry => entry.At < down.At && entry.Report.State == HealthState.GoingDown);
         var failing =
             _probes.Since(_faultStartedAt).Where(run => run.End <= down.At).Reverse().TakeWhile(run => !run.Result.Ok).Reverse().ToArray();
-        // No more failures than the fall setting requires.
-        Assert.InRange(failing.Length, 0, _check.Fall);
+        // No more failures than the fall setting requires. The scheduler discards a probe that ends too late, and reports SOCKERR instead.
+        var discarded = failing.Skip(1).Count(next => _log.Last(entry => entry.At < next.Start).Report.Last.Code == ProbeCode.SOCKERR);
+        Assert.InRange(failing.Length - discarded, 0, _check.Fall);
         AssertWithin(
             _check.Inter + ((_check.EffectiveTimeout + _check.FastInter) * _check.Fall),
             Stopwatch.GetElapsedTime(_faultAppliedAt, down.At),
