@@ -1,3 +1,4 @@
+using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Health;
@@ -56,6 +57,8 @@ public sealed class ShortageTests
     private static LabNode Start(string check)
     {
         Programs.Serve("s", "s1", $"{Server}:8081");
+        // The first check may be the only one.
+        Until(() => ConnectProbe.Fetch("s", Server, 8081) is not null, "the server responds");
         var node = new LabNode(Host, Address, Programs.Folder);
         Programs.Start($$"""
             ha {
