@@ -63,6 +63,11 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyComparisonFixture>
             SendAndGetLogLine(fixture, ours: false, "www", $"GET {path} HTTP/1.1\r\nHost: a.test\r\n\r\n");
         }
 
+        // A session is counted as ended after its connection is closed and its line is logged.
+        LabFixture.Until(
+            () => fixture.Plane.ReadCounters().Frontends.All(frontend => frontend.Sessions == 0),
+            HaproxyComparisonFixture.WaitTimeout,
+            "the last session ends");
         var theirs = fixture.SendHaproxyCommand("show stat").Split('\n');
         Assert.Equal(theirs[0].TrimStart('#', ' ').TrimEnd(','), string.Join(',', HaproxyColumns.All.Select(column => column.Name)));
 
