@@ -113,6 +113,7 @@ public sealed class KernelModeBenchTests
             }
 
             """, node);
+        AwaitStart(node, "own");
         Until(() => FetchServerName(Client) == "own", "the proxy serves");
         var byProxy = Enumerable.Range(0, 3).Select(_ => new LongConnection(Client, Address, Port)).ToArray();
 
@@ -154,6 +155,7 @@ public sealed class KernelModeBenchTests
             }
 
             """, node);
+        AwaitStart(node, "s2");
         Until(() => FetchServerName(Client) == "s2", "the only server responds");
 
         // The new bind makes the reload replace the actors. Without the table, round robin would select s1 first.
@@ -169,6 +171,10 @@ public sealed class KernelModeBenchTests
 
         Assert.All(Enumerable.Range(0, 4), _ => Assert.Equal("s2", FetchServerName(Client)));
     }
+
+    /// <summary>A node serves clients before its start is complete. It accepts reloads only once its status pages respond.</summary>
+    private static void AwaitStart(LabNode node, string server) =>
+        Until(() => node.ShowTable("lb").Any(row => row["server"] == server && row["state"] == "up"), $"{server} is up");
 
     /// <summary>Completes the request and returns the socket error, or null if a response arrived.</summary>
     private static SocketError? CompleteAndGetError(LongConnection connection)
