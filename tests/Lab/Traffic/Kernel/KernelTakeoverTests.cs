@@ -1,5 +1,6 @@
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Tests.Traffic.Kernel;
 
@@ -91,6 +92,11 @@ public sealed class KernelTakeoverTests
 
             """);
         Until(() => new[] { a, b }.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == 3), "all see the servers");
+        // One node may serve before the other has joined. A move needs a member that has reported, which shows in its version.
+        Until(
+            () => LabSite.IsOneCluster(cluster.Nodes)
+                && cluster.Nodes.SelectMany(LabSite.ReadLiveMembers).Count(row => row["version"].Length > 0) == 4,
+            "both nodes have joined and reported");
         Until(() => ConnectProbe.Fetch(Client, Address, 80) is not null, "it is served");
         var server = ConnectProbe.Fetch(Client, Address, 80, LabFixture.ResponseTimeout)!.Split(':')[0];
         using var udpClient = UdpTestClient.Connect(Client, Address, 80);
