@@ -45,8 +45,12 @@ public sealed class IdleClientTests : KeptClientTest
             Skip(2);
         }
 
-        Assert.InRange(clients.Count(client => !client.Poll(0, SelectMode.SelectRead)), (slots + 1) / 2, slots);
+        // A process that another test is starting can hold a closed socket for a moment, which delays its FIN.
+        Assert.True(SpinWait.SpinUntil(() => CountOpen() <= slots, Timeout));
+        Assert.InRange(CountOpen(), (slots + 1) / 2, slots);
         clients.ForEach(client => client.Dispose());
+
+        int CountOpen() => clients.Count(client => !client.Poll(0, SelectMode.SelectRead));
     }
 
     [Theory]
