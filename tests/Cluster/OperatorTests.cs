@@ -278,6 +278,7 @@ public sealed class OperatorTests
     {
         await using var cluster = new TestCluster();
         await cluster.StartAsync(3);
+        await cluster.AgreedVipsAsync();
 
         var stopped = await cluster["h2"].AskAsync<GuardianMessages.StoppedGracefully>(
             new GuardianMessages.StopGracefully(TimeSpan.FromSeconds(1)));
