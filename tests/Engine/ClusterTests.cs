@@ -35,12 +35,14 @@ public sealed class ClusterTests
     {
         var port = TestPorts.Next();
         var first = ClusterNode.Start($"akka.remote.dot-netty.tcp.port = {port}");
-        await using var second = ClusterNode.Start();
+        // The survivor must not down itself during the restart.
+        await using var second = ClusterNode.Start("akka.cluster.split-brain-resolver.stable-after = 10m");
         var seeds = new[] { first.Address, second.Address };
         await ClusterNode.Form(first, second);
         await first.Crash();
 
-        await using var again = ClusterNode.Start($"akka.remote.dot-netty.tcp.port = {port}");
+        // With the short timeout, one late or lost reply would make the node form its own cluster.
+        await using var again = ClusterNode.Start($"akka.remote.dot-netty.tcp.port = {port}\nakka.cluster.seed-node-timeout = 30s");
         again.Cluster.JoinSeedNodes(seeds);
 
         await again.Events.WaitFor<ClusterEvent.MemberUp>(e => e.Member.UniqueAddress == second.Cluster.SelfUniqueAddress);
