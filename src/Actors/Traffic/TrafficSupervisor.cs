@@ -322,8 +322,12 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         _isClosed = true;
         StopAwaitingChecks();
-        foreach (var listener in _children.Listeners.Values)
+        foreach (var (frontend, listener) in _children.Listeners)
+        {
+            // A drain must count the clients after the close, however late the listener runs. The listener reports the result.
+            _ = _services.DataPlane.CloseFrontendAsync(frontend);
             listener.Tell(stop);
+        }
     }
 
     // The kernel has no counters for a frontend that has been drained since the process started.

@@ -286,6 +286,22 @@ public sealed class TrafficSupervisorTests : VirtualTimeTest
     }
 
     [Fact]
+    public void Frontends_are_closed_before_a_drain_completes_even_if_their_actors_are_late()
+    {
+        var traffic = Start(Traffic());
+        Expect<TrafficMessages.ListenersReady>();
+        var listener = Sys.ActorSelection(traffic.Path / "listener-www");
+        listener.Tell(new Identify(null), TestActor);
+        ((IInternalActorRef)Expect<ActorIdentity>().Subject).Suspend();
+
+        traffic.Tell(TrafficMessages.StopAccepting.Instance);
+        traffic.Tell(new TrafficMessages.DrainSessions(TestTimeout * 2));
+
+        Expect<TrafficMessages.SessionsDrained>();
+        Assert.Empty(DataPlane.Frontends);
+    }
+
+    [Fact]
     public void Drain_waits_for_clients_that_have_no_server_yet()
     {
         DataPlane.Clients = 1;
