@@ -151,6 +151,7 @@ internal static class NodeActors
 
         yield return new ChildSpec("commands", _ => CommandActor.Props(active, services.Intent, unreached, services.Time, timings))
             .Handles<IIntentQuery>()
+            .Receives<IntentMessages.Written>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(

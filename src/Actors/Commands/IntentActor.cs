@@ -28,7 +28,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
     private const int MaxLoggedEntries = 10;
 
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly PendingWrites _writes = new();
+    private readonly PendingWrites _writes = new(Context.Parent);
     private readonly Dictionary<string, IntentShard> _received = [];
     private readonly string _node;
     private readonly IntentHolder _memory;
@@ -81,7 +81,7 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         var now = _time.GetUtcNow();
         var entries = write.Values.Select(value => EntryFor(value, now)).ToList();
         Apply(entries, save: false);
-        _writes.Add(write.Id, Sender, shards: Replicate(entries, write.Id), isMember: _view?.SelfIsUp == true);
+        _writes.Add(write.Id, shards: Replicate(entries, write.Id), isMember: _view?.SelfIsUp == true);
         Timers.StartSingleTimer(write.Id, new ReplicationTimedOut(write.Id), _timings.IntentWriteTimeout);
         Save(write.Id);
     }

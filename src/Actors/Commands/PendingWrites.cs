@@ -8,7 +8,8 @@ namespace HaActors.Actors.Commands;
 /// Tracks writes of operator state that are acknowledged only after they have been saved locally and confirmed by the other nodes. Owned by
 /// the intent actor.
 /// </summary>
-internal sealed class PendingWrites
+/// <param name="guardian">Passes a confirmation on after it has applied the change, so that the next command finds the new servers.</param>
+internal sealed class PendingWrites(IActorRef guardian)
 {
     private const string NotAMember = "This node is not a member of a cluster now, so only this node has applied the change.";
 
@@ -18,8 +19,8 @@ internal sealed class PendingWrites
     /// <param name="isMember">
     /// False if this node is outside the cluster. A confirmation from the replicator then covers only this node.
     /// </param>
-    public void Add(long id, IActorRef requester, int shards, bool isMember) =>
-        _writes[id] = new PendingWrite(requester, shards, IsSaved: false, isMember ? [] : [NotAMember]);
+    public void Add(long id, int shards, bool isMember) =>
+        _writes[id] = new PendingWrite(shards, IsSaved: false, isMember ? [] : [NotAMember]);
 
     public void OnShardConfirmed(long? id) => Update(id, write => write with { Shards = write.Shards - 1 });
 
@@ -39,12 +40,12 @@ internal sealed class PendingWrites
 
         write = change(write);
         if (write is { IsSaved: true, Shards: <= 0 })
-            write.Requester.Tell(new IntentMessages.Written(key, string.Join(' ', write.Warnings)) { Unconfirmed = write.Lagging });
+            guardian.Tell(new IntentMessages.Written(key, string.Join(' ', write.Warnings)) { Unconfirmed = write.Lagging });
         else
             _writes[key] = write;
     }
 
-    private sealed record PendingWrite(IActorRef Requester, int Shards, bool IsSaved, string[] Warnings)
+    private sealed record PendingWrite(int Shards, bool IsSaved, string[] Warnings)
     {
         public ImmutableArray<string> Lagging { get; init; } = [];
     }

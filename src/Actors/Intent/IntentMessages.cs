@@ -6,7 +6,7 @@ namespace HaActors.Actors.Intent;
 /// <summary>Local messages of the <c>IntentActor</c>.</summary>
 internal static class IntentMessages
 {
-    /// <summary>Sets values on all nodes. The reply is <see cref="Written"/>.</summary>
+    /// <summary>Sets values on all nodes. <see cref="Written"/> is published when that is done.</summary>
     public sealed record Write(long Id, ImmutableArray<IntentValue> Values) : INodeMessage;
 
     /// <summary>

@@ -1,3 +1,4 @@
+using Akka.Actor;
 using HaActors.Actors.Commands;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
@@ -14,6 +15,20 @@ public sealed class IntentActorTests : ActorTest
         Start(IntentActor.Props("h1", new IntentHolder { Store = store }, Services.Time, Timings));
 
         Assert.True(await store.Attempts.WaitAsync(TestTimeout));
+    }
+
+    [Fact]
+    public async Task Confirmation_follows_the_new_intent_through_the_guardian()
+    {
+        var store = new FailingStore();
+        var guardian = Start(IntentActor.Props("h1", new IntentHolder { Store = store }, Services.Time, Timings));
+        Assert.True(await store.Attempts.WaitAsync(TestTimeout));
+        var drain = new IntentValue(new IntentKey(IntentKey.Drain, "h1"), "yes");
+
+        System.ActorSelection(guardian.Path / "child").Tell(new IntentMessages.Write(7, [drain]), ActorRefs.NoSender);
+
+        Assert.Equal("yes", Expect<OperatorIntent>().ValueOf(drain.Key));
+        Assert.Equal(7, Expect<IntentMessages.Written>().Id);
     }
 
     private sealed class FailingStore : IStateStore<OperatorIntent>
