@@ -87,8 +87,9 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         {
             foreach (var flow in vip.RelayedAddresses().SelectMany(prefix => TcpSockets.ListConnectionsTo(prefix.Address)))
             {
-                // Another interface may have the same link-local address.
-                if (!flow.Local.IsIPv6LinkLocal || flow.InterfaceIndex == InterfaceInfo.Find(vip.Interface)?.Index)
+                // Another interface may have the same link-local address. Linux records the interface only for a link-local client.
+                var isScoped = flow.Local.IsIPv6LinkLocal && flow.InterfaceIndex != 0;
+                if (!isScoped || flow.InterfaceIndex == InterfaceInfo.Find(vip.Interface)?.Index)
                     TcpSockets.Abort(flow);
             }
 

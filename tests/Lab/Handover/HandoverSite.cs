@@ -148,7 +148,7 @@ internal sealed class HandoverSite : IDisposable
     }
 
     /// <param name="port">The client port, or 0 for any.</param>
-    public Socket Connect(int port = 0, string host = "client", int serverPort = Port)
+    public Socket Connect(int port = 0, string host = "client", int serverPort = Port, IPAddress? source = null)
     {
         Socket? socket = null;
         NamespaceThread.Start(host, () =>
@@ -161,9 +161,8 @@ internal sealed class HandoverSite : IDisposable
             };
             // Closing with a reset frees the port immediately.
             (socket.LingerState, socket.ExclusiveAddressUse) = (new LingerOption(true, 0), false);
-            socket.Bind(
-                new IPEndPoint(
-                    Vip.Addresses[0].Address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, port));
+            var any = socket.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
+            socket.Bind(new IPEndPoint(source ?? any, port));
             var address = Vip.Addresses[0].Address;
             if (address.IsIPv6LinkLocal)
                 address = new IPAddress(address.GetAddressBytes(), Net.Link.InterfaceInfo.Find("eth0")!.Index);

@@ -106,15 +106,17 @@ public sealed class RelayRuleTests
         // The client uses its global address until duplicate address detection has confirmed its link-local one.
         EngineUnderTest.Await(() => !LabNetwork.HasTentativeAddress("client"), () => "the link-local address of the client");
         using var first = site.Connect();
+        using var fromGlobal = site.Connect(source: IPAddress.Parse("fd77::1"));
         site.Move("h1", "h2");
         using var second = site.Connect();
         site.Move("h2", "h3");
         using var local = site.Connect(host: "h3");
 
-        Assert.Equal(["h1", "h2", "h3"], new[] { first, second, local }.Select(site.QueryServerName));
-        Assert.Equal(1, site.On("h1").CountConnectionsAsync(site.Vip).Result);
+        Assert.Equal(["h1", "h1", "h2", "h3"], new[] { first, fromGlobal, second, local }.Select(site.QueryServerName));
+        Assert.Equal(2, site.On("h1").CountConnectionsAsync(site.Vip).Result);
         site.On("h1").AbortConnectionsAsync(site.Vip).Wait();
         AssertReset(site, first);
+        AssertReset(site, fromGlobal);
 
         site.On("h1").RelayAsync(RelayPlan.Empty).Wait();
         site.On("h2").SimulateCrash();
