@@ -131,7 +131,8 @@ public sealed class TestNode
             app-version = "{{Membership.ProtocolVersion}}"
             {{IntentActor.ReplicatorSettings}}
             downing-provider-class = "HaActors.Actors.Cluster.Downing, HaActors.Actors"
-            split-brain-resolver { active-strategy = keep-majority, stable-after = 1s }
+            # With so short a stable-after, Akka would down all nodes if a busy machine needs 5 s to remove one.
+            split-brain-resolver { active-strategy = keep-majority, stable-after = 1s, down-all-when-unstable = off }
             failure-detector { heartbeat-interval = 200ms, acceptable-heartbeat-pause = 2s }
           }
           coordinated-shutdown { run-by-actor-system-terminate = off, run-by-clr-shutdown-hook = off }
