@@ -14,28 +14,14 @@ public sealed class ReleaseChangesTests
 
     [Fact]
     public void Unaffected_file_gets_only_the_pointer_to_the_changelog() =>
-        Assert.Contains("CHANGELOG.md", Assert.Single(Check(Plain, "--since", "0.5").Split('\n'), line => line.Contains("since 0.5")));
+        Assert.Contains("CHANGELOG.md", Assert.Single(Check(Plain, "--since", "0.6").Split('\n'), line => line.Contains("since 0.6")));
 
     [Theory]
     [InlineData("0.3")]
     [InlineData("0.4")]
+    [InlineData("0.5")]
     public void Older_release_is_sent_to_the_previous_one(string release) =>
-        Assert.Contains("to 0.5 first", Check(Plain, "--since", release));
-
-    [Theory]
-    [InlineData("to-nodes = 81, listen = 80", "not 127.0.0.1")]
-    [InlineData("protocol = mysql, to = a, backup = b, role = primary", "Galera keeps one writer")]
-    [InlineData("to = a, listen = 80, check.type = dns", "asks for localhost")]
-    public void Affected_service_is_named(string keys, string change) =>
-        Assert.Matches($"backend x: .*{change}", Check($"ha.services.x {{ {keys} }}", "--since", "0.5"));
-
-    [Fact]
-    public void Vip_with_a_service_is_named() => Assert.Contains(
-        "VIP web: it now leaves a node",
-        Check(Plain + """
-            ha.vips.web.addresses = ["10.9.0.100/24"]
-            ha.services.mail { protocol = imap, to = "10.9.0.6" }
-            """, "--since", "0.5"));
+        Assert.Contains("to 0.6 first", Check(Plain, "--since", release));
 
     private static string Check(string text, params string[] options)
     {

@@ -41,6 +41,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.3")]
     [InlineData("0.4")]
     [InlineData("0.5")]
+    [InlineData("0.6")]
     public void Bans_are_kept(string release)
     {
         using var state = Open(release);
@@ -57,6 +58,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.4", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint",
         "server-state site-blog_test/10_93_0_23_8080=drain", "server-state site-wiki_test/10_93_0_23_8080=drain")]
     [InlineData("0.5", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
+    [InlineData("0.6", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     public void Operator_commands_and_servers_are_kept(string release, params string[] commands)
     {
         using var state = Open(release);
@@ -75,6 +77,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.3")]
     [InlineData("0.4")]
     [InlineData("0.5")]
+    [InlineData("0.6")]
     public void Acme_account_and_certificate_are_found_for_the_same_configuration(string release)
     {
         using var state = Open(release);
@@ -89,8 +92,8 @@ public sealed class ReleasedStateTests : IDisposable
 
         var certificate = table.Find<AcmeCertificate>(acme.Id)!;
         Assert.Equal(new(_certificate.ExportCertificatePem(), Key), certificate.Pem);
-        // The nodes of 0.4 and 0.5 were stopped before they had replaced the entry of their first order.
-        Assert.Equal(release is "0.4" or "0.5" ? 0 : certificate.Stamp, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
+        // The nodes of 0.4 to 0.6 were stopped before they had replaced the entry of their first order.
+        Assert.Equal(release is "0.4" or "0.5" or "0.6" ? 0 : certificate.Stamp, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
         Assert.Equal(Key, table.Find<AcmeAccount>(acme.AccountId)!.Key);
         Assert.Contains("/my-account/", table.Find<AcmeAccount>(acme.AccountId)!.Url);
     }
@@ -100,6 +103,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.3", "c887b0dfa401", "c265c669877f")]
     [InlineData("0.4", "099a126f04f9", "76dbbc1b8377")]
     [InlineData("0.5", "65f4c0accb5b", "804cb47c50c6")]
+    [InlineData("0.6", "8b153cb2fb9b", "ec31d64ba6c3")]
     public void Revisions_have_an_ancestry_and_load_with_their_files(string release, string first, string second)
     {
         using var state = Open(release);
@@ -122,6 +126,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData("0.4")]
     [InlineData("0.5")]
+    [InlineData("0.6")]
     public void Members_are_kept(string release)
     {
         using var state = Open(release);
@@ -134,6 +139,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData("0.4")]
     [InlineData("0.5")]
+    [InlineData("0.6")]
     public void Stale_primaries_are_kept(string release)
     {
         using var state = Open(release);
@@ -144,16 +150,42 @@ public sealed class ReleasedStateTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.5")]
-    public void Root_fingerprint_is_kept(string release)
+    [InlineData("0.6")]
+    public void Served_VIPs_are_kept(string release)
     {
         using var state = Open(release);
 
-        Assert.StartsWith("a1e2c7fa07e6", state.OpenRootFingerprint()!.Load());
+        var served = Assert.Single(new ServedVipFormat().Decode(File.ReadAllBytes($"{_files.Folder}/vips.json")));
+
+        Assert.Equal("10.93.0.101 51", $"{served.Address} {served.Id}");
+    }
+
+    [Theory]
+    [InlineData("0.6")]
+    public void Alerts_are_kept_with_their_deliveries_and_silences(string release)
+    {
+        using var state = Open(release);
+
+        var entries = new AlertFormat().Decode(File.ReadAllBytes($"{_files.Folder}/alerts.json"));
+
+        var silence = Assert.Single(entries, entry => entry.Key == "silence blog.test");
+        Assert.Equal(7_200_000, silence.Until - silence.Since);
+        Assert.Equal(6, entries.Count(entry => entry.Accepted is ["webhook"]));
+    }
+
+    [Theory]
+    [InlineData("0.5", "a1e2c7fa07e6")]
+    [InlineData("0.6", "5624e14a2391")]
+    public void Root_fingerprint_is_kept(string release, string fingerprint)
+    {
+        using var state = Open(release);
+
+        Assert.StartsWith(fingerprint, state.OpenRootFingerprint()!.Load());
     }
 
     [Theory]
     [InlineData("0.5")]
+    [InlineData("0.6")]
     public void Node_keeps_its_name_and_the_versions_of_its_files(string release)
     {
         using var state = Open(release);

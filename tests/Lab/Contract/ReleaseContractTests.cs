@@ -20,7 +20,7 @@ public sealed class ReleaseContractTests
     /// <summary>The release whose list is written instead of checked.</summary>
     private static readonly string? Recorded = Environment.GetEnvironmentVariable("HA_RECORD_CONTRACT");
 
-    public static TheoryData<string> Releases => ["0.1", "0.3", "0.4", "0.5"];
+    public static TheoryData<string> Releases => ["0.1", "0.3", "0.4", "0.5", "0.6"];
 
     [Theory]
     [MemberData(nameof(Releases))]
@@ -28,12 +28,13 @@ public sealed class ReleaseContractTests
         AssertOffered(ReadContract(release).Where(line => !KindsOfARunningNode.Contains(KindOf(line))), ListDeclaredNames());
 
     [SkippableFact]
-    public void Running_node_shows_every_route_JSON_key_metric_and_generated_name_of_the_latest_release() => CheckRunningNode("0.5");
+    public void Running_node_shows_every_route_JSON_key_metric_and_generated_name_of_the_latest_release() => CheckRunningNode("0.6");
 
     [SkippableTheory]
     [InlineData("0.1")]
     [InlineData("0.3")]
     [InlineData("0.4")]
+    [InlineData("0.5")]
     public void Running_node_shows_the_names_of_earlier_releases(string release) => CheckRunningNode(release);
 
     /// <summary>The backup is that of a node whose files were all in /srv. Its keys were made for this test.</summary>
@@ -41,6 +42,7 @@ public sealed class ReleaseContractTests
     [InlineData("0.3")]
     [InlineData("0.4")]
     [InlineData("0.5")]
+    [InlineData("0.6")]
     public void Backup_of_a_release_is_restored_with_its_revision(string release)
     {
         using var hosts = LabFixture.Hosts(("a", "10.93.0.11/24"));
@@ -51,7 +53,7 @@ public sealed class ReleaseContractTests
             export STATE_DIRECTORY=/srv/state
             {Programs.Find("haactors")} restore {PathOf($"backup-{release}.tar.gz")}
             {Programs.Find("haactors")} check --config /srv/haactors/node.conf
-            cat /srv/state/bans /srv/state/intent.json /srv/state/acme.json
+            cat /srv/state/bans /srv/state/intent.json $(find /srv/state/acme* -type f)
             """);
 
         Assert.True(status == 0, output + error);

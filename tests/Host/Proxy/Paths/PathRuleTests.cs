@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using HaActors.Host.Preflight;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Tests.Shared;
@@ -102,21 +101,6 @@ public sealed class PathRuleTests : SiteProxyTest
         Assert.Equal(
             ["the site sets cache.default-max-age", "/api sets to, password-file", "~^/api/ sets cache.enabled", "*.json sets compress"],
             Trace("a.test", "/api/me.json").Where(step => step.Step == "keys").Select(step => step.Text));
-    }
-
-    [Theory]
-    [InlineData("\"*.json\".compress = on, \"~^/api/\".cache.enabled = off", "~^/api/")]
-    [InlineData("\"*.json\".compress = on, \"/v*/public\".allow = []", "/v*/public")]
-    [InlineData("\"*.cgi\".to = @B, \"/hooks\".allow = []", "/hooks")]
-    [InlineData("\"*.cgi\" { to = @B, timeout = 1m }, \"/a\".timeout = 2m", "*.cgi")]
-    [InlineData("\"*.cgi\".to = @B, \"/a\" { to = @B, headers.X = 1 }", "/a")]
-    [InlineData("\"*.js\".headers.X = 1, \"~^/api/\".cache.enabled = off, \"/a\" { to = @B, timeout = 1m }", null)]
-    [InlineData("\"/a/*.js\".compress = on, \"/b/*.js\".cache.enabled = off, \"/c\".allow = []", null)]
-    public void Upgrade_check_names_the_entries_whose_result_changes(string paths, string? entry)
-    {
-        var site = Read($"\"a.test\" {{ to = @A, {Closed}, paths {{ {paths} }} }}").Sites.Single();
-
-        Assert.Equal(entry is null ? [] : [$"a.test {entry}"], new PathChanges(site).List().Select(change => change.Subject));
     }
 
     private static string Predict(PathModel site, string url)
