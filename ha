@@ -137,7 +137,7 @@ build_programs() {
     publish src/Pbm pbm "$(fingerprint src/Pbm src/PbmProtocol)"
 }
 
-build_lab() { publish lab lab "$(fingerprint lab systemd hocon docs/how-to/mail-cluster.md)"; }
+build_lab() { publish lab lab "$(fingerprint lab systemd hocon docs/servers/mail.md)"; }
 
 # fingerprint PATH...: a hash of these sources and of the settings that every build uses.
 fingerprint() {

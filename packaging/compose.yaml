@@ -1,4 +1,4 @@
-# One node on the host's network. See docs/how-to/run-in-a-container.md.
+# One node on the host's network. See docs/cluster/run-in-a-container.md.
 services:
   haactors:
     image: localhost/haactors:latest

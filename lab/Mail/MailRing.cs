@@ -22,8 +22,9 @@ internal sealed class MailRing(ScenarioReporter reporter)
         }
         else
         {
-            using var guide = new StreamReader(typeof(MailRing).Assembly.GetManifestResourceStream("mail-cluster.md")!);
-            var ring = guide.ReadToEnd().Split("```hocon")[1].Split("```")[0].Replace("10.0.0.", "10.77.0.");
+            using var guide = new StreamReader(typeof(MailRing).Assembly.GetManifestResourceStream("mail.md")!);
+            var section = guide.ReadToEnd().Split("## Mail servers on the nodes")[1];
+            var ring = section.Split("```hocon")[1].Split("```")[0].Replace("10.0.0.", "10.77.0.");
             // The last line spares the first invite the replacement of the running program, which is slow on a busy machine.
             File.WriteAllText(node.Config, $"""
                 {ring}

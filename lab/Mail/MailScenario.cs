@@ -3,7 +3,7 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Mail;
 
-/// <summary>Runs the configuration of docs/how-to/mail-cluster.md with Postfix and Dovecot on three machines, then four.</summary>
+/// <summary>Runs the configuration of docs/servers/mail.md with Postfix and Dovecot on three machines, then four.</summary>
 internal sealed class MailScenario(ScenarioReporter reporter, LabSite site) : IDisposable
 {
     public const int Nodes = 4;

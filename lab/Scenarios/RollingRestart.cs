@@ -4,8 +4,8 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Scenarios;
 
 /// <summary>
-/// Restarts every node in turn, both with drain and undrain as in docs/upgrade.md and with SIGTERM alone. Each method runs twice,
-/// because a round starts from the state that the previous one left.
+/// Restarts every node in turn, both with drain and undrain as in docs/operations/upgrade.md and with SIGTERM alone. Each method runs
+/// twice, because a round starts from the state that the previous one left.
 /// </summary>
 internal static class RollingRestart
 {

@@ -4,7 +4,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Scenarios;
 
 /// <summary>
-/// Upgrades a site from an earlier version node by node, as docs/upgrade.md describes, and checks that no address, connection or
+/// Upgrades a site from an earlier version node by node, as docs/operations/upgrade.md describes, and checks that no address, connection or
 /// operator command is lost. If the two versions use different actor engines, they form two clusters during the upgrade, which coordinate
 /// the addresses only by adverts.
 /// </summary>

@@ -16,7 +16,7 @@ public sealed partial class DocumentationTests
         var source = string.Concat(new[] { "src", "embedded" }
             .SelectMany(folder => Directory.GetFiles(Path.Combine(Root, folder), "*.cs", SearchOption.AllDirectories))
             .Select(file => LiteralContinuation().Replace(File.ReadAllText(file), "")));
-        var quoted = from row in Section("troubleshooting.md", "Log messages").Split('\n')
+        var quoted = from row in Section("operations/troubleshooting.md", "Log messages").Split('\n')
                      where row.StartsWith("| `", StringComparison.Ordinal)
                      from Match code in Code().Matches(row.Split(" | ")[0])
                      from part in Placeholder().Split(code.Groups[1].Value)
@@ -79,6 +79,30 @@ public sealed partial class DocumentationTests
         Assert.Empty(Pages.Except(linked.Append(index)).Select(Path.GetFileName));
     }
 
+    [Fact]
+    public void Each_section_of_the_index_lists_the_folder_of_its_name()
+    {
+        var misplaced = from section in File.ReadAllText(Path.Combine(Root, "docs", "README.md")).Split("\n## ").Skip(1)
+                        let folder = section.Split('\n')[0].ToLowerInvariant()
+                        from Match link in Link().Matches(section)
+                        where folder != "project" && !link.Groups[1].Value.StartsWith($"{folder}/", StringComparison.Ordinal)
+                        select link.Value;
+
+        Assert.Empty(misplaced);
+    }
+
+    [Fact]
+    public void Pages_named_in_messages_and_comments_exist()
+    {
+        var missing = from folder in new[] { "src", "hocon", "packaging", "systemd", "lab" }
+                      from file in Directory.GetFiles(Path.Combine(Root, folder), "*", SearchOption.AllDirectories)
+                      from Match page in PagePath().Matches(File.ReadAllText(file))
+                      where !File.Exists(Path.Combine(Root, page.Value))
+                      select $"{Path.GetRelativePath(Root, file)}: {page.Value}";
+
+        Assert.All(missing, page => Assert.Fail(page));
+    }
+
     private static string Section(string page, string heading) =>
         File.ReadAllText(Path.Combine(Root, "docs", page))
             .Split("\n## ")
@@ -95,6 +119,9 @@ public sealed partial class DocumentationTests
         "\s*\+\s*\$?"
         """)]
     private static partial Regex LiteralContinuation();
+
+    [GeneratedRegex(@"\bdocs/[\w/-]+\.md")]
+    private static partial Regex PagePath();
 
     [GeneratedRegex("^[A-Z][A-Za-z0-9]+$")]
     private static partial Regex Identifier();

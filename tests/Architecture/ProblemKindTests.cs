@@ -2,14 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Architecture.Tests;
 
-/// <summary>Compares the tables of docs/problems.md with the kinds that the source reports.</summary>
+/// <summary>Compares the tables of docs/operations/problems.md with the kinds that the source reports.</summary>
 public sealed partial class ProblemKindTests
 {
     private const string Literal = "\"(?<kind>[a-z]+[0-9]?(-[a-z]+)*)\"";
 
     private static readonly string[][] Rows =
     [
-        .. File.ReadLines(Path.Combine(Repository.Root, "docs/problems.md"))
+        .. File.ReadLines(Path.Combine(Repository.Root, "docs/operations/problems.md"))
             .Where(line => line.StartsWith("| ", StringComparison.Ordinal) && line != "| problem | remedy | kind |")
             .Select(line => line.Trim('|').Split('|', StringSplitOptions.TrimEntries)),
     ];

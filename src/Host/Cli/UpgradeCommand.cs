@@ -77,7 +77,7 @@ internal static class UpgradeCommand
         FrameStream node, UpgradeNode request, TextWriter output, TextWriter errors, CancellationTokenSource timeout)
     {
         var failure = request is UpgradeCluster
-            ? "the running node is of a release without --all. Upgrade the nodes one by one (Rolling restart in docs/upgrade.md)"
+            ? "the running node is of a release without --all. Upgrade the nodes one by one (Rolling restart in docs/operations/upgrade.md)"
             : "the running node is of a release that cannot be upgraded in place. Restart it: systemctl restart haactors";
         while (await node.ReadAsync(FrameStream.MaxResponseBytes, timeout.Token) is Answer answer)
         {

@@ -151,7 +151,7 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
         return harm is null
             ? null
             : $"clients would be interrupted, because {harm}. To upgrade anyway, run haactors node drain {name} --wait first, and "
-                + "undrain the node afterwards (Rolling restart in docs/upgrade.md)";
+                + "undrain the node afterwards (Rolling restart in docs/operations/upgrade.md)";
     }
 
     // Without a pause, the others would see this process as ended, take its VIPs and reset their connections.

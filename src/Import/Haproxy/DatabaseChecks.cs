@@ -37,7 +37,7 @@ internal sealed class DatabaseChecks(HaproxySection section, ImportWarnings warn
         if (IsGalera(port, addresses))
         {
             warnings.AddOnce(section.Head, section.Title, "the check appears to query a script for Galera's state. A built-in check needs "
-                + "no script: check { type = mysql, role = primary, user = NAME, password = SECRET }. See docs/how-to/databases.md.");
+                + "no script: check { type = mysql, role = primary, user = NAME, password = SECRET }. See docs/servers/databases.md.");
         }
     }
 

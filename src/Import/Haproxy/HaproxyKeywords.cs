@@ -79,7 +79,7 @@ internal static class HaproxyKeywords
         NeedsAction(TopLevel, "acme *", "set up certificate renewal again."),
 
         Changed("global", "lua-* ...", "Lua is not supported. Move the logic to a backend server."),
-        Changed("*", "fcgi-app|use-fcgi-app *, proto fcgi", "For PHP, write a site with root and php. See docs/how-to/php.md."),
+        Changed("*", "fcgi-app|use-fcgi-app *, proto fcgi", "For PHP, write a site with root and php. See docs/web/php.md."),
         Changed("*", "resolvers *", "names are resolved by the system's name servers. "
             + "Add this section's name servers to /etc/resolv.conf."),
         Changed(Proxy, "filter ...", "filters are not supported. Rules that test their variables fail closed."),

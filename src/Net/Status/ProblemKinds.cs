@@ -51,7 +51,7 @@ public sealed record ProblemKind(string Name, string Command = "status", Subject
     public bool BlocksClients { get; init; }
 }
 
-/// <summary>The table of problem kinds. docs/problems.md has a row for each.</summary>
+/// <summary>The table of problem kinds. docs/operations/problems.md has a row for each.</summary>
 public static class ProblemKinds
 {
     private static readonly FrozenDictionary<string, ProblemKind> ByName = new ProblemKind[]

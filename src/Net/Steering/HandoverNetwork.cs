@@ -370,7 +370,7 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
     private static partial void LogMoveFailed(ILogger logger, string reason);
 
     [LoggerMessage(LogLevel.Warning, "Planned moves break the TCP connections of the moved address: {Reason}. Preserving them requires "
-        + "nftables with the modules that docs/requirements.md lists.")]
+        + "nftables with the modules that docs/start/requirements.md lists.")]
     private static partial void LogUnsupported(ILogger logger, string reason);
 
     [LoggerMessage(LogLevel.Warning, "VIP {Vip}: its connections cannot be preserved during the move: {Reason}")]

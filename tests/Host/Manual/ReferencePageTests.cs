@@ -25,11 +25,11 @@ public sealed class ReferencePageTests
         - A group alone, such as `haactors vip`, runs its `show` command or its only command. The exception is `haactors node`: unless you
           type it in bash or zsh, without a pipe, it [runs a node](#run).
 
-        A command with an [access level](../admin.md) runs on a node:
+        A command with an [access level](../operations/admin.md) runs on a node:
 
         - `NODE` is `HOST:PORT` or a socket file. The default is the local node: `/run/haactors/pbm.sock`, then `127.0.0.1:9110`.
         - `-o json` prints JSON with stable keys. `-o wide` prints the columns that a terminal omits.
-        - The [REST API](../how-to/rest-api.md) takes the names of its options as parameters.
+        - The [REST API](../operations/rest-api.md) takes the names of its options as parameters.
         - The program `pbm` runs it too, by group and name: `pbm config reload`. Both programs accept `-wait yes` for `--wait`.
 
         {CommandOverview.ExitStatuses}
@@ -67,7 +67,7 @@ public sealed class ReferencePageTests
     [Fact]
     public void Rule_and_log_format_pages_contain_the_current_description_and_example_of_every_keyword()
     {
-        var pages = (File.ReadAllText(PathOf("../rules.md")) + File.ReadAllText(PathOf("../log-format.md"))).Replace(@"\|", "|");
+        var pages = (File.ReadAllText(PathOf("rules.md")) + File.ReadAllText(PathOf("log-format.md"))).Replace(@"\|", "|");
         SyntaxEntry[] entries =
         [
             .. ConditionTable.Entries, .. ActionTable.Entries, .. TemplateSyntax.Variables, .. TemplateSyntax.Converters,

@@ -24,7 +24,7 @@ public sealed partial class RecipeTests : SiteProxyTest
         var root = Path.GetDirectoryName(Files.Write("www/a.css", "file"))!;
         Files.Write("www/system/a.css", "file");
         File.SetUnixFileMode(Files.Folder, File.GetUnixFileMode(root));
-        var recipe = ManualPages.Blocks("docs/how-to/applications.md", "hocon").Single(block => block.Contains($"\"{host}\""));
+        var recipe = ManualPages.Blocks("docs/web/recipes.md", "hocon").First(block => block.Contains($"\"{host}\""));
         recipe = Servers().Replace(recipe, match => $"{(match.Groups[1].Value == $"{port}" ? B : A).Endpoint}");
         if (recipe.Contains(":8448"))
             recipe += $"ha.frontends.sites-http-8448.bind = \"{TestPorts.NextEndpoint()}\"";

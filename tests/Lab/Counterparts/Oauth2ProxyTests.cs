@@ -39,7 +39,7 @@ public sealed class Oauth2ProxyTests
         using var ca = new TestCa();
         using var provider = Start("provider", "python3", "-c", StandIn, CreateProviderDocuments());
         Await("RSA", () => Browse($"{Issuer}/keys"));
-        var guide = HowToPage.All.Single(page => page.Name == "oauth2-proxy");
+        var guide = HowToPage.All.Single(page => page.Name == "logins").Section("OpenID Connect");
         var settings = Write("oauth2.toml", guide.Blocks("toml").Single().Replace("https://login.example.com", Issuer));
         using var login = Start("oauth2", Installed("oauth2-proxy"), "--config", settings, "--cookie-refresh=2s", "--trusted-ip=127.0.0.9");
         var issued = ca.Issue("app.example.com");

@@ -69,7 +69,7 @@ public sealed class PhpApplicationTests
 
     private static void StartNodes(LabCluster cluster, string folder, TestCa ca)
     {
-        var recipe = HowToPage.All.Single(page => page.Name == "php-applications").Configuration;
+        var recipe = HowToPage.All.Single(page => page.Name == "recipes").Section("Debian's PHP applications").Configuration;
         var issued = ca.Issue("*.example.com");
         cluster.CreateKey();
         cluster.Start($$"""

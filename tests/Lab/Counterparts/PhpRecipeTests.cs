@@ -46,7 +46,7 @@ public sealed class PhpRecipeTests
         var script = Path.Combine(HowToPage.Repository, "tests/Lab/Counterparts/php-recipes.sh");
         using var fpm = Start("php", "unshare", "--mount", "sh", script, folder);
         Await("ready to handle connections", () => LogOf("php"), () => Assert.False(fpm.HasExited, LogOf("php")));
-        var recipes = HowToPage.All.Single(page => page.Name == "php-applications").Blocks("hocon").Skip(1)
+        var recipes = HowToPage.All.Single(page => page.Name == "recipes").Section("Debian's PHP applications").Blocks("hocon").Skip(1)
             .Append(HowToPage.All.Single(page => page.Name == "php").Configuration);
         var text = $"ha.site-defaults.https = off\n{string.Concat(recipes).Replace("/run/php", folder).Replace("/srv", folder)}";
 

@@ -78,7 +78,7 @@ public sealed class WebApplicationTests
 
     private static void StartNodes(LabCluster cluster, IssuedCertificate issued)
     {
-        var recipe = HowToPage.All.Single(page => page.Name == "applications").Blocks("hocon").Single(block => block.Contains(Name));
+        var recipe = HowToPage.All.Single(page => page.Name == "recipes").Blocks("hocon").Single(block => block.Contains(Name));
         cluster.CreateKey();
         cluster.Start($$"""
             ha.cluster.seeds = {{cluster.Seeds}}

@@ -13,9 +13,9 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
 {
     private const string First = "10.0.0.11", Vip = "10.0.0.100", Config = "/etc/haactors/node.conf";
 
-    private static readonly string Docs = Path.GetDirectoryName(PackageBuild.Page)!;
+    private static readonly string Docs = PackageBuild.Docs;
     private static readonly string Readme = File.ReadAllText(Path.Combine(Docs, "..", "README.md"));
-    private static readonly string Guide = File.ReadAllText(Path.Combine(Docs, "getting-started.md"));
+    private static readonly string Guide = File.ReadAllText(Path.Combine(Docs, "start", "tutorial.md"));
 
     [SkippableFact]
     [Trait("Tier", "Release")]

@@ -13,8 +13,7 @@ public sealed class InstallPageTests
 
     private static readonly string[] Pages =
     [
-        "install.md", "install-without-package.md", "cluster-key.md", "firewall.md", "privileges.md", "requirements.md",
-        "how-to/configuration-management.md",
+        "start/install.md", "start/requirements.md", "cluster/cluster-key.md", "operations/configuration-management.md",
     ];
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
@@ -82,7 +81,7 @@ public sealed class InstallPageTests
     }
 
     private static InstallPage ReadPages() =>
-        new([.. Pages.Select(page => Path.Combine(Path.GetDirectoryName(PackageBuild.Page)!, page))]);
+        new([.. Pages.Select(page => Path.Combine(PackageBuild.Docs, page))]);
 
     /// <summary>A node keeps serving from the old files until it is restarted.</summary>
     private static void Upgrade(DebianMachine machine, string deb, string[] commands)

@@ -49,7 +49,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
-    private readonly string _guide = File.ReadAllText(Path.Combine(Path.GetDirectoryName(PackageBuild.Page)!, "migrate", "switch-over.md"));
+    private readonly string _guide = File.ReadAllText(Path.Combine(PackageBuild.Docs, "migrate", "switch-over.md"));
     private readonly TestCa _ca = new();
     private readonly Dictionary<string, DebianMachine> _machines = [];
 

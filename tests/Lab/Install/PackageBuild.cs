@@ -15,7 +15,7 @@ internal static class PackageBuild
 
     private static string Root { get; } = Path.GetDirectoryName(Artifacts)!;
 
-    public static string Page { get; } = Path.Combine(Root, "docs", "install.md");
+    public static string Docs { get; } = Path.Combine(Root, "docs");
 
     /// <summary>
     /// A minimal Debian 12 tree in which the package's dependencies are available but not installed. It is cached for later runs.

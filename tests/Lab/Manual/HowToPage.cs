@@ -3,34 +3,44 @@ using System.Text.RegularExpressions;
 namespace HaActors.Lab.Tests.Manual;
 
 /// <summary>A page of the manual. Its console blocks are steps to run, each with the hocon block before it.</summary>
-internal sealed partial class HowToPage(string file)
+internal sealed partial class HowToPage(string file, string text)
 {
     public static readonly string Repository = Path.GetFullPath("../..", Programs.Folder);
 
-    private readonly string _text = File.ReadAllText(file);
+    /// <summary>The pages beside the guides that explain a subject, and have no steps to follow.</summary>
+    private static readonly string[] Topics =
+    [
+        "admin", "alerts", "cache", "cluster-key", "connections", "everyday-tasks", "health-checks", "http", "http3", "kernel-mode",
+        "monitoring", "overload", "partitions", "problems", "rate-limits", "replication", "server-failover", "static-files", "tls",
+        "traffic", "troubleshooting", "upgrade", "vips",
+    ];
 
     public static IEnumerable<HowToPage> All =>
         Directory.GetFiles(Path.Combine(Repository, "docs"), "*.md", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
-            .Select(path => new HowToPage(path));
+            .Select(path => new HowToPage(path, File.ReadAllText(path)));
 
     public string Name => Path.GetFileNameWithoutExtension(file);
 
-    public bool IsGuide => Path.GetFileName(Path.GetDirectoryName(file)) == "how-to";
+    public bool IsGuide =>
+        Path.GetFileName(Path.GetDirectoryName(file)) is "web" or "servers" or "cluster" or "operations" && !Topics.Contains(Name);
 
     public string Configuration => Blocks("hocon").First();
 
     public IEnumerable<HowToExample> Examples =>
-        from part in Regex.Split(_text, "(?=```hocon\n)")
+        from part in Regex.Split(text, "(?=```hocon\n)")
         let steps = ReadSteps(part).ToList()
         where steps.Count > 0
         select new HowToExample(Name, ReadBlocks(part, "hocon").FirstOrDefault("ha { }"), steps);
 
     /// <summary>The test classes that a comment names for the parts that one node cannot show.</summary>
-    public IEnumerable<string> TestedBy => TestComment().Matches(_text).SelectMany(comment => comment.Groups[1].Value.Split(", "));
+    public IEnumerable<string> TestedBy => TestComment().Matches(text).SelectMany(comment => comment.Groups[1].Value.Split(", "));
 
     public override string ToString() => Name;
 
-    public IEnumerable<string> Blocks(string language) => ReadBlocks(_text, language);
+    public HowToPage Section(string heading) =>
+        new(file, text.Split("\n## ").Single(section => section.StartsWith($"{heading}\n", StringComparison.Ordinal)));
+
+    public IEnumerable<string> Blocks(string language) => ReadBlocks(text, language);
 
     private static IEnumerable<HowToStep> ReadSteps(string text) =>
         from block in ReadBlocks(text, "console")

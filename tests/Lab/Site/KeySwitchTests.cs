@@ -5,7 +5,7 @@ using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Tests.Site;
 
-/// <summary>Adds a key to a running cluster that has none, node by node, as described in docs/upgrade.md.</summary>
+/// <summary>Adds a key to a running cluster that has none, node by node, as described in docs/operations/upgrade.md.</summary>
 [Trait("Tier", "Timed")]
 public sealed class KeySwitchTests
 {

@@ -2,7 +2,7 @@ using HaActors.Lab.Network;
 
 namespace HaActors.Lab.Tests.Traffic;
 
-/// <summary>A real nginx that sees its clients' own addresses through a node (docs/servers.md, "Transparent proxying").</summary>
+/// <summary>A real nginx that sees its clients' addresses through a node (docs/servers/health-checks.md, "Transparent proxying").</summary>
 public sealed class SourceClientTests
 {
     private const string Node = "a";
@@ -52,7 +52,7 @@ public sealed class SourceClientTests
         Assert.Equal($"{ServersSide}\n{ServersSide}\n", FetchTwice("c", 82));
     }
 
-    // Applies the node setup from docs/servers.md.
+    // Applies the node setup from docs/servers/health-checks.md.
     private static void RouteRepliesLocally()
     {
         string[][] commands =

@@ -9,7 +9,7 @@ using static HaActors.Proxy.Tests.ProxyFixture;
 
 namespace HaActors.Proxy.Tests.Http;
 
-/// <summary>Tests failing clients: the response, the log line and the counters (docs/troubleshooting.md, "Termination codes").</summary>
+/// <summary>Tests failing clients: response, log line and counters (docs/operations/troubleshooting.md, "Termination codes").</summary>
 public sealed class ClientFailureTests
 {
     private const string HalfAnUpload = "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nhalf";

@@ -8,7 +8,7 @@ using static HaActors.Proxy.Tests.ProxyFixture;
 
 namespace HaActors.Proxy.Tests.Http;
 
-/// <summary>Tests failing servers: the response, the log line and the counters (docs/troubleshooting.md, "Termination codes").</summary>
+/// <summary>Tests failing servers: response, log line and counters (docs/operations/troubleshooting.md, "Termination codes").</summary>
 public sealed class ServerFailureTests
 {
     private const string Half = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhalf";

@@ -9,7 +9,7 @@ using static HaActors.Proxy.Tests.ProxyFixture;
 
 namespace HaActors.Proxy.Tests.Log;
 
-/// <summary>Tests the logged termination codes in mode tcp (docs/troubleshooting.md, "Termination codes").</summary>
+/// <summary>Tests the logged termination codes in mode tcp (docs/operations/troubleshooting.md, "Termination codes").</summary>
 public sealed class TerminationTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(100);

@@ -14,7 +14,7 @@ public static unsafe class QuicLibraries
             FindProblem(Nghttp3.Library, "nghttp3_version", new Version(1, 8), "libnghttp3-9"),
         ];
         var text = string.Join("; ", problems.OfType<string>());
-        return text.Length == 0 ? null : $"{text} (on Debian 12, from bookworm-backports; for other systems, see docs/http3.md)";
+        return text.Length == 0 ? null : $"{text} (on Debian 12, from bookworm-backports; for other systems, see docs/web/http3.md)";
     }
 
     internal static string? FindProblem(string library, string versionFunction, Version oldest, string package)

@@ -10,7 +10,7 @@ public sealed class PhpVariableTests : PhpTest
 {
     private const string Dump = "<?php echo json_encode(array_filter($_SERVER, 'is_string') + ['body' => md5_file('php://input')]);";
 
-    // docs/how-to/php.md has the reasons, except for the first three, which differ between any two servers.
+    // docs/web/php.md has the reasons, except for the first three, which differ between any two servers.
     private static readonly string[] Differences =
     [
         "SERVER_SOFTWARE", "SERVER_PORT", "REMOTE_PORT", "HTTP_X_FORWARDED_FOR", "HTTP_X_FORWARDED_HOST", "HTTP_X_FORWARDED_PROTO",

@@ -5,7 +5,7 @@ using System.Text;
 namespace HaActors.Lab.Tests.Traffic.Haproxy;
 
 /// <summary>
-/// Covers the rows of "Termination codes" in docs/troubleshooting.md for mode http. In each case our log line must match that of Debian's
+/// Covers the rows of "Termination codes" in docs/operations/troubleshooting.md for mode http. Our log lines must match those of Debian's
 /// HAProxy.
 /// </summary>
 public sealed class HaproxyTerminationCodeTests : IClassFixture<HaproxyComparisonFixture>
