@@ -73,7 +73,9 @@ public sealed partial class DocumentationTests
     public void Readme_links_to_the_index_and_the_index_to_every_page()
     {
         var index = Path.Combine(Root, "docs", "README.md");
-        var linked = Link().Matches(File.ReadAllText(index)).Select(link => Path.Combine(Root, "docs", link.Groups[1].Value));
+        var linked = from list in new[] { index, Path.Combine(Root, "docs", "reference", "configuration.md") }
+                     from Match link in Link().Matches(File.ReadAllText(list))
+                     select Path.Combine(Path.GetDirectoryName(list)!, link.Groups[1].Value);
 
         Assert.Contains("(docs/README.md)", File.ReadAllText(Path.Combine(Root, "README.md")));
         Assert.Empty(Pages.Except(linked.Append(index)).Select(Path.GetFileName));

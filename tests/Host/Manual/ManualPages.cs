@@ -6,7 +6,7 @@ namespace HaActors.Host.Tests.Manual;
 /// <summary>The README and all pages under docs/.</summary>
 internal static partial class ManualPages
 {
-    private static readonly string Root = FindRoot();
+    public static readonly string Root = FindRoot();
 
     /// <summary>Paths relative to the repository.</summary>
     public static IEnumerable<string> All =>

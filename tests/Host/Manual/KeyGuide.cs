@@ -1,0 +1,94 @@
+namespace HaActors.Host.Tests.Manual;
+
+/// <summary>The guide and the example that the reference shows for a key of a site or service.</summary>
+/// <param name="Page">Relative to docs, with an optional heading.</param>
+internal sealed record KeyGuide(string Page, string Example)
+{
+    private const string To = "to = \"10.0.0.21:8080\"";
+    private const string Root = "root = \"/srv/www\"";
+    private const string Php = "php = \"unix:/run/php/php-fpm.sock\"";
+    private const string Certificate = "certificate = \"/etc/haactors/fullchain.pem\"";
+    private const string Key = "key = \"/etc/haactors/private.key\"";
+    private const string Login = "forward-auth = \"http://10.0.0.31:9091/api/authz/forward-auth\"";
+    private const string Imap = "protocol = imap";
+    private const string Hosts = "to = [\"10.0.0.21\", \"10.0.0.22\"]";
+
+    private static readonly Dictionary<string, KeyGuide> Sites = new()
+    {
+        ["to"] = Site("web/sites.md#add-a-site", "to = [\"10.0.0.21:8080\", \"10.0.0.22:8080 weight=50\"]"),
+        ["to-nodes"] = Site("servers/services.md#servers-on-the-nodes", "to-nodes = 8080"),
+        ["php"] = Site("web/php.md", Root, Php),
+        ["php-root"] = Site("web/php.md", Root, "php = \"10.0.0.21:9000\"", "php-root = \"/app/public\""),
+        ["php-env"] = Site("web/php.md", Root, Php, "php-env { APP_ENV = production }"),
+        ["php-scripts"] = Site("web/php.md#which-script-runs", Root, Php, "php-scripts = [index.php, api.php]"),
+        ["link-targets"] = Site("web/static-files.md", Root, "link-targets = [\"/srv/uploads\"]"),
+        ["backup"] = Site("servers/balancing.md#weights-and-backups", To, "backup = [\"10.0.0.22:8080\"]"),
+        ["root"] = Site("web/static-files.md", Root, "fallback = index.html"),
+        ["redirect"] = Site("web/sites.md#add-a-site", "redirect = \"https://example.com\""),
+        ["respond"] = Site("web/sites.md#add-a-site", "respond { status = 410, body = \"This site has closed.\" }"),
+        ["aliases"] = Site("web/sites.md#add-a-site", To, "aliases = [\"example.com\"]"),
+        ["paths"] = Site("web/sites.md#how-paths-match", To, "paths.\"/api\" { to = \"10.0.0.31:8080\", strip-prefix = on }"),
+        ["backend-name"] = Site("web/sites.md#combine-sites-with-frontends", To, "backend-name = app"),
+        ["frontend-name"] = Site("web/sites.md#combine-sites-with-frontends", To, "frontend-name = www"),
+        ["https"] = Site("web/automatic-https.md", To, "https = off"),
+        ["http3"] = Site("web/http3.md", To, "http3 = on"),
+        ["certificate"] = Site("web/existing-certificates.md", To, Certificate),
+        ["key"] = Site("web/existing-certificates.md", To, Certificate, Key),
+        ["acme"] = Site("web/automatic-https.md", To, "acme.email = \"ops@example.com\""),
+        ["health"] = Site("servers/health-checks.md", To, "health = \"/health\""),
+        ["sticky"] = Site("servers/balancing.md#sticky-sessions", "to = [\"10.0.0.21:8080\", \"10.0.0.22:8080\"]", "sticky = on"),
+        ["allow"] = Site("web/sites.md#guards", To, "paths.\"/admin\".allow = [\"10.0.0.0/8\"]"),
+        ["deny"] = Site("web/sites.md#guards", To, "deny = [\"192.0.2.0/24\"]"),
+        ["forward-auth"] = Site("web/logins.md#login-services", To, Login),
+        ["forward-auth-headers"] = Site("web/logins.md#login-services", To, Login, "forward-auth-headers = [Remote-User]"),
+        ["timeout"] = Site("web/recipes.md", To, "timeout = 5m"),
+        ["buffer-requests"] = Site("web/http.md#request-buffering", To, "buffer-requests = on"),
+        ["compress"] = Site("web/sites.md#add-a-site", To, "compress = on"),
+        ["request-headers"] = Site("web/route-requests.md#redirects-and-headers", To, "request-headers { X-Tenant = shop }"),
+        ["password-file"] = Site("web/logins.md#passwords", To, "password-file = \"/etc/haactors/users\""),
+        ["rate-limit"] = Site("web/rate-limits.md", To, "rate-limit = \"100/10s\""),
+        ["headers"] = Site("web/route-requests.md#redirects-and-headers", To, "headers { X-Frame-Options = DENY }"),
+        ["rules"] = Site("web/route-requests.md", To, "rules = [\"deny 405 if { method TRACE }\"]"),
+        ["response-rules"] = Site("reference/rules.md", To, "response-rules = [\"del-header X-Powered-By\"]"),
+        ["cache"] = Site("web/cache.md", To, "cache { default-max-age = 1m }"),
+        ["backend"] = Site("servers/balancing.md", To, "backend { balance = leastconn, max-body-size = 1GiB }"),
+        ["backend.server-failover"] = Site("servers/server-failover.md", To, "backend.server-failover = off"),
+        ["name"] = new("web/sites.md#add-a-site", $"domain = example.com\n{Format("ha.sites.blog", ["name = blog.${domain}", To])}"),
+    };
+
+    private static readonly Dictionary<string, KeyGuide> Services = new()
+    {
+        ["protocol"] = Service("servers/services.md#choose-the-protocol", Imap, Hosts),
+        ["listen"] = Service("servers/services.md#choose-the-protocol", "listen = 1883", Hosts),
+        ["to"] = Service("servers/services.md", Imap, "to = [\"10.0.0.21\", \"10.0.0.22:10143 weight=50\"]"),
+        ["to-nodes"] = Service("servers/services.md#servers-on-the-nodes", Imap, "to-nodes = 10143", "proxy-protocol = on"),
+        ["backup"] = Service("servers/balancing.md#weights-and-backups", Imap, Hosts, "backup = [\"10.0.0.23\"]"),
+        ["role"] = Service("servers/databases.md", "protocol = redis", Hosts, "role = primary"),
+        ["patroni"] = Service("servers/databases.md", "protocol = postgresql", Hosts, "patroni = on"),
+        ["health"] = Service("servers/services.md#kubernetes-api-and-other-health-paths", "listen = 6443", Hosts, "health = \"/readyz\""),
+        ["certificate"] = Service("servers/services.md#tls", Imap, Hosts, Certificate),
+        ["key"] = Service("servers/services.md#tls", Imap, Hosts, Certificate, Key),
+        ["acme"] = Service(
+            "servers/services.md#tls", Imap, Hosts, "acme { names = [mail.example.com], dns-program = [/usr/local/bin/dns-hook] }"),
+        ["backend-name"] = Service("reference/services.md", Imap, Hosts, "backend-name = dovecot"),
+        ["proxy-protocol"] = Service("servers/client-address.md", Imap, Hosts, "proxy-protocol = on"),
+        ["allow"] = Service("servers/services.md", Imap, Hosts, "allow = [\"10.0.0.0/8\"]"),
+        ["deny"] = Service("servers/services.md", Imap, Hosts, "deny = [\"192.0.2.0/24\"]"),
+        ["timeout"] = Service("reference/services.md#protocols", Imap, Hosts, "timeout = 2h"),
+        ["check"] = Service("servers/health-checks.md", Imap, Hosts, "check { inter = 20s, fastinter = 2s }"),
+        ["backend"] = Service("servers/balancing.md", Imap, Hosts, "backend.balance = leastconn"),
+    };
+
+    public static KeyGuide? Find(string path) => path.Replace("s.NAME.", "-defaults.").Split('.', 3) switch
+    {
+        [_, "site-defaults", var key] => Sites.GetValueOrDefault(key),
+        [_, "service-defaults", var key] => Services.GetValueOrDefault(key),
+        _ => null,
+    };
+
+    private static KeyGuide Site(string page, params string[] lines) => new(page, Format("ha.sites.\"www.example.com\"", lines));
+
+    private static KeyGuide Service(string page, params string[] lines) => new(page, Format("ha.services.example", lines));
+
+    private static string Format(string block, string[] lines) => $"{block} {{\n  {string.Join("\n  ", lines)}\n}}";
+}
