@@ -19,6 +19,9 @@ internal sealed record ImportRun(
     /// <summary>The warnings about built-in differences, which are not in <see cref="Warnings"/>.</summary>
     public ImmutableArray<string> BuiltInDifferences { get; private init; }
 
+    /// <summary>All of stderr. <see cref="Warnings"/> lacks the note on <c>drain-timeout</c>, which most test files cause.</summary>
+    public string ErrorText { get; private init; } = "";
+
     public static ImportRun Of(
         string? keepalived = null, string? haproxy = null, string? hfm = null, bool withTimeouts = false, string? home = "h2")
     {
@@ -38,10 +41,12 @@ internal sealed record ImportRun(
             .Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Where(warning => !warning.StartsWith("Summary: ", StringComparison.Ordinal))
             .Where(warning => withTimeouts || !warning.Contains(": no timeout ", StringComparison.Ordinal))
+            .Where(warning => !warning.Contains("] drain-timeout = 0s: ", StringComparison.Ordinal))
             .ToLookup(warning => warning.Contains($"] {ImportWarnings.BuiltInSubject}: ", StringComparison.Ordinal));
         return new ImportRun(status, output.ToString(), [.. warnings[false]], read.Errors, read.Settings)
         {
             BuiltInDifferences = [.. warnings[true]],
+            ErrorText = errors.ToString(),
         };
 
         string? File(string name, string? text) => text is null ? null : files.Write(name, text);
