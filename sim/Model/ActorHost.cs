@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using HaActors.Actors;
+using HaActors.Actors.Barrier;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Guardian;
@@ -18,7 +19,7 @@ internal sealed class ActorHost
 
     /// <summary>The children that affect VIPs, servers, commands or the status. The others would only cost time.</summary>
     private static readonly string[] Children =
-        ["traffic", "health", "vips", "gossip", "planner", "admin", "intent", "commands", "shutdown"];
+        ["traffic", "health", "vips", "gossip", "planner", "admin", "intent", "barrier", "commands", "shutdown"];
 
     private readonly ActorSystem _system;
     private readonly IActorRef _guardian;
@@ -89,6 +90,9 @@ internal sealed class ActorHost
 
     private IEnumerable<ChildSpec> CreateChildSpecs() => NodeActors.CreateChildSpecs(Process.Active, Process.Services, new NodeTimings())
         .Where(child => Children.Contains(child.Name))
+        .Append(new ChildSpec("traffic-totals", _ => CreateProps(() => new NoTotalsActor()))
+            .Receives<BarrierStep.SendTotals>()
+            .Receives<BarrierStep.PublishTotals>())
         .Append(new ChildSpec("cluster-watch", _ => CreateProps(() => new WatchActor(this))));
 
     private void OnConnectionClosed(Machine peer, bool isSudden)

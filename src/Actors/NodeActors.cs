@@ -1,6 +1,7 @@
 using HaActors.Actors.Acme;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Alerts;
+using HaActors.Actors.Barrier;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Commands;
 using HaActors.Actors.Common;
@@ -71,6 +72,7 @@ internal static class NodeActors
         yield return new ChildSpec("traffic", settings => TrafficSupervisor.Props(settings, services.Traffic, timings))
             .AsCritical()
             .Handles<ISessionQuery>()
+            .Receives<BarrierStep.SettleTraffic>()
             .Receives<ClusterSnapshot>()
             .Receives<HealthMessages.ServerChecked>()
             .Receives<HealthMessages.AgentStateChanged>()
@@ -106,6 +108,9 @@ internal static class NodeActors
         yield return new ChildSpec("gossip", settings => GossipActor.Props(settings, services.Gossip, timings))
             .AsCritical()
             .Receives<OperatorIntent>()
+            .Receives<BarrierStep.AwaitSnapshot>()
+            .Receives<BarrierStep.SendReport>()
+            .Receives<BarrierStep.PublishReports>()
             .Receives<Membership>()
             .Receives<GossipMessages.NodeRemoved>()
             .Receives<GossipMessages.NodeStopping>()
@@ -147,6 +152,14 @@ internal static class NodeActors
             .AsCritical()
             .Handles<IntentMessages.Write>()
             .Receives<IntentMessages.CleanUp>()
+            .Receives<BarrierStep.MergeIntent>()
+            .Receives<ClusterSnapshot>();
+
+        yield return new ChildSpec("barrier", settings => BarrierActor.Props(settings.Node.Name, timings.IntentWriteTimeout))
+            .AsCritical()
+            .Handles<BarrierMessages.Settle>()
+            .Receives<BarrierStep.Done>()
+            .Receives<GossipMessages.UnchangedSnapshot>(quiet => quiet.Snapshot)
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec("commands", _ => CommandActor.Props(active, services.Intent, unreached, services.Time, timings))
@@ -158,6 +171,8 @@ internal static class NodeActors
                 "traffic-totals",
                 settings =>
                     TrafficTotalsActor.Props(Replication(settings), services.Sessions, services.StartedAtUnixMs, timings.ReportInterval))
+            .Receives<BarrierStep.SendTotals>()
+            .Receives<BarrierStep.PublishTotals>()
             .Receives<ClusterSnapshot>()
             .Receives<TrafficMessages.BackendTraffic>()
             .Receives<TrafficMessages.AllCountersRead>()

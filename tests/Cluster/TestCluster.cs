@@ -30,6 +30,9 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>Whether <see cref="PartitionAsync"/> may be called.</summary>
     public bool CanPartition { get; init; }
 
+    /// <summary>Whether the first nodes wait for each other's confirmation of a command however busy the machine is.</summary>
+    public bool AwaitsAllNodes { get; init; }
+
     /// <summary>Whether a node treats its cluster connections as authenticated.</summary>
     public Func<string, bool> IsAuthenticated { get; init; } = _ => false;
 
@@ -42,7 +45,10 @@ public sealed class TestCluster : IAsyncDisposable
     {
         var names = Enumerable.Range(1, nodes).Select(i => $"h{i}").ToArray();
         foreach (var name in names)
-            _nodes[name] = TestNode.Start(name, TestPorts.Next(), Lan, Vips, Placement, Backend, CanPartition, IsAuthenticated(name));
+        {
+            _nodes[name] = TestNode.Start(
+                name, TestPorts.Next(), Lan, Vips, Placement, Backend, CanPartition, IsAuthenticated(name), awaitsAllNodes: AwaitsAllNodes);
+        }
 
         var seed = _nodes["h1"].Address;
         foreach (var node in _nodes.Values)

@@ -58,7 +58,8 @@ public sealed class TestNode
 
     public static TestNode Start(
         string name, int port, FakeLan lan, ImmutableArray<VipSettings> vips, PlacementSettings placement, BackendSettings backend,
-        bool canPartition = false, bool isAuthenticated = false, OperatorIntent? intent = null, NodeConfiguration? settings = null)
+        bool canPartition = false, bool isAuthenticated = false, OperatorIntent? intent = null, NodeConfiguration? settings = null,
+        bool awaitsAllNodes = false)
     {
         var configuration = ConfigurationFactory.ParseString(Configuration(name, port));
         var overrides = ConfigurationFactory.ParseString(canPartition ? PartitionableConfig : ExactFailureDetector.Configuration);
@@ -84,6 +85,8 @@ public sealed class TestNode
             MoveTimeout = TestCluster.WaitTimeout,
             ReleaseTimeout = TestCluster.WaitTimeout,
         };
+        if (awaitsAllNodes)
+            timings = timings with { IntentWriteTimeout = TestCluster.WaitTimeout };
         settings ??= Samples.Settings(name, vips) with { Placement = placement, Backends = [backend] };
         var guardian = system.ActorOf(NodeGuardian.Props(new ActiveSettings(settings), services, timings), "ha");
         return new TestNode(name, system, guardian, engine, dataPlane, handover, probes) { Intent = services.Intent, Names = names };

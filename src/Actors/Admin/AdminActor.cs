@@ -67,7 +67,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         Receive<TrackMessages.TrackChanged>(changed => _tracks[changed.State.Name] = changed.State);
 
         Receive<AdminMessages.GetTracks>(_ => Sender.Tell(TrackTables.BuildTable(_settings, _tracks, time)));
-        Receive<TrafficMessages.AllCountersRead>(read => OnCountersRead(read.Counters));
+        Receive<TrafficMessages.AllCountersRead>(OnCountersRead);
         Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(
             new AdminMessages.TrafficCsv(HaproxyLines.Build(_settings, _counters, _backends, time), _counters)
             {
@@ -151,9 +151,11 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             Timers.StartSingleTimer(nameof(PingDue), new PingDue(), DrainedNodeWatch.Interval);
     }
 
-    private void OnCountersRead(DataPlaneCounters counters)
+    private void OnCountersRead(TrafficMessages.AllCountersRead read)
     {
-        _counters = counters;
+        var counters = _counters = read.Counters;
+        if (read.IsExtra)
+            return;
         foreach (var change in SuspectServers.Update(_settings, counters, _status.Problems))
         {
             // The event that the server is down must stay its newest.

@@ -11,8 +11,8 @@ namespace HaActors.Actors.Commands;
 
 /// <summary>
 /// Executes the operator commands that change replicated state, such as drains, pins and server weights. It replies once the change is
-/// stored and replicated. For a drain or a pin, it also waits until this node has a placement plan that reflects the command. One per node,
-/// created by the guardian.
+/// stored, replicated and applied by the workers. For a drain or a pin, it also waits until this node has a placement plan that reflects
+/// the command. One per node, created by the guardian.
 /// </summary>
 internal sealed class CommandActor : ReceiveActor, IWithTimers
 {
@@ -35,16 +35,16 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
 
         Receive<AdminMessages.MoveVip>(move => ExecuteInCluster(Commands.Pin(move.Vip, move.Node)));
         Receive<AdminMessages.ReleaseVip>(release => ExecuteInCluster(Commands.Unpin(release.Vip)));
-        Receive<AdminMessages.DrainNode>(drain => ExecuteInCluster(Commands.Drain(drain.Node, drain.Drain)));
+        Receive<AdminMessages.DrainNode>(drain => ExecuteOnWorkers(RequireLeader(Commands.Drain(drain.Node, drain.Drain))));
         Receive<AdminMessages.ForgetNode>(forget => Execute(Commands.ForgetNode(forget.Node)));
         Receive<AdminMessages.ForgetSelf>(_ => Execute(Commands.ForgetSelf()));
-        Receive<AdminMessages.SetServer>(set => Execute(Commands.SetServer(set)));
-        Receive<ServerMessages.DrainAddress>(drain => Execute(Commands.DrainAddress(drain)));
-        Receive<ServerMessages.AddServer>(add => Execute(Commands.EnforceEntryLimit(Servers.Add(add))));
-        Receive<ServerMessages.SetAddress>(set => Execute(Servers.SetAddress(set)));
-        Receive<ServerMessages.RemoveServer>(remove => Execute(Servers.Remove(remove)));
+        Receive<AdminMessages.SetServer>(set => ExecuteOnWorkers(Commands.SetServer(set)));
+        Receive<ServerMessages.DrainAddress>(drain => ExecuteOnWorkers(Commands.DrainAddress(drain)));
+        Receive<ServerMessages.AddServer>(add => ExecuteOnWorkers(Commands.EnforceEntryLimit(Servers.Add(add))));
+        Receive<ServerMessages.SetAddress>(set => ExecuteOnWorkers(Servers.SetAddress(set)));
+        Receive<ServerMessages.RemoveServer>(remove => ExecuteOnWorkers(Servers.Remove(remove)));
         Receive<ServerMessages.GetServerStatus>(query => Sender.Tell(Servers.StatusOf(query.Backend, query.Server)));
-        Receive<AdminMessages.SetFrontend>(set => Execute(Commands.SetFrontend(set)));
+        Receive<AdminMessages.SetFrontend>(set => ExecuteOnWorkers(Commands.SetFrontend(set)));
         Receive<AdminMessages.GetFrontendAdminState>(query =>
             Sender.Tell(new AdminMessages.FrontendAdminState(_intent.Current.Overrides.StateOf("", query.Frontend))));
         Receive<DrillMessages.Hold>(hold => ExecuteForDrill(Commands.HoldForDrill(hold.Vip, hold.Node), hold.Lifetime));
@@ -104,11 +104,15 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
             Context.Parent.Tell(new IntentMessages.CleanUp(entries));
     }
 
-    private void ExecuteInCluster(IntentCommand command) =>
-        Execute(_snapshot.View.Leader is null ? IntentCommand.Refused(
-            "the cluster has no leader, so VIP placement cannot change; try again shortly") : command);
+    private IntentCommand RequireLeader(IntentCommand command) => _snapshot.View.Leader is null
+        ? IntentCommand.Refused("the cluster has no leader, so VIP placement cannot change; try again shortly")
+        : command;
 
-    private void Execute(IntentCommand command)
+    private void ExecuteInCluster(IntentCommand command) => Execute(RequireLeader(command));
+
+    private void ExecuteOnWorkers(IntentCommand command) => Execute(command, changesTraffic: true);
+
+    private void Execute(IntentCommand command, bool changesTraffic = false)
     {
         var needsPlan = command.IsFollowedBy is not null;
         if (command.Refusal is { } refusal)
@@ -124,7 +128,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         var isRedundant = command.Values.All(value => value.MinStamp == 0 && _intent.Current.ValueOf(value.Key) == value.Value);
         _pending[++_lastId] = new PendingCommand(command with { IsRedundant = isRedundant }, Sender, Written: null);
         Timers.StartSingleTimer(_lastId, new TimedOut(_lastId), _timings.MoveTimeout);
-        Context.Parent.Tell(new IntentMessages.Write(_lastId, command.Values));
+        Context.Parent.Tell(new IntentMessages.Write(_lastId, command.Values, changesTraffic));
         if (needsPlan && !isRedundant)
             Context.System.EventStream.Publish(new GossipMessages.PlanAwaited());
     }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.DistributedData;
 using Akka.Event;
+using HaActors.Actors.Barrier;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Intent;
@@ -44,6 +45,8 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
 
         Receive<IntentMessages.Write>(OnWrite);
         Receive<IntentMessages.CleanUp>(cleanUp => WriteUnconfirmed(cleanUp.Entries));
+        Receive<BarrierStep.MergeIntent>(OnMergeIntent);
+        Receive<BarrierMessages.Settled>(_writes.OnSettled);
         Receive<Changed>(OnShardChanged);
         Receive<ApplyReceived>(_ => OnApplyReceived());
         Receive<ClusterSnapshot>(OnSnapshot);
@@ -81,9 +84,21 @@ public sealed class IntentActor : ReceiveActor, IWithTimers
         var now = _time.GetUtcNow();
         var entries = write.Values.Select(value => EntryFor(value, now)).ToList();
         Apply(entries, save: false);
-        _writes.Add(write.Id, shards: Replicate(entries, write.Id), isMember: _view?.SelfIsUp == true);
+        _writes.Add(write.Id, shards: Replicate(entries, write.Id), isMember: _view?.SelfIsUp == true, write.ChangesTraffic);
+        if (write.ChangesTraffic)
+            Context.Parent.Tell(new BarrierMessages.Settle(write.Id) { Entries = [.. entries] });
         Timers.StartSingleTimer(write.Id, new ReplicationTimedOut(write.Id), _timings.IntentWriteTimeout);
         Save(write.Id);
+    }
+
+    private void OnMergeIntent(BarrierStep.MergeIntent step)
+    {
+        // The replicator needs the entries too, in case the origin fails before its own write arrives.
+        var entries = step.Entries.Where(entry => IntentShard.IsNew(Intent.Entries, entry)).ToList();
+        Apply(entries);
+        foreach (var (key, shard) in IntentShard.Split(entries))
+            _replicator.Tell(new Update(key, IntentShard.Empty, WriteLocal.Instance, known => known.Merge(shard)));
+        Context.Parent.Tell(new BarrierStep.Done(step));
     }
 
     // Shard changes are applied in batches, because each application rebuilds the whole operator state and all server pools, and one

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using HaActors.Actors.Barrier;
 using HaActors.Actors.Intent;
 
 namespace HaActors.Actors.Commands;
@@ -19,13 +20,20 @@ internal sealed class PendingWrites(IActorRef guardian)
     /// <param name="isMember">
     /// False if this node is outside the cluster. A confirmation from the replicator then covers only this node.
     /// </param>
-    public void Add(long id, int shards, bool isMember) =>
-        _writes[id] = new PendingWrite(shards, IsSaved: false, isMember ? [] : [NotAMember]);
+    public void Add(long id, int shards, bool isMember, bool awaitsBarrier) =>
+        _writes[id] = new PendingWrite(shards, IsSaved: false, isMember ? [] : [NotAMember]) { AwaitsBarrier = awaitsBarrier };
+
+    public void OnSettled(BarrierMessages.Settled settled) => Update(settled.Id, write => write with
+    {
+        AwaitsBarrier = false,
+        Lagging = [.. write.Lagging.Union(settled.Unconfirmed)],
+        Warnings = [.. write.Warnings, .. settled.Warnings],
+    });
 
     public void OnShardConfirmed(long? id) => Update(id, write => write with { Shards = write.Shards - 1 });
 
     public void OnReplicationTimedOut(long id, ImmutableArray<string> lagging) =>
-        Update(id, write => write.Shards > 0 ? write with { Shards = 0, Lagging = lagging } : write);
+        Update(id, write => write.Shards > 0 ? write with { Shards = 0, Lagging = [.. write.Lagging.Union(lagging)] } : write);
 
     public void OnSaved(long? id, string? failure) => Update(id, write => write with
     {
@@ -39,7 +47,7 @@ internal sealed class PendingWrites(IActorRef guardian)
             return;
 
         write = change(write);
-        if (write is { IsSaved: true, Shards: <= 0 })
+        if (write is { IsSaved: true, Shards: <= 0, AwaitsBarrier: false })
             guardian.Tell(new IntentMessages.Written(key, string.Join(' ', write.Warnings)) { Unconfirmed = write.Lagging });
         else
             _writes[key] = write;
@@ -47,6 +55,8 @@ internal sealed class PendingWrites(IActorRef guardian)
 
     private sealed record PendingWrite(int Shards, bool IsSaved, string[] Warnings)
     {
+        public bool AwaitsBarrier { get; init; }
+
         public ImmutableArray<string> Lagging { get; init; } = [];
     }
 }

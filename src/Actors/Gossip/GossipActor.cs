@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using HaActors.Actors.Barrier;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Intent;
@@ -124,6 +125,9 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers, IWithUnboundedSta
         Receive<StatusChanged>(_ => ScheduleReport());
         Receive<SendReports>(_ => ReportToPeers());
         Receive<PublishSnapshot>(_ => PublishChange(_snapshot));
+        Receive<BarrierStep.AwaitSnapshot>(step => Context.Parent.Tell(new BarrierStep.Done(step)));
+        Receive<BarrierStep.SendReport>(OnSendReport);
+        Receive<BarrierStep.PublishReports>(OnPublishReports);
         Receive<Tick>(_ => OnTick());
         Receive<ClusterMessages.UnreadableMessage>(_ => { });
     }
@@ -368,6 +372,21 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers, IWithUnboundedSta
             Context.Parent.Tell(new GossipMessages.UnchangedSnapshot(_snapshot));
         foreach (var peer in PeerAddresses())
             Send(Context.SelectOnNode(peer), report, health);
+    }
+
+    private void OnSendReport(BarrierStep.SendReport step)
+    {
+        var report = BuildOwnReport();
+        _snapshot = _snapshot.With(report, _services.Time.GetTimestamp());
+        foreach (var peer in PeerAddresses())
+            Send(Context.SelectOnNode(peer), report, []);
+        Context.Parent.Tell(new BarrierStep.Done(step));
+    }
+
+    private void OnPublishReports(BarrierStep.PublishReports step)
+    {
+        Context.Parent.Tell(new GossipMessages.UnchangedSnapshot(_snapshot));
+        Context.Parent.Tell(new BarrierStep.Done(step));
     }
 
     // The version must also increase across restarts of this actor, so it is based on the process clock.

@@ -7,7 +7,8 @@ namespace HaActors.Actors.Intent;
 internal static class IntentMessages
 {
     /// <summary>Sets values on all nodes. <see cref="Written"/> is published when that is done.</summary>
-    public sealed record Write(long Id, ImmutableArray<IntentValue> Values) : INodeMessage;
+    /// <param name="ChangesTraffic">Whether to await the workers too.</param>
+    public sealed record Write(long Id, ImmutableArray<IntentValue> Values, bool ChangesTraffic = false) : INodeMessage;
 
     /// <summary>
     /// Confirms that the values have been applied, saved on this node and confirmed by the reachable nodes. The warning describes any of

@@ -12,7 +12,7 @@ namespace HaActors.Actors.Messages;
 public static partial class AdminMessages
 {
     /// <summary>Opens or closes a frontend on all nodes. Its open sessions continue. The reply is <see cref="ChangeResult"/>.</summary>
-    public sealed record SetFrontend(string Frontend, AdminState State) : IIntentQuery, IChangesTraffic;
+    public sealed record SetFrontend(string Frontend, AdminState State) : IIntentQuery;
 
     /// <summary>Requests the admin state last set for a frontend. The reply is <see cref="FrontendAdminState"/>.</summary>
     public sealed record GetFrontendAdminState(string Frontend) : IIntentQuery;

@@ -110,7 +110,7 @@ public static partial class AdminMessages
     /// <param name="Backend">With <paramref name="Server"/>, as for <see cref="ServiceMap.SelectServers"/>.</param>
     /// <param name="State">Null leaves it unchanged.</param>
     /// <param name="Weight">0-256, or -1 for the configured weight. Null leaves it unchanged.</param>
-    public sealed record SetServer(string Backend, string Server, AdminState? State, int? Weight) : IIntentQuery, IChangesTraffic;
+    public sealed record SetServer(string Backend, string Server, AdminState? State, int? Weight) : IIntentQuery;
 
     /// <summary>The reply to <see cref="GetVips"/>, in name order.</summary>
     public sealed record VipTable(ImmutableArray<VipRow> Rows) : INodeMessage

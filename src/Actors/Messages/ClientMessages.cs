@@ -23,10 +23,10 @@ public static class ClientMessages
     public sealed record LimitRow(string Frontend, string Limit, string Over, string Then, long Refused);
 
     /// <summary>Temporarily bans a network on all nodes. The reply is <see cref="AdminMessages.ChangeResult"/>.</summary>
-    public sealed record AddBan(IPNetwork Network, TimeSpan Time, string Cause) : IBanQuery, IChangesTraffic;
+    public sealed record AddBan(IPNetwork Network, TimeSpan Time, string Cause) : IBanQuery;
 
     /// <summary>Lifts a ban. The reply is <see cref="AdminMessages.ChangeResult"/>.</summary>
-    public sealed record RemoveBan(IPNetwork Network) : IBanQuery, IChangesTraffic;
+    public sealed record RemoveBan(IPNetwork Network) : IBanQuery;
 
     /// <summary>Asks for <see cref="BanTable"/>.</summary>
     public sealed record GetBans : IBanQuery

@@ -55,6 +55,10 @@ public static class ClusterMessages
         /// <summary>A hash of the sender's copy of the state set by operator commands.</summary>
         public long? IntentDigest { get; init; }
 
+        /// <summary>Whether the sender can confirm that a command has taken effect. False from release 0.6.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool HasBarrier { get; init; }
+
         /// <summary>All backends that have no usable server or no readable folder on the node.</summary>
         public ImmutableArray<string>? EmptyBackends { get; init; }
 

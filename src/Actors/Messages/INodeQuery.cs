@@ -11,9 +11,6 @@ public interface INodeQuery : INodeMessage;
 /// <summary>Marks a query that only the worker can answer, so that it fails instead of waiting for a silent one.</summary>
 public interface INeedsWorker;
 
-/// <summary>Marks a command that has no effect on a node's traffic until its worker has applied it.</summary>
-public interface IChangesTraffic;
-
 /// <summary>Handled by the admin actor, from the cluster tables.</summary>
 public interface ITableQuery : INodeQuery;
 

@@ -11,10 +11,10 @@ public static class ServerMessages
 {
     /// <summary>Adds a server on all nodes, or replaces one that was added before.</summary>
     /// <param name="State">Null leaves the admin state unchanged.</param>
-    public sealed record AddServer(string Backend, ServerEntry Server, AdminState? State = null) : IIntentQuery, IChangesTraffic;
+    public sealed record AddServer(string Backend, ServerEntry Server, AdminState? State = null) : IIntentQuery;
 
     /// <summary>Removes an added server from all nodes. Its open sessions continue.</summary>
-    public sealed record RemoveServer(string Backend, string Server) : IIntentQuery, IChangesTraffic
+    public sealed record RemoveServer(string Backend, string Server) : IIntentQuery
     {
         /// <summary>If set, the command is refused unless <see cref="ServerStatus.IsStillDrained"/> holds for this version.</summary>
         public long? IfDrainedAt { get; init; }
@@ -22,10 +22,10 @@ public static class ServerMessages
 
     /// <summary>Changes the address of a configured or added server on all nodes.</summary>
     /// <param name="Target">The server entry with the new address, or null to restore the configured address.</param>
-    public sealed record SetAddress(string Backend, string Server, ServerEntry? Target) : IIntentQuery, IChangesTraffic;
+    public sealed record SetAddress(string Backend, string Server, ServerEntry? Target) : IIntentQuery;
 
     /// <summary>Drains or undrains an address or a host in all sites and backends. Servers in maintenance stay there.</summary>
-    public sealed record DrainAddress(string Address, bool Drain) : IIntentQuery, IChangesTraffic;
+    public sealed record DrainAddress(string Address, bool Drain) : IIntentQuery;
 
     /// <summary>Asks for <see cref="ServerStatus"/>.</summary>
     public sealed record GetServerStatus(string Backend, string Server) : IIntentQuery;

@@ -54,12 +54,23 @@ public static class TrafficMessages
 
     /// <summary>One reading of the counters of one backend's servers.</summary>
     /// <param name="Timestamp"><see cref="TimeProvider.GetTimestamp"/> of the reading.</param>
-    public sealed record CountersRead(ImmutableArray<ServerCounters> Servers, long Timestamp) : INodeMessage;
+    public sealed record CountersRead(ImmutableArray<ServerCounters> Servers, long Timestamp) : INodeMessage
+    {
+        /// <inheritdoc cref="AllCountersRead.IsExtra"/>
+        public bool IsExtra { get; init; }
+    }
+
+    /// <summary>A child of the traffic supervisor returns this message once it has acted on all earlier ones.</summary>
+    public sealed record Flush(long Id) : INodeMessage;
 
     /// <summary>The total traffic of this node's frontends, sent to the parent after each reading.</summary>
     /// <param name="Sessions">Currently open sessions.</param>
     /// <param name="BytesIn">Bytes from clients since startup.</param>
-    public sealed record NodeTraffic(long Sessions, long BytesIn, long BytesOut) : INodeMessage;
+    public sealed record NodeTraffic(long Sessions, long BytesIn, long BytesOut) : INodeMessage
+    {
+        /// <inheritdoc cref="AllCountersRead.IsExtra"/>
+        public bool IsExtra { get; init; }
+    }
 
     /// <summary>The latest traffic report of each node, including this one, for each backend.</summary>
     /// <param name="Before">See <c>ClusterTrafficTotals.Before</c>.</param>
@@ -75,7 +86,11 @@ public static class TrafficMessages
     }
 
     /// <summary>One reading of all counters.</summary>
-    public sealed record AllCountersRead(DataPlaneCounters Counters) : INodeMessage;
+    public sealed record AllCountersRead(DataPlaneCounters Counters) : INodeMessage
+    {
+        /// <summary>True for the reading of a barrier. It neither marks the passing of a second nor ends a graceful stop.</summary>
+        public bool IsExtra { get; init; }
+    }
 
     /// <summary>A backend's session counts, sent by its connection handler to the parent after each reading.</summary>
     public sealed record BackendTraffic(string Backend, ImmutableArray<ServerTraffic> Servers) : IBackendMessage;

@@ -31,6 +31,9 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
 
     private static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(2);
 
+    // Frees a wait whose requester has its own, shorter timeout.
+    private static readonly TimeSpan AbandonTimeout = TimeSpan.FromMinutes(1);
+
     private readonly List<Confirmation> _confirmations = [];
     private readonly string _table;
     private readonly ReplicationContext _context;
@@ -145,12 +148,22 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     /// <summary>Waits briefly for the peers to acknowledge what has been published. Returns the nodes that have not.</summary>
     protected Task<ImmutableArray<string>> ConfirmAsync()
     {
-        var confirmation = new Confirmation([.. _members.Values.Where(node => node.Reachable)], new());
-        _confirmations.Add(confirmation);
-        Timers.StartSingleTimer(confirmation, confirmation, ConfirmationTimeout);
-        UpdateConfirmations();
-        return confirmation.Unreached.Task;
+        var unreached = new TaskCompletionSource<ImmutableArray<string>>();
+        Await(_members.Values.Where(node => node.Reachable), ConfirmationTimeout, late =>
+        {
+            var disconnected = _snapshot is null ? [] : _context.FindUnreached(_snapshot);
+            unreached.SetResult([.. disconnected.Union(late.Select(node => node.Name))]);
+        });
+        return unreached.Task;
     }
+
+    /// <summary>Runs an action once a node has acknowledged what has been published, or at once if that node is not a peer.</summary>
+    protected void WhenAcknowledged(string node, Action action) =>
+        Await(_members.Values.Where(member => member.Name == node), AbandonTimeout, late =>
+        {
+            if (late.Count == 0)
+                action();
+        });
 
     public override void AroundPostStop()
     {
@@ -208,6 +221,15 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         UpdateConfirmations();
     }
 
+    /// <param name="onEnded">Receives the peers that have not acknowledged in time.</param>
+    private void Await(IEnumerable<NodeMember> peers, TimeSpan timeout, Action<List<NodeMember>> onEnded)
+    {
+        var confirmation = new Confirmation([.. peers], onEnded);
+        _confirmations.Add(confirmation);
+        Timers.StartSingleTimer(confirmation, confirmation, timeout);
+        UpdateConfirmations();
+    }
+
     private void UpdateConfirmations()
     {
         foreach (var confirmation in _confirmations.ToList())
@@ -222,8 +244,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     {
         Timers.Cancel(confirmation);
         _confirmations.Remove(confirmation);
-        var disconnected = _snapshot is null ? [] : _context.FindUnreached(_snapshot);
-        confirmation.Unreached.SetResult(ImmutableArray.CreateRange(disconnected.Union(confirmation.Awaited.Select(node => node.Name))));
+        confirmation.OnEnded(confirmation.Awaited);
     }
 
     private void OnRetransmit()
@@ -276,7 +297,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
             Context.SelectOnNode(_members[to].Address).Tell(page);
     }
 
-    private sealed record Confirmation(List<NodeMember> Awaited, TaskCompletionSource<ImmutableArray<string>> Unreached) : INodeMessage;
+    private sealed record Confirmation(List<NodeMember> Awaited, Action<List<NodeMember>> OnEnded) : INodeMessage;
 
     private sealed class Retransmit : INodeMessage
     {

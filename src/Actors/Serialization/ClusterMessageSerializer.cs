@@ -7,6 +7,7 @@ using System.Text.Json.Serialization.Metadata;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Serialization;
+using HaActors.Actors.Barrier;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
@@ -56,6 +57,10 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
     private const string TableAck = "RA1";
     private const string GetRanking = "GR1";
     private const string NodeRanking = "RK1";
+    private const string BarrierApply = "BA1";
+    private const string BarrierApplied = "BAR1";
+    private const string BarrierPublish = "BP1";
+    private const string BarrierPublished = "BPR1";
 
     // The manifests of unreadable messages are remembered so that each is logged only once. A peer can send arbitrary manifests, so the
     // number remembered is limited.
@@ -88,6 +93,10 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         ReplicationMessages.Ack => TableAck,
         TopMessages.GetRanking => GetRanking,
         TopMessages.NodeRanking => NodeRanking,
+        BarrierMessages.Apply => BarrierApply,
+        BarrierMessages.Applied => BarrierApplied,
+        BarrierMessages.Publish => BarrierPublish,
+        BarrierMessages.Published => BarrierPublished,
         _ => throw new ArgumentException($"{o.GetType()} has no manifest", nameof(o)),
     };
 
@@ -109,6 +118,10 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         OutsideOwnerMessages.Forwarding reply => JsonSerializer.SerializeToUtf8Bytes(reply, WireJson.Default.Forwarding),
         OutsideOwnerMessages.BeginForwarding begin => JsonSerializer.SerializeToUtf8Bytes(begin, WireJson.Default.BeginForwarding),
         OutsideOwnerMessages.EndForwarding ended => JsonSerializer.SerializeToUtf8Bytes(ended, WireJson.Default.EndForwarding),
+        BarrierMessages.Apply apply => JsonSerializer.SerializeToUtf8Bytes(apply, WireJson.Default.Apply),
+        BarrierMessages.Applied applied => JsonSerializer.SerializeToUtf8Bytes(applied, WireJson.Default.Applied),
+        BarrierMessages.Publish publish => JsonSerializer.SerializeToUtf8Bytes(publish, WireJson.Default.Publish),
+        BarrierMessages.Published published => JsonSerializer.SerializeToUtf8Bytes(published, WireJson.Default.Published),
         _ => throw new ArgumentException($"{obj.GetType()} has no manifest", nameof(obj)),
     };
 
@@ -142,6 +155,10 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
             Forwarding => Read(bytes, manifest, WireJson.Default.Forwarding, _ => true),
             BeginForwarding => Read(bytes, manifest, WireJson.Default.BeginForwarding, _ => true),
             EndForwarding => Read(bytes, manifest, WireJson.Default.EndForwarding, _ => true),
+            BarrierApply => Read(bytes, manifest, WireJson.Default.Apply, IsValid),
+            BarrierApplied => Read(bytes, manifest, WireJson.Default.Applied, _ => true),
+            BarrierPublish => Read(bytes, manifest, WireJson.Default.Publish, _ => true),
+            BarrierPublished => Read(bytes, manifest, WireJson.Default.Published, _ => true),
             _ => Reject(manifest, "unknown manifest"),
         };
     }
@@ -184,6 +201,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         && (report.Kept is not { } kept || HasNoNulls(kept))
         && (report.StalePrimaries is not { } stale || (HasNoNulls(stale) && stale.All(entry => entry.IsValid())))
         && (report.Absent is not { } absent || (HasNoNulls(absent) && absent.All(entry => entry.IsValid)));
+
+    private static bool IsValid(BarrierMessages.Apply page) => HasNoNulls(page.Entries) && page.Entries.All(entry => entry.IsValid);
 
     // Ensures that a time received from a peer can be formatted.
     private static bool IsValidTimestamp(long unixMs) => unixMs >= 0 && unixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
@@ -241,5 +260,9 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
 [JsonSerializable(typeof(OutsideOwnerMessages.BeginForwarding))]
 [JsonSerializable(typeof(OutsideOwnerMessages.EndForwarding))]
 [JsonSerializable(typeof(Intent.IntentEntry[]))]
+[JsonSerializable(typeof(BarrierMessages.Apply))]
+[JsonSerializable(typeof(BarrierMessages.Applied))]
+[JsonSerializable(typeof(BarrierMessages.Publish))]
+[JsonSerializable(typeof(BarrierMessages.Published))]
 [JsonSerializable(typeof(PlanBody))]
 internal sealed partial class WireJson : JsonSerializerContext;

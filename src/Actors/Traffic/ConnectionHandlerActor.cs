@@ -40,6 +40,7 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
         Receive<TrafficMessages.CountersRead>(OnCountersRead);
         Receive<TrafficMessages.DrainSessions>(Drain);
         Receive<ServerMessages.UpdateServers>(update => UpdateServers(latest.Value = update.Backend));
+        Receive<TrafficMessages.Flush>(flush => Context.Parent.Tell(flush));
         Receive<DrainTimedOut>(_ => EndDrain(KillSessions()));
     }
 
@@ -74,7 +75,7 @@ internal sealed class ConnectionHandlerActor : ReceiveActor, IWithTimers
         foreach (var server in read.Servers)
             LogFaults(server, read.Timestamp);
         _last = read;
-        if (_drainRequester is not null && OpenSessions == 0)
+        if (_drainRequester is not null && OpenSessions == 0 && !read.IsExtra)
             EndDrain(0);
     }
 

@@ -39,6 +39,7 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
         Receive<TrafficMessages.StopAccepting>(_ => Stop());
         Receive<OverrideTable>(overrides => SetDrained(overrides.StateOf("", _name) != AdminState.Ready));
         Receive<ReplyQueue.Arrived>(_ => _replies.Run());
+        Receive<TrafficMessages.Flush>(flush => Context.Parent.Tell(flush));
         Receive<TryAgain>(_ => Open());
         Receive<Applied>(applied => OnResult(applied.Failure));
     }

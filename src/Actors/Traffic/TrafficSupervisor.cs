@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using HaActors.Actors.Barrier;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Intent;
@@ -38,6 +39,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     private readonly NodeTimings _timings;
     private readonly ConfigurationSender _sender;
     private readonly TrafficChildren _children = new(Context);
+    private readonly TrafficBarrier _barrier;
     private readonly AwaitedBackends _awaited = new();
     private readonly HashSet<string> _withPrimary = [];            // backends that agree on a database primary with the peers
     private readonly ResourceWarnings _resourceWarnings;
@@ -59,6 +61,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         (_settings, _services, _timings) = (settings, services, timings);
         _overrides = services.Overrides.Last;
         _sender = new ConfigurationSender(services.DataPlane);
+        _barrier = new TrafficBarrier(Context, _children, services.DataPlane, () => DistributeCounters(isExtra: true));
         _resourceWarnings = new ResourceWarnings(services.Time);
         _http2Warnings = new Http2Warnings(services.Time);
         var sessions = new SessionCommands(services.DataPlane, _log);
@@ -81,7 +84,9 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<ReadCounters>(_ => RequestCounters());
         Receive<CountersPushed>(_ => OnCountersPushed());
-        Receive<ReplyQueue.Arrived>(_ => _replies.Run());
+        Receive<ReplyQueue.Arrived>(_ => OnDataPlaneReply());
+        Receive<BarrierStep.SettleTraffic>(step => _barrier.Begin(step.Pass));
+        Receive<TrafficMessages.Flush>(_barrier.OnFlushed);
         Receive<AdminMessages.GetSessions>(query => sessions.ListAsync(query).PipeTo(Sender, Self));
         Receive<AdminMessages.KillSessions>(command => sessions.KillAsync(command).PipeTo(Sender, Self));
         Receive<AdminMessages.ResetPeaks>(_ => sessions.ResetPeaksAsync().PipeTo(Sender, Self));
@@ -108,6 +113,12 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     }
 
     protected override void PostStop() => _services.DataPlane.CountersPushed -= NotifyOfCounters;
+
+    private void OnDataPlaneReply()
+    {
+        _replies.Run();
+        _barrier.OnDataPlaneReply();
+    }
 
     private void OnSettingsChanged(SettingsChanged change)
     {
@@ -161,6 +172,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
         var timeout = isUpgrading ? _timings.FirstCheckTimeoutAfterUpgrade : _timings.FirstCheckTimeout;
         Timers.StartSingleTimer(nameof(FirstCheckTimedOut), FirstCheckTimedOut.Instance, timeout);
+        _barrier.Continue();
         ApplyIfReady();
     }
 
@@ -370,14 +382,15 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         }
     }
 
-    private void DistributeCounters()
+    private void DistributeCounters(bool isExtra = false)
     {
         var timestamp = _services.Time.GetTimestamp();
         var counters = _services.DataPlane.Counters;
-        Context.Parent.Tell(new TrafficMessages.NodeTraffic(
+        var traffic = new TrafficMessages.NodeTraffic(
             counters.Frontends.Sum(frontend => frontend.Sessions),
             counters.Frontends.Sum(frontend => frontend.BytesIn),
-            counters.Frontends.Sum(frontend => frontend.BytesOut)));
+            counters.Frontends.Sum(frontend => frontend.BytesOut));
+        Context.Parent.Tell(traffic with { IsExtra = isExtra });
         foreach (var frontend in counters.Frontends)
         {
             foreach (var shortage in _resourceWarnings.GetFrontendWarnings(frontend, counters, timestamp))
@@ -390,8 +403,9 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         foreach (var warning in _http2Warnings.GetDueWarnings(counters.Http2Violations, timestamp))
             _log.Warning("{0}", warning);
         var backends = counters.Backends.ToDictionary(backend => backend.Backend);
-        Context.Parent.Tell(new TrafficMessages.AllCountersRead(WithUnopenedFrontends(counters)));
-        UpdateDrain(drain => drain with { Clients = counters.Frontends.Sum(frontend => frontend.Sessions) });
+        Context.Parent.Tell(new TrafficMessages.AllCountersRead(WithUnopenedFrontends(counters)) { IsExtra = isExtra });
+        if (!isExtra)
+            UpdateDrain(drain => drain with { Clients = counters.Frontends.Sum(frontend => frontend.Sessions) });
         var isForAll = _drain is not null || _readings++ % PollsPerResend == 0;
         foreach (var (backend, handler) in _children.Handlers)
         {
@@ -399,7 +413,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             if (!isForAll && _read.TryGetValue(backend, out var before) && servers == before)
                 continue;
             _read[backend] = servers;
-            handler.Tell(new TrafficMessages.CountersRead(servers, timestamp));
+            handler.Tell(new TrafficMessages.CountersRead(servers, timestamp) { IsExtra = isExtra });
         }
     }
 

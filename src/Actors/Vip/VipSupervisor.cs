@@ -275,6 +275,8 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
 
     private void OnTrafficRead(TrafficMessages.NodeTraffic traffic)
     {
+        if (traffic.IsExtra)
+            return;
         var hadClients = Evidence.HasClients;
         Evidence = Evidence.WithReading(traffic.BytesIn, _view.Peers);
         if (Evidence.HasClients != hadClients || Evidence.Evaluate(_view.Peers, _settings.Seeds.Length) != _assigner?.Connectivity)

@@ -204,6 +204,13 @@ public sealed class WorkerProxy : IDataPlane
 
     public Task PingAsync() => CallAsync(false, new WorkerRequest.Ping());
 
+    public Task<SettleOutcome> SettleAsync() => _control.RunAsync(() =>
+    {
+        Current?.CallOr(false, new WorkerRequest.Ping());
+        _proxy.Counters.Refresh();
+        return _proxy.Workers.Old.Count == 0 ? SettleOutcome.Settled : SettleOutcome.MayLag;
+    });
+
     /// <summary>Returns the budget and the internal errors that the worker has pushed since the last call; null without a report.</summary>
     public ProxyHealth? TakeHealth() => _proxy.Counters.TakeHealth();
 

@@ -114,6 +114,12 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
 
     public Task PingAsync() => proxy.PingAsync();
 
+    public async Task<SettleOutcome> SettleAsync()
+    {
+        var proxied = proxy.SettleAsync();
+        return await kernel.SettleAsync() ? await proxied : SettleOutcome.KernelFailed;
+    }
+
     public void SetStopping(bool isStopping) => proxy.SetStopping(isStopping);
 
     public void SetDrainingAddresses(ImmutableArray<IPAddress> addresses) => proxy.SetDrainingAddresses(addresses);

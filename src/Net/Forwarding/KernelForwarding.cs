@@ -139,6 +139,23 @@ public sealed partial class KernelForwarding : IDisposable
     /// <summary>Replaces a backend's servers for new connections. UDP flows to a removed server move to another one.</summary>
     public void ReplacePool(ServerPool pool) => TryPost(() => _isStale |= _state.SetPool(pool) || _direct.Uses(pool.Name));
 
+    /// <summary>Loads the queued changes, then counts the connections. Returns false if the previous rules stay in use.</summary>
+    public Task<bool> SettleAsync()
+    {
+        var settled = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        return TryPost(() => settled.SetResult(_script is null || Settle())) ? settled.Task : Task.FromResult(true);
+
+        bool Settle()
+        {
+            // Loading the rules counts the connections too.
+            if (_isStale)
+                _isStale = Apply() is not null;
+            else
+                RunConntrackAction(Poll);
+            return !_isStale;
+        }
+    }
+
     /// <inheritdoc cref="ForwardingState.RetainPools"/>
     public void RetainPools(IEnumerable<string> backends) => TryPost(() => _state.RetainPools(backends));
 

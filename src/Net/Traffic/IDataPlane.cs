@@ -98,6 +98,9 @@ public interface IDataPlane : IDisposable
 
     /// <summary>Completes when the worker has handled all earlier requests.</summary>
     Task PingAsync();
+
+    /// <summary>Waits until all event loops and the kernel have applied the earlier changes, then reads the counters.</summary>
+    Task<SettleOutcome> SettleAsync();
 }
 
 /// <summary>A snapshot of all traffic counters.</summary>

@@ -157,6 +157,8 @@ internal sealed class RequestHandler : IDisposable
                 descriptors.Clear();
                 break;
             case Ping:
+                // Earlier requests may only have queued their changes.
+                _plane.RunOnEveryLoop((_, _) => { });
                 break;
             case Retire:
                 _plane.Listen(_ => []);

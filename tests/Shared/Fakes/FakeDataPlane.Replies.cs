@@ -28,6 +28,8 @@ public sealed partial class FakeDataPlane : IDataPlane, ILimitRegistry
 
     public Task PingAsync() => Resumed;
 
+    public Task<SettleOutcome> SettleAsync() => ReplyAsync(SettleOutcome.Settled);
+
     public Task OpenFrontendAsync(string frontend) => ApplyAsync(() => OpenFrontend(frontend));
 
     public Task CloseFrontendAsync(string frontend) => ApplyAsync(() => CloseFrontend(frontend));

@@ -71,6 +71,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         Receive<HealthMessages.AgentStateChanged>(OnAgentStateChanged);
         Receive<ServerMessages.UpdateServers>(update => UpdateServers(latest.Value = update.Backend));
         Receive<ReplyQueue.Arrived>(_ => _pools.OnReply());
+        Receive<TrafficMessages.Flush>(Flush);
         Receive<UpdateNow>(_ => Update());
         Receive<PeerWaitEnded>(_ => OnPeerWaitEnded());
     }
@@ -115,6 +116,13 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     {
         if (_roles.UpdateVotes(snapshot, _node.Name, _backend))
             ScheduleUpdate();
+    }
+
+    private void Flush(TrafficMessages.Flush flush)
+    {
+        if (_updatePending)
+            Update();
+        _pools.WhenApplied(() => Context.Parent.Tell(flush));
     }
 
     private void OnPeerWaitEnded()

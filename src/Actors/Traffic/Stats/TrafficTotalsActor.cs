@@ -1,4 +1,5 @@
 using Akka.Actor;
+using HaActors.Actors.Barrier;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
@@ -32,7 +33,9 @@ internal sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.
 
         Receive<TrafficMessages.BackendTraffic>(traffic => _backends[traffic.Backend] = traffic);
         Receive<TrafficMessages.AllCountersRead>(read => _counters = read.Counters);
-        Receive<Tick>(_ => PublishReports());
+        Receive<BarrierStep.SendTotals>(OnSendTotals);
+        Receive<BarrierStep.PublishTotals>(OnPublishTotals);
+        Receive<Tick>(_ => OnTick());
     }
 
     /// <param name="startedAtUnixMs">When this process started counting, in milliseconds since 1970.</param>
@@ -74,6 +77,26 @@ internal sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.
             _totals.ClearSessions(gone);
     }
 
+    private void OnTick()
+    {
+        PublishReports();
+        PublishTotals();
+    }
+
+    // Only the origin is awaited. Otherwise one silent node would keep all others from confirming.
+    private void OnSendTotals(BarrierStep.SendTotals step)
+    {
+        PublishReports();
+        var guardian = Context.Parent;
+        WhenAcknowledged(step.Pass.Origin, () => guardian.Tell(new BarrierStep.Done(step)));
+    }
+
+    private void OnPublishTotals(BarrierStep.PublishTotals step)
+    {
+        PublishTotals();
+        Context.Parent.Tell(new BarrierStep.Done(step));
+    }
+
     private void PublishReports()
     {
         _version = Math.Max(_version + 1, _context.Time.GetTimestamp());
@@ -87,9 +110,10 @@ internal sealed class TrafficTotalsActor : ReplicatedTableActor<ClusterMessages.
 
         Merge(reports);
         Publish(reports);
-        Context.Parent.Tell(
-            new TrafficMessages.ClusterTraffic([.. _totals.Reports], _totals.Before) { CountsBefore = _totals.CountsBefore });
     }
+
+    private void PublishTotals() => Context.Parent.Tell(
+        new TrafficMessages.ClusterTraffic([.. _totals.Reports], _totals.Before) { CountsBefore = _totals.CountsBefore });
 
     // Splits the entries into pages before omitting unused servers. Otherwise a server could move between pages and be missing from both
     // for a moment.

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using HaActors.Actors.Admin.Haproxy;
+using HaActors.Actors.Barrier;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
@@ -374,18 +375,34 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
         var result = await Ask<AdminMessages.ChangeResult>(command);
         if (result.Accepted)
             RecordEvent(subject, eventText ?? result.Text);
-        if (result.Accepted && Worker is not null && await Worker.IsUnconfirmedAsync(command))
-        {
-            var node = reloader.Current.Services.Node.Name;
-            var notice = $"The worker of {node} does not respond.";
-            result = result with { Text = $"{result.Text}\n{notice}", Unreached = result.Unreached.Add(node) };
-        }
+        // The command actor runs the barrier itself, while it replicates the change.
+        if (result.Accepted && command is (IBanQuery or INeedsWorker))
+            result = await SettleAsync(command, result);
 
         var text = result.Unreached.IsEmpty
             ? result.Text
             : $"{result.Text}\nNot all nodes have confirmed the change. It applies on {string.Join(", ", result.Unreached)} once reached.";
         return new CommandResult(result.Accepted, text) { Changed = result.IsRedundant ? false : null, Unreached = result.Unreached };
     });
+
+    /// <summary>Makes the counts in the tables newer than a change that has taken effect.</summary>
+    /// <param name="skipped">The nodes that have just failed to reply.</param>
+    /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
+    public async Task<BarrierMessages.Settled> SettleAsync(params IEnumerable<string> skipped) =>
+        Worker is null ? new() : await Ask<BarrierMessages.Settled>(new BarrierMessages.Settle { Skipped = [.. skipped] });
+
+    private async Task<AdminMessages.ChangeResult> SettleAsync(INodeQuery command, AdminMessages.ChangeResult result)
+    {
+        var settled = await SettleAsync(result.Unreached);
+        // The workers have confirmed these commands already.
+        if (command is INeedsWorker)
+            return result;
+        return result with
+        {
+            Text = string.Join('\n', settled.Warnings.Prepend(result.Text)),
+            Unreached = [.. result.Unreached.Union(settled.Unconfirmed)],
+        };
+    }
 
     /// <summary>Records a change, with its issuer, in the cluster's events.</summary>
     public void RecordEvent(string subject, string text)

@@ -3,6 +3,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Config.Values;
+using HaActors.Net.Model.Vips;
 
 namespace HaActors.Host.Admin.Commands;
 
@@ -10,11 +11,6 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="progress">Receives a line on every change.</param>
 internal sealed class NodeDrain(NodeConsole console, string node, Action<string> progress)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
-
-    // How long the node must stay empty. Counters are reported once a second, so a single reading may be stale.
-    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(3);
-
     /// <summary>Returns a reason other than its own VIPs and connections why the node is still needed, or null.</summary>
     /// <param name="moved">The VIPs that the node owned before the drain.</param>
     public static string? FindObstacle(string node, IReadOnlySet<string> moved, StatusMessages.ServiceReport service)
@@ -74,7 +70,11 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
     private async Task<CommandResult> WaitAsync(HashSet<string> moved, TimeSpan maxWait, CancellationToken stop)
     {
         var elapsed = Stopwatch.StartNew();
-        TimeSpan? emptySince = null;
+        var watch = new IdleWatch(() => console.SettleAsync(), TimeProvider.System)
+        {
+            // The owner of a spread VIP forwards new clients until it has loaded its next rules. A provider's route follows the owner.
+            MayLag = console.Settings.Vips.Any(vip => vip.Spread != VipSpread.None || vip.Provider is not null),
+        };
         var wasDrained = false;
         var last = "";
         while (true)
@@ -83,6 +83,8 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
             var service = await console.GetServiceAsync();
             var needed = DescribeNeededServers(node, service);
             var obstacle = needed ?? FindObstacle(node, moved, service) ?? await DescribeServerSessionsAsync(service);
+            if (watch.Unconfirmed.Contains(node))
+                obstacle ??= $"{node} does not respond, so it may still serve clients";
             // A node that is reloading or rejoining knows nothing about the others.
             if (nodes is [{ Status: "joining" }])
                 obstacle = "this node is not a member of the cluster now";
@@ -99,12 +101,12 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
             if (left != last)
                 progress(left);
             last = left;
-            emptySince = isBusy || obstacle is not null ? null : emptySince ?? elapsed.Elapsed;
-            if (elapsed.Elapsed - emptySince >= SettleTime)
+            var isEmpty = !isBusy && obstacle is null;
+            if (watch.Confirm(isEmpty))
                 return new CommandResult(true, $"{node} is empty");
-            if (elapsed.Elapsed >= maxWait)
+            if (!isEmpty && elapsed.Elapsed >= maxWait)
                 return new CommandResult(false, $"{left} after {Durations.Format(maxWait)}; the node stays drained");
-            await Task.Delay(PollInterval, stop);
+            await watch.WaitAsync(stop);
         }
     }
 }

@@ -10,12 +10,6 @@ namespace HaActors.Host.Admin.Commands;
 /// <summary>Executes the commands that add, change and remove servers on all nodes.</summary>
 internal sealed class ServerConsole(NodeConsole console)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
-
-    // A server counts as drained after this many consecutive polls without sessions. Session counts are read and replicated once a second,
-    // so a single zero may be stale.
-    private const int IdlePolls = 6;
-
     /// <param name="state">ready, drain or maint; empty leaves it unchanged.</param>
     /// <param name="options">weight, maxconn and backup. An empty value selects the default.</param>
     public async Task<CommandResult> AddAsync(
@@ -120,8 +114,11 @@ internal sealed class ServerConsole(NodeConsole console)
 
     /// <summary>A server's open sessions on all nodes.</summary>
     /// <exception cref="AskTimeoutException">The node did not reply.</exception>
-    public async Task<long> CountSessionsAsync(string backend, string server) =>
-        CountSessions(await GetServersAsync(), [(backend, server)]);
+    public async Task<long> CountSessionsAsync(string backend, string server)
+    {
+        await console.SettleAsync();
+        return CountSessions(await GetServersAsync(), [(backend, server)]);
+    }
 
     private static long CountSessions(AdminMessages.ServerTable table, HashSet<(string, string)> servers) =>
         table.Rows.Where(row => servers.Contains((row.Backend, row.Server))).Sum(row => row.Sessions);
@@ -145,18 +142,21 @@ internal sealed class ServerConsole(NodeConsole console)
     {
         var start = Stopwatch.GetTimestamp();
         var last = -1L;
-        var idle = 0;
-        while (idle < IdlePolls && await isDrained())
+        var watch = new IdleWatch(() => console.SettleAsync(), TimeProvider.System);
+        while (await isDrained())
         {
-            await Task.Delay(PollInterval, stop);
             var table = await GetServersAsync();
             var sessions = CountSessions(table, servers);
             if (sessions != last)
                 progress($"Draining {title}: {sessions} sessions");
             last = sessions;
-            idle = sessions == 0 && table.CutOff.IsEmpty ? idle + 1 : 0;
-            if (idle == 0 && Stopwatch.GetElapsedTime(start) >= maxWait)
-                return sessions > 0 ? "still has sessions" : $"may still have sessions on unreachable {string.Join(", ", table.CutOff)}";
+            var unknown = table.CutOff.Union(watch.Unconfirmed).ToList();
+            var isIdle = sessions == 0 && unknown.Count == 0;
+            if (watch.Confirm(isIdle))
+                break;
+            if (!isIdle && Stopwatch.GetElapsedTime(start) >= maxWait)
+                return sessions > 0 ? "still has sessions" : $"may still have sessions on unreachable {string.Join(", ", unknown)}";
+            await watch.WaitAsync(stop);
         }
 
         return null;

@@ -4,12 +4,9 @@ using HaActors.Net.Traffic;
 
 namespace HaActors.Host.Admin.Commands;
 
-/// <summary>Keeps commands from waiting for a silent worker, and from reporting an effect that it has not confirmed. Thread-safe.</summary>
+/// <summary>Keeps commands from waiting for a silent worker. Thread-safe.</summary>
 internal sealed class WorkerLink(IDataPlane plane)
 {
-    // Longer than the time after which a stopped worker counts as silent. A worker that is only busy will apply the change.
-    private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(3);
-
     // The silent worker may be an old one. The current one then responds within this time.
     private static readonly TimeSpan PingGrace = TimeSpan.FromSeconds(1);
 
@@ -45,15 +42,6 @@ internal sealed class WorkerLink(IDataPlane plane)
             return await result;
         var silent = new WorkerSilentException("the reload completes when it responds or is replaced, and the log then has the result");
         return new CommandResult(false, silent.Message) { IsTransient = true };
-    }
-
-    /// <summary>Whether an accepted command has no effect on this node's traffic yet, because the worker is silent.</summary>
-    public async Task<bool> IsUnconfirmedAsync(INodeQuery command)
-    {
-        if (command is not IChangesTraffic)
-            return false;
-        var silence = plane.Silence;
-        return silence.IsCompleted || await Task.WhenAny(plane.PingAsync(), silence, Task.Delay(PingTimeout)) == silence;
     }
 }
 

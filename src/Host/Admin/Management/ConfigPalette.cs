@@ -43,7 +43,10 @@ internal static class ConfigPalette
                 Replaces,
                 AllowRestart,
             ],
-            ReloadAsync),
+            ReloadAsync)
+        {
+            ReplacesSettings = true,
+        },
         new("config", "publish", PbmLevel.Admin,
             "Sends this node's changed files to all nodes, as a reload does. With FILE, replaces the cluster's version whatever it is.",
             [NamedFile, DryRun, AllowMinority, Draft, Base],
@@ -75,6 +78,7 @@ internal static class ConfigPalette
                 () => LoadConfigText(run),
                 ReadChangeOptions(run) with { AllowsRemoval = IsYes(run, AllowRemoval.Name), Comment = CommentOf(run) }))
         {
+            ReplacesSettings = true,
             NeedsAuthentication = true,
         },
         new("config", "rollback", PbmLevel.Admin, "Applies an earlier revision to all nodes.",
@@ -88,6 +92,7 @@ internal static class ConfigPalette
             ],
             run => CreateCoordinator(run).RollBackAsync(RevisionOf(run, "to"), ReadChangeOptions(run), IsYes(run, Files.Name)))
         {
+            ReplacesSettings = true,
             NeedsAuthentication = true,
         },
         new("config", "resolve", PbmLevel.Admin, "Ends a conflict between revisions: applies one to all nodes and discards the others.",
@@ -102,6 +107,7 @@ internal static class ConfigPalette
             run => CreateCoordinator(run).ResolveAsync(
                 run["keep"], ReadChangeOptions(run) with { AllowsRemoval = IsYes(run, AllowRemoval.Name) }))
         {
+            ReplacesSettings = true,
             NeedsAuthentication = true,
         },
         new("config", "export", PbmLevel.Admin, "Prints the cluster's configuration, with its secrets, as a file for config apply.",

@@ -32,6 +32,9 @@ internal sealed record PbmCommand(
     /// <summary>Offers the command to the live page: a change as <c>POST /order/NAME</c>, a query as <c>GET /NAME.json</c>.</summary>
     public string? PageName { get; init; }
 
+    /// <summary>True if the command can activate a configuration. Its reply then waits for counts that were read afterwards.</summary>
+    public bool ReplacesSettings { get; init; }
+
     /// <summary>Adds an argument with which a <c>show</c> command prints the details of one row.</summary>
     public PbmCommand WithDetail(string name, string description, Func<Invocation, Task<CommandResult>> detail) => this with
     {
@@ -67,7 +70,11 @@ internal sealed record PbmCommand(
     {
         try
         {
-            return await Handler(run);
+            var result = await Handler(run);
+            // The change has succeeded even if this node begins to rejoin its cluster now.
+            if (ReplacesSettings && result is { Ok: true, Changed: not false })
+                await ((Task)run.Console.SettleAsync(result.Unreached)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return result;
         }
         catch (Exception e)
         {

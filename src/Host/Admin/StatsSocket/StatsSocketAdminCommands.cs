@@ -86,6 +86,7 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
         if (all && session.Level < Config.PbmLevel.Admin)
             throw new StatsSocketCommandException("Permission denied");
         await source.RequiredConsole.Ask<AdminMessages.ChangeResult>(AdminMessages.ResetPeaks.Instance);
+        await source.RequiredConsole.SettleAsync();
         if (all)
             await source.ClearCountersAsync();
         return "";

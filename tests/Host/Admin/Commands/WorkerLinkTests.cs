@@ -33,18 +33,6 @@ public sealed class WorkerLinkTests
     }
 
     [Fact]
-    public async Task Only_a_change_of_the_traffic_is_unconfirmed_while_the_worker_is_silent()
-    {
-        var change = new AdminMessages.SetServer("app", "s1", null, 1);
-        Assert.False(await _link.IsUnconfirmedAsync(change));
-
-        _silence.SetResult();
-
-        Assert.True(await _link.IsUnconfirmedAsync(change));
-        Assert.False(await _link.IsUnconfirmedAsync(new AdminMessages.DrainNode("h1", true)));
-    }
-
-    [Fact]
     public async Task Reload_returns_early_only_if_the_current_worker_is_the_silent_one()
     {
         var reload = new TaskCompletionSource<CommandResult>();
