@@ -36,7 +36,7 @@ internal static class ClusterGrowth
     {
         var vips = Enumerable.Range(1, cluster.Nodes.Length)
             .Select(i => $"ha.vips.v{i} {{ id = {i}, addresses = [\"{network}.{100 + i}/24\"] }}\n");
-        cluster.Start($"ha.cluster.seeds = {cluster.Seeds}\n{string.Concat(vips)}");
+        cluster.Start($"ha.cluster.seeds = {cluster.Seeds}\n{string.Concat(vips)}", slowTimers: false);
     }
 
     private static bool IsServing(LabNode[] nodes) =>

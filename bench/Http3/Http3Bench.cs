@@ -91,7 +91,7 @@ internal static class Http3Bench
         cluster.Start($$"""
             ha.node.threads = 1
             ha.sites."localhost" { to = "{{Origin}}", certificate = "{{pem}}", http3 = on }
-            """);
+            """, slowTimers: false);
         yield return new("HaActors", 443, new ProcessTree(node.ProcessId));
 
         string[] caddy = ["env", "GOMAXPROCS=1", $"HOME={LabNetwork.StateFolder}", "caddy", "run", "--adapter", "caddyfile", "--config"];

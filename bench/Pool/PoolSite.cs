@@ -56,7 +56,7 @@ internal sealed partial class PoolSite : IDisposable
               backends { app { check { type = tcp }, servers { s1 { address = "{{Server}}" } } } }
             }
 
-            """);
+            """, slowTimers: false);
     }
 
     public IReadOnlyList<LabNode> Nodes => _cluster.Nodes;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Network;
 
@@ -11,8 +12,8 @@ public sealed class LabCluster(params IEnumerable<LabNode> nodes) : IDisposable
     /// <summary>The default of <c>ha.cluster.port</c>.</summary>
     public const int Port = 4053;
 
-    /// <summary>The timeout for operations that normally take seconds. It is long because the machine may be busy.</summary>
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(120);
+    /// <summary>Settings with which a stall of the machine marks no server down and no member unreachable.</summary>
+    public const string SlowTimers = "ha.check-defaults.timeout = 20s, ha.cluster.acceptable-pause = 8s";
 
     /// <summary>The path of the cluster key, next to the nodes' files. A change takes effect at a node's next start.</summary>
     public static string KeyFile => Path.Combine(LabNetwork.StateFolder, "cluster.key");
@@ -77,16 +78,28 @@ public sealed class LabCluster(params IEnumerable<LabNode> nodes) : IDisposable
             node.WriteConfig(SharedConfig);
     }
 
-    /// <summary>Like <see cref="Configure"/>, and starts the nodes in order without waiting for them.</summary>
+    /// <summary>
+    /// Like <see cref="Configure"/>, and starts the nodes. Returns when they are ready; several nodes with <see cref="Seeds"/> are then
+    /// one cluster, and agree on the rankings.
+    /// </summary>
     /// <param name="own">Returns more lines for a node's own file.</param>
-    public void Start(string settings, Func<LabNode, string>? own = null)
+    /// <param name="slowTimers">False leaves out <see cref="SlowTimers"/>, if timers are the subject.</param>
+    public void Start(string settings, Func<LabNode, string>? own = null, bool slowTimers = true)
     {
         File.WriteAllText(SharedConfig, settings);
         foreach (var node in Nodes)
         {
+            node.Defaults = slowTimers ? SlowTimers : "";
             node.WriteConfig(SharedConfig, own?.Invoke(node) ?? "");
             node.Start();
         }
+
+        foreach (var node in Nodes)
+            node.AwaitReady();
+        if (Nodes.Length == 1 || !settings.Contains(Seeds, StringComparison.Ordinal))
+            return;
+        Await("one cluster", () => Nodes.All(node => node.ShowTable("node").Count(row => row["status"] == "up") == Nodes.Length));
+        Await("one plan", () => Nodes.Select(ReadRankings).Distinct().Count() == 1);
     }
 
     /// <summary>Polls a condition and returns the time waited.</summary>
@@ -97,17 +110,11 @@ public sealed class LabCluster(params IEnumerable<LabNode> nodes) : IDisposable
     public TimeSpan Await(string description, Func<bool> condition, Func<string>? details = null)
     {
         var start = Stopwatch.GetTimestamp();
-        while (!condition())
+        Poll.Until(condition, Poll.DefaultTimeout, () =>
         {
-            if (Stopwatch.GetElapsedTime(start) > WaitTimeout)
-            {
-                var states = string.Join('\n', Nodes.Where(node => File.Exists(node.Log)).SelectMany(Describe));
-                throw new TimeoutException($"not within {WaitTimeout.TotalSeconds:0} s: {description}\n{states}\n{details?.Invoke()}");
-            }
-
-            Thread.Sleep(50);
-        }
-
+            var states = string.Join('\n', Nodes.Where(node => File.Exists(node.Log)).SelectMany(Describe));
+            return $"{description}\n{states}\n{details?.Invoke()}";
+        });
         return Stopwatch.GetElapsedTime(start);
     }
 
@@ -116,6 +123,8 @@ public sealed class LabCluster(params IEnumerable<LabNode> nodes) : IDisposable
         foreach (var node in Nodes)
             node.Dispose();
     }
+
+    private static string ReadRankings(LabNode node) => string.Join(';', node.ShowTable("vip").Select(row => row["ranking"]));
 
     private static IEnumerable<string> Describe(LabNode node)
     {

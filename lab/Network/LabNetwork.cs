@@ -76,8 +76,16 @@ public static class LabNetwork
         var port = PortOf(host, networkInterface);
         RunIp("-n", Switch, "link", "add", "name", port, "type", "veth", "peer", "name", networkInterface, "netns", NamespaceOf(host));
         RunIp("-n", Switch, "link", "set", "dev", port, "master", BridgeOf(network ?? networkInterface), "up");
+        SetDuplicateDetection(host, isOn: false, networkInterface);
         RunIp("-n", NamespaceOf(host), "addr", "add", address, "dev", networkInterface);
         RunIp("-n", NamespaceOf(host), "link", "set", networkInterface, "up");
+    }
+
+    /// <summary>Duplicate address detection (RFC 4862) is off at first, so that new IPv6 addresses are usable at once.</summary>
+    public static void SetDuplicateDetection(string host, bool isOn, string networkInterface = FirstInterface)
+    {
+        var setting = $"/proc/sys/net/ipv6/conf/{networkInterface}/accept_dad";
+        RunIp("netns", "exec", NamespaceOf(host), "sh", "-c", $"[ ! -w {setting} ] || echo {(isOn ? 1 : 0)} >{setting}");
     }
 
     /// <summary>Gives hosts a second interface, <c>eth1</c>, on a switch of its own.</summary>

@@ -16,6 +16,7 @@ public sealed class LabNode(string name, string address, string programs, string
     internal static readonly string[] UnitEnvironment = ReadUnit("Environment=");
 
     private Process? _process;
+    private StartLog? _startLog;
 
     public string Name => name;
 
@@ -40,12 +41,16 @@ public sealed class LabNode(string name, string address, string programs, string
     /// <summary>USER:PASSWORD for the status pages, as in <c>ha.admin.http.auth</c>; null if they need no authentication.</summary>
     public string? Login { get; set; }
 
+    /// <summary>Settings that the shared file overrides. Affects the next <see cref="WriteConfig"/>.</summary>
+    public string Defaults { get; set; } = "";
+
     /// <summary>The path of the node's own configuration.</summary>
     public string Config => Path.Combine(LabNetwork.StateFolder, $"{name}.conf");
 
     /// <summary>Writes the node's own configuration file, which includes the file with the settings that all nodes share.</summary>
     /// <param name="own">More lines for this node only.</param>
     public void WriteConfig(string shared, string own = "") => File.WriteAllText(Config, $$"""
+        {{Defaults}}
         include "{{shared}}"
         ha.node { name = {{name}}, interface = {{(clusterAddress is null ? "eth0" : "eth1")}}, address = "{{ClusterAddress}}" }
         ha.vip-defaults.interface = eth0
@@ -62,6 +67,7 @@ public sealed class LabNode(string name, string address, string programs, string
     /// <param name="wrapper">A program and its arguments through which to start the node; empty for none.</param>
     public void Start(params string[] wrapper)
     {
+        _startLog = new StartLog(Log);
         // Reset SIGHUP to its default action. The lab may have been started with SIGHUP ignored (for example by nohup), and .NET keeps
         // ignoring a signal that was ignored at startup.
         _process = Shell.Start(
@@ -73,6 +79,9 @@ public sealed class LabNode(string name, string address, string programs, string
             ]);
         File.WriteAllText(Path.Combine(LabNetwork.StateFolder, $"{name}.pid"), $"{_process.Id}\n");
     }
+
+    /// <summary>Waits for the line that the node logs as it reports READY=1 to systemd. It then accepts clients and commands.</summary>
+    public void AwaitReady() => _startLog!.Await(Running, $"node {name} serves ");
 
     /// <summary>Sends SIGKILL, to simulate a crash or the OOM killer.</summary>
     public void Kill()

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Scenarios;
 
@@ -77,13 +78,7 @@ public sealed class DescriptorExhaustionTrial(string programs, int descriptors)
 
     private static void Await(Func<bool> condition, string what)
     {
-        if (!SpinWait.SpinUntil(() => condition() || SleepBetweenPolls(), WaitTimeout))
+        if (!Poll.TryUntil(condition, WaitTimeout))
             throw new LabException($"not within {WaitTimeout.TotalSeconds:0} s: {what}");
-    }
-
-    private static bool SleepBetweenPolls()
-    {
-        Thread.Sleep(20);
-        return false;
     }
 }

@@ -27,7 +27,7 @@ internal static class ClusterConfig
         text.AppendLine("  }");
         text.AppendLine("  frontends { www { bind = [\"*:80\", \"[::]:80\"], mode = tcp, backend = app } }");
         text.AppendLine("  backends { app { balance = roundrobin");
-        text.AppendLine("    check { type = http, uri = \"/health\", inter = 1s, timeout = 1s, rise = 2, fall = 3 }");
+        text.AppendLine("    check { type = http, uri = \"/health\", inter = 1s, rise = 2, fall = 3 }");
         text.AppendLine("    servers {");
         for (var i = 0; i < nodes.Length; i++)
         {

@@ -64,26 +64,9 @@ public sealed class LabSite : IDisposable
         {
             // As on a Docker host. A node then routes the packets that it does not accept, instead of dropping them.
             Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), "sh", "-c", "echo 1 >/proc/sys/net/ipv4/ip_forward");
-            Shell.Start(
-                Path.Combine(LabNetwork.StateFolder, $"{node.Name}-web.log"),
-                "ip", "netns", "exec", LabNetwork.NamespaceOf(node.Name), Path.Combine(programs, "lab"), "serve", node.Name,
-                $"{node.Address}:{ClusterConfig.FirstServerPort}", $"{node.Address}:{ClusterConfig.FirstServerPort + 1}").Dispose();
-        }
-
-        // Wait for the web servers: they usually run before the nodes, and must not compete with node startup for CPU.
-        foreach (var node in site.Nodes)
-        {
-            for (var left = 300; ConnectProbe.Fetch(node.Name, node.Address, ClusterConfig.FirstServerPort) is null; left--)
-            {
-                if (left == 0)
-                {
-                    throw new LabException(
-                        $"{node.Name}: its web servers do not answer; their log: "
-                        + $"{Path.Combine(LabNetwork.StateFolder, $"{node.Name}-web.log")}");
-                }
-
-                Thread.Sleep(100);
-            }
+            WebServer.Start(
+                Path.Combine(programs, "lab"), node.Name, node.Name,
+                $"{node.Address}:{ClusterConfig.FirstServerPort}", $"{node.Address}:{ClusterConfig.FirstServerPort + 1}");
         }
 
         return site;

@@ -1,4 +1,5 @@
 using System.Text;
+using HaActors.Lab.Network;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 
@@ -7,6 +8,19 @@ namespace HaActors.Lab.Sites;
 /// <summary>The small web servers of a node. Each response identifies the server that sent it.</summary>
 internal static class WebServer
 {
+    private const string ReadyLine = "listening";
+
+    /// <summary>Starts the servers on a host, and returns when they listen. They stop with the lab.</summary>
+    /// <param name="program">The path of <c>lab</c>.</param>
+    /// <param name="endpoints">Each as ADDRESS:PORT.</param>
+    public static void Start(string program, string host, string name, params string[] endpoints)
+    {
+        var path = Path.Combine(LabNetwork.StateFolder, $"{name}-web.log");
+        var log = new StartLog(path);
+        using var server = Shell.Start(path, "ip", ["netns", "exec", LabNetwork.NamespaceOf(host), program, "serve", name, .. endpoints]);
+        log.Await(server, ReadyLine);
+    }
+
     public static int Run(string host, string[] endpoints)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -21,6 +35,7 @@ internal static class WebServer
             context.Response.ContentLength = page.Length;
             return context.Response.Body.WriteAsync(page).AsTask();
         });
+        app.Lifetime.ApplicationStarted.Register(() => Console.WriteLine(ReadyLine));
         app.Run();
         return 0;
     }

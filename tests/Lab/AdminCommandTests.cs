@@ -1,6 +1,7 @@
 using System.Text.Json;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
@@ -12,7 +13,6 @@ public sealed class AdminCommandTests
     private const string Address = "10.77.0.11";
     private const int Tcp = 80;
     private const int Http = 81;
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
     public void Drain_weight_and_kill_commands_affect_only_their_targets()
@@ -31,17 +31,17 @@ public sealed class AdminCommandTests
             }
 
             """, node);
-        Until(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 2, "the servers are up");
+        Poll.Until(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 2, "the servers are up");
         var crowds = new[] { Tcp, Http }.Select(port => ConnectionLoad.Start(Client, [Address], port, 4, lifetime: null)).ToList();
-        Until(() => crowds.All(crowd => crowd.Opened == 4), "both modes serve");
+        Poll.Until(() => crowds.All(crowd => crowd.Opened == 4), "both modes serve");
         // Open connections until each server has three; the background clients also advance the round robin. Below, one is killed and one
         // completes before the sessions of s1 are killed.
         var held = new List<LongConnection>();
         var server = new Dictionary<LongConnection, string>();
-        Until(() =>
+        Poll.Until(() =>
         {
             var next = new LongConnection(Client, Address, Tcp);
-            Until(() => (server[next] = Sessions(node).GetValueOrDefault(next.Client).Server ?? "") is "s1" or "s2", "it is listed");
+            Poll.Until(() => (server[next] = Sessions(node).GetValueOrDefault(next.Client).Server ?? "") is "s1" or "s2", "it is listed");
             held.Add(next);
             return new[] { "s1", "s2" }.All(name => server.Values.Count(each => each == name) >= 3);
         }, "both servers have three");
@@ -58,13 +58,13 @@ public sealed class AdminCommandTests
         AllGoTo("s1");
         Assert.Equal("maint", node.ShowTable("lb").Single(row => row["server"] == "s2")["admin"]);
         RunCommand(node, "set-server", "-backend", "app", "-state", "ready");
-        Until(() => Enumerable.Range(0, 4).Select(_ => FetchServerName(Tcp)).Distinct().Count() == 2, "both take connections again");
+        Poll.Until(() => Enumerable.Range(0, 4).Select(_ => FetchServerName(Tcp)).Distinct().Count() == 2, "both take connections again");
         Assert.All(held, each => Assert.True(each.IsAlive()));
 
         // Kill one session by its ID.
         RunCommand(node, "kill", "-id", $"{Sessions(node)[held[0].Client].Id}");
         Assert.True(held[0].WaitForReset());
-        Until(
+        Poll.Until(
             () => File.ReadLines(node.Log)
                 .Any(line => line.StartsWith(held[0].Client, StringComparison.Ordinal) && line.Contains(" KD ", StringComparison.Ordinal)),
             "it is logged");
@@ -81,20 +81,20 @@ public sealed class AdminCommandTests
         }
 
         RunCommand(node, "set-frontend", "-frontend", "raw", "-state", "drain");
-        Until(() => FetchServerName(Tcp) is null, "its port is closed");
+        Poll.Until(() => FetchServerName(Tcp) is null, "its port is closed");
         Assert.NotNull(FetchServerName(Http));
         Assert.All(held, each => Assert.True(each.IsAlive()));
         RunCommand(node, "set-frontend", "-frontend", "raw", "-state", "ready");
-        Until(() => FetchServerName(Tcp) is not null, "its port is open");
+        Poll.Until(() => FetchServerName(Tcp) is not null, "its port is open");
 
         // Drain a whole backend: new connections fail and existing ones complete.
         RunCommand(node, "set-server", "-backend", "app", "-state", "drain");
-        Until(() => FetchServerName(Tcp) is null && FetchServerName(Http) is null, "nobody is let in");
+        Poll.Until(() => FetchServerName(Tcp) is null && FetchServerName(Http) is null, "nobody is let in");
         var finished = held[0];
         Assert.Equal(server[finished], finished.CompleteRequest());
         held.RemoveAt(0);
         RunCommand(node, "set-server", "-backend", "app", "-state", "ready");
-        Until(() => FetchServerName(Tcp) is not null && FetchServerName(Http) is not null, "all are let in");
+        Poll.Until(() => FetchServerName(Tcp) is not null && FetchServerName(Http) is not null, "all are let in");
 
         // Kill the sessions of one server, then those of a frontend.
         RunCommand(node, "kill", "-backend", "app", "-server", "s1");
@@ -104,16 +104,16 @@ public sealed class AdminCommandTests
         Assert.All(held, each => Assert.True(each.IsAlive()));
         RunCommand(node, "kill", "-frontend", "raw");
         Assert.All(held, each => Assert.True(each.WaitForReset()));
-        Until(() => Rows(node).Length == 0, "none is listed");
+        Poll.Until(() => Rows(node).Length == 0, "none is listed");
         Assert.Equal(0, node.Stop());
 
         // A command can return before the pool has changed. The table changes only after the pool.
-        void AwaitListed(string name, string column, string value) => Until(
+        void AwaitListed(string name, string column, string value) => Poll.Until(
             () => node.ShowTable("lb").Any(row => row["server"] == name && row[column] == value), $"{name} has {column} {value}");
 
         void AllGoTo(string name)
         {
-            Until(() => FetchServerName(Tcp) == name && FetchServerName(Http) == name, $"new ones go to {name}");
+            Poll.Until(() => FetchServerName(Tcp) == name && FetchServerName(Http) == name, $"new ones go to {name}");
             for (var i = 0; i < 4; i++)
                 Assert.Equal((name, name), (FetchServerName(Tcp), FetchServerName(Http)));
         }
@@ -137,6 +137,4 @@ public sealed class AdminCommandTests
         using var json = JsonDocument.Parse(node.Pbm(["lb", "sessions", .. filter, "-o", "json"]).Output);
         return [.. json.RootElement.Clone().EnumerateArray()];
     }
-
-    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, WaitTimeout, what);
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using HaActors.Lab.Network;
 using HaActors.Tests.Shared;
 
@@ -56,17 +55,6 @@ public static class LabFixture
     /// <summary>Creates a host for each node of a cluster, in a /24 network, followed by the other hosts.</summary>
     public static IDisposable Hosts(LabCluster cluster, params (string Name, string Address)[] others) =>
         Hosts([.. cluster.ListHosts(24), .. others]);
-
-    /// <summary>Polls a condition that depends on other programs, and sleeps between polls to leave them the CPU.</summary>
-    public static void Until(Func<bool> condition, TimeSpan timeout, string description)
-    {
-        var start = Stopwatch.GetTimestamp();
-        while (!condition())
-        {
-            Assert.True(Stopwatch.GetElapsedTime(start) < timeout, $"not within {timeout.TotalSeconds:0} s: {description}");
-            Thread.Sleep(100);
-        }
-    }
 
     private sealed class LabScope : IDisposable
     {

@@ -2,6 +2,7 @@ using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Lab.Network.Rough;
 using HaActors.Net.Wire;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
@@ -50,7 +51,7 @@ public sealed class MeasureTests
         Thread.Sleep(300);
         Shell.Run("ip", "-n", LabNetwork.NamespaceOf("b"), "addr", "add", $"{Address}/24", "dev", "eth0");
         // The measurement restarts whenever the watcher itself is stalled.
-        LabFixture.Until(() => watch.LongestConflict.Longest >= TimeSpan.FromMilliseconds(300), WaitTimeout, "both answer for a while");
+        Poll.Until(() => watch.LongestConflict.Longest >= TimeSpan.FromMilliseconds(300), WaitTimeout, "both answer for a while");
         Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "del", $"{Address}/24", "dev", "eth0");
         Thread.Sleep(300);
         var (address, longest) = watch.Stop();
@@ -137,5 +138,5 @@ public sealed class MeasureTests
 
     private static long At(int milliseconds) => milliseconds * System.Diagnostics.Stopwatch.Frequency / 1000;
 
-    private static void AwaitPings(PingProbe probe) => LabFixture.Until(() => probe.Sent > 200, WaitTimeout, "it pings");
+    private static void AwaitPings(PingProbe probe) => Poll.Until(() => probe.Sent > 200, WaitTimeout, "it pings");
 }

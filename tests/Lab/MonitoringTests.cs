@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.Json;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
@@ -23,7 +24,7 @@ public sealed class MonitoringTests
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = StartNode();
 
-        LabFixture.Until(
+        Poll.Until(
             () => Curl($"http://127.0.0.1:{LabNode.PagesPort}/haproxy?stats;csv").Contains("L4OK", StringComparison.Ordinal),
             WaitTimeout,
             "the server has passed a check");
@@ -39,10 +40,10 @@ public sealed class MonitoringTests
             + "printf '\\0331'; sleep 1; printf 5; sleep 1; printf 'disable server app/s1\\r'; "
             + $"done | TERM=xterm script -qec 'stty rows 40 cols 130; until hatop -s {StatsSocket}; do sleep 1; done' /dev/null");
         foreach (var word in new[] { "HaActors", "www", "app", "s1", "L4OK", "BACKEND" })
-            LabFixture.Until(() => File.ReadAllText(screen).Contains(word, StringComparison.Ordinal), WaitTimeout, $"HATop shows {word}");
+            Poll.Until(() => File.ReadAllText(screen).Contains(word, StringComparison.Ordinal), WaitTimeout, $"HATop shows {word}");
 
         File.WriteAllText(mayType, "");
-        LabFixture.Until(
+        Poll.Until(
             () => node.ShowTable("lb").Any(row => row["server"] == "s1" && row["admin"] == "maint"),
             WaitTimeout,
             "HATop's order is carried out");
@@ -65,7 +66,7 @@ public sealed class MonitoringTests
                 "prometheus-haproxy-exporter",
                 $"--haproxy.scrape-uri={uri}",
                 $"--web.listen-address=127.0.0.1:{port}");
-            LabFixture.Until(
+            Poll.Until(
                 () => Curl($"http://127.0.0.1:{port}/metrics") is var page && page.Contains("\nhaproxy_up 1\n", StringComparison.Ordinal)
                     && page.Contains("\nhaproxy_server_up{backend=\"app\",server=\"s1\"} 1\n", StringComparison.Ordinal)
                     && page.Contains("\nhaproxy_exporter_csv_parse_failures_total 0\n", StringComparison.Ordinal),
@@ -97,7 +98,7 @@ public sealed class MonitoringTests
         var queries = Queries().ToList();
         Assert.True(queries.Count > 20, $"{queries.Count} queries");
         var missing = queries;
-        LabFixture.Until(
+        Poll.Until(
             () =>
             {
                 Curl($"http://{Address}/");
@@ -129,7 +130,7 @@ public sealed class MonitoringTests
         using var node = StartNode();
         var scrape = $"curl -sf -H 'Host: lb.example' http://127.0.0.1:{LabNode.PagesPort}/metrics";
         // The frontends open before the pages have access to the node.
-        LabFixture.Until(() => Programs.RunIn(Host, ["sh", "-c", scrape]).Status == 0, WaitTimeout, "the metrics are served");
+        Poll.Until(() => Programs.RunIn(Host, ["sh", "-c", scrape]).Status == 0, WaitTimeout, "the metrics are served");
         Assert.Contains("\nhaproxy_server_uweight{", Programs.RunIn(Host, ["sh", "-c", scrape]).Output);
         var check = $"{scrape} | grep -v haactors_counter_total | promtool check metrics 2>&1; echo exit $?";
         Assert.Equal("exit 0", Programs.RunIn(Host, ["sh", "-c", check]).Output.Trim());
@@ -153,7 +154,7 @@ public sealed class MonitoringTests
             }
 
             """, node);
-        LabFixture.Until(() => Curl($"http://{Address}/").Length > 0, WaitTimeout, "the node serves");
+        Poll.Until(() => Curl($"http://{Address}/").Length > 0, WaitTimeout, "the node serves");
         return node;
     }
 

@@ -1,4 +1,5 @@
 using HaActors.Lab.Network;
+using HaActors.Lab.Sites;
 
 namespace HaActors.Lab.Tests;
 
@@ -32,22 +33,12 @@ internal static class Programs
     /// <summary>The configuration file that all nodes of a test include.</summary>
     public static string SharedConfig => LabCluster.DefaultSharedConfig;
 
-    /// <summary>Starts nodes with the given shared settings. They stop with the lab.</summary>
+    /// <summary>Starts nodes with the given shared settings, and returns when they are ready. They stop with the lab.</summary>
     public static void Start(string settings, params IEnumerable<LabNode> nodes) => new LabCluster(nodes).Start(settings);
 
-    /// <summary>Starts the lab's web server on a host. Its responses begin with its name, and it stops with the lab.</summary>
+    /// <summary>Starts the lab's web server on a host, and returns when it listens. Its responses begin with its name.</summary>
     /// <param name="endpoint">ADDRESS:PORT.</param>
-    public static void Serve(string host, string name, string endpoint) => Shell.Start(
-        Path.Combine(LabNetwork.StateFolder, $"{name}.log"),
-        "ip",
-        "netns",
-        "exec",
-        LabNetwork.NamespaceOf(host),
-        Find("lab"),
-        "serve",
-        name,
-        endpoint)
-            .Dispose();
+    public static void Serve(string host, string name, string endpoint) => WebServer.Start(Find("lab"), host, name, endpoint);
 
     public static string Root(string folder) =>
         File.Exists(Path.Combine(folder, "HaActors.sln"))

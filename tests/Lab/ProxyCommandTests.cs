@@ -1,4 +1,5 @@
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
@@ -27,7 +28,7 @@ public sealed class ProxyCommandTests
                 .Dispose();
         string[] curl = ["curl", "-s", "--retry", "60", "--retry-connrefused", "--retry-delay", "1", "--connect-timeout", "2"];
         Assert.StartsWith("s1", Programs.RunIn("client", [.. curl, "--retry-all-errors", "http://10.77.0.100/"]).Output);
-        LabFixture.Until(
+        Poll.Until(
             () => Programs.RunIn("a", [.. curl, "http://127.0.0.1:8404/"]).Output.Contains("10.77.0.11:8081", StringComparison.Ordinal),
             TimeSpan.FromMinutes(1),
             "the page shows the server");

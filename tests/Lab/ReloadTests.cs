@@ -1,5 +1,6 @@
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
@@ -32,14 +33,14 @@ public sealed class ReloadTests
         Programs.Serve(Host, "s2", $"{Address}:8082");
         using var node = new LabNode(Host, Address, Programs.Folder);
         Programs.Start(Settings(""), node);
-        Until(() => ConnectProbe.Fetch(Client, Address, 80) is not null, "the node serves");
-        Until(() => node.ShowTable("vip").Any(row => row["owner"] == Host), "the node owns its VIP");
+        Poll.Until(() => ConnectProbe.Fetch(Client, Address, 80) is not null, "the node serves");
+        Poll.Until(() => node.ShowTable("vip").Any(row => row["owner"] == Host), "the node owns its VIP");
         var since = node.ShowTable("vip").Single()["since"];
         var stream = new LongConnection(Client, Address, 80);
         var connects = ConnectProbe.Start(Client, Address, 80, WaitTimeout);   // a slow connection does not count as lost
         var pings = PingProbe.Start(Client, ["10.77.0.101"]);
         var requests = ConnectionLoad.Start(Client, ["10.77.0.101"], 81, 4, lifetime: null);
-        Until(() => requests.Opened == 4, "mode http serves");
+        Poll.Until(() => requests.Opened == 4, "mode http serves");
 
         var revision = 1;
         foreach (var (what, text) in Revisions)
@@ -60,8 +61,8 @@ public sealed class ReloadTests
         Write("ha.backends.app.servers.s1.weight = 30");
         File.Move(SessionLogFile, SessionLogFile + ".1");
         LabNative.Signal(ProcessId(node), 1);   // SIGHUP
-        Until(() => node.ShowTable("lb").Any(row => row["server"] == "s1" && row["weight"] == "30"), "SIGHUP applied the new weight");
-        Until(
+        Poll.Until(() => node.ShowTable("lb").Any(row => row["server"] == "s1" && row["weight"] == "30"), "SIGHUP applied the new weight");
+        Poll.Until(
             () => File.Exists(SessionLogFile) && File.ReadAllText(SessionLogFile).Contains(" www app/", StringComparison.Ordinal),
             "SIGHUP made a new session log, and sessions are in it");
 
@@ -94,13 +95,4 @@ public sealed class ReloadTests
         }
         {{more}}
         """;
-
-    private static void Until(Func<bool> condition, string what) =>
-        Assert.True(SpinWait.SpinUntil(() => condition() || Pause(), WaitTimeout), $"within {WaitTimeout.TotalSeconds} s: {what}");
-
-    private static bool Pause()
-    {
-        Thread.Sleep(50);
-        return false;
-    }
 }

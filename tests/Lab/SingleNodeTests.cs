@@ -1,6 +1,7 @@
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
@@ -9,8 +10,6 @@ public sealed class SingleNodeTests
 {
     private const string Vip = "10.77.0.101";
     private const string Vips = $$"""ha.vips.web { id = 51, addresses = ["{{Vip}}/24"] }""" + "\n";
-
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     [SkippableFact]
     public async Task Stopping_node_keeps_its_vip_for_an_open_connection_and_reports_that_it_serves_no_new_ones()
@@ -23,14 +22,15 @@ public sealed class SingleNodeTests
             ha.frontends.www { bind = "*:80", backend = app }
             ha.backends.app.servers.s1.address = "10.77.0.11:8081"
             """, node);
-        Until(() => ConnectProbe.Fetch("c", Vip, 80) is not null && StatusOf(node).Contains("1 of 1 address served"), "the node serves");
-        Until(() => node.Pbm("status", "-check", "yes").Status == 0, "the node is a member");
+        Poll.Until(
+            () => ConnectProbe.Fetch("c", Vip, 80) is not null && StatusOf(node).Contains("1 of 1 address served"), "the node serves");
+        Poll.Until(() => node.Pbm("status", "-check", "yes").Status == 0, "the node is a member");
         var client = new LongConnection("c", Vip, 80);
-        Until(() => node.Pbm("lb", "sessions").Output.Contains(client.Client), "the node has accepted the client");
+        Poll.Until(() => node.Pbm("lb", "sessions").Output.Contains(client.Client), "the node has accepted the client");
 
         var stopped = Task.Run(node.Stop);
-        Until(() => StatusOf(node).Contains("0 of 1 address served"), "status shows the stop");
-        Until(() => File.ReadAllText(node.Log).Contains("draining for at most 00:02:00"), "the drain has the whole timeout");
+        Poll.Until(() => StatusOf(node).Contains("0 of 1 address served"), "status shows the stop");
+        Poll.Until(() => File.ReadAllText(node.Log).Contains("draining for at most 00:02:00"), "the drain has the whole timeout");
 
         Assert.Equal("s1", client.CompleteRequest());
         Assert.Equal(0, await stopped);
@@ -44,15 +44,16 @@ public sealed class SingleNodeTests
         using var first = new LabNode("a", "10.77.0.11", Programs.Folder);
         using var second = new LabNode("b", "10.77.0.12", Programs.Folder);
         Programs.Start(Vips, first);
-        Until(() => StatusOf(first).Contains("1 of 1 address served"), "the first node serves");
+        Poll.Until(() => StatusOf(first).Contains("1 of 1 address served"), "the first node serves");
         Assert.DoesNotContain(":4053", ListenersOf(first));
         Assert.DoesNotContain("has no key", StatusOf(first));
 
         second.WriteConfig(Programs.SharedConfig, """ha.cluster.seeds = ["10.77.0.11:4053"]""");
         second.Start();
 
-        Until(() => LabSite.IsOneCluster([first, second]), "one cluster");
-        Until(() => first.Pbm("status", "-check", "yes") is (0, var text, _) && text.Contains("10.77.0.11:4053 has no key"), "the notice");
+        Poll.Until(() => LabSite.IsOneCluster([first, second]), "one cluster");
+        Poll.Until(
+            () => first.Pbm("status", "-check", "yes") is (0, var text, _) && text.Contains("10.77.0.11:4053 has no key"), "the notice");
     }
 
     [SkippableFact]
@@ -61,12 +62,12 @@ public sealed class SingleNodeTests
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
         using var node = new LabNode("a", "10.77.0.11", Programs.Folder);
         Programs.Start("", node);
-        Until(() => LabSite.IsOneCluster([node]), "the node runs");
+        Poll.Until(() => LabSite.IsOneCluster([node]), "the node runs");
         Assert.DoesNotContain(":4053", ListenersOf(node));
 
         Assert.Equal(0, node.Pbm("cluster", "join", "-a", "akka.tcp://ha@10.77.0.12:4053").Status);
 
-        Until(() => ListenersOf(node).Contains("10.77.0.11:4053"), "the port is open");
+        Poll.Until(() => ListenersOf(node).Contains("10.77.0.11:4053"), "the port is open");
     }
 
     /// <summary>The secure bit takes the privileges from uid 0, which unlike another account can always read the built programs.</summary>
@@ -84,7 +85,7 @@ public sealed class SingleNodeTests
         node.WriteConfig(Programs.SharedConfig);
         node.Start("setpriv", "--securebits=+noroot", $"--inh-caps={Capabilities}", $"--ambient-caps={Capabilities}", "--");
 
-        Until(() => node.ShowTable("health").Count(row => row["detail"].Contains("CapEff")) == 2, "both programs have run");
+        Poll.Until(() => node.ShowTable("health").Count(row => row["detail"].Contains("CapEff")) == 2, "both programs have run");
 
         Assert.All(node.ShowTable("health"), row => Assert.EndsWith("0000000000000000", row["detail"]));
     }
@@ -92,6 +93,4 @@ public sealed class SingleNodeTests
     private static string StatusOf(LabNode node) => string.Join('\n', node.ShowTable("status").Select(row => row["text"]));
 
     private static string ListenersOf(LabNode node) => Programs.RunIn(node.Name, "ss", "-Hltn").Output;
-
-    private static void Until(Func<bool> condition, string description) => LabFixture.Until(condition, WaitTimeout, description);
 }

@@ -1,4 +1,5 @@
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
@@ -69,7 +70,7 @@ public sealed class StartFailureTests
             ha.backends.app.servers.s1.address = "10.77.0.11:8081"
             """);
         node.Start("setpriv", "--bounding-set=-net_admin,-net_raw", "--inh-caps=-all", "--");
-        LabFixture.Until(() => node.ShowTable("node").Count > 0, TimeSpan.FromMinutes(2), "the node runs");
+        Poll.Until(() => node.ShowTable("node").Count > 0, TimeSpan.FromMinutes(2), "the node runs");
         node.Stop();
 
         Assert.DoesNotContain("not permitted", File.ReadAllText(node.Log));
@@ -99,14 +100,5 @@ public sealed class StartFailureTests
         return error;
     }
 
-    private static void Occupy(string endpoint)
-    {
-        Programs.Serve(Host, "x", endpoint);
-        var port = endpoint.Split(':')[1];
-        Assert.True(
-            SpinWait.SpinUntil(
-                () => Shell.Try("ip", "netns", "exec", LabNetwork.NamespaceOf(Host), "ss", "-Hltn", $"sport = :{port}").Output.Length > 0,
-                TimeSpan.FromSeconds(30)),
-            "the other server did not start");
-    }
+    private static void Occupy(string endpoint) => Programs.Serve(Host, "x", endpoint);
 }

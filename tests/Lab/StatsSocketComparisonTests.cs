@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
@@ -66,7 +67,7 @@ public sealed class StatsSocketComparisonTests
 
             """);
         using var haproxy = Shell.Start($"{config}.log", "ip", ["netns", "exec", LabNetwork.NamespaceOf(Host), "haproxy", "-f", config]);
-        LabFixture.Until(() => File.Exists(Ours) && File.Exists(Theirs), Timeout, "both sockets exist");
+        Poll.Until(() => File.Exists(Ours) && File.Exists(Theirs), Timeout, "both sockets exist");
 
         AssertSameState("the start");
         foreach (var input in Inputs)
@@ -81,7 +82,7 @@ public sealed class StatsSocketComparisonTests
     private static void AssertSameState(string after)
     {
         var (expected, actual) = ("", "");
-        SpinWait.SpinUntil(() => (expected = StateOf(Theirs)) == (actual = StateOf(Ours)), Timeout);
+        Poll.TryUntil(() => (expected = StateOf(Theirs)) == (actual = StateOf(Ours)), Timeout);
         Assert.True(expected == actual, $"After {after}, HAProxy has\n{expected}\nand the node has\n{actual}");
     }
 

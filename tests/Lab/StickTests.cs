@@ -1,5 +1,6 @@
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
@@ -10,7 +11,6 @@ public sealed class StickTests
     private const string Site = "w";
     private const string SiteAddress = "10.77.0.5";
     private const string Vip = "10.77.0.101";
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(90);
 
     [SkippableFact]
     public void Sticky_client_reaches_the_same_server_through_any_node()
@@ -22,12 +22,12 @@ public sealed class StickTests
         var nodes = cluster.Nodes;
         cluster.Start(Settings(cluster, weight: 100));
 
-        Until(() => nodes.All(node => node.ShowTable("node").Count(row => row["status"] == "up") == 3), "one cluster");
-        Until(() => nodes.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == 4), "all servers up");
-        Until(() => FetchServerName(Vip) is not null, "the VIP answers");
+        Poll.Until(() => nodes.All(node => node.ShowTable("node").Count(row => row["status"] == "up") == 3), "one cluster");
+        Poll.Until(() => nodes.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == 4), "all servers up");
+        Poll.Until(() => FetchServerName(Vip) is not null, "the VIP answers");
         var server = FetchServerName(Vip);
 
-        Until(
+        Poll.Until(
             () => nodes.All(node => Table(node).Contains($"\"key\":\"10.77.0.3\",\"server\":\"{server}\"")),
             $"the entry of {server} on all nodes, which have {string.Join(' ', nodes.Select(Table))}");
         Assert.All(nodes, node => AssertSticksTo(server, node.Address));
@@ -38,22 +38,22 @@ public sealed class StickTests
         AssertSticksTo(server, nodes[1].Address);
 
         LabNode? owner = null;
-        Until(
+        Poll.Until(
             () => (owner = nodes.SingleOrDefault(node => node.Name == nodes[1].ShowTable("vip").SingleOrDefault()?["owner"])) is not null,
             "an owner after the reload");
         owner!.Kill();
-        Until(() => FetchServerName(Vip) is not null, "the VIP answers without its former owner");
+        Poll.Until(() => FetchServerName(Vip) is not null, "the VIP answers without its former owner");
         AssertSticksTo(server, Vip);
 
         owner.Start();
-        Until(() => Table(owner).Contains("10.77.0.3"), "the entry on the node that came back");
+        Poll.Until(() => Table(owner).Contains("10.77.0.3"), "the entry on the node that came back");
         AwaitService(owner);
         AssertSticksTo(server, owner.Address);
-        Until(() => nodes.All(node => node.ShowTable("node").Count(row => row["status"] == "up") == 3), "one cluster again");
+        Poll.Until(() => nodes.All(node => node.ShowTable("node").Count(row => row["status"] == "up") == 3), "one cluster again");
 
         Assert.Equal(0, owner.Stop());
         owner.Start();
-        Until(() => Table(owner).Contains("10.77.0.3"), "the entry after a graceful restart");
+        Poll.Until(() => Table(owner).Contains("10.77.0.3"), "the entry after a graceful restart");
         AwaitService(owner);
         AssertSticksTo(server, owner.Address);
         foreach (var node in nodes)
@@ -80,8 +80,8 @@ public sealed class StickTests
     // A client that connects before its server is known to be up is assigned another server and sticks to that one.
     private static void AwaitService(LabNode node)
     {
-        Until(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 4, "all servers are up there");
-        Until(() => FetchServerName(node.Address) is not null, "that node serves");
+        Poll.Until(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 4, "all servers are up there");
+        Poll.Until(() => FetchServerName(node.Address) is not null, "that node serves");
     }
 
     // Without stickiness, round robin would send the next connection to another server.
@@ -90,6 +90,4 @@ public sealed class StickTests
         for (var i = 0; i < 5; i++)
             Assert.Equal(server, FetchServerName(address));
     }
-
-    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, WaitTimeout, what);
 }

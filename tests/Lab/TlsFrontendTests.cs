@@ -27,7 +27,7 @@ public sealed class TlsFrontendTests
             }
 
             """, node);
-        Assert.True(SpinWait.SpinUntil(() => Curl(authority).Status == 0, WaitTimeout), $"not served: {Curl(authority).Error}");
+        Poll.Until(() => Curl(authority).Status == 0, WaitTimeout, () => $"not served: {Curl(authority).Error}");
         Assert.Contains("s1", Curl(authority).Output);
         Assert.Contains("CN=first", Curl(authority).Error);
         using var untrustedCa = new TestCa();
@@ -40,7 +40,7 @@ public sealed class TlsFrontendTests
         Assert.Contains("CN=second", Curl(authority).Error);
 
         Bundle(bundle, authority.Issue("third", extraNames: "www.test"));
-        LabFixture.Until(() => Curl(authority).Error.Contains("CN=third"), WaitTimeout, "the changed file is served without a reload");
+        Poll.Until(() => Curl(authority).Error.Contains("CN=third"), WaitTimeout, "the changed file is served without a reload");
 
         File.WriteAllText(bundle, "nothing");
         Assert.NotEqual(0, node.Pbm("config", "reload").Status);

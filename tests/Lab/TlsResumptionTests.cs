@@ -44,9 +44,9 @@ public sealed class TlsResumptionTests
         var command =
             $"printf 'GET / HTTP/1.0\\r\\n\\r\\n' | timeout 10 openssl s_client -connect {address}:443 -ign_eof {options} || sleep 0.2";
         var output = "";
-        Assert.True(
-            SpinWait.SpinUntil(() => (output = Programs.RunIn("c", "sh", "-c", command).Output).Contains(expected), Timeout),
-            $"{address} never responded with \"{expected}\": {output}");
+        Poll.Until(
+            () => (output = Programs.RunIn("c", "sh", "-c", command).Output).Contains(expected), Timeout,
+            () => $"{address} never responded with \"{expected}\": {output}");
         return output;
     }
 }

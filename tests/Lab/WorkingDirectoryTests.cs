@@ -1,4 +1,5 @@
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests;
 
@@ -18,7 +19,7 @@ public sealed class WorkingDirectoryTests
         new LabCluster(node).Configure("");
 
         node.Start("env", "--chdir", LabNetwork.StateFolder);
-        LabFixture.Until(() => node.ShowTable("node").Count == 1, TimeSpan.FromMinutes(1), "its pages answer");
+        Poll.Until(() => node.ShowTable("node").Count == 1, TimeSpan.FromMinutes(1), "its pages answer");
 
         var listening = Programs.RunIn("a", "ss", "-Hltn").Output;
         Assert.Contains($":{LabNode.PagesPort} ", listening);

@@ -30,8 +30,8 @@ public sealed class KeepAliveTests
         server.SendText("then");
         client.Expect("then");
 
-        Assert.True(
-            SpinWait.SpinUntil(() => HasKeepAliveTimer(client) == isEnabled && HasKeepAliveTimer(server) == isEnabled, TestTimeout));
+        Poll.Until(
+            () => HasKeepAliveTimer(client) == isEnabled && HasKeepAliveTimer(server) == isEnabled, TestTimeout);
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class KeepAliveTests
         using var client = plane.Connect();
         using var server = Accept(listener);
 
-        Assert.True(SpinWait.SpinUntil(() => HasKeepAliveTimer(client), TestTimeout));
+        Poll.Until(() => HasKeepAliveTimer(client), TestTimeout);
         Assert.InRange(Convert.ToInt64(ReadTimer(client)![1], 16), 1, 60 * TicksPerSecond);
     }
 

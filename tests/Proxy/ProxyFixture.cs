@@ -103,7 +103,7 @@ internal sealed class ProxyFixture : IDisposable
     /// <summary>Waits for a condition. The loops update their counters only after sending the last byte.</summary>
     public static void WaitUntil(Func<bool> condition, string description)
     {
-        if (!SpinWait.SpinUntil(condition, TestTimeout))
+        if (!Poll.TryUntil(condition, TestTimeout))
             Assert.Fail($"never happened: {description}");
     }
 

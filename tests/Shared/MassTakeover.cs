@@ -29,8 +29,6 @@ internal sealed record MassTakeover(long CutAt, IReadOnlyList<VipTransition> Tra
     private const byte OwnerPriority = 200;
     private const byte SuccessorPriority = 100;
 
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
-
     public static MassTakeover Run(bool oddAreV6, bool evenAreV6)
     {
         CreateHosts();
@@ -47,17 +45,17 @@ internal sealed record MassTakeover(long CutAt, IReadOnlyList<VipTransition> Tra
 
         ConcurrentQueue<(byte Id, long At)> adverts = [];
         using var listener = Listen("c", adverts);
-        WaitUntil(() => Assigned("a") == Vips && Assigned("b") == 0 && AllAre(VipState.Backup), "a owns all VIPs");
+        Poll.Until(() => Assigned("a") == Vips && Assigned("b") == 0 && AllAre(VipState.Backup), "a owns all VIPs");
 
         // Both engines must keep up with the adverts before the cut.
-        WaitUntil(() => Stopwatch.GetElapsedTime(transitions.Last().Timestamp).TotalSeconds > 0.5 && AllAre(VipState.Backup), "b is idle");
+        Poll.Until(() => Stopwatch.GetElapsedTime(transitions.Last().Timestamp).TotalSeconds > 0.5 && AllAre(VipState.Backup), "b is idle");
         transitions.Clear();
         adverts.Clear();
         var cutAt = Stopwatch.GetTimestamp();
         LabNetwork.SetCable("a", plugged: false);
-        WaitUntil(() => AllAre(VipState.Master) && Assigned("b") == Vips, "b owns all VIPs");
+        Poll.Until(() => AllAre(VipState.Master) && Assigned("b") == Vips, "b owns all VIPs");
         var expected = adverts.Count + (Vips * AdvertsPerVip);
-        WaitUntil(() => adverts.Count >= expected, "c receives the adverts of b");
+        Poll.Until(() => adverts.Count >= expected, "c receives the adverts of b");
         return new(cutAt, [.. transitions], adverts.ToLookup(each => each.Id, each => each.At), successor.Counters.LargestLateness);
 
         bool AllAre(VipState state) => transitions.GroupBy(each => each.Vip).Count(vip => vip.Last().To == state) == Vips;
@@ -70,7 +68,7 @@ internal sealed record MassTakeover(long CutAt, IReadOnlyList<VipTransition> Tra
         {
             RunOn(host, "ip link set eth0 down; sysctl -qw net.ipv6.conf.eth0.accept_dad=0; ip link set eth0 up");
             RunOn(host, $"ip addr add 2001:db8:77::{host}/64 dev eth0 nodad");
-            WaitUntil(() => LabNetwork.ReadAddresses(host, v6: true).Count == 2, $"{host} has its IPv6 addresses");
+            Poll.Until(() => LabNetwork.ReadAddresses(host, v6: true).Count == 2, $"{host} has its IPv6 addresses");
         }
 
         // These neighbours are probed after the takeover and never reply.
@@ -127,15 +125,4 @@ internal sealed record MassTakeover(long CutAt, IReadOnlyList<VipTransition> Tra
     /// <summary>Counts the VIPs on a host, excluding its own addresses.</summary>
     private static int Assigned(string host) => LabNetwork.ReadAddresses(host).Count(address => address.Contains(".1."))
         + LabNetwork.ReadAddresses(host, v6: true).Count(address => address.Contains("::1:"));
-
-    private static void WaitUntil(Func<bool> condition, string description)
-    {
-        var waited = Stopwatch.StartNew();
-        while (!condition())
-        {
-            if (waited.Elapsed > WaitTimeout)
-                throw new LabException($"not within {WaitTimeout.TotalSeconds} s: {description}");
-            Thread.Sleep(10);
-        }
-    }
 }

@@ -1,6 +1,7 @@
 using HaActors.Actors.Acme;
 using HaActors.Actors.Model;
 using HaActors.Host.Acme;
+using HaActors.Tests.Shared;
 using static System.TimeSpan;
 
 namespace HaActors.Host.Tests.Acme;
@@ -120,7 +121,7 @@ public sealed class RenewerTests : AcmeTest
         SetPeer(Node.Table.Digest);
         Node.Table.Changed += _ => SetPeer(isLagging && !Node.Table.RenewalOf(Id).Challenges.IsEmpty ? null : Node.Table.Digest);
         var pass = RenewAsync();
-        Assert.True(SpinWait.SpinUntil(() => Node.Table.Peers.Digests["h9"] is null, FromMinutes(1)));
+        Poll.Until(() => Node.Table.Peers.Digests["h9"] is null, FromMinutes(1));
         Assert.Equal("/authz", Ca.Requests[^1]);
 
         isLagging = false;

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.Cluster;
 using HaActors.Host.Peers;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Peers;
 
@@ -26,7 +27,7 @@ public sealed class GossipThrottleTests
 
         await cluster.JoinAsync(cluster.SelfAddress);
 
-        Assert.True(SpinWait.SpinUntil(() => CountRounds(cluster.State) == 2, TimeSpan.FromSeconds(30)));
+        Poll.Until(() => CountRounds(cluster.State) == 2, TimeSpan.FromSeconds(30));
         var state = cluster.State;
         Assert.Equal(8, CountRounds(state.Copy(seenBy: [])));
         Assert.Equal(8, CountRounds(state.Copy(unreachable: [.. state.Members])));

@@ -6,6 +6,7 @@ using Akka.Configuration;
 using Akka.Remote.Transport;
 using HaActors.Config.Credentials;
 using HaActors.Host.Peers;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Peers;
 
@@ -59,9 +60,9 @@ public sealed class PeerTransportTests : IAsyncDisposable
                 await clients[^1].ConnectAsync(IPAddress.Loopback, AddressOf(node).Port!.Value);
             }
 
-            Assert.True(
-                SpinWait.SpinUntil(() => clients.Count(IsOpen) == PendingHandshakes<object>.MaxPerAddress, TestTimeout),
-                $"{clients.Count(IsOpen)} are open");
+            Poll.Until(
+                () => clients.Count(IsOpen) == PendingHandshakes<object>.MaxPerAddress, TestTimeout,
+                () => $"{clients.Count(IsOpen)} are open");
             await AskAsync(Start(Key()), node, "here");
         }
         finally

@@ -1,4 +1,5 @@
 using HaActors.Host.Admin.Commands.Metrics;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;
 
@@ -12,7 +13,7 @@ public sealed class HttpVersionMetricTests : ConfiguredProxyTest
         UsesHttp2 = true;
         await StatusAsync("/");
         await StatusAsync("/");
-        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Frontends.Single().Http2Requests == 2, Patience));
+        Poll.Until(() => Plane.ReadCounters().Frontends.Single().Http2Requests == 2, Patience);
 
         var text = new PrometheusText();
         DeclaredMetrics.AddMetrics(text, Plane.ReadCounters());

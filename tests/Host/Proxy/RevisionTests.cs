@@ -62,7 +62,7 @@ public sealed class RevisionTests : SiteProxyTest
         var more = $"ha.backends.login.servers = [\"{login.Endpoint}\"]\nha.frontends.sites-http.rules = [\"forward-auth login /\"]";
         Configure("\"a.test\" { to = @A, password-file = \"@USERS\" }", more);
         var status = StatusAsync("a.test/admin");
-        Assert.True(SpinWait.SpinUntil(() => !login.Requests.IsEmpty, Timeout));
+        Poll.Until(() => !login.Requests.IsEmpty, Timeout);
 
         Configure("\"a.test\" { to = @A, paths.\"/admin\".password-file = \"@USERS\" }", more);
         reloaded.SetResult();
@@ -77,7 +77,7 @@ public sealed class RevisionTests : SiteProxyTest
         using var client = new TcpClient();
         await client.ConnectAsync(Endpoint);
         await client.GetStream().WriteAsync("GET /admin HTTP/1.0\r\nHost: a.test\r\n"u8.ToArray());
-        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Frontends[0].Sessions == 1, Timeout));
+        Poll.Until(() => Plane.ReadCounters().Frontends[0].Sessions == 1, Timeout);
         var next = Read("\"a.test\" { to = @A, paths.\"/admin\".password-file = \"@USERS\" }");
 
         Plane.Apply(new([], next.Backends.ToImmutableDictionary(backend => backend.Name, PoolOf), next.Clients));
@@ -125,7 +125,7 @@ public sealed class RevisionTests : SiteProxyTest
         Configure(kept + "\"b.test\" { to = @B, headers.X-New = 1 }");
 
         Assert.Equal([false, true, true], before.Select(backend => backend.IsRetired));
-        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Backends.All(each => each.Backend != "site-c_test"), Timeout));
+        Poll.Until(() => Plane.ReadCounters().Backends.All(each => each.Backend != "site-c_test"), Timeout);
         Assert.Null(Plane.Loops[0].Layers.Get<CacheRegistry>().Find("site-c_test"));
     }
 
@@ -139,7 +139,7 @@ public sealed class RevisionTests : SiteProxyTest
             ha.frontends.sites-http { mode = http, backend = blue, rules = ["forward-auth login /"] }
             """);
         var status = StatusAsync("a.test/");
-        Assert.True(SpinWait.SpinUntil(() => !login.Requests.IsEmpty, Timeout));
+        Poll.Until(() => !login.Requests.IsEmpty, Timeout);
 
         Configure("", """
             ha.backends.green.servers = [@B]

@@ -104,7 +104,7 @@ public sealed class SiteFormTests : SiteProxyTest
 
         await GetAsync("a.test/");
 
-        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Backends.Any(backend => backend.Exchanges.FailedVisits == 1), 30_000));
+        Poll.Until(() => Plane.ReadCounters().Backends.Any(backend => backend.Exchanges.FailedVisits == 1), Timeout);
         Assert.Equal("site-a_test", Assert.Single(Plane.ReadCounters().Backends, backend => backend.Exchanges.Visits > 0).Backend);
         var failure = Assert.Single(Plane.TakeFailures()).Kind;
         Assert.Equal(("site-a_test", "login-service"), (failure.Backend, failure.Explain().Cause));
@@ -150,7 +150,7 @@ public sealed class SiteFormTests : SiteProxyTest
         await client.SendAsync("GET / HTTP/1.0\r\nHost: a.test\r\n\r\n"u8.ToArray());
         if (!waits)
             client.Shutdown(SocketShutdown.Send);
-        Assert.True(SpinWait.SpinUntil(() => !server.Requests.IsEmpty, Timeout));
+        Poll.Until(() => !server.Requests.IsEmpty, Timeout);
         await Task.Delay(TimeSpan.FromSeconds(0.5));
 
         if (waits)

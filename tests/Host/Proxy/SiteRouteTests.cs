@@ -179,7 +179,7 @@ public sealed class SiteRouteTests : SiteProxyTest
         await arrived.Task.WaitAsync(Timeout);
         var statuses = Task.WhenAll(first, Task.Run(() => StatusAsync("a.test/admin")));
 
-        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Backends.Any(backend => backend.PeakWaiting == 1), Timeout));
+        Poll.Until(() => Plane.ReadCounters().Backends.Any(backend => backend.PeakWaiting == 1), Timeout);
         release.SetResult();
         Assert.All(await statuses, status => Assert.Equal(200, status));
     }

@@ -98,7 +98,7 @@ public sealed class WaitingRequestTests : SiteProxyTest
 
         ConfigureSite($"{WithOneSlot(busy)}, password-file = \"@USERS\", headers.X-New = yes");
         var later = GetAsync("a.test/later", Alice);
-        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Backends.Any(backend => backend.Waiting == 2), Timeout));
+        Poll.Until(() => Plane.ReadCounters().Backends.Any(backend => backend.Waiting == 2), Timeout);
         _reloaded.SetResult();
 
         Assert.Equal(["busy", "busy", "busyyes"], (await Task.WhenAll(first, queued, later)).Select(reply => reply.Body + reply["X-New"]));
@@ -152,14 +152,14 @@ public sealed class WaitingRequestTests : SiteProxyTest
     private (Task<Reply> First, Task<Reply> Queued) SendTwoRequests(TestServer busy)
     {
         var first = GetAsync("a.test/first");
-        Assert.True(SpinWait.SpinUntil(() => !busy.Requests.IsEmpty, Timeout));
+        Poll.Until(() => !busy.Requests.IsEmpty, Timeout);
         var queued = GetAsync("a.test/");
-        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Backends.Any(backend => backend.Waiting == 1), Timeout));
+        Poll.Until(() => Plane.ReadCounters().Backends.Any(backend => backend.Waiting == 1), Timeout);
         return (first, queued);
     }
 
     private void ConfigureSite(string site) => Configure($"\"a.test\" {{ {site} }}");
 
-    private void AwaitRefusal() => Assert.True(SpinWait.SpinUntil(
-        () => Plane.ReadCounters().Backends.SelectMany(backend => backend.Servers).Any(server => server.ConnectErrors > 0), Timeout));
+    private void AwaitRefusal() => Poll.Until(
+        () => Plane.ReadCounters().Backends.SelectMany(backend => backend.Servers).Any(server => server.ConnectErrors > 0), Timeout);
 }

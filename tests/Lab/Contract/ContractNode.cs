@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Contract;
 
@@ -24,11 +25,11 @@ internal sealed partial class ContractNode : IDisposable
         _node.UseStateFolder();
         var settings = configuration.Replace("FOLDER", LabNetwork.StateFolder);
         Programs.Start(settings, _node);
-        Until(() => Get("/alive", Vip).Length > 0, "the VIP serves requests");
-        Until(() => _node.Pbm("ban", "add", "-network", "192.0.2.1").Status == 0, "a ban is added");
+        Poll.Until(() => Get("/alive", Vip).Length > 0, "the VIP serves requests");
+        Poll.Until(() => _node.Pbm("ban", "add", "-network", "192.0.2.1").Status == 0, "a ban is added");
         var apply = _node.BuildPbmArguments("config", "apply", "-watch", "no", "-file", _node.Config);
         if (settings.Contains("apply.enabled", StringComparison.Ordinal))
-            Until(() => Shell.Try("ip", apply).Status == 0, "a revision is applied");
+            Poll.Until(() => Shell.Try("ip", apply).Status == 0, "a revision is applied");
     }
 
     /// <summary>Returns the names of one kind. A table or series appears only after the node's first report on it.</summary>
@@ -49,9 +50,6 @@ internal sealed partial class ContractNode : IDisposable
         _node.Dispose();
         _hosts.Dispose();
     }
-
-    private static void Until(Func<bool> condition, string description) =>
-        LabFixture.Until(condition, TimeSpan.FromSeconds(120), description);
 
     private static IEnumerable<(string Metric, string Name, string Value)> ReadLabels() =>
         from line in Get("/metrics").Split('\n')

@@ -3,6 +3,7 @@ using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Lab.Scenarios;
 using HaActors.Lab.Tests.Worker;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Contract;
 
@@ -42,7 +43,7 @@ public sealed class PreviousReleaseTests
             """);
         Assert.Equal(0, site.Node.Pbm("ban", "add", "192.0.2.7").Status);
         Assert.Equal(0, site.Node.Pbm("lb", "set-server", "-backend", "site-lab", "-server", "10_77_0_22_8080", "-state", "maint").Status);
-        UpgradeSite.Until(() => ConnectProbe.Fetch("c", Vip, 83) is not null, "the kernel forwards");
+        Poll.Until(() => ConnectProbe.Fetch("c", Vip, 83) is not null, "the kernel forwards");
         Assert.Contains("changed since 0.6: lab: ", Check());
         using var listener = UpgradeStreams.Listen("s", "10.77.0.21:8082");
         using var streams = new UpgradeStreams("c", IPEndPoint.Parse($"{Vip}:82"), listener, 2);
@@ -62,9 +63,9 @@ public sealed class PreviousReleaseTests
         Assert.Contains(site.Node.ShowTable("lb"), row => row["backend"] == "site-lab" && row["admin"] == "maint");
         Assert.DoesNotContain("since 0.6", Check());
         streams.Dispose();
-        UpgradeSite.Until(() => site.Node.WorkerIds.Count == 1, "the previous worker has ended");
+        Poll.Until(() => site.Node.WorkerIds.Count == 1, "the previous worker has ended");
         Assert.Equal(0, site.Node.Stop());
-        UpgradeSite.Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
+        Poll.Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
         Assert.Empty(Programs.RunIn("a", "nft", "list", "tables").Output);
 
         string Check() => Programs.RunIn("a", Programs.Find("haactors"), "check", site.Node.Config).Error;

@@ -5,6 +5,7 @@ using HaActors.Config.Reference;
 using HaActors.Config.Syntax;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Contract;
 
@@ -71,7 +72,7 @@ public sealed class ReleaseContractTests
         {
             // Only the missing names are looked for again.
             var missing = released.ToList();
-            var isComplete = SpinWait.SpinUntil(
+            var isComplete = Poll.TryUntil(
                 () => (missing = [.. missing.Except(Read(node, released.Key, missing))]).Count == 0, LabFixture.ResponseTimeout);
             if (!isComplete)
                 AssertOffered(missing, Read(node, released.Key, missing));

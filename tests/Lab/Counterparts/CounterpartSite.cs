@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Counterparts;
 
@@ -56,15 +57,14 @@ internal sealed class CounterpartSite : IDisposable
     /// <param name="meanwhile">Runs after each reading.</param>
     public static void Await(string pattern, Func<string> read, Action? meanwhile = null)
     {
-        var start = Stopwatch.GetTimestamp();
-        while (true)
+        var text = "";
+        Poll.Until(IsMatch, Poll.DefaultTimeout, () => $"a match for {pattern} in: {text}");
+
+        bool IsMatch()
         {
-            var text = read();
+            text = read();
             meanwhile?.Invoke();
-            if (Regex.IsMatch(text, pattern))
-                return;
-            Assert.True(Stopwatch.GetElapsedTime(start) < TimeSpan.FromMinutes(2), $"no match for {pattern} in: {text}");
-            Thread.Sleep(300);
+            return Regex.IsMatch(text, pattern);
         }
     }
 

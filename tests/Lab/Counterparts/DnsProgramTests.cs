@@ -1,5 +1,6 @@
 using HaActors.Lab.Https;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Counterparts;
 
@@ -34,7 +35,7 @@ public sealed class DnsProgramTests
             ha.sites."shop.example.test".respond = 200
             """, node);
 
-        LabFixture.Until(() => Fetch("shop") == "200", WaitTimeout, "the certificate is issued");
+        Poll.Until(() => Fetch("shop") == "200", WaitTimeout, "the certificate is issued");
         Assert.Equal("404", Fetch("other"));
         Assert.Equal(1, ca.Certificates);
         Assert.Empty(Dig("_acme-challenge.example.test"));
@@ -67,7 +68,7 @@ public sealed class DnsProgramTests
         using var hosts = LabFixture.Hosts(("dns", $"{DnsAddress}/24"));
         Start("python3", $"{Repository}/tests/Lab/Counterparts/cloudflare.py");
         string[] list = ["curl", "-s", "--noproxy", "*", $"{Api}/records"];
-        LabFixture.Until(() => Programs.RunIn("dns", list).Status == 0, WaitTimeout, "the stand-in listens");
+        Poll.Until(() => Programs.RunIn("dns", list).Status == 0, WaitTimeout, "the stand-in listens");
         var token = $"{Folder}/token";
         File.WriteAllText(token, "good-token\r\n");
         string[] program = ["cloudflare", token, $"{Api}/v4"];
@@ -119,7 +120,7 @@ public sealed class DnsProgramTests
             zone "example.test" { type primary; file "zone"; update-policy { grant acme zonesub TXT; }; };
             """);
         Start("named", "-g", "-n", "1", "-c", $"{Folder}/named.conf");
-        LabFixture.Until(() => Dig("example.test") == "\"ready\"", WaitTimeout, "BIND serves the zone");
+        Poll.Until(() => Dig("example.test") == "\"ready\"", WaitTimeout, "BIND serves the zone");
     }
 
     private static void WriteKey() => File.WriteAllText($"{Folder}/dns.key", Shell.Run("tsig-keygen", "acme"));

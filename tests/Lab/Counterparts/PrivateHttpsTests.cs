@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Counterparts;
@@ -98,7 +99,7 @@ public sealed class PrivateHttpsTests(ITestOutputHelper log)
     {
         try
         {
-            LabFixture.Until(() => Curl(address, "app.internal") == Page, WaitTimeout, $"curl accepts {address}");
+            Poll.Until(() => Curl(address, "app.internal") == Page, WaitTimeout, $"curl accepts {address}");
         }
         finally
         {
@@ -118,7 +119,7 @@ public sealed class PrivateHttpsTests(ITestOutputHelper log)
         }
 
         string[] status = [.. CommandOn("b"), $"{Disk}/pbm", "status", "--check"];
-        LabFixture.Until(IsGood, WaitTimeout, "the status is good");
+        Poll.Until(IsGood, WaitTimeout, "the status is good");
         Assert.Contains("internal:app.internal", Run("b", $"{Disk}/pbm", "certificate", "show", "-o", "json"));
 
         bool IsGood()

@@ -147,7 +147,7 @@ public sealed class WebApplicationTests
         await page.ClickAsync("#red-ui-header-button-deploy:not(.disabled)");
         await page.WaitForSelectorAsync("#red-ui-header-button-deploy.disabled");
         var stored = PathOf("flows/flows.json");
-        LabFixture.Until(() => File.Exists(stored) && File.ReadAllText(stored).Contains(note), TimeSpan.FromMinutes(2), "it is saved");
+        Poll.Until(() => File.Exists(stored) && File.ReadAllText(stored).Contains(note), TimeSpan.FromMinutes(2), "it is saved");
         await page.EvaluateAsync("() => { RED.workspaces.show('t'); RED.sidebar.show('debug'); }");
     }
 

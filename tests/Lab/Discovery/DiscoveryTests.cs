@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Discovery;
 
@@ -23,20 +24,20 @@ public sealed class DiscoveryTests
         // More records than fit in a UDP response.
         using var dns = Dnsmasq(["8081,1,1000", .. Enumerable.Range(9000, 59).Select(port => $"{port},2,128")]);
         using var node = StartNode($$"""discovery { srv = "{{Service}}", name-servers = "127.0.0.1:5353", interval = 200ms }""");
-        Until(() => node.ShowTable("lb").Count == 60 && Fetch() is not null, "all records are servers");
+        Poll.Until(() => node.ShowTable("lb").Count == 60 && Fetch() is not null, "all records are servers");
         Assert.Equal(["256", "128"], node.ShowTable("lb").Take(2).Select(row => row["weight"]));
-        Until(() => StatusHas(node, $"60 servers from {Service}"), "status shows the source");
+        Poll.Until(() => StatusHas(node, $"60 servers from {Service}"), "status shows the source");
 
         dns.Kill(entireProcessTree: true);
-        Until(() => StatusHas(node, "the last list stays in use"), "status shows the failure");
+        Poll.Until(() => StatusHas(node, "the last list stays in use"), "status shows the failure");
         var stored = Path.Combine(LabNetwork.StateFolder, $"{Host}.state", "discovery.json");
-        Until(() => File.Exists(stored) && File.ReadAllText(stored).Contains(":8081", StringComparison.Ordinal), "the list is stored");
+        Poll.Until(() => File.Exists(stored) && File.ReadAllText(stored).Contains(":8081", StringComparison.Ordinal), "the list is stored");
         node.Kill();
         node.Start();
-        Until(() => StatusHas(node, "the last list stays in use") && Fetch() is not null, "the stored list serves");
+        Poll.Until(() => StatusHas(node, "the last list stays in use") && Fetch() is not null, "the stored list serves");
 
         using var empty = Dnsmasq([]);
-        Until(() => StatusHas(node, "found no server") && Fetch() is null, "an empty answer empties the backend");
+        Poll.Until(() => StatusHas(node, "found no server") && Fetch() is null, "an empty answer empties the backend");
     }
 
     [SkippableFact]
@@ -52,9 +53,9 @@ public sealed class DiscoveryTests
 
         WriteFrom(0);
         using var node = StartNode($$"""check { inter = 30s, timeout = 30s }, discovery { file = "{{file}}", interval = 100ms }""");
-        Until(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 1000, "all servers are up");
+        Poll.Until(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 1000, "all servers are up");
         var load = ConnectionLoad.Start(Host, [Address], 80, 4, lifetime: null);
-        Until(() => load.Responses > 0, "clients are served");
+        Poll.Until(() => load.Responses > 0, "clients are served");
 
         for (var change = 1; change <= 100; change++)
         {
@@ -62,9 +63,9 @@ public sealed class DiscoveryTests
             Thread.Sleep(100);
         }
 
-        Until(() => node.ShowTable("lb") is [var first, ..] && first["server"] == "s1000", "all servers are replaced");
+        Poll.Until(() => node.ShowTable("lb") is [var first, ..] && first["server"] == "s1000", "all servers are replaced");
         var responses = load.Responses;
-        Until(() => load.Responses > responses, "the new servers respond");
+        Poll.Until(() => load.Responses > responses, "the new servers respond");
         Assert.Empty(load.Stop().Errors);
     }
 
@@ -73,7 +74,7 @@ public sealed class DiscoveryTests
     {
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = StartNode("""servers.spare { address = "127.0.0.1:8081", weight = 0 }""", mode: "tcp");
-        Until(() => node.ShowTable("lb").Count == 1, "the node runs");
+        Poll.Until(() => node.ShowTable("lb").Count == 1, "the node runs");
         Assert.StartsWith("{\"ok\":true", node.Pbm("lb", "add-server", "app", "s2", "127.0.0.1:8081", "-o", "json").Output);
         node.Kill();
         // No node is running now.
@@ -81,10 +82,10 @@ public sealed class DiscoveryTests
             Host, "env", $"PATH={Programs.Folder}", Programs.Find("pbm"), "127.0.0.1:9110", "lb", "add-server", "--help");
         Assert.Contains("lb add-server BACKEND SERVER ADDRESS", help.Output);
         node.Start();
-        Until(() => Fetch() is not null, "the added server serves");
+        Poll.Until(() => Fetch() is not null, "the added server serves");
 
         var session = new LongConnection(Host, Address, 80);
-        Until(() => node.ShowTable("lb").Any(row => row["sessions"] != "0"), "the session is counted");
+        Poll.Until(() => node.ShowTable("lb").Any(row => row["sessions"] != "0"), "the session is counted");
         Assert.Contains("stays drained", node.Pbm("lb", "remove-server", "app", "s2", "--timeout=1s").Error);
         Assert.Equal("web", session.CompleteRequest());
         Assert.Contains("Removed app/s2", node.Pbm("lb", "remove-server", "app", "s2").Output);
@@ -93,17 +94,17 @@ public sealed class DiscoveryTests
         Assert.StartsWith("Unsupported keyword 'ssl'", Send("add server app/s3 127.0.0.1:8082 ssl"));
         Assert.StartsWith("IP changed from '127.0.0.1' to '127.0.0.2', port changed", Send("set server app/s2 addr 127.0.0.2 port 8081"));
         Assert.Equal("", Send("enable server app/s2"));
-        Until(() => Fetch() is not null, "the server serves at its new address");
+        Poll.Until(() => Fetch() is not null, "the server serves at its new address");
         Assert.StartsWith("Only servers in maintenance", Send("del server app/s2"));
         Assert.Equal("", Send("disable server app/s2"));
-        Until(() => Send("del server app/s2") == "Server deleted.", "the server is idle and deleted");
-        Until(() => node.ShowTable("lb").Count == 1, "only the configured server is left");
+        Poll.Until(() => Send("del server app/s2") == "Server deleted.", "the server is idle and deleted");
+        Poll.Until(() => node.ShowTable("lb").Count == 1, "only the configured server is left");
     }
 
     private static LabNode StartNode(string backend, string mode = "http")
     {
         Programs.Serve(Host, "web", "0.0.0.0:8081");
-        Until(() => ConnectProbe.Fetch(Host, Address, 8081) is not null, "the web server runs");
+        Poll.Until(() => ConnectProbe.Fetch(Host, Address, 8081) is not null, "the web server runs");
         var node = new LabNode(Host, Address, Programs.Folder);
         node.UseStateFolder();
         Programs.Start(
@@ -141,7 +142,4 @@ public sealed class DiscoveryTests
 
     private static bool StatusHas(LabNode node, string text) =>
         node.ShowTable("status").SelectMany(row => row.Values).Any(value => value.Contains(text, StringComparison.Ordinal));
-
-    private static void Until(Func<bool> condition, string description) =>
-        LabFixture.Until(condition, TimeSpan.FromSeconds(90), description);
 }

@@ -10,7 +10,7 @@ public sealed class DrillTests
     [SkippableFact]
     public void Failover_drill_keeps_connections_detects_a_firewalled_backup_and_restores_owners_and_pins()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         site.Lab.Configure("""
             ha.backends.app.check { timeout = 20s, outlast-inter = true }
             ha.frontends.www { timeout-client = 10m, timeout-server = 10m }

@@ -29,8 +29,7 @@ internal sealed class ClusterUnderTest : IDisposable
         var cluster = new ClusterUnderTest();
         try
         {
-            cluster._cluster.Start($"ha.cluster {{ name = lab, seeds = {cluster._cluster.Seeds}, {timing} }}\n", own);
-            cluster.AwaitMembers(cluster.Nodes, up: 3);
+            cluster._cluster.Start($"ha.cluster {{ name = lab, seeds = {cluster._cluster.Seeds}, {timing} }}\n", own, slowTimers: false);
             return cluster;
         }
         catch

@@ -1,4 +1,5 @@
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Engine;
 
@@ -31,7 +32,7 @@ public sealed class KeyTests
 
     /// <summary>Waits for a text, because logs and events appear shortly after the change that they report.</summary>
     private static void Until(Func<string> readText, string text) =>
-        LabFixture.Until(() => readText().Contains(text, StringComparison.Ordinal), WaitTimeout, text);
+        Poll.Until(() => readText().Contains(text, StringComparison.Ordinal), WaitTimeout, text);
 
     private static void AssertRejected(ClusterUnderTest cluster, LabNode outsider, string own, string cause)
     {
@@ -39,11 +40,10 @@ public sealed class KeyTests
         outsider.Start();
         try
         {
-            Assert.True(
-                SpinWait.SpinUntil(
-                    () => File.ReadAllText(cluster.Nodes[0].Log).Contains($"{outsider.Address} closed: {cause}", StringComparison.Ordinal),
-                    WaitTimeout),
-                $"not told: {cause}");
+            Poll.Until(
+                () => File.ReadAllText(cluster.Nodes[0].Log).Contains($"{outsider.Address} closed: {cause}", StringComparison.Ordinal),
+                WaitTimeout,
+                () => $"not told: {cause}");
             cluster.AwaitMembers(cluster.Nodes, up: 3);
         }
         finally

@@ -1,3 +1,4 @@
+using HaActors.Tests.Shared;
 using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Engine;
@@ -36,7 +37,7 @@ public sealed class SilenceTests(ITestOutputHelper output)
         PacketLoss.Cut("h3", ["10.77.0.11", "10.77.0.12"]);
         cluster.AwaitUnreachable(cluster.Nodes[0]);
         Assert.Equal(0, cluster.Nodes[1].Stop());
-        LabFixture.Until(
+        Poll.Until(
             () => cluster.Nodes[0].ShowTable("node").Any(row => row["name"] == "h3" && row["status"] == "down"),
             TimeSpan.FromMinutes(2),
             "h1 has removed h3");

@@ -11,8 +11,6 @@ public sealed class TlsTests : IDisposable
 {
     private const int MinCaptureBytes = 20_000;   // A few seconds of gossip and heartbeats.
 
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
-
     private static readonly TimeSpan LongEnoughToLeave = TimeSpan.FromSeconds(5);
 
     private readonly TestCa _authority = new();
@@ -38,7 +36,7 @@ public sealed class TlsTests : IDisposable
         outsider.Start();
         try
         {
-            Await(() => File.ReadAllText(cluster.Nodes[0].Log).Contains(cause, StringComparison.Ordinal), cause);
+            Poll.Until(() => File.ReadAllText(cluster.Nodes[0].Log).Contains(cause, StringComparison.Ordinal), cause);
             cluster.AwaitMembers(cluster.Nodes, up: 3);
         }
         finally
@@ -60,7 +58,7 @@ public sealed class TlsTests : IDisposable
         lost.Kill();
         lost.WriteConfig(Programs.SharedConfig, Tls(others, lost));
         lost.Start();
-        Await(
+        Poll.Until(
             () => rest.All(node =>
                 File.ReadAllText(node.Log).Contains($"{lost.Address} closed: its certificate", StringComparison.Ordinal)),
             "both turn it away");
@@ -89,7 +87,7 @@ public sealed class TlsTests : IDisposable
         thief.Start();
         try
         {
-            Await(
+            Poll.Until(
                 () => File.ReadAllText(cluster.Nodes[1].Log).Contains($"its certificate must list {address}", StringComparison.Ordinal),
                 "it is turned away");
         }
@@ -112,7 +110,7 @@ public sealed class TlsTests : IDisposable
         using var tcpdump = Shell.Start(
             Path.Combine(LabNetwork.StateFolder, "tcpdump.log"), "ip", "netns", "exec", LabNetwork.NamespaceOf(cluster.Nodes[0].Name),
             "tcpdump", "-Z", "root", "-i", "eth0", "-U", "-s0", "-w", file, "tcp port 4053");
-        Await(() => File.Exists(file) && new FileInfo(file).Length > MinCaptureBytes, "the nodes talk");
+        Poll.Until(() => File.Exists(file) && new FileInfo(file).Length > MinCaptureBytes, "the nodes talk");
         LabNative.Signal(tcpdump.Id, LabNative.SigTerm);
         tcpdump.WaitForExit();
         return File.ReadAllText(file, Encoding.Latin1);
@@ -124,7 +122,4 @@ public sealed class TlsTests : IDisposable
         return $"ha.cluster.tls {{ certificate = \"{issued.Certificate}\", key = \"{issued.Key}\", ca = \"{authority.CaFile}\", "
             + $"verify-address = true }}";
     }
-
-    private static void Await(Func<bool> condition, string description) =>
-        Assert.True(SpinWait.SpinUntil(condition, WaitTimeout), $"not within {WaitTimeout.TotalSeconds:0} s: {description}");
 }

@@ -1,4 +1,5 @@
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Health;
 
@@ -82,11 +83,11 @@ public sealed class DatabaseRoleTests
         void AwaitWrites(string port)
         {
             var target = written + 10;
-            LabFixture.Until(() => written >= target && lastPort == port, WaitTimeout, $"writes reach port {port}");
+            Poll.Until(() => written >= target && lastPort == port, WaitTimeout, $"writes reach port {port}");
         }
     }
 
-    private static void AwaitStates(LabNode node, string states) => LabFixture.Until(
+    private static void AwaitStates(LabNode node, string states) => Poll.Until(
         () => string.Join(' ', node.ShowTable("lb").Select(row => row["state"])) == states, WaitTimeout, $"the servers are {states}");
 
     private static string Tool(string name) => $"{Directory.GetDirectories(Versions).Order().Last()}/bin/{name}";

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Worker;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Health;
 
@@ -26,13 +27,13 @@ public sealed class DeadServerTests
                 ha.backends.imap { check { port = 144, inter = 300ms, timeout = 1s }, servers.m1.address = "10.77.0.21:143" }
                 """,
                 node);
-            LabFixture.Until(
+            Poll.Until(
                 () => Sockets("-l").Length > 0 && node.ShowTable("lb").Any(row => row["state"] == "up"), WaitTimeout, "started");
             client.Connect(IPAddress.Loopback, 143);
             Assert.True(listener.Poll(WaitTimeout, SelectMode.SelectRead));
             if (isInOldWorker)
             {
-                UpgradeSite.Until(() => File.ReadAllText(node.Log).Contains("host: node a serves"), "the node has started");
+                Poll.Until(() => File.ReadAllText(node.Log).Contains("host: node a serves"), "the node has started");
                 Assert.Equal(0, UpgradeSite.Upgrade(node).Status);
             }
         }
@@ -51,7 +52,7 @@ public sealed class DeadServerTests
     }
 
     private static void AwaitKeepAlives(bool areOn) =>
-        LabFixture.Until(() => Sockets("-o").Contains("keepalive", StringComparison.Ordinal) == areOn, WaitTimeout, $"keepalives: {areOn}");
+        Poll.Until(() => Sockets("-o").Contains("keepalive", StringComparison.Ordinal) == areOn, WaitTimeout, $"keepalives: {areOn}");
 
     private static string Sockets(string option) => Programs.RunIn("a", "ss", "-Htn", option, "sport = :143 or dport = :143").Output;
 

@@ -5,6 +5,7 @@ using HaActors.Net.Health.Factory;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Health;
 
@@ -49,7 +50,7 @@ internal sealed class ObservedCheck : IDisposable
     /// <summary>Call before applying a fault. Waits until the check is up, because probes may have failed on a busy machine.</summary>
     public void BeginFault()
     {
-        Assert.True(SpinWait.SpinUntil(() => _log.Last().Report.State == HealthState.Up, WaitTimeout), "it does not stay up");
+        Poll.Until(() => _log.Last().Report.State == HealthState.Up, WaitTimeout, "it does not stay up");
         while (_pendingReports.TryTake(out _))
         {
         }

@@ -78,13 +78,9 @@ internal sealed class RealService : IDisposable
     {
         _process?.Dispose();
         _process = Shell.Start(Log, program, arguments);
-        var end = DateTime.UtcNow + WaitTimeout;
-        while (!ports.All(IsListening))
-        {
-            if (_process.HasExited || DateTime.UtcNow > end)
-                throw new InvalidOperationException($"{program} does not listen: {(File.Exists(Log) ? File.ReadAllText(Log) : "")}");
-            Thread.Sleep(50);
-        }
+        Poll.TryUntil(() => _process.HasExited || ports.All(IsListening), WaitTimeout);
+        if (!ports.All(IsListening))
+            throw new InvalidOperationException($"{program} does not listen: {(File.Exists(Log) ? File.ReadAllText(Log) : "")}");
     }
 
     /// <summary>Sends SIGSTOP to all processes of the server. The kernel continues to accept connections for it.</summary>
@@ -97,7 +93,7 @@ internal sealed class RealService : IDisposable
         var all = SignalAll(LabNative.SigKill);
         Assert.True(_process!.WaitForExit(WaitTimeout));
         // A child that is still dying keeps the port open.
-        Assert.True(SpinWait.SpinUntil(() => !all.Any(IsRunning), WaitTimeout));
+        Poll.Until(() => !all.Any(IsRunning), WaitTimeout);
     }
 
     public static Task<ProbeResult> ProbeAsync(
@@ -117,12 +113,8 @@ internal sealed class RealService : IDisposable
     }
 
     /// <summary>Waits until a probe succeeds. The port may be open before the service is ready.</summary>
-    public static async Task WaitUntilUpAsync(int port, ProbeSettings settings)
-    {
-        var end = DateTime.UtcNow + WaitTimeout;
-        while ((await ProbeAsync(port, settings)).Code != ProbeCode.L7OK && DateTime.UtcNow < end)
-            await Task.Delay(100);
-    }
+    public static Task WaitUntilUpAsync(int port, ProbeSettings settings) =>
+        Poll.UntilAsync(async () => (await ProbeAsync(port, settings)).Code == ProbeCode.L7OK);
 
     /// <inheritdoc cref="ServiceFaultScenario.Run"/>
     public Task AssertStateTransitionsAsync(int port, ProbeSettings settings, ProbeCode up, ProbeCode hung) =>

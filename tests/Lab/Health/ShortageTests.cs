@@ -1,5 +1,6 @@
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Health;
 
@@ -17,13 +18,13 @@ public sealed class ShortageTests
         using var node = Start("inter = 100ms");
         SetPorts("50000 50000");
         var held = OccupyOnlyPort();
-        Until(() => Row(node)["check"].StartsWith("SOCKERR", StringComparison.Ordinal), "the checks have no port");
+        Poll.Until(() => Row(node)["check"].StartsWith("SOCKERR", StringComparison.Ordinal), "the checks have no port");
 
         // Long enough for three failed checks, which would mark the server down.
         Thread.Sleep(1000);
         Assert.Equal("up", Row(node)["state"]);
         SetPorts("32768 60999");
-        Until(() => Row(node)["check"].StartsWith("L4OK", StringComparison.Ordinal), "the checks have ports again");
+        Poll.Until(() => Row(node)["check"].StartsWith("L4OK", StringComparison.Ordinal), "the checks have ports again");
         Assert.True(held.IsAlive());
         Assert.Equal(0, node.Stop());
     }
@@ -39,10 +40,10 @@ public sealed class ShortageTests
 
         Assert.True(new LongConnection("s", Address, 80).WaitForReset());
         Assert.Null(new LongConnection("s", Address, 81).CompleteRequest());
-        Until(
+        Poll.Until(
             () => File.ReadAllText(node.Log).Contains("app/s1: this node has no free ports", StringComparison.Ordinal),
             "the log tells of it");
-        Until(
+        Poll.Until(
             () => node.Pbm("events", "tail", "-about", "app/s1").Output.Contains("no free ports", StringComparison.Ordinal),
             "an event tells of it");
 
@@ -58,7 +59,7 @@ public sealed class ShortageTests
     {
         Programs.Serve("s", "s1", $"{Server}:8081");
         // The first check may be the only one.
-        Until(() => ConnectProbe.Fetch("s", Server, 8081) is not null, "the server responds");
+        Poll.Until(() => ConnectProbe.Fetch("s", Server, 8081) is not null, "the server responds");
         var node = new LabNode(Host, Address, Programs.Folder);
         Programs.Start($$"""
             ha {
@@ -68,7 +69,7 @@ public sealed class ShortageTests
             }
 
             """, node);
-        Until(() => node.ShowTable("lb").Any(row => row["state"] == "up"), "the server is up");
+        Poll.Until(() => node.ShowTable("lb").Any(row => row["state"] == "up"), "the server is up");
         return node;
     }
 
@@ -76,7 +77,7 @@ public sealed class ShortageTests
     private static LongConnection OccupyOnlyPort()
     {
         LongConnection? held = null;
-        Until(
+        Poll.Until(
             () =>
             {
                 try
@@ -98,6 +99,4 @@ public sealed class ShortageTests
 
     private static void SetPorts(string range) =>
         Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(Host), "sysctl", "-qw", $"net.ipv4.ip_local_port_range={range}");
-
-    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, TimeSpan.FromSeconds(60), what);
 }

@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
 using HaActors.Lab.Tests.Platforms;
+using HaActors.Tests.Shared;
 using Xunit.Abstractions;
 using static HaActors.Lab.Tests.Handover.HandoverSite;
 using static HaActors.Lab.Tests.Worker.UpgradeSite;
@@ -38,7 +39,7 @@ internal sealed class Http3Site : IDisposable
 
     public static string Script(string name) => Platform.PathOf($"../Http3/{name}");
 
-    public static void Await(string description, Func<bool> condition) => LabFixture.Until(condition, TimeSpan.FromMinutes(1), description);
+    public static void Await(string description, Func<bool> condition) => Poll.Until(condition, TimeSpan.FromMinutes(1), description);
 
     public static bool HasProblem(LabNode node, string text) => node.Pbm("status", "show").Output.Contains(text, StringComparison.Ordinal);
 

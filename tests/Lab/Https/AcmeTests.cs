@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using HaActors.Lab.Https;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Https;
 
@@ -37,7 +38,7 @@ public sealed class AcmeTests
 
         AwaitCertificate(ca, "www.test", node.Log);
         AwaitCertificate(ca, "imap.mail.test", node.Log, port: 993);
-        LabFixture.Until(() => File.Exists($"{folder}/notified"), WaitTimeout, "the notify program has run");
+        Poll.Until(() => File.Exists($"{folder}/notified"), WaitTimeout, "the notify program has run");
         Assert.Contains("rsaEncryption", Shell.Run("openssl", "x509", "-text", "-in", $"{folder}/notified"));
         Assert.Equal("cleanup _acme-challenge.mail.test.", File.ReadLines($"{folder}/calls").Last());
         Assert.DoesNotContain(ca.EabSecret, node.Pbm("config", "show").Output + File.ReadAllText(node.Log));
@@ -60,7 +61,7 @@ public sealed class AcmeTests
 
         AwaitCertificate(ca, "www.test", log);
         AwaitResponse(ca, "s1:8081\n200 https://www.test/ 2", "http://www.test/");
-        LabFixture.Until(
+        Poll.Until(
             () => Directory.GetFiles($"{folder}/haactors/acme", "*.json").Any(file => File.ReadAllText(file).Contains("BEGIN CERTIFICATE")),
             WaitTimeout,
             "it is stored");
@@ -105,12 +106,12 @@ public sealed class AcmeTests
     {
         var client = new HttpsClient("ca", name, ca.RootFile);
         var timeout =
-            Record.Exception(() => LabFixture.Until(() => client.FetchSerialNumber(Address, port) is not null, WaitTimeout, name));
+            Record.Exception(() => Poll.Until(() => client.FetchSerialNumber(Address, port) is not null, WaitTimeout, name));
         Assert.True(timeout is null, $"{timeout?.Message}\n{File.ReadAllText(log)}");
     }
 
     private static void AwaitResponse(Pebble ca, string expected, params string[] arguments) =>
-        LabFixture.Until(() => Curl(ca, arguments) == expected, WaitTimeout, expected);
+        Poll.Until(() => Curl(ca, arguments) == expected, WaitTimeout, expected);
 
     /// <summary>Follows redirects. Returns the final body, status, URL and HTTP version.</summary>
     private static string Curl(Pebble ca, params string[] arguments) => Programs.RunIn("ca",

@@ -1,6 +1,7 @@
 using HaActors.Config.Credentials;
 using HaActors.Lab.Https;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Https;
 
@@ -36,7 +37,7 @@ public sealed class RestoreTests
         Pbm(a, "lb", "add-server", "-backend", "app", "-server", "added", "-address", $"{CaAddress}:8082");
         Pbm(a, "ban", "add", "-network", "192.0.2.1");
         string? serial = null;
-        LabFixture.Until(() => (serial = client.FetchSerialNumber(a.Address)) is not null, WaitTimeout, "the certificate is issued");
+        Poll.Until(() => (serial = client.FetchSerialNumber(a.Address)) is not null, WaitTimeout, "the certificate is issued");
         Run(a, "haactors", "backup", archive, "--config", $"{Disk}/node.conf");
         var before = (ca.Orders, ca.Accounts);
 
@@ -51,12 +52,12 @@ public sealed class RestoreTests
         Run(b, "haactors", "restore", archive, "--name", b.Name, "--address", b.Address);
         Start(nodes);
 
-        LabFixture.Until(() => client.FetchSerialNumber(Vip) == serial, WaitTimeout, "the VIP serves the same certificate");
+        Poll.Until(() => client.FetchSerialNumber(Vip) == serial, WaitTimeout, "the VIP serves the same certificate");
         Assert.All(nodes, node => Assert.Equal(serial, client.FetchSerialNumber(node.Address)));
         Assert.Contains(b.ShowTable("lb"), server => server["server"] == "added");
         Assert.Contains("192.0.2.1", Pbm(b, "ban", "show"));
         Assert.Contains("https", Pbm(b, "config", "history"));
-        LabFixture.Until(() => b.Pbm("status", "-check", "yes").Status == 0, WaitTimeout, "the status is good");
+        Poll.Until(() => b.Pbm("status", "-check", "yes").Status == 0, WaitTimeout, "the status is good");
         Assert.Equal(before, (ca.Orders, ca.Accounts));
     }
 
@@ -84,7 +85,7 @@ public sealed class RestoreTests
     private static void Start(LabNode[] nodes)
     {
         Array.ForEach(nodes, node => node.Start(WithDisk(node)));
-        LabFixture.Until(
+        Poll.Until(
             () => nodes.All(node => node.ShowTable("node").Count(row => row["status"] == "up") == 2), WaitTimeout, "both are up");
     }
 

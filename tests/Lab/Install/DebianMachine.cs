@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Install;
 
@@ -10,7 +11,6 @@ namespace HaActors.Lab.Tests.Install;
 internal sealed class DebianMachine : IDisposable
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
-    private static readonly string[] CgroupRoots = ["/sys/fs/cgroup/systemd", "/sys/fs/cgroup"];
 
     private readonly string _name;
     private readonly string _init;
@@ -34,7 +34,7 @@ internal sealed class DebianMachine : IDisposable
         Directory.CreateDirectory(folder);
         using var outside = Shell.Start(log, "sh", Script("machine.sh"), tree, folder, name);
         var init = "";
-        LabFixture.Until(
+        Poll.Until(
             () => (init = Children(outside.Id)).Length > 0 && IsUp(new DebianMachine(name, init)),
             WaitTimeout,
             $"{host} has booted; see {log}");
@@ -87,11 +87,8 @@ internal sealed class DebianMachine : IDisposable
     public void Dispose()
     {
         Shell.Try("kill", "-KILL", _init);
-        var group = Path.Combine(CgroupRoots.First(Directory.Exists), _name);
-        LabFixture.Until(
-            () => Shell.Try("find", group, "-depth", "-type", "d", "-delete").Status == 0 || !Directory.Exists(group),
-            WaitTimeout,
-            $"{_name} has ended");
+        string[] delete = ["/sys/fs/cgroup", "-depth", "-type", "d", "-regex", $@".*/{_name}\(/.*\)?", "-delete"];
+        Poll.Until(() => Shell.Try("find", delete).Status == 0, $"{_name} has ended");
     }
 
     private string PathOf(string path) => $"/proc/{_init}/root{path}";

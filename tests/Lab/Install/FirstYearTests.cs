@@ -93,21 +93,21 @@ public sealed class FirstYearTests(ITestOutputHelper output) : IDisposable
         IssueCertificate(Lb1, number: 1);
         _machines[Lb1].Write(Config, Sites);
         Run(Lb1, "haactors check; systemctl enable --now haactors");
-        LabFixture.Until(() => StatusOf("admin", _addresses[Lb1], "bob") == "200", WaitTimeout, "the first node serves");
+        Poll.Until(() => StatusOf("admin", _addresses[Lb1], "bob") == "200", WaitTimeout, "the first node serves");
     }
 
     private void Join()
     {
         var invitation = Run(Lb1, $"haactors invite --vip {Vip}/24").Split('\n');
         Run(Lb2, invitation.Single(line => line.StartsWith("haactors join ", StringComparison.Ordinal)));
-        LabFixture.Until(() => StatusOf("admin", Vip, "bob") == "200", WaitTimeout, "the VIP is served");
+        Poll.Until(() => StatusOf("admin", Vip, "bob") == "200", WaitTimeout, "the VIP is served");
     }
 
     private void ChangeTextAndFiles()
     {
         AddSite(Lb2, "wiki");
         IssueCertificate(Lb1, number: 2);
-        LabFixture.Until(() => Client.FetchSerialNumber(_addresses[Lb2]) == _serial, WaitTimeout, "lb2 has the renewed certificate");
+        Poll.Until(() => Client.FetchSerialNumber(_addresses[Lb2]) == _serial, WaitTimeout, "lb2 has the renewed certificate");
         Run(Lb1, $"sed -i /^bob/d {Users}; systemctl reload haactors");
         // The file on lb2 still has the user.
         Run(Lb2, $"touch {Users}; systemctl reload haactors");
@@ -155,7 +155,7 @@ public sealed class FirstYearTests(ITestOutputHelper output) : IDisposable
     private void Retire()
     {
         Run(Lb1, "haactors vip move main lb1");
-        LabFixture.Until(() => LabNetwork.ReadAddresses(Lb1).Contains(Vip), WaitTimeout, "lb1 has the VIP");
+        Poll.Until(() => LabNetwork.ReadAddresses(Lb1).Contains(Vip), WaitTimeout, "lb1 has the VIP");
         Run(Lb1, "haactors vip release main; haactors leave");
         _addresses.Remove(Lb1);
         Assert.NotEqual(0, _machines[Lb1].Try("systemctl restart haactors").Status);
@@ -163,7 +163,7 @@ public sealed class FirstYearTests(ITestOutputHelper output) : IDisposable
 
         AddSite(Lb2, "blog");
         IssueCertificate(Lb2, number: 3);
-        LabFixture.Until(() => Client.FetchSerialNumber(Vip) == _serial, WaitTimeout, "lb2 has taken over the renewals");
+        Poll.Until(() => Client.FetchSerialNumber(Vip) == _serial, WaitTimeout, "lb2 has taken over the renewals");
         Assert.Equal("200", StatusOf("blog", Vip, "alice"));
     }
 
@@ -193,7 +193,7 @@ public sealed class FirstYearTests(ITestOutputHelper output) : IDisposable
     {
         var isHealthy = $"test $(haactors node show -o json | grep -c '\"status\":\"up\"') = {_addresses.Count}; haactors status --check";
         foreach (var host in _addresses.Keys)
-            LabFixture.Until(() => _machines[host].Try(isHealthy).Status == 0, WaitTimeout, $"the status of {host} is good");
+            Poll.Until(() => _machines[host].Try(isHealthy).Status == 0, WaitTimeout, $"the status of {host} is good");
         foreach (var address in _addresses.Values.Append(Vip))
         {
             Assert.Equal(_serial, Client.FetchSerialNumber(address));

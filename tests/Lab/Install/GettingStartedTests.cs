@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using HaActors.Lab.Https;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
@@ -51,7 +52,7 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         lb1.WaitFor("ip address show eth0", Vip);
         LabNetwork.SetCable("lb1", plugged: false);
         lb1.Crash();
-        LabFixture.Until(() => shop.FetchSerialNumber(Vip) is not null, GuideMachine.WaitTimeout, "another node has the VIP");
+        Poll.Until(() => shop.FetchSerialNumber(Vip) is not null, GuideMachine.WaitTimeout, "another node has the VIP");
         WithoutFailures(shop, Vip, () =>
         {
             lb3.WaitFor("pbm status", "lb1 missing");

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Install;
 
@@ -18,7 +19,7 @@ internal sealed class GuideMachine
             Transcript, "ip", "netns", "exec", LabNetwork.NamespaceOf(name), "unshare", "--mount", "--uts",
             "sh", DebianMachine.Script("guide-machine.sh"), name);
         _holder = holder.Id;
-        LabFixture.Until(() => File.Exists(PathOf("/run/guide-ready")), WaitTimeout, $"{name} is ready");
+        Poll.Until(() => File.Exists(PathOf("/run/guide-ready")), WaitTimeout, $"{name} is ready");
     }
 
     public string Log => File.Exists(PathOf("/run/node.log")) ? Read("/run/node.log") : "";

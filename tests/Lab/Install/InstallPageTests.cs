@@ -1,5 +1,6 @@
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Install;
 
@@ -56,7 +57,7 @@ public sealed class InstallPageTests
         h2.Run(install[0]);
         h2.FakeScpFrom("10.0.0.11", h1);
         h2.Run(page.TakeCommands("Second node"));
-        LabFixture.Until(() => h1.Run("pbm node show -o json").Split("\"status\":\"up\"").Length == 3, WaitTimeout, "both nodes are up");
+        Poll.Until(() => h1.Run("pbm node show -o json").Split("\"status\":\"up\"").Length == 3, WaitTimeout, "both nodes are up");
 
         Upgrade(h1, deb, page.TakeCommands("Upgrade").Split('\n', 2));
         Remove(h1, page.TakeCommands("Remove").Split('\n', 2));
@@ -123,7 +124,7 @@ public sealed class InstallPageTests
         machine.Run("scp -p '10.0.0.12:/etc/haactors/cluster.*' /etc/haactors/");
         machine.Run(page.TakeCommands("Other distributions") + page.TakeCommands("Under systemd"));
         Assert.StartsWith("haactors ", machine.Run("cd /usr/local/lib/haactors-*/haactors && ./haactors version"));
-        LabFixture.Until(
+        Poll.Until(
             () => other.Run("pbm node show -o json").Split("\"status\":\"up\"").Length == 3, WaitTimeout, "the node has joined again");
 
         var key = page.TakeCommands("The cluster's key").Split('\n', 2);
@@ -135,6 +136,6 @@ public sealed class InstallPageTests
     }
 
     private static void WaitUntilVipIsServed(string description) =>
-        LabFixture.Until(
+        Poll.Until(
             () => ConnectProbe.Fetch("client", Vip, 80) is { } body && body.StartsWith('s'), WaitTimeout, $"{description} serves {Vip}");
 }

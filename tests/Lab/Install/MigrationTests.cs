@@ -141,7 +141,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
         Assert.All(Lines(Step("Switch the standby")), line => Assert.Contains($"  {line}\n", advice));
 
         var invitation = AcrossPrograms(Lb2, () => Run(Lb2, Step("Switch the standby")));
-        LabFixture.Until(() => _machines[Lb2].Try("haactors status").Output.Contains("migration"), WaitTimeout, "status names the stage");
+        Poll.Until(() => _machines[Lb2].Try("haactors status").Output.Contains("migration"), WaitTimeout, "status names the stage");
         var token = Regex.Match(invitation, @"(?m)^haactors join \S+ (\S+)$").Groups[1].Value;
         var join = Step("Join the other machine").Replace("TOKEN", token, StringComparison.Ordinal);
         Assert.All(Lines(join), line => Assert.Contains(line, invitation));
@@ -162,7 +162,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
 
         AwaitGoodStatus();
         LabNetwork.SetCable(Lb1, plugged: false);
-        LabFixture.Until(() => Owns(Lb2) && Client.FetchSerialNumber(Vip) is not null, WaitTimeout, "lb2 serves in place of lb1");
+        Poll.Until(() => Owns(Lb2) && Client.FetchSerialNumber(Vip) is not null, WaitTimeout, "lb2 serves in place of lb1");
         LabNetwork.SetCable(Lb1, plugged: true);
         AwaitGoodStatus();
     }
@@ -187,7 +187,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
     private static string GreetingAtVip() =>
         Programs.RunIn("client", "timeout", "10", "bash", "-c", $"head -1 </dev/tcp/{Vip}/25").Output;
 
-    private void AwaitService(string owner) => LabFixture.Until(
+    private void AwaitService(string owner) => Poll.Until(
         () => Owns(owner) && !Owns(owner == Lb1 ? Lb2 : Lb1) && Client.FetchSerialNumber(Vip) is not null
             && GreetingAtVip().StartsWith("220", StringComparison.Ordinal),
         WaitTimeout,
@@ -196,7 +196,7 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
     private string AwaitGoodStatus()
     {
         foreach (var machine in _machines.Values)
-            LabFixture.Until(() => machine.Try("haactors status --check").Status == 0, WaitTimeout, "the status is good");
+            Poll.Until(() => machine.Try("haactors status --check").Status == 0, WaitTimeout, "the status is good");
         AwaitService(Lb1);
         var status = Run(Lb2, "haactors status");
         Assert.DoesNotContain("migration", status);

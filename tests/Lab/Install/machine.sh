@@ -4,11 +4,20 @@
 set -eu
 tree=$1 folder=$2 name=$3
 if [ -z "${MACHINE_GROUPS:-}" ]; then
-    # Give the machine its own root control group.
+    # Give the machine its own root control group. With version 1, systemd also mounts the other hierarchies, and two machines with the
+    # same root there would share the group of each unit. A new cpu group has no real-time budget, and no unit here needs one.
     MACHINE_GROUPS=/sys/fs/cgroup
-    [ ! -d $MACHINE_GROUPS/systemd ] || MACHINE_GROUPS=$MACHINE_GROUPS/systemd
-    mkdir -p "$MACHINE_GROUPS/$name"
-    echo $$ >"$MACHINE_GROUPS/$name/cgroup.procs"
+    if [ -d $MACHINE_GROUPS/systemd ]; then
+        MACHINE_GROUPS=$MACHINE_GROUPS/systemd
+        groups=$(sed -nE 's/^0::/unified/p; s/^[0-9]+:(name=)?(systemd|pids|memory|devices|blkio|freezer):/\2/p' /proc/self/cgroup)
+    else
+        groups=.
+    fi
+    for group in $groups; do
+        [ -d "/sys/fs/cgroup/$group" ] || continue
+        mkdir -p "/sys/fs/cgroup/$group/$name"
+        echo $$ >"/sys/fs/cgroup/$group/$name/cgroup.procs"
+    done
     export MACHINE_GROUPS
     exec ip netns exec "$name" unshare --mount --propagation private --pid --fork --kill-child --cgroup --ipc --uts sh "$0" "$@"
 fi

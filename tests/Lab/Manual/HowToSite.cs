@@ -64,7 +64,7 @@ internal sealed partial class HowToSite : IDisposable
             + "add rule ip mail own ip daddr 10.0.0.11 tcp dport { 10025, 10110, 10143, 10587 } dnat to 10.0.0.12");
         var (script, socket) = (Path.Combine(HowToPage.Repository, "tests/Lab/Manual/servers.py"), Relocate("/run/app/http.sock"));
         Shell.Start($"{LabNetwork.StateFolder}/servers.log", "ip", "netns", "exec", servers, "/usr/bin/python3", script, socket).Dispose();
-        LabFixture.Until(() => File.Exists(socket), StartTimeout, "the stand-in servers listen (they need python3-grpcio)");
+        Poll.Until(() => File.Exists(socket), StartTimeout, "the stand-in servers listen (they need python3-grpcio)");
     }
 
     /// <summary>Activates an example's configuration by a reload. Examples with VIPs get a new node.</summary>
@@ -80,7 +80,7 @@ internal sealed partial class HowToSite : IDisposable
         if (_node.IsRunning)
             _node.Stop();
         _node.Start();
-        LabFixture.Until(
+        Poll.Until(
             () => !_node.IsRunning || Run("test -S pbm.sock && pbm node show | grep -w up").Status == 0, StartTimeout, "the node starts");
         Assert.True(_node.IsRunning, string.Join('\n', File.ReadLines(_node.Log).TakeLast(10)));
     }

@@ -1,5 +1,6 @@
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Handover;
+using HaActors.Tests.Shared;
 using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Profiles;
@@ -44,7 +45,7 @@ public sealed class KeepalivedComparisonTests(ITestOutputHelper output)
         using var traffic = new EchoTraffic(network);
         HandoverSite.Run(network.ClientHost, "sysctl", "-qw", "net.ipv4.neigh.eth0.delay_first_probe_time=1200");
         _ = product == "keepalived" ? ProfilePairs.StartKeepalived(network) : ProfilePairs.StartHaActors(network);
-        LabFixture.Until(() => network.IsOwner("h1") && traffic.IsServed(), StartTimeout, "h1 serves");
+        Poll.Until(() => network.IsOwner("h1") && traffic.IsServed(), StartTimeout, "h1 serves");
 
         // The second burst of announcements must be over.
         Thread.Sleep(TimeSpan.FromSeconds(6));
@@ -52,7 +53,7 @@ public sealed class KeepalivedComparisonTests(ITestOutputHelper output)
         Thread.Sleep(TimeSpan.FromSeconds(1));
         ProfileNetwork.Lose("h2");
 
-        LabFixture.Until(traffic.IsServed, LabFixture.ResponseTimeout, "h1 serves again");
+        Poll.Until(traffic.IsServed, LabFixture.ResponseTimeout, "h1 serves again");
     }
 
     private static async Task<Dictionary<string, FaultCost>> MeasureAsync(NetworkProfile profile, Func<ProfileNetwork, Action> start)
@@ -71,7 +72,7 @@ public sealed class KeepalivedComparisonTests(ITestOutputHelper output)
         costs["lost owner"] = await traffic.MeasureAsync(() => ProfileNetwork.Lose("h2"));
         return costs;
 
-        void AwaitOwner(string host) => LabFixture.Until(
+        void AwaitOwner(string host) => Poll.Until(
             () => ProfileNetwork.Pair.Where(network.IsOwner).SequenceEqual([host]) && traffic.IsServed(), StartTimeout, $"{host} serves");
     }
 }

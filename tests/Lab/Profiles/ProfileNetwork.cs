@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 using static HaActors.Lab.Tests.Handover.HandoverSite;
 
 namespace HaActors.Lab.Tests.Profiles;
@@ -47,7 +48,7 @@ internal sealed class ProfileNetwork : IDisposable
             case NetworkProfile.Ipv6:
                 foreach (var (index, host) in Pair.Append("near").Index())
                     Ip(host, "addr", "add", $"fd77::{index + 1}/64", "dev", "eth0", "nodad");
-                LabFixture.Until(() => !Pair.Any(LabNetwork.HasTentativeAddress), LabFixture.ResponseTimeout, "link-local addresses");
+                Poll.Until(() => !Pair.Any(LabNetwork.HasTentativeAddress), LabFixture.ResponseTimeout, "link-local addresses");
                 break;
         }
     }

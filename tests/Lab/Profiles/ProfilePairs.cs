@@ -1,4 +1,5 @@
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 using static HaActors.Lab.Tests.Profiles.ProfileNetwork;
 
 namespace HaActors.Lab.Tests.Profiles;
@@ -30,7 +31,7 @@ internal static class ProfilePairs
               frontends.echo { bind = "{{network.Frontend}}", backend = echo }
               backends.echo.servers.s1.address = "{{Server}}"
             }
-            """);
+            """, slowTimers: false);
         cluster.Await("both nodes have a plan", HavePlan);
         if (network.Profile == NetworkProfile.SourceFilter)
         {
@@ -70,7 +71,7 @@ internal static class ProfilePairs
         var second = Start("h2", 100);
         return () =>
         {
-            LabFixture.Until(
+            Poll.Until(
                 () => second.Log.Split("Entering ")[^1].StartsWith("BACKUP", StringComparison.Ordinal),
                 LabFixture.ResponseTimeout,
                 "h2 is a backup");

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Lab.Network;
@@ -88,15 +87,7 @@ internal sealed class EngineUnderTest : IDisposable
     public void AwaitState(VipState state) => Await(() => State == state, () => $"{state}; seen: {string.Join(", ", Transitions)}");
 
     /// <summary>Polls a condition that depends on other programs or threads.</summary>
-    public static void Await(Func<bool> condition, Func<string> describe)
-    {
-        var waited = Stopwatch.StartNew();
-        while (!condition())
-        {
-            Assert.True(waited.Elapsed < WaitTimeout, $"not within {WaitTimeout.TotalSeconds} s: {describe()}");
-            Thread.Sleep(10);      // most conditions start a process
-        }
-    }
+    public static void Await(Func<bool> condition, Func<string> describe) => Poll.Until(condition, WaitTimeout, describe);
 
     /// <summary>The hosts that have the address now.</summary>
     public static string Holders(params string[] hosts) => string.Concat(hosts.Where(host => LabNetwork.ReadAddresses(host).Contains(Vip)));

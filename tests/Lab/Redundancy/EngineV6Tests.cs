@@ -48,6 +48,7 @@ public sealed class EngineV6Tests
     public void Ipv6_vip_returns_to_the_master_after_a_link_failure_and_is_not_left_tentative()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
+        LabNetwork.SetDuplicateDetection("a", isOn: true);
         using var a = On("a").Open(200, VrrpVariant.Vrrp3V6.Settings());
         a.AwaitState(VipState.Master);
         using var b = On("b").Open(100, VrrpVariant.Vrrp3V6.Settings());
@@ -68,6 +69,7 @@ public sealed class EngineV6Tests
     public void Returning_vrrp_address_owner_recovers_from_failed_duplicate_address_detection()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));
+        LabNetwork.SetDuplicateDetection("a", isOn: true);
         using var b = On("b").Open(100, VrrpVariant.Vrrp3V6.Settings());
         b.AwaitState(VipState.Master);
         Shell.Run("ip", "-n", LabNetwork.NamespaceOf("a"), "addr", "add", $"{VipV6}/64", "dev", "eth0");

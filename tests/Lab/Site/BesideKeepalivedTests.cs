@@ -12,7 +12,7 @@ public sealed class BesideKeepalivedTests
     public void Single_node_takes_the_vip_and_returns_it_to_keepalived_when_it_is_drained_or_has_no_servers(int version)
     {
         Skip.IfNot(LabKeepalived.IsInstalled, "needs keepalived: Debian package keepalived");
-        using var site = new SiteUnderTest(nodes: 2, addresses: 1);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 1, slowTimers: false);
         var (router, node, address) = (site.Lab.GetNode("h1"), site.Lab.GetNode("h2"), site.Lab.Addresses[0]);
         LabSite.AppendSharedConfig(
             $"ha.vip-defaults {{ protocol = vrrp{version}, advert-interval = 1s, requires = [app] }}, ha.placement.flap-threshold = 0");

@@ -10,7 +10,7 @@ public sealed class CacheTests
     [SkippableFact]
     public void Caches_combine_misses_outlast_their_servers_and_are_purged_on_all_nodes()
     {
-        using var site = new SiteUnderTest(CacheScenario.Nodes, CacheScenario.Addresses, slowAdverts: true);
+        using var site = new SiteUnderTest(CacheScenario.Nodes, CacheScenario.Addresses);
         // Other tests share the machine. A stalled node must keep its membership.
         LabSite.AppendSharedConfig("ha.cluster.acceptable-pause = 8s");
         var reporter = TimeLimits.CreateReporter();

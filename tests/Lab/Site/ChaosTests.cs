@@ -21,7 +21,7 @@ public sealed class ChaosTests(ITestOutputHelper output)
     [SkippableFact]
     public void Network_faults_cause_no_lasting_dual_master()
     {
-        using var site = new SiteUnderTest(nodes: 3, addresses: ChaosVip.All.Count);
+        using var site = new SiteUnderTest(nodes: 3, addresses: ChaosVip.All.Count, slowTimers: false);
         LabSite.ShortenDownAfter();
         site.Lab.Configure(ChaosVip.Lines);
         using var network = FaultInjectingSwitch.Start(

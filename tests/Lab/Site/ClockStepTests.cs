@@ -21,7 +21,7 @@ public sealed class ClockStepTests(ITestOutputHelper output)
     public void System_clock_jump_moves_no_vip_and_loses_no_ping()
     {
         Skip.If(SteppedClock.Library is null, "needs libfaketime: Debian package libfaketime");
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowTimers: false);
         var clocks = site.Lab.Nodes.Select(SteppedClock.AttachTo).ToList();
         foreach (var node in site.Lab.Nodes)
             node.Start();

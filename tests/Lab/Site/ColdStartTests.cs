@@ -13,7 +13,7 @@ public sealed class ColdStartTests(ITestOutputHelper output)
     [InlineData("h3 h2 h1")]
     public void Any_started_subset_of_the_nodes_serves_all_vips_and_forms_one_cluster(string order)
     {
-        using var site = new SiteUnderTest(nodes: 3, addresses: 3);
+        using var site = new SiteUnderTest(nodes: 3, addresses: 3, slowTimers: false);
         var nodes = site.Nodes(order.Split(' '));
         foreach (var node in nodes)
         {
@@ -34,7 +34,7 @@ public sealed class ColdStartTests(ITestOutputHelper output)
     [SkippableFact]
     public void Clusters_started_in_separate_partitions_merge_when_reconnected()
     {
-        using var site = new SiteUnderTest(nodes: 3, addresses: 3);
+        using var site = new SiteUnderTest(nodes: 3, addresses: 3, slowTimers: false);
         List<LabNode> first = site.Nodes("h1"), others = site.Nodes("h2", "h3"), all = site.Nodes("h1", "h2", "h3");
         LabSite.BlockClusterPort(first, others);
         all.ForEach(node => node.Start());

@@ -12,7 +12,7 @@ public sealed class ConfigApplyTests
     {
         using var site = new SiteUnderTest(ConfigApply.Nodes, ConfigApply.Addresses);
         // Other tests share the machine. A stalled node must keep its addresses and its membership.
-        LabSite.AppendSharedConfig("ha.vip-defaults.advert-interval = 1s, ha.cluster.acceptable-pause = 8s");
+        LabSite.AppendSharedConfig("ha.vip-defaults.advert-interval = 1s");
         var reporter = TimeLimits.CreateReporter();
 
         ConfigApply.RunShort(reporter, site.Lab);

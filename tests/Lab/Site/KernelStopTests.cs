@@ -11,7 +11,7 @@ public sealed class KernelStopTests
     [InlineData(false)]
     public void Stopping_a_node_loses_no_kernel_mode_connection(bool isDrainedBefore)
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         site.Lab.Configure("ha.frontends.www { mode = kernel, bind = [\"*:80\"] }");
         var (from, _) = site.StartAndPickPair();
         var crowd = LabSite.StartLoad(site.Lab.Addresses, 8, lifetime: TimeSpan.FromSeconds(1));

@@ -14,7 +14,7 @@ public sealed class LivePageTests
     public async Task Web_dashboard_can_drain_a_node_and_move_a_vip_and_shows_a_node_failure()
     {
         BrowserSession.Require();
-        using var site = new SiteUnderTest(nodes: 3, addresses: 6);
+        using var site = new SiteUnderTest(nodes: 3, addresses: 6, slowTimers: false);
         LabSite.Configure($"ha.admin.http.auth = [\"{Login}\"]", site.Lab.GetNode("h1"));
         site.Lab.GetNode("h1").Login = Login;
         LabSite.AppendSharedConfig($$"""

@@ -12,7 +12,7 @@ public sealed class MailClusterTests
     {
         string[] programs = [MailServer.Postfix, "/usr/lib/dovecot/imap", "/usr/lib/dovecot/pop3"];
         Skip.IfNot(programs.All(File.Exists), "needs Debian packages postfix, dovecot-imapd and dovecot-pop3d");
-        using var site = new SiteUnderTest(MailScenario.Nodes, MailScenario.Addresses);
+        using var site = new SiteUnderTest(MailScenario.Nodes, MailScenario.Addresses, slowTimers: false);
         var reporter = TimeLimits.CreateReporter();
 
         MailScenario.Run(reporter, site.Lab);

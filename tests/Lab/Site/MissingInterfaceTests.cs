@@ -1,4 +1,5 @@
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Site;
 
@@ -24,15 +25,15 @@ public sealed class MissingInterfaceTests
         Assert.Equal(0, status);
         Assert.Contains("stay down until it appears", notes);
 
-        Until(() => Row("web")["state"] == "master", "the other VIP is served");
-        Until(() => Row("lan")["cause"].Contains("there is no interface eth1", StringComparison.Ordinal), "its cause is shown");
+        Poll.Until(() => Row("web")["state"] == "master", "the other VIP is served");
+        Poll.Until(() => Row("lan")["cause"].Contains("there is no interface eth1", StringComparison.Ordinal), "its cause is shown");
         Ip("link", "add", "eth1", "type", "veth", "peer", "name", "eth2");
         Ip("link", "set", "eth1", "up");
         Ip("link", "set", "eth2", "up");
         Thread.Sleep(500);
         Assert.NotEqual("master", Row("lan")["state"]);
         Ip("addr", "add", "10.78.0.11/24", "dev", "eth1");
-        Until(() => Row("lan")["state"] == "master", "it is served when its interface has an address");
+        Poll.Until(() => Row("lan")["state"] == "master", "it is served when its interface has an address");
         Assert.Contains("10.78.0.101", LabNetwork.ReadAddresses(Host, networkInterface: "eth1"));
         Assert.Equal(0, node.Stop());
 
@@ -42,6 +43,4 @@ public sealed class MissingInterfaceTests
     }
 
     private static void Ip(params string[] arguments) => Shell.Run("ip", ["-n", LabNetwork.NamespaceOf(Host), .. arguments]);
-
-    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, TimeSpan.FromSeconds(60), what);
 }

@@ -10,7 +10,7 @@ public sealed class PartitionTests
     [SkippableFact]
     public void Both_sides_of_a_partition_serve_their_clients_and_merge_when_it_heals()
     {
-        using var site = new SiteUnderTest(nodes: 5, addresses: 5);
+        using var site = new SiteUnderTest(nodes: 5, addresses: 5, slowTimers: false);
         Start(site);
         List<LabNode> minority = site.Nodes("h4", "h5"), majority = site.Nodes("h1", "h2", "h3");
 
@@ -28,7 +28,7 @@ public sealed class PartitionTests
     [SkippableFact]
     public void Each_vip_keeps_one_owner_while_the_cluster_port_is_blocked_and_the_cluster_recovers_afterwards()
     {
-        using var site = new SiteUnderTest(nodes: 5, addresses: 5);
+        using var site = new SiteUnderTest(nodes: 5, addresses: 5, slowTimers: false);
         Start(site);
         List<LabNode> minority = site.Nodes("h4", "h5"), majority = site.Nodes("h1", "h2", "h3");
 
@@ -45,7 +45,7 @@ public sealed class PartitionTests
     [SkippableFact]
     public void Cluster_stays_intact_when_only_the_vip_network_is_partitioned_and_the_vips_recover_afterwards()
     {
-        using var site = new SiteUnderTest(nodes: 3, addresses: 3, ownClusterNetwork: true);
+        using var site = new SiteUnderTest(nodes: 3, addresses: 3, ownClusterNetwork: true, slowTimers: false);
         Start(site);
         List<LabNode> minority = site.Nodes("h3"), majority = site.Nodes("h1", "h2");
 

@@ -11,7 +11,7 @@ public sealed class PausedOwnerTests
     [InlineData("spread = connections")]
     public void Connections_of_both_families_survive_a_pause_of_the_owners_machine(string setting)
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, ipv6: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, ipv6: true, slowTimers: false);
         // Each node uses its own servers, because those of the paused machine do not respond.
         site.Lab.Configure($"ha.vip-defaults {{ {setting} }}, ha.node.silence-grace = 1m, ha.backends.app.prefer-local = true");
         var (owner, successor) = site.StartAndPickPair();

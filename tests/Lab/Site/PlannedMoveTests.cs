@@ -10,7 +10,7 @@ public sealed class PlannedMoveTests
     [SkippableFact]
     public void Vip_move_keeps_existing_connections_and_leaves_no_kernel_state()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         var (from, to) = site.StartAndPickPair();
         var crowd = LabSite.StartLoad([site.Lab.Addresses[0]], 4, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 4);
@@ -31,7 +31,7 @@ public sealed class PlannedMoveTests
     [SkippableFact]
     public void Vip_move_starts_no_child_process()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 10, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 10);
         var (from, to) = site.StartAndPickPair();
         var crowd = LabSite.StartLoad(site.Lab.Addresses, 10, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == 10);
@@ -51,7 +51,7 @@ public sealed class PlannedMoveTests
     [SkippableFact]
     public void Vip_move_keeps_existing_kernel_mode_connections()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         site.Lab.Configure("ha.frontends.www { mode = kernel, bind = [\"*:80\"] }");
         var (from, to) = site.StartAndPickPair();
         var crowd = LabSite.StartLoad([site.Lab.Addresses[0]], 8, lifetime: null);
@@ -91,7 +91,7 @@ public sealed class PlannedMoveTests
     [SkippableFact]
     public void Move_with_a_preempt_delay_followed_by_a_reload_keeps_connections()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         site.Lab.Configure("ha.vip-defaults.preempt-delay = 6s");
         var (from, to) = site.StartAndPickPair();
         var crowd = LabSite.StartLoad([site.Lab.Addresses[0]], 4, lifetime: null);
@@ -114,7 +114,7 @@ public sealed class PlannedMoveTests
     [SkippableFact]
     public void Failback_after_a_startup_delay_keeps_connections()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         var (owner, other) = site.StartAndPickPair();
         // Longer than the time to be included in a plan plus the timeout of a move that was prepared too early (see the node's handover
         // timings).
@@ -136,7 +136,7 @@ public sealed class PlannedMoveTests
     [SkippableFact]
     public void Failback_after_a_short_link_failure_keeps_connections()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         var (owner, other) = site.StartAndPickPair();
         var address = site.Lab.Addresses[0];
         LabNetwork.SetCable(owner.Name, plugged: false);
@@ -158,7 +158,7 @@ public sealed class PlannedMoveTests
     [SkippableFact]
     public void Move_without_nftables_logs_a_warning_and_loses_no_ping()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         // Make libnftables unloadable in the node's own mount namespace.
         var (from, to) =
             site.StartAndPickPair("unshare", "-m", "sh", "-c", "mount --bind /dev/null /usr/lib/*/libnftables.so.1 && exec \"$@\"", "sh");

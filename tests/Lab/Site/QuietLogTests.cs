@@ -13,7 +13,7 @@ public sealed class QuietLogTests
     [SkippableFact]
     public void Routine_cluster_operations_log_no_warning()
     {
-        using var site = new SiteUnderTest(nodes: 3, addresses: 3, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 3, addresses: 3);
         // A busy test machine can stall any process for seconds.
         site.Lab.Configure("ha.cluster.acceptable-pause = 10s");
         var (restarted, target) = site.StartAndPickPair();

@@ -11,7 +11,7 @@ public sealed class RestartAfterCrashTests
     [SkippableFact]
     public void Client_of_a_killed_process_learns_of_it_although_its_vip_stays_on_another_node()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 1, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 1);
         var (owner, successor) = site.StartAndPickPair();
         var address = site.Lab.Addresses[0];
         using var client = Connect(address);

@@ -14,7 +14,7 @@ public sealed class RoutedAddressTests
     [SkippableFact]
     public void Routed_vip_keeps_its_connections_when_it_moves()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         site.Lab.Configure($"ha.vips.v1.addresses = [\"{Address}/32\"]");
         Shell.Run("ip", "-n", LabNetwork.NamespaceOf(LabSite.Client), "route", "add", $"{Address}/32", "dev", "eth0");
         foreach (var node in site.Lab.Nodes)

@@ -9,10 +9,8 @@ internal sealed class SiteUnderTest : IDisposable
     private readonly IDisposable _lab;
     private readonly LabSite _site;
 
-    /// <param name="slowAdverts">
-    /// Uses a longer advert interval, so that a briefly stalled node keeps its addresses. For tests that count losses.
-    /// </param>
-    public SiteUnderTest(int nodes, int addresses, bool ownClusterNetwork = false, bool ipv6 = false, bool slowAdverts = false)
+    /// <param name="slowTimers">False leaves out <see cref="LabCluster.SlowTimers"/>, if timers are the subject.</param>
+    public SiteUnderTest(int nodes, int addresses, bool ownClusterNetwork = false, bool ipv6 = false, bool slowTimers = true)
     {
         LabFixture.Require();
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");
@@ -21,8 +19,8 @@ internal sealed class SiteUnderTest : IDisposable
         try
         {
             _site = LabSite.Create(Programs.Folder, nodes, addresses, ownClusterNetwork, ipv6);
-            if (slowAdverts)
-                LabSite.AppendSharedConfig("ha.vip-defaults.advert-interval = 300ms");
+            if (slowTimers)
+                LabSite.AppendSharedConfig(LabCluster.SlowTimers);
             InitialKernelState = KernelState();
         }
         catch

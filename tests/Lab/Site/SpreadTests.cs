@@ -90,7 +90,7 @@ public sealed class SpreadTests
     [SkippableFact]
     public void Enabling_traffic_spreading_on_a_running_cluster_loses_no_connection()
     {
-        using var site = new SiteUnderTest(nodes: 3, addresses: 1, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 3, addresses: 1);
         _ = site.StartAndPickPair();
         var crowd = LabSite.StartLoad(site.Lab.Addresses, Connections, lifetime: null);
         site.Await("connections are open", () => crowd.Opened == Connections);
@@ -242,7 +242,7 @@ public sealed class SpreadTests
 
     private static SiteUnderTest Start(out LabNode owner)
     {
-        var site = new SiteUnderTest(nodes: 3, addresses: 1, ipv6: true, slowAdverts: true);
+        var site = new SiteUnderTest(nodes: 3, addresses: 1, ipv6: true);
         site.Lab.Configure(Spread);
         (owner, _) = site.StartAndPickPair();
         site.Await("all serve", () => AllServe(site));

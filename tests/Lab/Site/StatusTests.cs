@@ -9,7 +9,7 @@ public sealed class StatusTests
     [SkippableFact]
     public void Status_check_warns_of_differing_configurations_and_a_blocked_cluster_port()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, ownClusterNetwork: true, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2, ownClusterNetwork: true);
         var (first, second) = (site.Lab.Nodes[0], site.Lab.Nodes[1]);
         var (status, output, _) = Check(first);
         Assert.Equal((3, "UNKNOWN:"), (status, output.Split(' ')[0]));

@@ -26,7 +26,7 @@ public sealed class TogetherTests
     [SkippableFact]
     public void Split_sync_group_is_reunited_on_one_node_even_with_preempt_off()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         site.StartAndPickPair();
         Reload("ha.vip-defaults.preempt = false");
 

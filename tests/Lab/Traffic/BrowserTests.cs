@@ -55,7 +55,7 @@ public sealed class BrowserTests
             }
 
             """, node);
-        LabFixture.Until(
+        Poll.Until(
             () => Programs.RunIn(Host, "curl", "-skf", "-m", "5", $"https://{Address}/").Status == 0,
             TimeSpan.FromSeconds(60),
             "the site answers");

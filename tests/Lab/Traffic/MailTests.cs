@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Health;
 using HaActors.Net.Model;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic;
 
@@ -56,7 +57,7 @@ public sealed class MailTests
     private static string Log(RealService postfix, string until)
     {
         var file = Path.Combine(postfix.Folder, "log");
-        SpinWait.SpinUntil(() => File.ReadAllText(file).Contains(until, StringComparison.Ordinal), TimeSpan.FromSeconds(30));
+        Poll.TryUntil(() => File.ReadAllText(file).Contains(until, StringComparison.Ordinal), TimeSpan.FromSeconds(30));
         return File.ReadAllText(file);
     }
 

@@ -137,7 +137,7 @@ public sealed partial class RunningSitesTests
     private static void AwaitLogged(string text) =>
         Await($"the log has {text}", () => File.Exists(AccessLog) && File.ReadAllText(AccessLog).Contains(text));
 
-    private static void Await(string what, Func<bool> condition) => LabFixture.Until(condition, TimeSpan.FromMinutes(2), what);
+    private static void Await(string what, Func<bool> condition) => Poll.Until(condition, TimeSpan.FromMinutes(2), what);
 
     [GeneratedRegex(@"HTTP/1\.. \d+|(Location|X-Site|X-Frontend): \S+|first|second", RegexOptions.IgnoreCase)]
     private static partial Regex ConfiguredParts();

@@ -6,6 +6,7 @@ using HaActors.Net.Forwarding.Diagnosis;
 using HaActors.Net.Link;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
+using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Lab.Tests.Traffic;
@@ -166,7 +167,7 @@ public sealed class SharedMachineTests
         }).Join();
 
         /// <summary>Also polls the counters, as the node does.</summary>
-        public void Await(string what, Func<bool> condition) => LabFixture.Until(
+        public void Await(string what, Func<bool> condition) => Poll.Until(
             () =>
             {
                 _client.Send("x"u8, _target);

@@ -1,4 +1,5 @@
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic;
 
@@ -37,8 +38,8 @@ public sealed class SourceClientTests
             }
 
             """, node);
-        Assert.True(
-            SpinWait.SpinUntil(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 2, WaitTimeout), "the servers come up");
+        Poll.Until(
+            () => node.ShowTable("lb").Count(row => row["state"] == "up") == 2, WaitTimeout, "the servers come up");
         // Alternate between clients over keep-alive connections. No server connection may be reused for another client.
         for (var i = 0; i < 3; i++)
         {

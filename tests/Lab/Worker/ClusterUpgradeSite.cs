@@ -12,7 +12,7 @@ namespace HaActors.Lab.Tests.Worker;
 /// </summary>
 internal sealed class ClusterUpgradeSite(ITestOutputHelper log) : IDisposable
 {
-    private readonly SiteUnderTest _site = new(nodes: 3, addresses: 3, slowAdverts: true);
+    private readonly SiteUnderTest _site = new(nodes: 3, addresses: 3);
     private readonly string _folder = Path.GetFullPath(Path.Combine(Programs.Folder, "..", $"installed-{LabNetwork.Name}"));
     private readonly string _program = Shell.Run("realpath", Programs.Find("haactors")).Trim();
 

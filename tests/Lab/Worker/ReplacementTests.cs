@@ -5,6 +5,7 @@ using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
 using HaActors.Net.Native.Processes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Worker;
 
@@ -48,7 +49,7 @@ public sealed partial class ReplacementTests
         var last = node.WorkerIds.Single();
         LabNative.Signal(last, LabNative.SigStop);
         node.Kill();
-        LabFixture.Until(() => StateOf(last) is null or 'Z', Patience, "the worker ends with its node");
+        Poll.Until(() => StateOf(last) is null or 'Z', Patience, "the worker ends with its node");
     }
 
     [SkippableFact]

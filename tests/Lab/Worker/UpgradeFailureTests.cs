@@ -4,6 +4,7 @@ using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
 using HaActors.Lab.Tests.Site;
+using HaActors.Tests.Shared;
 using static HaActors.Lab.Tests.Worker.UpgradeSite;
 
 namespace HaActors.Lab.Tests.Worker;
@@ -49,7 +50,7 @@ public sealed class UpgradeFailureTests
         Assert.Equal(0, probe.Stop().Requests.Lost);
         Assert.Equal("s1", client.CompleteRequest());
         Assert.Equal(0, site.Node.Stop());
-        Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
+        Poll.Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
     }
 
     [SkippableFact]
@@ -61,7 +62,7 @@ public sealed class UpgradeFailureTests
             ha.frontends.tcp { bind = "*:81", backend = found, timeout-client = 10m, timeout-server = 10m }
             ha.backends.found { discovery.file = "{{PathOf("found.servers")}}", check { inter = 1h, timeout = 20s } }
             """);
-        Until(() => ConnectProbe.Fetch("c", Vip, 81) is not null, "the discovered server is used");
+        Poll.Until(() => ConnectProbe.Fetch("c", Vip, 81) is not null, "the discovered server is used");
         var client = new LongConnection("c", Vip, 81);
         var since = ReadSince();
         File.Delete(PathOf("found.servers"));
@@ -70,7 +71,8 @@ public sealed class UpgradeFailureTests
 
         Assert.NotNull(ConnectProbe.Fetch("c", Vip, 81));
         Assert.Equal(since, ReadSince());
-        Until(() => site.Node.ShowTable("status").Any(row => row["level"] == "wanted" && row["text"].Contains("old worker")), "status");
+        Poll.Until(
+            () => site.Node.ShowTable("status").Any(row => row["level"] == "wanted" && row["text"].Contains("old worker")), "status");
         Assert.Equal("s1", client.CompleteRequest());
 
         string ReadSince() => site.Node.ShowTable("lb").Single(row => row["backend"] == "found")["since"];
@@ -89,9 +91,9 @@ public sealed class UpgradeFailureTests
 
         Assert.Equal((0, ""), UpgradeToScript($"""{PassTrial}kill -HUP $$; kill -TERM $$; exec $real "$@" """));
 
-        Until(() => ReadLog().Contains("matches the active configuration"), "the node has reloaded");
+        Poll.Until(() => ReadLog().Contains("matches the active configuration"), "the node has reloaded");
         Assert.Equal("s1", client.CompleteRequest());
-        Until(() => !site.Node.IsRunning, "the node has stopped");
+        Poll.Until(() => !site.Node.IsRunning, "the node has stopped");
         // A periodic poll reports the end of the old worker.
         Assert.EndsWith("stopped", ReadLog().Trim().Split('\n').Last(line => !line.Contains("has finished its connections")));
 
@@ -107,14 +109,14 @@ public sealed class UpgradeFailureTests
 
         AssertFails("the node ended during the upgrade", UpgradeToScript($"{PassTrial}kill -KILL $$"));
 
-        Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
+        Poll.Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
         Assert.Equal(before, ReadKernelState());
     }
 
     [SkippableFact]
     public void Owner_of_a_vip_without_the_relay_is_upgraded_only_after_a_drain()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 2, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 2);
         LabSite.AppendSharedConfig("ha.vips.v1.drain-timeout = 0s, ha.backends.app.check.timeout = 20s");
         var (node, peer) = site.StartAndPickPair();
         var load = LabSite.StartLoad([site.Lab.Addresses[1]], 4, lifetime: TimeSpan.FromSeconds(1));

@@ -3,6 +3,7 @@ using HaActors.Host.Cli;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.PbmProtocol;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Worker;
 
@@ -10,8 +11,6 @@ namespace HaActors.Lab.Tests.Worker;
 internal sealed class UpgradeSite : IDisposable
 {
     public const string Vip = "10.77.0.101";
-
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private readonly IDisposable _lab = LabFixture.Hosts(("a", "10.77.0.11/24"), ("s", "10.77.0.21/24"), ("c", "10.77.0.3/24"));
 
@@ -41,8 +40,6 @@ internal sealed class UpgradeSite : IDisposable
     public static ConnectProbe Probe(string address, int port) =>
         ConnectProbe.Start("c", address, port, LabFixture.ResponseTimeout, pause: TimeSpan.FromMilliseconds(20));
 
-    public static void Until(Func<bool> condition, string description) => LabFixture.Until(condition, WaitTimeout, description);
-
     /// <summary>The addresses, links, rules and settings that a node changes.</summary>
     public static string ReadKernelState() => Programs.RunIn("a", "sh", "-c", """
         ip -br -4 address; nft list tables
@@ -53,7 +50,7 @@ internal sealed class UpgradeSite : IDisposable
     {
         Programs.Serve("s", "s1", "10.77.0.21:8080");
         // A server that refuses its first check stays down for the check's interval, which some tests set to an hour.
-        Until(() => ConnectProbe.Fetch("c", "10.77.0.21", 8080) is not null, "the web server runs");
+        Poll.Until(() => ConnectProbe.Fetch("c", "10.77.0.21", 8080) is not null, "the web server runs");
         Programs.Start($$"""
             ha.vips.web { id = 51, addresses = ["{{Vip}}/24"] }
             ha.frontends.www { mode = http, bind = "*:80", backend = app }
@@ -61,8 +58,8 @@ internal sealed class UpgradeSite : IDisposable
             {{settings}}
 
             """, Node);
-        Until(() => ConnectProbe.Fetch("c", Vip, 80) is not null, "the node serves");
-        Until(() => File.ReadAllText(Node.Log).Contains("host: node a serves"), "the node has started");
+        Poll.Until(() => ConnectProbe.Fetch("c", Vip, 80) is not null, "the node serves");
+        Poll.Until(() => File.ReadAllText(Node.Log).Contains("host: node a serves"), "the node has started");
     }
 
     /// <summary>Upgrades to a shell script, in which <c>$real</c> is haactors.</summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 using static HaActors.Lab.Tests.Worker.UpgradeSite;
 
 namespace HaActors.Lab.Tests.Worker;
@@ -35,9 +36,9 @@ public sealed class UpgradeTests
             ha.backends.streams { timeout-server = 10m, servers.s1.address = "10.77.0.21:8082" }
             """);
         (string Address, int Port)[] targets = [(Vip, 80), (Vip, 81), (VirtualMacVip, 80), (SpreadVip, 80), (V6Vip, 83)];
-        Until(() => targets.All(target => ConnectProbe.Fetch("c", target.Address, target.Port) is not null), "every frontend serves");
+        Poll.Until(() => targets.All(target => ConnectProbe.Fetch("c", target.Address, target.Port) is not null), "every frontend serves");
         Assert.Equal(0, site.Node.Pbm("ban", "add", "192.0.2.7").Status);
-        Until(() => File.ReadLines(PathOf("notes")).Contains("MASTER"), "the notify program has run");
+        Poll.Until(() => File.ReadLines(PathOf("notes")).Contains("MASTER"), "the notify program has run");
         var notes = File.ReadAllLines(PathOf("notes"));
         using var listener = UpgradeStreams.Listen("s", "10.77.0.21:8082");
         using var streams = new UpgradeStreams("c", IPEndPoint.Parse($"{Vip}:82"), listener, Upgrades + 1);
@@ -63,11 +64,11 @@ public sealed class UpgradeTests
         Assert.Matches(@"valid_lft ([0-4]|86\d{3})sec", Programs.RunIn("a", "ip", "address", "show", "to", Vip).Output);
 
         var stopped = Task.Run(site.Node.Stop);
-        Until(() => File.ReadAllText(site.Node.Log).Contains("Frontend streams stopped accepting"), "the node drains");
+        Poll.Until(() => File.ReadAllText(site.Node.Log).Contains("Frontend streams stopped accepting"), "the node drains");
         await streams.AdvanceAsync();
         streams.Dispose();
         Assert.Equal(0, await stopped);
-        Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
+        Poll.Until(() => !LabNetwork.ListProcesses("a").Any(), "no process is left");
         Assert.Equal(before, ReadKernelState());
     }
 
@@ -75,7 +76,8 @@ public sealed class UpgradeTests
     {
         const string metric = "haactors_frontend_sessions_total{frontend=\"www\",node=\"a\"} ";
         string? line = null;
-        Until(() => (line = ReadMetrics().FirstOrDefault(each => each.StartsWith(metric, StringComparison.Ordinal))) is not null, metric);
+        Poll.Until(
+            () => (line = ReadMetrics().FirstOrDefault(each => each.StartsWith(metric, StringComparison.Ordinal))) is not null, metric);
         return double.Parse(line![metric.Length..], CultureInfo.InvariantCulture);
 
         static string[] ReadMetrics() => PageReader.Read("a", LabNode.PagesPort, "/metrics")?.Split('\n') ?? [];

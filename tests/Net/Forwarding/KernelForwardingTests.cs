@@ -9,6 +9,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Tests.Link;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Net.Tests.Forwarding;
@@ -38,12 +39,11 @@ public sealed class KernelForwardingTests
 
             Assert.True(nft.TryRun("flush ruleset", out _));
             SystemSettings.Write(Forwarding, 0);
-            Assert.True(
-                SpinWait.SpinUntil(
-                    () => Rules(nft).Contains("dnat ip to 10.0.0.5:80", StringComparison.Ordinal) && SystemSettings.Read(Forwarding) == 1,
-                    TestTimeout));
+            Poll.Until(
+                () => Rules(nft).Contains("dnat ip to 10.0.0.5:80", StringComparison.Ordinal) && SystemSettings.Read(Forwarding) == 1,
+                TestTimeout);
             // Owned tables cannot be flushed. Other tables are restored before the loss is reported.
-            Assert.True(ownsTables || SpinWait.SpinUntil(HasLostTable, TestTimeout));
+            Assert.True(ownsTables || Poll.TryUntil(HasLostTable, TestTimeout));
             Assert.Equal(!ownsTables, HasLostTable());
         }
 
@@ -113,11 +113,11 @@ public sealed class KernelForwardingTests
             new ServerPool("app", BalanceAlgorithm.RoundRobin, [new PoolServer("s1", IPEndPoint.Parse("10.0.0.5:80"), 1)]));
         forwarding.Open(Frontend("10.0.0.1:80"));
         using var client = new TcpClient("10.0.0.1", 80);
-        Assert.True(SpinWait.SpinUntil(() => forwarding.Read().Sessions == 1, TestTimeout));
+        Poll.Until(() => forwarding.Read().Sessions == 1, TestTimeout);
 
         TestNetworkNamespace.Ip("addr del 10.0.0.1/32 dev lo");
 
-        Assert.True(SpinWait.SpinUntil(() => forwarding.Read().Sessions == 0, TestTimeout));
+        Poll.Until(() => forwarding.Read().Sessions == 0, TestTimeout);
     });
 
     [SkippableFact]
@@ -176,7 +176,7 @@ public sealed class KernelForwardingTests
         {
             forwarding.Open(Frontend("10.0.0.1:80"));
             TestNetworkNamespace.Ip("link add eth2 type veth peer name eth3");
-            Assert.True(SpinWait.SpinUntil(() => SystemSettings.Read(later) == 1, TestTimeout));
+            Poll.Until(() => SystemSettings.Read(later) == 1, TestTimeout);
         }
 
         Assert.Equal((1, 0), (SystemSettings.Read(Forwarding), SystemSettings.Read(later)));

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Names;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Names;
 
@@ -134,7 +135,7 @@ public sealed class HostNamesTests
         for (var i = 0; i < 100; i++)
             Assert.True(_names.FindAsync("WEB.example").IsCompletedSuccessfully);
         var others = Enumerable.Range(0, 100).Select(_ => _names.FindAsync("mail.example")).ToArray();
-        Assert.True(SpinWait.SpinUntil(() => _lookups.Count == 3, TestTimeout), "a lookup never began");
+        Poll.Until(() => _lookups.Count == 3, TestTimeout, "a lookup never began");
         silence.Set();
 
         Assert.All(await Task.WhenAll(others), found => Assert.Equal("10.77.0.13", found.Address?.ToString()));
@@ -192,7 +193,7 @@ public sealed class HostNamesTests
         for (var i = 0; i < 2; i++)
         {
             var asked = _lookups.Count;
-            Assert.True(SpinWait.SpinUntil(HasBegun, TestTimeout));
+            Poll.Until(HasBegun, TestTimeout);
 
             bool HasBegun()
             {

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using HaActors.Net.Native.Network;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Listening;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Frontends;
 
@@ -35,9 +36,9 @@ public sealed class AcceptQueueTests
     {
         var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         client.Connect(endpoint);
-        Assert.True(
-            SpinWait.SpinUntil(() => Sockets.AcceptQueue((int)listener.Handle) == (waiting, 1), TimeSpan.FromSeconds(30)),
-            $"{waiting} in the queue");
+        Poll.Until(
+            () => Sockets.AcceptQueue((int)listener.Handle) == (waiting, 1), TimeSpan.FromSeconds(30),
+            () => $"{waiting} in the queue");
         return client;
     }
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using HaActors.Proxy.Log;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Log;
 
@@ -75,7 +76,7 @@ public sealed class FileSinkTests : IDisposable
 
         log.Configure(new FileSink(LogFile), sample: 1);
 
-        Assert.True(SpinWait.SpinUntil(() => !IsOpen(Old), ProxyFixture.TestTimeout), "the renamed file stays open");
+        Poll.Until(() => !IsOpen(Old), ProxyFixture.TestTimeout, "the renamed file stays open");
         Assert.True(IsOpen(LogFile));
     }
 

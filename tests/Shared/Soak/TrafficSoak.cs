@@ -59,7 +59,7 @@ internal sealed class TrafficSoak(int seed, int clientsPerMode)
             var operators = Start(() => Reconfigure(plane, settings));
 
             Thread.Sleep(time);
-            SpinWait.SpinUntil(() => Interlocked.Read(ref _connected) >= sessions, TestTimeout);
+            Poll.TryUntil(() => Interlocked.Read(ref _connected) >= sessions, TestTimeout);
             _clientsStop.Cancel();
             foreach (var each in clients)
                 each.Join();
@@ -211,7 +211,7 @@ internal sealed class TrafficSoak(int seed, int clientsPerMode)
 
     private static void WaitUntil(ImmutableArray<string>.Builder faults, string what, Func<bool> holds)
     {
-        if (!SpinWait.SpinUntil(() => holds() || Pause(), TestTimeout))
+        if (!Poll.TryUntil(() => holds() || Pause(), TestTimeout))
             faults.Add($"not so after {TestTimeout.TotalSeconds} s: {what}");
     }
 

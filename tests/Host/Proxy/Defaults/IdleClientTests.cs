@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy.Defaults;
 
@@ -46,7 +47,7 @@ public sealed class IdleClientTests : KeptClientTest
         }
 
         // A process that another test is starting can hold a closed socket for a moment, which delays its FIN.
-        Assert.True(SpinWait.SpinUntil(() => CountOpen() <= slots, Timeout));
+        Poll.Until(() => CountOpen() <= slots, Timeout);
         Assert.InRange(CountOpen(), (slots + 1) / 2, slots);
         clients.ForEach(client => client.Dispose());
 

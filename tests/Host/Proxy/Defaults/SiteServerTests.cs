@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using HaActors.Net.Model;
+using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -44,7 +45,7 @@ public sealed class SiteServerTests : KeptClientTest
 
         Assert.NotEqual(0, Plane.ReadCounters().Backends.Sum(backend => backend.Exchanges.Reuses));
         Assert.True(open.Count > 9, "a write has used an old connection");
-        Assert.True(SpinWait.SpinUntil(() => open.Count(each => each.Value) <= 2, Timeout));
+        Poll.Until(() => open.Count(each => each.Value) <= 2, Timeout);
 
         static IConnectionLifetimeFeature ConnectionOf(HttpContext context) => context.Features.Get<IConnectionLifetimeFeature>()!;
     }

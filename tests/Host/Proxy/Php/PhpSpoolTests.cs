@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy.Php;
 
@@ -79,7 +80,7 @@ public sealed class PhpSpoolTests : PhpTest
         using (var client = await BeginAsync("PUT /store.php HTTP/1.1\r\nHost: a.test\r\nContent-Length: 4000000\r\n\r\n"))
         {
             await client.GetStream().WriteAsync(new byte[2_000_000]);
-            Assert.True(SpinWait.SpinUntil(() => Plane.Spool.UsedBytes > 1_000_000, Timeout));
+            Poll.Until(() => Plane.Spool.UsedBytes > 1_000_000, Timeout);
         }
 
         AssertSpaceIsFreed();
@@ -105,15 +106,15 @@ public sealed class PhpSpoolTests : PhpTest
         client.DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact;
         using var cancel = new CancellationTokenSource();
         var upload = client.PutAsync("http://a.test/", new StringContent(text), cancel.Token);
-        Assert.True(SpinWait.SpinUntil(() => File.Exists($"{Files.Folder}/began"), Timeout));
+        Poll.Until(() => File.Exists($"{Files.Folder}/began"), Timeout);
 
         await cancel.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => upload);
         client.Dispose();
-        Assert.True(SpinWait.SpinUntil(() => Plane.ReadCounters().Frontends.All(each => each.Sessions == 0), Timeout));
+        Poll.Until(() => Plane.ReadCounters().Frontends.All(each => each.Sessions == 0), Timeout);
         Files.Write("go", "");
 
-        Assert.True(SpinWait.SpinUntil(() => File.Exists($"{Files.Folder}/stored"), Timeout));
+        Poll.Until(() => File.Exists($"{Files.Folder}/stored"), Timeout);
         Assert.True(text == await File.ReadAllTextAsync($"{Files.Folder}/stored"));
         AssertSpaceIsFreed();
 
@@ -157,7 +158,7 @@ public sealed class PhpSpoolTests : PhpTest
         AssertSpaceIsFreed();
     }
 
-    private void AssertSpaceIsFreed() => Assert.True(SpinWait.SpinUntil(() => Plane.Spool.UsedBytes == 0, Timeout));
+    private void AssertSpaceIsFreed() => Poll.Until(() => Plane.Spool.UsedBytes == 0, Timeout);
 
     private string WriteBody(int length)
     {

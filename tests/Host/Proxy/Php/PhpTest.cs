@@ -88,7 +88,7 @@ public abstract class PhpTest : SiteProxyTest, IDisposable
     private protected string ReasonOf(string cause)
     {
         string? reason = null;
-        Assert.True(SpinWait.SpinUntil(TryFind, Timeout), $"no failure has the cause {cause}");
+        Poll.Until(TryFind, Timeout, () => $"no failure has the cause {cause}");
         return reason!;
 
         bool TryFind() => (reason = Plane.TakeFailures().Select(each => each.Explain()).LastOrDefault(each => each.Cause == cause).Reason)

@@ -56,14 +56,7 @@ internal sealed class FeatureProxy(FeatureServers servers, bool isServerHttp2, H
         return client;
     }
 
-    public async Task UntilAsync(Func<DataPlaneCounters, bool> condition)
-    {
-        for (var polls = 0; !condition(Plane.ReadCounters()); polls++)
-        {
-            Assert.True(polls < 3000, "the counters never met the condition");
-            await Task.Delay(10);
-        }
-    }
+    public Task UntilAsync(Func<DataPlaneCounters, bool> condition) => Poll.UntilAsync(() => condition(Plane.ReadCounters()));
 
     public void Dispose()
     {

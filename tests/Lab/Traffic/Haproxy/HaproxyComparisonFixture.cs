@@ -101,15 +101,14 @@ public sealed class HaproxyComparisonFixture : IDisposable
     }
 
     /// <summary>Waits until a backend's queue has the given length.</summary>
-    public void AwaitQueue(bool ours, string backend, int waiting) => Assert.True(
-        SpinWait.SpinUntil(
-            () =>
-                waiting
-                == (ours
-                    ? Plane.ReadCounters().Backends.Single(each => each.Backend == backend).Waiting
-                    : Column($"{backend},BACKEND", "qcur")),
-            WaitTimeout),
-        $"{waiting} waiting in {backend}");
+    public void AwaitQueue(bool ours, string backend, int waiting) => Poll.Until(
+        () =>
+            waiting
+            == (ours
+                ? Plane.ReadCounters().Backends.Single(each => each.Backend == backend).Waiting
+                : Column($"{backend},BACKEND", "qcur")),
+        WaitTimeout,
+        () => $"{waiting} waiting in {backend}");
 
     /// <summary>Sends a command to HAProxy's admin socket and returns the reply.</summary>
     public string SendHaproxyCommand(string command)
@@ -300,7 +299,7 @@ public sealed class HaproxyComparisonFixture : IDisposable
         int[] ports = [.. _endpoints.Values.Select(each => each.Theirs.Port)];
         _haproxy.Start(ports, "haproxy", "-db", "-f", file);
         // The readiness check opened a connection, which is counted until HAProxy has closed its side.
-        Assert.True(SpinWait.SpinUntil(() => !AnyConnection(ports), WaitTimeout), "HAProxy is at rest");
+        Poll.Until(() => !AnyConnection(ports), WaitTimeout, "HAProxy is at rest");
     }
 
     private static bool AnyConnection(int[] ports) =>
@@ -345,8 +344,8 @@ public sealed class HaproxyComparisonFixture : IDisposable
         public string WaitForLine(int port)
         {
             string? line = null;
-            Assert.True(
-                SpinWait.SpinUntil(() => _byPort.TryRemove(port, out line), WaitTimeout), $"no line about the client of port {port}");
+            Poll.Until(
+                () => _byPort.TryRemove(port, out line), WaitTimeout, () => $"no line about the client of port {port}");
             return line!;
         }
     }

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Net.Model;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic.Haproxy;
 
@@ -64,7 +65,7 @@ public sealed class HaproxyLogTests : IClassFixture<HaproxyComparisonFixture>
         }
 
         // A session is counted as ended after its connection is closed and its line is logged.
-        LabFixture.Until(
+        Poll.Until(
             () => fixture.Plane.ReadCounters().Frontends.All(frontend => frontend.Sessions == 0),
             HaproxyComparisonFixture.WaitTimeout,
             "the last session ends");

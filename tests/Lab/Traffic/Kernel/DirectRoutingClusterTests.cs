@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 using static HaActors.Lab.Tests.Traffic.Kernel.DirectRoutingSite;
 
 namespace HaActors.Lab.Tests.Traffic.Kernel;
@@ -35,12 +36,12 @@ public sealed class DirectRoutingClusterTests
         AwaitServersUp(a, b);
         Move(a, b);
         var held = Enumerable.Range(0, 8).Select(i => site.ConnectTo($"s{1 + (i % 2)}")).ToArray();
-        Until(() => a.ShowTable("lb").All(row => row["sessions"] == "4"), "the connections are shown");
+        Poll.Until(() => a.ShowTable("lb").All(row => row["sessions"] == "4"), "the connections are shown");
 
         Assert.Contains($"{site.Vip}/32", Run("a", "ip addr show label eth0:1"), StringComparison.Ordinal);
         a.WriteConfig(Programs.SharedConfig, $"ha.vips.web.labels = [\"{site.Vip} eth0:2\"]");
         RunCommand(a, "config", "reload");
-        Until(() => Run("a", "ip addr show label eth0:2").Contains($"{site.Vip}/32", StringComparison.Ordinal), "the label changes");
+        Poll.Until(() => Run("a", "ip addr show label eth0:2").Contains($"{site.Vip}/32", StringComparison.Ordinal), "the label changes");
         a.WriteConfig(Programs.SharedConfig);
         RunCommand(a, "config", "reload");
         Assert.DoesNotContain("by another program", File.ReadAllText(a.Log), StringComparison.Ordinal);
@@ -53,7 +54,7 @@ public sealed class DirectRoutingClusterTests
         AwaitOnly("s2");
         Assert.All(held, connection => connection.Exchange());
         RunCommand(a, "lb", "set-server", "-backend", "app", "-server", "s1", "-state", "ready");
-        Until(() => ProbeServer() == "s1", "s1 gets new connections again");
+        Poll.Until(() => ProbeServer() == "s1", "s1 gets new connections again");
 
         Assert.Equal(0, a.Stop());
         Assert.All(held, connection => connection.Exchange());
@@ -62,7 +63,7 @@ public sealed class DirectRoutingClusterTests
         a.Start();
         AwaitServersUp(a, b);
         b.Kill();
-        Until(() => Holds(a), "a takes over");
+        Poll.Until(() => Holds(a), "a takes over");
         Assert.All(held, connection => connection.Exchange());
 
         checks[0].Dispose();
@@ -71,14 +72,14 @@ public sealed class DirectRoutingClusterTests
 
         void Move(LabNode to, LabNode from)
         {
-            Until(() => to.Pbm("vip", "move", "-vip", "web", "-node", to.Name).Status == 0, "the move is accepted");
-            Until(() => Holds(to) && !Holds(from), $"{to.Name} has the VIP");
+            Poll.Until(() => to.Pbm("vip", "move", "-vip", "web", "-node", to.Name).Status == 0, "the move is accepted");
+            Poll.Until(() => Holds(to) && !Holds(from), $"{to.Name} has the VIP");
         }
 
         bool Holds(LabNode node) => LabNetwork.ReadAddresses(node.Name).Contains($"{site.Vip}");
 
         void AwaitOnly(string server) =>
-            Until(() => Enumerable.Range(0, 30).All(_ => ProbeServer() == server), $"only {server} gets new connections");
+            Poll.Until(() => Enumerable.Range(0, 30).All(_ => ProbeServer() == server), $"only {server} gets new connections");
 
         string ProbeServer()
         {
@@ -97,7 +98,7 @@ public sealed class DirectRoutingClusterTests
         return listener;
     }
 
-    private static void AwaitServersUp(params LabNode[] nodes) => Until(
+    private static void AwaitServersUp(params LabNode[] nodes) => Poll.Until(
         () => nodes.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == 2
             && Run(node.Name, "nft list ruleset") is var rules
             && rules.Contains("dup to 10.77.0.21", StringComparison.Ordinal)
@@ -109,6 +110,4 @@ public sealed class DirectRoutingClusterTests
         var (status, output, error) = node.Pbm(command);
         Assert.True(status == 0, $"{output}{error}");
     }
-
-    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, TimeSpan.FromSeconds(60), what);
 }

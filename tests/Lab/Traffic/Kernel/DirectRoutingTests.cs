@@ -78,7 +78,7 @@ public sealed class DirectRoutingTests
         var connection = site.Connect();
         Assert.Equal("0", Run("a", "sysctl -n net.ipv4.conf.eth0.forwarding").Trim());
         Run("a", "nft flush ruleset");
-        Until(() => Run("a", "nft list tables").Contains("haactors_direct", StringComparison.Ordinal), "the table is there");
+        Poll.Until(() => Run("a", "nft list tables").Contains("haactors_direct", StringComparison.Ordinal), "the table is there");
         connection.Exchange();
 
         node.Kernel.Close("web");
@@ -86,7 +86,7 @@ public sealed class DirectRoutingTests
         Assert.Equal(SocketError.ConnectionRefused, CatchError(() => site.Connect()));
         connection.Exchange();
         connection.Close();
-        Until(() => Run("a", "nft list tables").Trim().Length == 0, "the tables are removed");
+        Poll.Until(() => Run("a", "nft list tables").Trim().Length == 0, "the tables are removed");
     }
 
     [SkippableFact]
@@ -112,11 +112,11 @@ public sealed class DirectRoutingTests
         Run("a", $"ip route add {site.Address(21)} via {site.Address(1)}");
         node.SetServers([1], []);
         Assert.Equal(SocketError.ConnectionRefused, CatchError(() => site.Connect()));
-        Until(() => node.Log.Any(line => line.Contains("cannot use server s1", StringComparison.Ordinal)), "the server is reported");
+        Poll.Until(() => node.Log.Any(line => line.Contains("cannot use server s1", StringComparison.Ordinal)), "the server is reported");
 
         Run("a", $"ip route del {site.Address(21)}");
 
-        Until(() => CatchError(() => site.Connect()) is null, "the server is used");
+        Poll.Until(() => CatchError(() => site.Connect()) is null, "the server is used");
     }
 
     [SkippableFact]
@@ -156,8 +156,6 @@ public sealed class DirectRoutingTests
         ? Assert.IsType<SocketException>(error, exactMatch: false).SocketErrorCode
         : null;
 
-    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, TimeSpan.FromSeconds(60), what);
-
     private sealed class Forwarder : IDisposable
     {
         private readonly DirectRoutingSite _site;
@@ -193,7 +191,7 @@ public sealed class DirectRoutingTests
             });
         }
 
-        public void AwaitSessions(int count) => Until(() => Kernel.Read().Sessions == count, $"{count} connections are counted");
+        public void AwaitSessions(int count) => Poll.Until(() => Kernel.Read().Sessions == count, $"{count} connections are counted");
 
         public void Dispose() => Kernel.Dispose();
 

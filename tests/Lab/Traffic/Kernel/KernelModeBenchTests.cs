@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic.Kernel;
 
@@ -15,7 +16,6 @@ public sealed class KernelModeBenchTests
     private const string ClientAddress = "10.77.0.3";
     private const int Port = 80;
     private const int ServerPort = 8080;
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
     public void Clients_reach_only_healthy_servers_and_shutdown_leaves_no_kernel_state()
@@ -24,7 +24,7 @@ public sealed class KernelModeBenchTests
         using var hosts =
             LabFixture.Hosts((Node, $"{Address}/24"), (Client, $"{ClientAddress}/24"), ("s1", "10.77.0.21/24"), ("s2", "10.77.0.22/24"));
         Shell.Run("ip", "netns", "exec", LabNetwork.NamespaceOf(Node), "sysctl", "-qw", "net.ipv4.ip_forward=0");
-        Until(() => !LabNetwork.HasTentativeAddress(Node), "its own addresses are there");
+        Poll.Until(() => !LabNetwork.HasTentativeAddress(Node), "its own addresses are there");
         var before = State();
         Programs.Serve("s1", "s1", $"10.77.0.21:{ServerPort}");
         Programs.Serve("s2", "s2", $"10.77.0.22:{ServerPort}");
@@ -39,7 +39,7 @@ public sealed class KernelModeBenchTests
             }
 
             """, node);
-        Until(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 2, "the servers are up");
+        Poll.Until(() => node.ShowTable("lb").Count(row => row["state"] == "up") == 2, "the servers are up");
 
         AwaitRoundRobin();
         Assert.Equal(["s1", "s2"], Enumerable.Range(0, 2).Select(_ => FetchServerName(Node)).Order());
@@ -48,11 +48,11 @@ public sealed class KernelModeBenchTests
             [$"s1 {Address}", $"s1 {Address}", $"s2 {Address}", $"s2 {Address}"],
             udpClients.Select(udpClient => udpClient.Query()).Order());
         var held = Enumerable.Range(0, 4).Select(_ => new LongConnection(Client, Address, Port)).ToArray();
-        Until(() => node.ShowTable("lb").All(row => row["sessions"] == "2"), "the open connections are shown");
+        Poll.Until(() => node.ShowTable("lb").All(row => row["sessions"] == "2"), "the open connections are shown");
 
         // Drain a server: existing clients stay, new ones go to the other server.
         RunCommand("set-server", "-backend", "app", "-server", "s1", "-state", "drain");
-        Until(() => Enumerable.Range(0, 4).All(_ => FetchServerName(Client) == "s2"), "nobody new comes to the drained one");
+        Poll.Until(() => Enumerable.Range(0, 4).All(_ => FetchServerName(Client) == "s2"), "nobody new comes to the drained one");
         Assert.Equal(2, udpClients.Count(udpClient => udpClient.Query() == $"s1 {Address}"));
         RunCommand("set-server", "-backend", "app", "-server", "s1", "-state", "ready");
         Assert.Equal(["s1", "s1", "s2", "s2"], held.Select(each => each.CompleteRequest()).Order());
@@ -66,20 +66,21 @@ public sealed class KernelModeBenchTests
         AwaitRoundRobin();
         held = [.. Enumerable.Range(0, 2).Select(_ => new LongConnection(Client, Address, Port))];
         LabNetwork.SetCable("s1", plugged: false);
-        Until(() => node.ShowTable("lb").Any(row => row["state"] == "down"), "its check fails");
-        Until(() => udpClients.All(udpClient => udpClient.Query() == $"s2 {Address}"), "datagrams of the same clients go to the other one");
+        Poll.Until(() => node.ShowTable("lb").Any(row => row["state"] == "down"), "its check fails");
+        Poll.Until(
+            () => udpClients.All(udpClient => udpClient.Query() == $"s2 {Address}"), "datagrams of the same clients go to the other one");
         Assert.All(Enumerable.Range(0, 4), _ => Assert.Equal("s2", FetchServerName(Client)));
         Assert.Equal([SocketError.ConnectionReset, null], held.Select(CompleteAndGetError).OrderByDescending(end => end));
 
         node.Kill();
-        Until(() => State() == before, "nothing is left behind");
+        Poll.Until(() => State() == before, "nothing is left behind");
         node.Start();
-        Until(() => FetchServerName(Client) == "s2", "it serves again");
+        Poll.Until(() => FetchServerName(Client) == "s2", "it serves again");
         Assert.Equal(0, node.Stop());
         Assert.Equal(before, State());
 
         void AwaitRoundRobin() =>
-            Until(
+            Poll.Until(
                 () => Enumerable.Range(0, 4).Select(_ => FetchServerName(Client)).Distinct().Order().SequenceEqual(["s1", "s2"]),
                 "connections go to both by turns");
 
@@ -114,19 +115,19 @@ public sealed class KernelModeBenchTests
 
             """, node);
         AwaitStart(node, "own");
-        Until(() => FetchServerName(Client) == "own", "the proxy serves");
+        Poll.Until(() => FetchServerName(Client) == "own", "the proxy serves");
         var byProxy = Enumerable.Range(0, 3).Select(_ => new LongConnection(Client, Address, Port)).ToArray();
 
         Reload("ha.frontends.www { mode = kernel, backend = app }");
-        Until(() => FetchServerName(Client) == "s1", "Linux serves");
+        Poll.Until(() => FetchServerName(Client) == "s1", "Linux serves");
         var byKernel = Enumerable.Range(0, 3).Select(_ => new LongConnection(Client, Address, Port)).ToArray();
         Assert.Equal("own", byProxy[0].CompleteRequest());
 
         Reload("");
-        Until(() => FetchServerName(Client) == "own", "the proxy serves again");
+        Poll.Until(() => FetchServerName(Client) == "own", "the proxy serves again");
         Assert.All(byKernel, each => Assert.Equal("s1", each.CompleteRequest()));
         Assert.All(byProxy[1..], each => Assert.Equal("own", each.CompleteRequest()));
-        Until(
+        Poll.Until(
             () => !Programs.RunIn(Node, "nft", "list", "tables").Output.Contains("forward", StringComparison.Ordinal),
             "nothing is left when the last one has ended");
 
@@ -156,7 +157,7 @@ public sealed class KernelModeBenchTests
 
             """, node);
         AwaitStart(node, "s2");
-        Until(() => FetchServerName(Client) == "s2", "the only server responds");
+        Poll.Until(() => FetchServerName(Client) == "s2", "the only server responds");
 
         // The new bind makes the reload replace the actors. Without the table, round robin would select s1 first.
         node.WriteConfig(Programs.SharedConfig, $$"""
@@ -165,7 +166,7 @@ public sealed class KernelModeBenchTests
             """);
         var (status, output, error) = node.Pbm("config", "reload");
         Assert.True(status == 0, $"{output}{error}");
-        Until(
+        Poll.Until(
             () => Programs.RunIn(Node, "nft", "list", "ruleset").Output.Contains("to 10.77.0.21", StringComparison.Ordinal),
             "the rules have the new server");
 
@@ -174,7 +175,7 @@ public sealed class KernelModeBenchTests
 
     /// <summary>A node serves clients before its start is complete. It accepts reloads only once its status pages respond.</summary>
     private static void AwaitStart(LabNode node, string server) =>
-        Until(() => node.ShowTable("lb").Any(row => row["server"] == server && row["state"] == "up"), $"{server} is up");
+        Poll.Until(() => node.ShowTable("lb").Any(row => row["server"] == server && row["state"] == "up"), $"{server} is up");
 
     /// <summary>Completes the request and returns the socket error, or null if a response arrived.</summary>
     private static SocketError? CompleteAndGetError(LongConnection connection)
@@ -196,6 +197,4 @@ public sealed class KernelModeBenchTests
     private static string State() =>
         $"{LabNetwork.DumpNetworkState(Node)}\n"
         + $"{Programs.RunIn(Node, "sysctl", "net.ipv4.ip_forward", "net.ipv4.conf.eth0.forwarding").Output}";
-
-    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, WaitTimeout, what);
 }

@@ -1,6 +1,7 @@
 using HaActors.Lab.Measure;
 using HaActors.Lab.Network;
 using HaActors.Lab.Sites;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic.Kernel;
 
@@ -14,13 +15,12 @@ public sealed class KernelTakeoverTests
     private const string Address = "10.77.0.101";
     private const string Gateway = "10.78.0.1";
     private const string Client = "c";
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     [SkippableFact]
     public void Connections_survive_the_failure_of_their_node() => AssertConnectionsSurvive((owner, other, _) =>
     {
         owner.Kill();
-        Until(() => Holds(other), $"{other.Name} takes it");
+        Poll.Until(() => Holds(other), $"{other.Name} takes it");
     });
 
     /// <summary>This happens briefly in every takeover, because one of the two addresses moves first.</summary>
@@ -40,7 +40,7 @@ public sealed class KernelTakeoverTests
         foreach (var (from, to) in new[] { (owner, other), (other, owner) })
         {
             Assert.Equal(0, from.Pbm("vip", "move", "-vip", "outside", "-node", to.Name).Status);
-            Until(() => Holds(to) && !Holds(from), $"{to.Name} takes it");
+            Poll.Until(() => Holds(to) && !Holds(from), $"{to.Name} takes it");
             awaitTraffic();
         }
     });
@@ -91,19 +91,19 @@ public sealed class KernelTakeoverTests
             }
 
             """);
-        Until(() => new[] { a, b }.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == 3), "all see the servers");
+        Poll.Until(() => new[] { a, b }.All(node => node.ShowTable("lb").Count(row => row["state"] == "up") == 3), "all see the servers");
         // One node may serve before the other has joined. A move needs a member that has reported, which shows in its version.
-        Until(
+        Poll.Until(
             () => LabSite.IsOneCluster(cluster.Nodes)
                 && cluster.Nodes.SelectMany(LabSite.ReadLiveMembers).Count(row => row["version"].Length > 0) == 4,
             "both nodes have joined and reported");
-        Until(() => ConnectProbe.Fetch(Client, Address, 80) is not null, "it is served");
+        Poll.Until(() => ConnectProbe.Fetch(Client, Address, 80) is not null, "it is served");
         var server = ConnectProbe.Fetch(Client, Address, 80, LabFixture.ResponseTimeout)!.Split(':')[0];
         using var udpClient = UdpTestClient.Connect(Client, Address, 80);
         Assert.Equal($"{server} 10.77.0.3", udpClient.Query());
 
         var crowd = ConnectionLoad.Start(Client, [Address], 80, 8, lifetime: null);
-        Until(() => crowd.Opened == 8, "connections are open");
+        Poll.Until(() => crowd.Opened == 8, "connections are open");
         using var feed = PushFeed.Connect(Client, Address, 81);
         Assert.NotEqual(0, feed.Receive(new byte[100]));
         var (owner, other) = Holds(a) ? (a, b) : (b, a);
@@ -125,7 +125,7 @@ public sealed class KernelTakeoverTests
         void AwaitTraffic()
         {
             var after = crowd.Responses;
-            Until(() => crowd.Responses > after + 80, "all go on");
+            Poll.Until(() => crowd.Responses > after + 80, "all go on");
             // Read more than was already in flight. Only the server sends on this connection, so its packets are the first that a new owner
             // sees.
             for (var left = feed.Available + 200; left > 0;)
@@ -149,6 +149,4 @@ public sealed class KernelTakeoverTests
     }
 
     private static bool Holds(LabNode node) => LabNetwork.ReadAddresses(node.Name).Contains(Address);
-
-    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, WaitTimeout, what);
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using HaActors.Lab.Network;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Lab.Tests.Traffic.Kernel;
 
@@ -23,10 +24,10 @@ public sealed class NodeLossTests
         Run("c", "nft", "table inet firewall { chain input { type filter hook input priority 0; ct state invalid drop; }; }");
         Programs.Serve("s", "s", "[::]:80");
         LabNode a = cluster.Nodes[0], b = cluster.Nodes[1];
-        cluster.Start(BuildSettings(cluster));
-        Until(() => a.Pbm("vip", "move", "-vip", "v4", "-node", "b").Status == 0, "the cluster accepts a move");
-        Until(() => CountVips(b) == 2 && CountVips(a) == 0, "b owns the VIPs");
-        Until(() => Vips.All(vip => Fetches(vip, 80) && Fetches(vip, 81)), "the VIPs are served");
+        cluster.Start(BuildSettings(cluster), slowTimers: false);
+        Poll.Until(() => a.Pbm("vip", "move", "-vip", "v4", "-node", "b").Status == 0, "the cluster accepts a move");
+        Poll.Until(() => CountVips(b) == 2 && CountVips(a) == 0, "b owns the VIPs");
+        Poll.Until(() => Vips.All(vip => Fetches(vip, 80) && Fetches(vip, 81)), "the VIPs are served");
 
         var proxied = Vips.Select(vip => new LongConnection("c", vip, 80)).ToList();
         // The second round's replicas prove that the poll which found the proxied connections has arrived completely.
@@ -35,7 +36,8 @@ public sealed class NodeLossTests
         b.Kill();
 
         Assert.All(proxied, connection => Assert.True(connection.WaitForReset()));
-        Until(() => a.Pbm("lb", "show").Output.Contains("a:1/0", StringComparison.Ordinal), "a counts the connections that it took over");
+        Poll.Until(
+            () => a.Pbm("lb", "show").Output.Contains("a:1/0", StringComparison.Ordinal), "a counts the connections that it took over");
         Assert.All(replicated, connection => Assert.Equal("s", connection.CompleteRequest()));
     }
 
@@ -56,7 +58,7 @@ public sealed class NodeLossTests
     {
         var connection = new LongConnection("c", vip, 81);
         var port = IPEndPoint.Parse(connection.Client).Port;
-        Until(() => Run("a", "conntrack", "-L").Contains($"sport={port} dport=81 ", StringComparison.Ordinal), "a has the replica");
+        Poll.Until(() => Run("a", "conntrack", "-L").Contains($"sport={port} dport=81 ", StringComparison.Ordinal), "a has the replica");
         return connection;
     }
 
@@ -72,6 +74,4 @@ public sealed class NodeLossTests
         Assert.True(result.Status == 0, result.Error);
         return result.Output;
     }
-
-    private static void Until(Func<bool> condition, string what) => LabFixture.Until(condition, TimeSpan.FromSeconds(60), what);
 }

@@ -13,7 +13,7 @@ public sealed class RejectedReloadTests
     [SkippableFact]
     public void Frontend_that_cannot_open_restores_the_forwarded_ports_of_the_others()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 1, slowAdverts: true);
+        using var site = new SiteUnderTest(nodes: 2, addresses: 1);
         LabSite.AppendSharedConfig($"ha.frontends.direct {{ mode = kernel, bind = \"*:{OldPort}\", backend = app }}");
         var (node, _) = site.StartAndPickPair();
         site.Await("the old port is forwarded", () => Serves(OldPort));

@@ -153,7 +153,7 @@ public sealed class ProgramProbeTests : IDisposable
     {
         using var cancel = new CancellationTokenSource();
         var run = RunAsync($"trap '' INT; echo $$ >{PidFile}; while :; do sleep 1; done", cancel: cancel.Token);
-        Assert.True(SpinWait.SpinUntil(() => File.Exists(PidFile) && new FileInfo(PidFile).Length > 1, TestTimeout));
+        Poll.Until(() => File.Exists(PidFile) && new FileInfo(PidFile).Length > 1, TestTimeout);
         await cancel.CancelAsync();
 
         Assert.Equal(ProbeCode.Unknown, (await run).Code);
@@ -217,7 +217,7 @@ public sealed class ProgramProbeTests : IDisposable
     private void AssertGone()
     {
         var stat = $"/proc/{PidInFile()}/stat";
-        Assert.True(SpinWait.SpinUntil(IsGone, TestTimeout), "the process is still there");
+        Poll.Until(IsGone, TestTimeout, "the process is still there");
 
         bool IsGone()
         {

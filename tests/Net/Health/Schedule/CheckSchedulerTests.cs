@@ -99,7 +99,7 @@ public sealed class CheckSchedulerTests : IDisposable
         using var probes = new Probes { IsHeld = true };
         using var check = scheduler.Start(Quick, probes, Immediately with { Counter = new HealthCounter(Up, 0) }, _reports.Add);
 
-        Assert.True(SpinWait.SpinUntil(() => scheduler.Probes > Quick.Fall, TestTimeout));
+        Poll.Until(() => scheduler.Probes > Quick.Fall, TestTimeout);
 
         Assert.Equal([(Up, ProbeCode.SOCKERR)], _reports.Select(report => (report.State, report.Last.Code)).Distinct());
     }
@@ -188,7 +188,7 @@ public sealed class CheckSchedulerTests : IDisposable
         void WaitForOtherProbes()
         {
             var probed = _scheduler.Probes;
-            Assert.True(SpinWait.SpinUntil(() => _scheduler.Probes >= probed + 40, TestTimeout));
+            Poll.Until(() => _scheduler.Probes >= probed + 40, TestTimeout);
         }
     }
 
@@ -263,7 +263,7 @@ public sealed class CheckSchedulerTests : IDisposable
             return Start(Slow, new Probes { OnStart = () => times.Add(clock.Elapsed) }, Immediately with { Phase = (i + 1) / 10.0 });
         })];
 
-        Assert.True(SpinWait.SpinUntil(() => begun.Values.All(times => times.Count >= 3), TestTimeout));
+        Poll.Until(() => begun.Values.All(times => times.Count >= 3), TestTimeout);
         // Block the scheduler for two intervals, as a paused machine would. Late checks must keep their own phase.
         using var held = new ManualResetEventSlim();
         using var holds = _scheduler.Start(Rare, new Probes(), Immediately, _ =>
@@ -273,7 +273,7 @@ public sealed class CheckSchedulerTests : IDisposable
         });
         Assert.True(held.Wait(TestTimeout));
         int[] before = [.. begun.Values.Select(times => times.Count)];
-        Assert.True(SpinWait.SpinUntil(() => begun.Values.Zip(before).All(pair => pair.First.Count >= pair.Second + 5), TestTimeout));
+        Poll.Until(() => begun.Values.Zip(before).All(pair => pair.First.Count >= pair.Second + 5), TestTimeout);
         foreach (var check in checks)
             check.Dispose();
 
@@ -305,9 +305,9 @@ public sealed class CheckSchedulerTests : IDisposable
         for (var i = 0; i < 2000; i++)
             Start(Rare with { StartDelay = TimeSpan.FromHours(1) }, new Probes());
 
-        Assert.True(
-            SpinWait.SpinUntil(() => _scheduler.UnchangedReportInterval == 50_000, TestTimeout),
-            $"{_scheduler.UnchangedReportInterval} ms");
+        Poll.Until(
+            () => _scheduler.UnchangedReportInterval == 50_000, TestTimeout,
+            () => $"{_scheduler.UnchangedReportInterval} ms");
     }
 
     public void Dispose() => _scheduler.Dispose();
@@ -374,7 +374,7 @@ public sealed class CheckSchedulerTests : IDisposable
             return Task.FromResult(new ProbeResult(Code, Detail, TimeSpan.Zero));
         }
 
-        public void WaitFor(int probes) => Assert.True(SpinWait.SpinUntil(() => _begun >= probes, TestTimeout), $"{_begun} probes");
+        public void WaitFor(int probes) => Poll.Until(() => _begun >= probes, TestTimeout, () => $"{_begun} probes");
 
         public void Dispose() => _free.Set();
     }

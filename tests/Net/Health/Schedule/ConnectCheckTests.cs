@@ -29,7 +29,7 @@ public sealed class ConnectCheckTests : IDisposable
     {
         using var server = Listening(IPAddress.Loopback);
         using var check = Start(Quick, Port(server), _ => { }, host);
-        Assert.True(SpinWait.SpinUntil(() => _scheduler.Probes >= 40, TestTimeout));
+        Poll.Until(() => _scheduler.Probes >= 40, TestTimeout);
 
         var seen = 0;
         for (; server.Pending(); seen++)
@@ -50,7 +50,7 @@ public sealed class ConnectCheckTests : IDisposable
         using var one = Start(Quick, Port(good), well.Enqueue, host);
         using var other = Start(Quick, TestPorts.Next(), ill.Enqueue);
 
-        Assert.True(SpinWait.SpinUntil(() => _scheduler.Probes >= 100, TestTimeout));
+        Poll.Until(() => _scheduler.Probes >= 100, TestTimeout);
 
         Assert.NotEmpty(well);
         Assert.All(well, report => Assert.Equal((HealthState.Up, ProbeCode.L4OK), (report.State, report.Last.Code)));
@@ -108,7 +108,7 @@ public sealed class ConnectCheckTests : IDisposable
         for (var i = 0; i < checks; i++)
             started.Add(Start(rare, port, reports.Enqueue));
 
-        Assert.True(SpinWait.SpinUntil(() => reports.Count == checks, TestTimeout), $"{reports.Count} have ended");
+        Poll.Until(() => reports.Count == checks, TestTimeout, () => $"{reports.Count} have ended");
         Assert.All(reports, report => Assert.Equal((HealthState.Up, ProbeCode.L4OK), (report.State, report.Last.Code)));
         started.ForEach(check => check.Dispose());
     }

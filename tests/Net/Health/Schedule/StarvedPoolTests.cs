@@ -5,6 +5,7 @@ using HaActors.Net.Health.Factory;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Net.Tests.Health.Schedule;
 
@@ -61,7 +62,7 @@ public sealed class StarvedPoolTests : IDisposable
             new ProbeFactory().Create("app", tcp, new ServerSettings("s1", IPAddress.Loopback.ToString(), 1, 100, false)),
             default,
             _ => { });
-        Assert.True(SpinWait.SpinUntil(() => _scheduler.Probes >= 10, TestTimeout));
+        Poll.Until(() => _scheduler.Probes >= 10, TestTimeout);
     }
 
     private sealed class HealthyProbe : IProbe

@@ -252,7 +252,7 @@ public sealed class RedundancyLoopTests : IDisposable
                 _test.Link.Frames.TryWrite([1, 2, 3]);
         });
         flood.Start();
-        Assert.True(SpinWait.SpinUntil(() => _test.Link.Frames.TryRead(out _), TimeSpan.FromSeconds(30)), "the flood never began");
+        Poll.Until(() => _test.Link.Frames.TryRead(out _), TimeSpan.FromSeconds(30), "the flood never began");
         var sent = _test.Loop.Sender.Sent;
         _test.RunUntil(() => _test.Loop.Sender.Sent >= sent + 5);
         end.Cancel();
