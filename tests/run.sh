@@ -14,7 +14,7 @@ if [ $# -ge 2 ] && [ "${*: -2:1}" = --filter ]; then
 fi
 case "${1:-}" in
 '') tier=quick ;;
-quick | full | rest | release)
+quick | gate | full | rest | release)
     tier=$1
     shift
     ;;
@@ -42,9 +42,9 @@ esac
 has_tests() {
     case $tier:$1 in
     quick:Cluster | quick:Engine | quick:Lab) grep -rq '"Tier", "Quick"' "tests/$1" ;;
-    quick:* | full:* | rest:Cluster | rest:Engine | rest:Lab) true ;;
-    rest:*) grep -rq '"Tier", "Full"' "tests/$1" ;;
     release:*) grep -rqE '"Tier", "(Release|Timed)"' "tests/$1" ;;
+    quick:* | full:* | *:Cluster | *:Engine | *:Lab) true ;;
+    *) grep -rq '"Tier", "Full"' "tests/$1" ;;
     esac
 }
 
@@ -55,7 +55,7 @@ if [ $# -eq 0 ]; then
 fi
 for name in "$@"; do
     [ -f "tests/$name/HaActors.$name.Tests.csproj" ] \
-        || die "no such tier or test project: $name (quick full rest release; ${in_process[*]} Lab)"
+        || die "no such tier or test project: $name (quick gate full rest release; ${in_process[*]} Lab)"
 done
 chosen=" $* "
 # Naming the test that hangs costs a process, and a message for each test. The quick tier only limits each project's time.
@@ -67,8 +67,9 @@ tier_filter() {
     case $tier:$1 in
     quick:Cluster | quick:Engine | quick:Lab) echo 'Tier=Quick' ;;
     quick:*) echo 'Tier!=Full&Tier!=Release' ;;
-    rest:Cluster | rest:Engine | rest:Lab) echo 'Tier!=Quick&Tier!=Release' ;;
-    rest:*) echo 'Tier=Full&Tier!=Release' ;;
+    gate:Lab) echo 'Tier=Gate&Tier!=Release' ;;
+    gate:Cluster | gate:Engine | rest:Cluster | rest:Engine | rest:Lab) echo 'Tier!=Quick&Tier!=Release' ;;
+    gate:* | rest:*) echo 'Tier=Full&Tier!=Release' ;;
     full:*) echo 'Tier!=Release' ;;
     release:*) echo 'Tier=Release|Tier=Timed' ;;
     esac
@@ -134,7 +135,7 @@ mkdir -p "$tests_log"
 prepare_tests "$@"
 
 # The tests of Actors that the quick tier leaves out only compute.
-if [ $tier = rest ]; then in_spare_time=Actors; else beside_host=Actors; fi
+if [ $tier = gate ] || [ $tier = rest ]; then in_spare_time=Actors; else beside_host=Actors; fi
 # A pipeline, so that Ctrl-C ends both sides.
 work_in_spare_time | run_tests_that_wait
 cat "$tests_log/spare-time.log"

@@ -6,6 +6,7 @@ using HaActors.Tests.Shared;
 namespace HaActors.Lab.Tests;
 
 /// <summary>Sends admin commands to a running node while TCP and HTTP clients are active.</summary>
+[Trait("Tier", "Gate")]
 public sealed class AdminCommandTests
 {
     private const string Host = "a";

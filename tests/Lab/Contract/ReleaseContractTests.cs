@@ -25,10 +25,12 @@ public sealed class ReleaseContractTests
 
     [Theory]
     [MemberData(nameof(Releases))]
+    [Trait("Tier", "Gate")]
     public void Every_released_key_command_and_switch_still_exists(string release) =>
         AssertOffered(ReadContract(release).Where(line => !KindsOfARunningNode.Contains(KindOf(line))), ListDeclaredNames());
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Running_node_shows_every_route_JSON_key_metric_and_generated_name_of_the_latest_release() => CheckRunningNode("0.6");
 
     [SkippableTheory]
@@ -44,6 +46,7 @@ public sealed class ReleaseContractTests
     [InlineData("0.4")]
     [InlineData("0.5")]
     [InlineData("0.6")]
+    [Trait("Tier", "Gate")]
     public void Backup_of_a_release_is_restored_with_its_revision(string release)
     {
         using var hosts = LabFixture.Hosts(("a", "10.93.0.11/24"));

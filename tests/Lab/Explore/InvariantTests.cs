@@ -8,6 +8,7 @@ using static HaActors.Lab.Tests.Explore.Records;
 namespace HaActors.Lab.Tests.Explore;
 
 /// <summary>Tests each invariant on both sides of its threshold.</summary>
+[Trait("Tier", "Gate")]
 public sealed class InvariantTests
 {
     [Fact]

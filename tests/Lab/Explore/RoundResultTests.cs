@@ -5,6 +5,7 @@ using static HaActors.Lab.Tests.Explore.Records;
 
 namespace HaActors.Lab.Tests.Explore;
 
+[Trait("Tier", "Gate")]
 public sealed class RoundResultTests
 {
     /// <summary>Two owners for two seconds longer than a planned move may take.</summary>

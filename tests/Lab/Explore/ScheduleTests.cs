@@ -4,6 +4,7 @@ using HaActors.Lab.Explore.Faults;
 
 namespace HaActors.Lab.Tests.Explore;
 
+[Trait("Tier", "Gate")]
 public sealed class ScheduleTests
 {
     private static readonly List<Schedule> Schedules = [.. Enumerable.Range(0, 300).Select(seed => ScheduleGenerator.Generate(seed))];

@@ -22,6 +22,7 @@ public sealed class HandoverNetworkTests
     [SkippableTheory]
     [InlineData("10.77.0.101/24")]
     [InlineData("fd77::101/64")]
+    [Trait("Tier", "Gate")]
     public void Connections_survive_two_moves_and_a_move_back_and_cleanup_is_complete(string address)
     {
         using var site = new HandoverSite(address);

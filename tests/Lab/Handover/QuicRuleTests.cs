@@ -10,6 +10,7 @@ using static HaActors.Lab.Tests.Handover.HandoverSite;
 namespace HaActors.Lab.Tests.Handover;
 
 /// <summary>A QUIC packet reaches the node that its connection ID names. Another node gets it only if the connection is gone.</summary>
+[Trait("Tier", "Gate")]
 public sealed class QuicRuleTests
 {
     private const byte Short = 0x40;

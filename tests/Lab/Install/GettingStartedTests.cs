@@ -71,6 +71,7 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Invite_that_cannot_open_the_cluster_port_changes_nothing_and_the_next_one_adds_a_node()
     {
         using var hosts = LabFixture.Hosts(("lb1", $"{First}/24"), ("lb2", "10.0.0.12/24"));

@@ -4,6 +4,7 @@ namespace HaActors.Lab.Tests.Manual;
 
 /// <summary>Follows the how-to pages on a real node: each command of a console block must succeed and print what the page shows.</summary>
 [StartsFirst]
+[Trait("Tier", "Gate")]
 public sealed class HowToTests(ITestOutputHelper output)
 {
     [SkippableFact]

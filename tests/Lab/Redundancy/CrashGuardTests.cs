@@ -29,6 +29,7 @@ public sealed class CrashGuardTests
     }
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Guard_removes_only_the_addresses_in_the_latest_list()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));

@@ -45,6 +45,7 @@ public sealed class EngineV6Tests
     }
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Ipv6_vip_returns_to_the_master_after_a_link_failure_and_is_not_left_tentative()
     {
         using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"), ("b", "10.77.0.12/24"));

@@ -8,6 +8,7 @@ namespace HaActors.Lab.Tests.Redundancy;
 
 /// <summary>Peers detect a dead process by its closed cluster connection, long before its adverts time out.</summary>
 [Collection(LabCollection.Name)]
+[Trait("Tier", "Gate")]
 public sealed class ProcessDeathTests(ITestOutputHelper output)
 {
     private static readonly string[] Hosts = ["h1", "h2", "h3"];

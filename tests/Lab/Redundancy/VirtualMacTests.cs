@@ -63,6 +63,7 @@ public sealed class VirtualMacTests(ITestOutputHelper output)
     }
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Each_vip_resolves_only_to_its_own_virtual_mac_and_shutdown_leaves_no_kernel_state()
     {
         using var hosts = Hosts();

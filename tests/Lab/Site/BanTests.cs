@@ -4,6 +4,7 @@ using HaActors.Lab.Sites;
 namespace HaActors.Lab.Tests.Site;
 
 /// <summary>Tests bans on real nodes.</summary>
+[Trait("Tier", "Gate")]
 public sealed class BanTests
 {
     private const string Banned = "10.77.0.9";

@@ -5,6 +5,7 @@ namespace HaActors.Lab.Tests.Site;
 
 /// <summary>The short form of <c>./ha lab apply</c>.</summary>
 [Trait("Tier", "Timed")]
+[Trait("Tier", "Gate")]
 public sealed class ConfigApplyTests
 {
     [SkippableFact]

@@ -8,6 +8,7 @@ namespace HaActors.Lab.Tests.Site;
 public sealed class PlannedMoveTests
 {
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Vip_move_keeps_existing_connections_and_leaves_no_kernel_state()
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2);

@@ -112,6 +112,7 @@ public sealed class SpreadTests
     }
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void All_datagrams_of_a_client_reach_the_same_node_even_if_fragmented()
     {
         using var site = Start(out _);

@@ -4,6 +4,7 @@ using HaActors.Tests.Shared;
 namespace HaActors.Lab.Tests.Traffic;
 
 /// <summary>A real nginx that sees its clients' addresses through a node (docs/servers/health-checks.md, "Transparent proxying").</summary>
+[Trait("Tier", "Gate")]
 public sealed class SourceClientTests
 {
     private const string Node = "a";

@@ -28,6 +28,7 @@ public sealed class SandboxTests : IDisposable
     [SkippableTheory]
     [InlineData("")]
     [InlineData("no-landlock")]
+    [Trait("Tier", "Gate")]
     public void Worker_of_root_has_its_own_account_and_cannot_act_as_the_node(string option)
     {
         var facts = Run(Root, option);
@@ -83,6 +84,7 @@ public sealed class SandboxTests : IDisposable
 
     /// <summary>The filter's list is written by hand, and most tests of the proxy run without it.</summary>
     [Fact]
+    [Trait("Tier", "Gate")]
     public void Filter_allows_the_calls_of_the_native_classes_that_the_proxy_uses()
     {
         const BindingFlags all = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Static;

@@ -54,6 +54,7 @@ public sealed class UpgradeFailureTests
     }
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Upgrade_keeps_a_discovered_server_whose_source_is_gone_and_reports_the_old_worker()
     {
         using var site = new UpgradeSite();

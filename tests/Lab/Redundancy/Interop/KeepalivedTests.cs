@@ -74,6 +74,7 @@ public abstract class KeepalivedTests(VrrpVariant variant)
     }
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Changed_priority_moves_the_address_to_keepalived_and_back()
     {
         using var hosts = Hosts();

@@ -40,6 +40,7 @@ public sealed class UcarpTests
     }
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Changed_priority_moves_the_address_to_ucarp_and_back()
     {
         using var hosts = Hosts();

@@ -21,6 +21,7 @@ public sealed class DirectRoutingTests
     [SkippableTheory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Tier", "Gate")]
     public void Flows_keep_their_server_when_the_server_list_changes(bool isV6)
     {
         using var site = new DirectRoutingSite(isV6);

@@ -18,6 +18,7 @@ public sealed class KernelModeBenchTests
     private const int ServerPort = 8080;
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Clients_reach_only_healthy_servers_and_shutdown_leaves_no_kernel_state()
     {
         Skip.IfNot(File.Exists("/usr/sbin/nft"), "needs nft: Debian package nftables");

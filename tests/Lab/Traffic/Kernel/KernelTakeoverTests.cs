@@ -17,6 +17,7 @@ public sealed class KernelTakeoverTests
     private const string Client = "c";
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Connections_survive_the_failure_of_their_node() => AssertConnectionsSurvive((owner, other, _) =>
     {
         owner.Kill();
