@@ -130,7 +130,7 @@ internal static class NodeActors
             .Receives<SpreadMessages.SlotsAssigned>()
             .Receives<SettingsChanged>();
 
-        yield return new ChildSpec("cluster-watch", _ => ClusterWatchActor.Props(timings.DuplicateNameDelay))
+        yield return new ChildSpec("cluster-watch", _ => ClusterWatchActor.Props(timings.DuplicateNameDelay, services.Problems))
             .AsCritical();
 
         yield return new ChildSpec("admin", settings => AdminActor.Props(settings, services.LocalStatus, services.Time))

@@ -95,7 +95,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
     {
         public Parent(ConcurrentQueue<Membership> views, ConcurrentQueue<VipMessages.NodeDisconnected> disconnected)
         {
-            Context.ActorOf(ClusterWatchActor.Props(TestCluster.WaitTimeout));
+            Context.ActorOf(ClusterWatchActor.Props(TestCluster.WaitTimeout, new(TimeProvider.System)));
             Receive<Membership>(views.Enqueue);
             Receive<VipMessages.NodeDisconnected>(disconnected.Enqueue);
             ReceiveAny(_ => { });

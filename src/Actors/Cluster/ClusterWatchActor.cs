@@ -5,6 +5,7 @@ using Akka.Event;
 using Akka.Remote;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Status;
 
 namespace HaActors.Actors.Cluster;
 
@@ -23,12 +24,14 @@ internal sealed class ClusterWatchActor : ReceiveActor, IWithTimers
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly TimeSpan _duplicateNameDelay;
+    private readonly NodeProblems _problems;
     private ImmutableSortedDictionary<string, string> _duplicateNames = ImmutableSortedDictionary<string, string>.Empty;
     private Membership? _view;
     private bool _stateRequested;
 
-    public ClusterWatchActor(TimeSpan duplicateNameDelay)
+    public ClusterWatchActor(TimeSpan duplicateNameDelay, NodeProblems problems)
     {
+        _problems = problems;
         _duplicateNameDelay = duplicateNameDelay;
         Receive<ClusterEvent.CurrentClusterState>(Publish);
         Receive<ClusterEvent.MemberRemoved>(OnMemberRemoved);
@@ -40,7 +43,8 @@ internal sealed class ClusterWatchActor : ReceiveActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <param name="duplicateNameDelay">How long two hosts must share a node name before a warning is logged.</param>
-    public static Props Props(TimeSpan duplicateNameDelay) => Akka.Actor.Props.Create(() => new ClusterWatchActor(duplicateNameDelay));
+    public static Props Props(TimeSpan duplicateNameDelay, NodeProblems problems) =>
+        Akka.Actor.Props.Create(() => new ClusterWatchActor(duplicateNameDelay, problems));
 
     protected override void PreStart()
     {
@@ -57,6 +61,7 @@ internal sealed class ClusterWatchActor : ReceiveActor, IWithTimers
     {
         Context.System.EventStream.Unsubscribe(Self);
         _cluster.Unsubscribe(Self);
+        _problems.Clear(Membership.DuplicateProblem, _duplicateNames.ContainsKey);
     }
 
     private void RequestClusterState()
@@ -77,11 +82,12 @@ internal sealed class ClusterWatchActor : ReceiveActor, IWithTimers
         var duplicateNames = Membership.FindDuplicateNames(state);
         if (duplicateNames.SequenceEqual(_duplicateNames))
             return;
+        _problems.Clear(Membership.DuplicateProblem, name => _duplicateNames.ContainsKey(name) && !duplicateNames.ContainsKey(name));
         _duplicateNames = duplicateNames;
         Timers.StartSingleTimer(nameof(DuplicateNameTimeout), DuplicateNameTimeout.Instance, _duplicateNameDelay);
     }
 
-    // Every node logs the warning. Only the nodes with the duplicate name raise the event.
+    // Every node logs the warning. Only the nodes with the duplicate name raise the event and the problem.
     private void WarnOfDuplicateNames()
     {
         foreach (var (name, machines) in _duplicateNames)
@@ -89,8 +95,9 @@ internal sealed class ClusterWatchActor : ReceiveActor, IWithTimers
             _log.Warning("{0} are both called {1}: set a unique ha.node.name on each machine and restart it", machines, name);
             if (machines.Split(" and ").Contains($"{_cluster.SelfAddress.Host}:{_cluster.SelfAddress.Port}"))
             {
-                Context.Parent.Tell(new EventMessages.WarningRaised(name,
-                    $"{machines} are both called {name}: set a unique ha.node.name on each machine"));
+                var text = $"{machines} are both called {name}: give each machine its own host name or ha.node.name, and restart it";
+                _problems.Raise(Membership.DuplicateProblem, name, text);
+                Context.Parent.Tell(new EventMessages.WarningRaised(name, text));
             }
         }
     }

@@ -1,4 +1,5 @@
 using HaActors.Actors;
+using HaActors.Actors.Cluster;
 using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
@@ -14,7 +15,7 @@ internal sealed partial class MemberMonitor
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private const string UnusedProblem = "revision-ignored";
-    private const string CopyProblem = "duplicate-node";
+    private const string CopyProblem = Membership.DuplicateProblem;
 
     // A copy stops at once, so its end cannot be observed.
     private static readonly TimeSpan CopyProblemLifetime = TimeSpan.FromMinutes(10);
@@ -25,6 +26,7 @@ internal sealed partial class MemberMonitor
     private ConfigResult? _examined;
     private object?[] _observed = [];
     private MemberList? _observedList;
+    private bool _hasSharedName;
 
     /// <summary>Create it before the actors.</summary>
     public MemberMonitor(Reloader reloader, IRolloutNetwork network, NodeServices services)
@@ -45,6 +47,17 @@ internal sealed partial class MemberMonitor
     {
         await ObserveConfigurationAsync();
         ObserveCluster();
+        if (Roster.AwaitsNameConfirmation)
+            ObserveName();
+    }
+
+    // Of two machines with one name, the second must not store it while the first restarts.
+    private void ObserveName()
+    {
+        var name = _reloader.Current.Services.Node.Name;
+        _hasSharedName |= _services.Problems.Current.Any(problem => problem.Kind == CopyProblem && problem.Subject == name);
+        if (!_hasSharedName)
+            Roster.ConfirmName(ListRunning());
     }
 
     private KnownMember[] ListRunning() => [.. _network.Members.Select(member => new KnownMember(member.Name, member.Endpoint))];

@@ -27,7 +27,7 @@ internal sealed record MemberList(
     /// <summary>Null unless this node has invited, joined or run a revision.</summary>
     public Enrollment? Self { get; init; }
 
-    /// <summary>This node's name, if its file sets none. It was the host name once. <see cref="Self"/> takes precedence.</summary>
+    /// <summary>The host name under which this node became a member, if its file sets none. <see cref="Self"/> takes precedence.</summary>
     public string? Name { get; init; }
 
     /// <summary>

@@ -22,6 +22,7 @@ internal sealed class MemberRoster
     private readonly TaskCompletionSource _retired = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MemberList _list;
     private volatile bool _isLeaving;
+    private volatile bool _isNamedByHost;
     private volatile string? _namesake;
     private volatile string? _displacement;
     private IStateStore<MemberList>? _store;
@@ -47,7 +48,7 @@ internal sealed class MemberRoster
         // The operator has changed ha.node.name. The removals of the other name have other stamps.
         if (_list.Self is { } previous && previous.Node != _own.Name)
             _list = _list with { AdmittedAfter = null };
-        _list = _list with { IsRetired = stored is { IsRetired: true } };
+        _list = _list with { IsRetired = stored is { IsRetired: true }, Name = stored?.Name == _own.Name ? _own.Name : null };
         _seedsAtStart = _list.Seeds;
     }
 
@@ -67,6 +68,9 @@ internal sealed class MemberRoster
 
     /// <summary>Where a node of this name may be running: this node's former address, or one that a peer has reported.</summary>
     public HostPort? Namesake => _namesake is { } endpoint ? HostPort.Parse(endpoint) : null;
+
+    /// <summary>True while the node's name follows the host's. See <see cref="ConfirmName"/>.</summary>
+    public bool AwaitsNameConfirmation => _isNamedByHost && _list.Name is null;
 
     /// <summary>Lists the reachable members. Null while the node starts.</summary>
     public Func<IReadOnlyList<KnownMember>>? ListRunning { private get; set; }
@@ -112,6 +116,13 @@ internal sealed class MemberRoster
         // A node that is not among the members, for example because its name is taken, could otherwise strike itself from the list.
         Update(list => running.Any(member => member.Endpoint == _own.Endpoint) ? list.Observe(running, failed, forgotten) : list);
 
+    /// <summary>Stores the host's name once a peer has accepted it. Until then, the operator can still correct a duplicate.</summary>
+    public void ConfirmName(IReadOnlyList<KnownMember> running)
+    {
+        if (AwaitsNameConfirmation && running.Contains(_own) && running.Any(member => member.Name != _own.Name))
+            Update(list => list with { Name = _own.Name });
+    }
+
     /// <param name="stored">What the store holds now.</param>
     public void Attach(IStateStore<MemberList>? store, MemberList? stored)
     {
@@ -128,12 +139,13 @@ internal sealed class MemberRoster
             return _store?.SaveAsync(_list) ?? Task.FromResult<string?>($"the node has no state folder; set {StateFolder.Variable}");
     }
 
-    /// <summary>Records this node's name, and whether the cluster holds its configuration. Call it for each committed one.</summary>
+    /// <summary>Records whether the cluster holds this node's configuration. Call it for each committed one.</summary>
     public void Enroll(ConfigResult read)
     {
         var isNamedByFile = read.Own?.Root.Find(["ha", "node", "name"]) is ConfigScalar { Text.Length: > 0 };
         var isReachable = read.Settings is { Services.Node.Address: var address } && !IPAddress.IsLoopback(address);
-        Update(list => list with { Name = isReachable && !isNamedByFile ? _own.Name : null });
+        _isNamedByHost = isReachable && !isNamedByFile;
+        Update(list => list with { Name = _isNamedByHost && (list.Name ?? list.Self?.Node) is not null ? _own.Name : null });
         if (read.Settings is not { Admin.Apply: not null } settings)
         {
             Update(list => list with { Self = null, AdmittedAfter = null });
@@ -220,8 +232,10 @@ internal sealed class MemberRoster
             return;
         }
 
-        _displacement = $"node {_own.Name} is already running at {other.Endpoint}, so this machine is a copy of it and serves nothing. "
-            + "To replace that node, stop it first. To add this machine, use haactors invite and join, or set another ha.node.name.";
+        var role = other.HasMoved && !_claim.HasMoved ? "was replaced by its copy" : "is a copy of it";
+        _displacement = $"node {_own.Name} is already running at {other.Endpoint}, so this machine {role} and serves nothing. "
+            + "To replace that node, stop it and start this one. "
+            + "To add this machine, use haactors invite and join, or set another ha.node.name.";
         _retired.TrySetResult();
     }
 

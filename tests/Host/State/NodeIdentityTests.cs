@@ -24,6 +24,7 @@ public sealed class NodeIdentityTests : CommandTest
         _original = Start("lb1", 11, Files.Folder);
         state.Attach(_original);
         _original.Observe([Lb1, Lb2], [], []);
+        _original.ConfirmName([Lb1, Lb2]);
         _original.ListRunning = () => [Lb1, Lb2];
         _original.CopyRefused += _refused.Add;
         // A later write would race with the removal of the folder.
@@ -35,6 +36,39 @@ public sealed class NodeIdentityTests : CommandTest
     {
         Assert.Equal("lb1", Start("renamed", 11, Files.Folder).Introduce().Node);
         Assert.Equal("lb3", Start("lb3", 13, folder: null).Introduce().Node);
+    }
+
+    [Theory]
+    [InlineData("debian", null, "lb1")]
+    [InlineData("debian", "debian", "lb1")]
+    [InlineData(null, "lb2", "lb1")]
+    [InlineData("debian", "lb2", "debian")]
+    public void Host_name_can_be_corrected_until_the_node_was_up_beside_another_name(string? listed, string? peer, string expected)
+    {
+        var folder = Directory.CreateDirectory($"{Files.Folder}/new").FullName;
+        var roster = Start("debian", 11, folder);
+        KnownMember[] running = [new(listed ?? "", Lb1.Endpoint), new(peer ?? "", Lb2.Endpoint)];
+
+        roster.ConfirmName([.. running.Where(member => member.Name.Length > 0)]);
+
+        File.WriteAllBytes($"{folder}/members.json", new MemberFormat().Encode(roster.Current));
+        Assert.Equal(expected, Start("lb1", 11, folder).Introduce().Node);
+    }
+
+    [Fact]
+    public void Stored_name_stays_while_the_node_is_alone_at_a_new_address() =>
+        Assert.Equal("lb1", Start("renamed", 10, Files.Folder).Current.Name);
+
+    [Fact]
+    public async Task Original_that_returns_is_not_called_the_copy()
+    {
+        var copy = Start("staging", 10, Files.Folder);
+        copy.ListRunning = () => [new("lb1", "10.77.0.10:4053"), Lb2];
+        var original = Start("lb1", 11, Files.Folder);
+
+        await IntroduceAsync(original, copy, "10.77.0.10:4053");
+
+        Assert.Contains("was replaced by its copy", original.Displacement);
     }
 
     [Fact]
