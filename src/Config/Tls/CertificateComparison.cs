@@ -32,7 +32,10 @@ internal static class CertificateComparison
 
     /// <summary>Whether a certificate may replace a cluster's without a command. A self-signed placeholder may not.</summary>
     public static bool IsSafeReplacement(TlsCertificate next, TlsCertificate current, DateTime now) =>
-        (FindInvalidity(next, now) ?? FindDefect(next, current, now)) is null && (!IsSelfSigned(next) || IsSelfSigned(current));
+        (FindInvalidity(next, now) ?? FindDefect(next, current, now)) is null && !IsPlaceholder(next, current);
+
+    /// <summary>Whether a self-signed certificate would replace one from a CA.</summary>
+    public static bool IsPlaceholder(TlsCertificate next, TlsCertificate current) => IsSelfSigned(next) && !IsSelfSigned(current);
 
     public static bool IsRenewal(TlsCertificate next, TlsCertificate current, DateTime now) =>
         next.Renews(current) && IsSafeReplacement(next, current, now);

@@ -55,11 +55,11 @@ internal sealed class BackupCollector(string stateFolder, Action<string> note)
         }
     }
 
-    /// <summary>The files of a state folder, relative to it, without the unpacked copies that a node recreates from its bundles.</summary>
+    /// <summary>The files of a state folder, relative to it, without the copies that a node recreates.</summary>
     public static IEnumerable<string> ListState(string folder) =>
         from file in ListFolder(folder)
         let relative = Path.GetRelativePath(folder, file)
-        where relative.Split('/') is not [var store, RevisionStore.CopiesName, ..]
+        where relative.Split('/') is not [var store, RevisionStore.CopiesName or RevisionStore.ContentsName, ..]
             || !store.StartsWith(RevisionStore.FolderPrefix, StringComparison.Ordinal)
         select relative;
 

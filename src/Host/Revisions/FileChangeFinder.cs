@@ -21,7 +21,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
             return new FileChanges();
         lock (_lock)
         {
-            var files = _originals.Compare(overlay.Id).ToDictionary(file => file.Path);
+            var files = _originals.Compare(overlay.Id).Select(file => Merge(file, overlay)).ToDictionary(file => file.Path);
             var changes = new FileChanges { All = [.. files.Values] };
             foreach (var unused in _loaded.Keys.Except(files.Keys).ToList())
                 _loaded.Remove(unused);
@@ -39,7 +39,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
             {
                 if (file.State == OriginalState.Stale)
                     changes.Stale.Add(file);
-                else if (file.State == OriginalState.Diverged)
+                else if (file is { State: OriginalState.Diverged, Merged: null } && file.Kind.GrantsAccess())
                     changes.Conflicts.Add(file);
                 else if (file.IsChanged && !copies.Contains(file.Path))
                     AddNewCertificate(changes, file);
@@ -69,6 +69,29 @@ internal sealed class FileChangeFinder(RevisionStore store)
     private static void Refuse(FileChanges changes, string reason) =>
         changes.Refusals.Add($"Cannot publish the certificate {reason.TrimEnd('.')}. Correct the file; the cluster keeps what it has.");
 
+    /// <summary>Sets <see cref="OriginalFile.Merged"/> for a diverged password file or allow list, unless it is in conflict.</summary>
+    private OriginalFile Merge(OriginalFile file, ConfigOverlay running)
+    {
+        if (file.State != OriginalState.Diverged || !file.Kind.GrantsAccess())
+            return file;
+        try
+        {
+            var cluster = store.ReadBundle(running.Id)!.ListFiles()[file.Path];
+            if (store.Versions.Compare(file, file.Read(), cluster) is not { } comparison)
+                return file;
+            if (comparison.IsConflict)
+                return file with { Undone = comparison.Describe() };
+            var merged = comparison.Merge();
+            return merged.AsSpan().SequenceEqual(cluster)
+                ? file with { State = OriginalState.Stale, Seen = file.Digest }
+                : file with { Merged = merged, Undone = comparison.Describe() };
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            return file;
+        }
+    }
+
     /// <param name="pair">The chain and, if it is a separate file, the key.</param>
     private void AddCertificate(FileChanges changes, TlsCertificate copy, List<OriginalFile> pair)
     {
@@ -82,19 +105,20 @@ internal sealed class FileChangeFinder(RevisionStore store)
 
         var now = DateTime.UtcNow;
         var (_, found, reason) = Load(copy, string.Join(' ', pair.Select(file => file.Digest)));
-        var isOldCopy = found is not null && pair[0].State == OriginalState.Diverged && copy.Renews(found);
+        var isSuperseded = found is not null && copy.Renews(found);
+        var isOldCopy = isSuperseded && pair[0].State == OriginalState.Diverged;
         // A renewal counts even if the file has not changed, so that a rollback does not leave the cluster with an expiring certificate.
         if (found is not null && CertificateComparison.IsRenewal(found, copy, now))
             changes.Renewed.AddRange(pair);
         else if (isOldCopy || !pair.Exists(file => file.IsChanged))
-            changes.Stale.Add(pair[0]);
+            changes.Stale.Add(pair[0] with { KeyFile = copy.KeyFile, IsSuperseded = isSuperseded });
         else if (found is null)
             Refuse(changes, reason);
         else if (CertificateComparison.FindInvalidity(found, now) is { } invalidity)
             Refuse(changes, $"{copy.ChainFile} {invalidity}");
         else if (found.NotBefore >= copy.NotBefore && CertificateComparison.IsSafeReplacement(found, copy, now))
             changes.Renewed.AddRange(pair);
-        else if (pair.Exists(file => file.State == OriginalState.Diverged))
+        else if (pair.Exists(file => file.State == OriginalState.Diverged) && CertificateComparison.IsPlaceholder(found, copy))
             changes.Conflicts.AddRange(pair.Where(file => file.State != OriginalState.InSync));
         else
             changes.Edited.AddRange(pair);

@@ -1,11 +1,12 @@
 using HaActors.Actors.Common;
-using HaActors.Net.Files;
 
 namespace HaActors.Host.Revisions;
 
 /// <summary>The files that the running revision names, and that differ on this machine.</summary>
 internal sealed class FileChanges
 {
+    public const string StaleAdvice = "haactors config fetch FILE gets that version, and config publish FILE replaces it.";
+
     private const int MaxListed = 4;
 
     /// <summary>Also has the files that do not differ.</summary>
@@ -20,7 +21,7 @@ internal sealed class FileChanges
     /// <summary>The files that the cluster's copies have superseded.</summary>
     public List<OriginalFile> Stale { get; } = [];
 
-    /// <summary>The files whose change began from another version than the cluster's.</summary>
+    /// <summary>The files whose change began from another version than the cluster's, and must not undo that one.</summary>
     public List<OriginalFile> Conflicts { get; } = [];
 
     /// <summary>A sentence for each changed certificate that must not be published.</summary>
@@ -39,7 +40,7 @@ internal sealed class FileChanges
     /// <summary>Null if there are no conflicts.</summary>
     public string? ConflictMessage => Conflicts.Count == 0
         ? null
-        : $"Not published, because the change did not begin from the cluster's version: {NamesOf(Conflicts)}. "
+        : $"Not published, because the change did not begin from the cluster's version: {Describe(Conflicts)}. "
             + "Run haactors config fetch FILE and repeat the change, or replace the cluster's version with haactors config publish FILE.";
 
     /// <summary>The reasons for which a reload fails.</summary>
@@ -47,17 +48,32 @@ internal sealed class FileChanges
 
     public static string NamesOf(IEnumerable<OriginalFile> files) => NameList.Format(files.Select(file => file.Path), MaxListed);
 
+    /// <summary>Lists the files with the entries that each would undo.</summary>
+    public static string Describe(IEnumerable<OriginalFile> files) => NameList.Format(
+        files.OrderByDescending(file => file.Kind).Select(file => file.Undone.Length > 0 ? $"{file.Path} ({file.Undone})" : file.Path),
+        MaxListed);
+
+    /// <summary>Describes what this node's files undo when they replace the cluster's. Null if they undo nothing.</summary>
+    /// <param name="current">The cluster's files, by path.</param>
+    public static string? DescribeUndone(IEnumerable<OriginalFile> files, Dictionary<string, byte[]> current, FileVersions versions)
+    {
+        var undoing = files.Where(file => file.State is OriginalState.Diverged or OriginalState.Stale && current.ContainsKey(file.Path))
+            .Select(AddEntries).Where(file => file.Undone.Length > 0 || file.Kind == FileKind.Opaque).ToList();
+        return undoing.Count == 0 ? null : $"replaces a later version than this node had: {Describe(undoing)}";
+
+        // Lists can be large, so they are compared only for a command.
+        OriginalFile AddEntries(OriginalFile file)
+        {
+            if (file is not { Kind: FileKind.List, State: OriginalState.Diverged })
+                return file;
+            var local = file.Read();
+            var cluster = current[file.Path];
+            var comparison = versions.Compare(file, local, cluster) ?? new FileComparison(file.Kind, local, cluster, [[]]);
+            return file with { Undone = comparison.Describe() };
+        }
+    }
+
     /// <summary>Returns the bundle with the present content of the given files.</summary>
     public static ConfigBundle Apply(ConfigBundle bundle, IEnumerable<OriginalFile> files) =>
-        bundle.WithFiles(files.DistinctBy(file => file.Path).ToDictionary(file => file.Path, Read));
-
-    private static byte[]? Read(OriginalFile file)
-    {
-        if (file.State == OriginalState.Removed)
-            return null;
-        var content = InputFile.ReadBytes(file.Path, ConfigBundle.MaxFileBytes);
-        return file.Digest.Length == 0 || ConfigBundle.IdOf(content) == file.Digest
-            ? content
-            : throw new RevisionException($"{file.Path} is being written; try again", Retry.Later);
-    }
+        bundle.WithFiles(files.DistinctBy(file => file.Path).ToDictionary(file => file.Path, file => file.ReadForCluster()));
 }

@@ -10,6 +10,9 @@ internal sealed class HistoryComparison(string self, IReadOnlyList<string> seeds
 {
     public IReadOnlyList<PeerHistory> Peers => peers;
 
+    /// <summary>True if this node runs a file without shared keys, so that it loses nothing by following any history.</summary>
+    public bool IsBlank { get; init; }
+
     /// <summary>The peers' histories, the most widespread first.</summary>
     private IEnumerable<RevisionHistory> Candidates => peers.Select(peer => peer.History)
         .OrderByDescending(history => HoldersOf(history).Count())
@@ -49,7 +52,7 @@ internal sealed class HistoryComparison(string self, IReadOnlyList<string> seeds
     private bool CanAdvance(RevisionHistory own, RevisionHistory other)
     {
         // Every history descends from the empty one, but a cluster that runs its own files must not follow a newcomer.
-        if (own.Revisions.IsEmpty && !NodesOf(other).Contains(self) && !IsMostOfSite(NodesOf(other)))
+        if (own.Revisions.IsEmpty && !IsBlank && !NodesOf(other).Contains(self) && !IsMostOfSite(NodesOf(other)))
             return false;
         return other.Head.Number > own.Head.Number && other.Contains(own.Head);
     }

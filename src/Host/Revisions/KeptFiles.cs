@@ -15,14 +15,14 @@ internal sealed class KeptFiles
     private readonly Dictionary<string, string> _folders = [];
     private readonly List<(string Key, FileReference Reference)> _references = [];
 
-    /// <param name="changed">This node's changed files. Only the certificates that are new in a folder are added.</param>
+    /// <param name="changed">The files of this node that replace their copies.</param>
     public static KeptFiles Of(RevisionStore store, IEnumerable<OriginalFile> changed)
     {
         var kept = new KeptFiles();
         if (store.ReadBundle(store.History.Head.Bundle) is not { } head)
             return kept;
 
-        var bundle = FileChanges.Apply(head, changed.ExceptBy(head.ListFiles().Keys, file => file.Path));
+        var bundle = FileChanges.Apply(head, changed);
         foreach (var (set, folder) in store.UnpackFiles(bundle))
             kept._folders[set] = folder;
         kept._references.AddRange(bundle.References.Select(each => (each.Key, each.Value)));

@@ -53,6 +53,10 @@ internal sealed record Revision(int Number, long Stamp, string Bundle, string No
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TextId { get; init; }
 
+    /// <summary>True if <c>config apply</c> has changed only files. Release 0.6 drops it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDeployment { get; init; }
+
     /// <summary>The coordinator's time of day in milliseconds since 1970, for display.</summary>
     public long Time { get; init; } = Stamp;
 }

@@ -13,7 +13,7 @@ namespace HaActors.Host.Revisions;
 /// <param name="write">Replaces a file atomically. Null for a store that changes nothing.</param>
 internal sealed class RevisionStore(string folder, Action<string, byte[]>? write) : IDisposable
 {
-    public const string FolderPrefix = "config-", HistoryName = "history.json", CopiesName = "files";
+    public const string FolderPrefix = "config-", HistoryName = "history.json", CopiesName = "files", ContentsName = "originals";
 
     private const string BaselineName = "own-file.json", SeenName = "originals.json", BundlesName = "bundles";
     private const int DigestsFormat = 1;
@@ -42,6 +42,11 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
 
     /// <summary>For each file that the revision names, the digest of the last content on this machine that needed no publishing.</summary>
     public Dictionary<string, string> SeenFiles => Try(() => ReadDigests(SeenFile))?.Keys ?? [];
+
+    /// <summary>The contents for <see cref="SeenFiles"/>.</summary>
+    public SeenContents SeenContents => new(Path.Combine(folder, ContentsName), (path, content) => Write(folder, write, path, content));
+
+    public FileVersions Versions => LazyInitializer.EnsureInitialized(ref field, () => new FileVersions(this));
 
     private string SeenFile => Path.Combine(folder, SeenName);
 

@@ -43,17 +43,6 @@ internal sealed record StaleFile(string Description, bool IsCertain)
         return FindUndone(next, baseline, running, store) is { } lost ? new StaleFile($"{file} undoes {lost}.", IsCertain: false) : null;
     }
 
-    /// <summary>Returns null unless a bundle has a file of this node that is not based on the cluster's version.</summary>
-    public static StaleFile? FindAmong(ConfigBundle bundle, FileChanges changes)
-    {
-        var digests = bundle.ListDigests();
-        var old = changes.Stale.Concat(changes.Conflicts).Where(file => digests.GetValueOrDefault(file.Path) == file.Digest).ToList();
-        if (old.Count == 0)
-            return null;
-        var description = $"This node's {FileChanges.NamesOf(old)} replaces the cluster's later version, which config fetch FILE gets.";
-        return new StaleFile(description, IsCertain: !old.TrueForAll(file => file.WasRolledBack));
-    }
-
     private static string? FindUndone(ConfigObject next, Dictionary<string, string> baseline, ConfigResult running, RevisionStore store)
     {
         var local = LocalKeys.Of(running.Own!.Root);

@@ -46,15 +46,17 @@ internal sealed class FilePublisher(
     {
         if (reloader.Loaded.Overlay is not null)
             await agent.RecordOriginalsAsync([]);
+        var pending = (await FindChangesAsync()).Publishable.Select(file => file.Path);
         var result = await PublishWithRetryAsync(each => each.Publishable, options);
         var changes = await FindChangesAsync();
         if (changes.Errors.Count > 0)
-            return new CommandResult(false, string.Join('\n', changes.Errors.Append(result.Text)));
-        if (changes.Stale.Count == 0)
+            return new CommandResult(false, string.Join('\n', changes.Errors.Append(result.Text))) { Warning = result.Warning };
+        // A merged password file differs from the cluster's version although its change is in effect.
+        var unused = changes.Stale.ExceptBy(pending, file => file.Path).ToList();
+        if (unused.Count == 0)
             return result;
-        var stale = $"note: not in use, because the cluster has a later version: {FileChanges.NamesOf(changes.Stale)}. "
-            + "haactors config fetch FILE gets that version, and config publish FILE replaces it.";
-        return result with { Warning = result.Warning ?? stale };
+        var stale = $"note: not in use, because the cluster has a later version: {FileChanges.NamesOf(unused)}. {FileChanges.StaleAdvice}";
+        return result with { Warning = $"{result.Warning}\n{stale}".TrimStart() };
     }
 
     /// <summary>Starts to publish the renewals that the last synchronization has found. Called by one thread at a time.</summary>
@@ -125,7 +127,8 @@ internal sealed class FilePublisher(
                 return CommandResult.NoChange;
 
             names = FileChanges.NamesOf(files);
-            var result = await coordinator.ApplyFilesAsync(history, FileChanges.Apply(head, files), names, areOriginals: true, options);
+            var result = await coordinator.ApplyFilesAsync(
+                history, FileChanges.Apply(head, files), names, areOriginals: true, options, files);
             return result.Ok || result.Changed == true ? result : Fail(result.Text, result.Retry);
         }
         catch (Exception e)

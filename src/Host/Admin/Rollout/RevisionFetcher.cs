@@ -7,11 +7,13 @@ namespace HaActors.Host.Admin.Rollout;
 internal sealed class RevisionFetcher(RevisionStore store, IRolloutNetwork network)
 {
     /// <summary>Requests the histories of the other nodes. Those that do not respond are left out.</summary>
-    public async Task<HistoryComparison> CompareAsync(HostSettings settings, IEnumerable<ClusterNode> nodes, RevisionHistory own)
+    /// <param name="isBlank">See <see cref="HistoryComparison.IsBlank"/>.</param>
+    public async Task<HistoryComparison> CompareAsync(
+        HostSettings settings, IEnumerable<ClusterNode> nodes, RevisionHistory own, bool isBlank = false)
     {
         var self = $"{new HostPort($"{settings.Services.Node.Address}", settings.Cluster.Port)}";
         var peers = await Task.WhenAll(nodes.Where(node => node.Endpoint != self).Select(node => QueryAsync(node, own)));
-        return new HistoryComparison(self, settings.Services.Seeds, [.. peers.OfType<PeerHistory>()]);
+        return new HistoryComparison(self, settings.Services.Seeds, [.. peers.OfType<PeerHistory>()]) { IsBlank = isBlank };
     }
 
     /// <summary>Downloads the bundles of a history that this node lacks.</summary>

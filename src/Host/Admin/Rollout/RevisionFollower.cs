@@ -47,7 +47,8 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
             "the cluster's configuration", (reader, number) => reader.ReadDocument(reloader.Loaded.Own!, overlay, number));
     }
 
-    public Task<HistoryComparison> CompareAsync() => Fetcher.CompareAsync(reloader.Current, network.Members, Store.History);
+    public Task<HistoryComparison> CompareAsync() => Fetcher.CompareAsync(
+        reloader.Current, network.Members, Store.History, isBlank: reloader.Loaded is { Overlay: null, Own.HasSharedKeys: false });
 
     /// <summary>Stores what the peers have committed, runs the head, and updates the status.</summary>
     /// <param name="comparison">Null to use the previous one.</param>
@@ -123,6 +124,7 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
     {
         var changes = Store.FindChangedFiles(reloader.Loaded);
         Store.SaveSeenFiles(changes.Seen);
+        Store.SeenContents.Update(changes.All);
         HasRenewals = changes.Renewed.Count > 0;
         status.ReportChangedFiles(changes);
     }

@@ -326,7 +326,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     }
 
     private static string EnsureSuccess(CommandResult result) =>
-        result.Ok ? result.Text : throw new RevisionException(result.Text, result.Retry);
+        result.Ok ? $"{result.Text}\n{result.Warning}".TrimEnd() : throw new RevisionException(result.Text, result.Retry);
 
     /// <summary>The state of one rollout on this node.</summary>
     private sealed record PendingRollout(Guid Id, ClusterNode Coordinator, string Bundle)

@@ -50,8 +50,10 @@ internal sealed class RolloutCoordinator(
     /// <summary>Applies a bundle that differs from the head of a history only in its files.</summary>
     /// <param name="names">Lists the changed files.</param>
     /// <param name="areOriginals">True if they were read from their own paths on this machine.</param>
+    /// <param name="changed">Those of them that were found changed, rather than named by the operator.</param>
     public async Task<CommandResult> ApplyFilesAsync(
-        RevisionHistory history, ConfigBundle bundle, string names, bool areOriginals, RolloutOptions options)
+        RevisionHistory history, ConfigBundle bundle, string names, bool areOriginals, RolloutOptions options,
+        params IReadOnlyList<OriginalFile> changed)
     {
         // There is no watch, as for a reload of a single node. An unrelated failure of a server must not bring a deleted user back.
         options = options with
@@ -64,7 +66,8 @@ internal sealed class RolloutCoordinator(
         {
             Origin = history.Head.Origin,
             KeepsText = true,
-            Supplied = areOriginals ? FindNewFiles(bundle) : [],
+            Supplied = areOriginals ? WithOwnDigests(FindNewFiles(bundle), changed) : [],
+            UndoneFiles = options.Issuer == Revision.RenewalIssuer ? null : DescribeUndone(changed),
         });
         return result.Changed == true ? result with { Text = $"Published {names}. {result.Text}" } : result;
     }
@@ -146,8 +149,16 @@ internal sealed class RolloutCoordinator(
         var text = load();
         var origin = ExportedText.Find(text.Text)?.OriginOf(reloader.Current.Services.Node.Name, text.FullPath);
         var changes = await agent.Originals.FindChangesAsync(reloader.Loaded);
-        var bundle = await agent.WithoutPruningAsync(
-            () => origin is null ? BuildBundle(text) : BuildEditedBundle(text, changes, options));
+        var current = ReadHead()?.ListFiles() ?? [];
+        var isEdit = EditDraft.Matches(text.FullPath, options.Comment);
+        if (isEdit)
+            changes = LeaveOutChangedFiles(changes, current, options);
+        var built = await agent.WithoutPruningAsync(() => origin is null ? BuildBundle(text) : BuildExportedBundle(text, changes, current));
+        var files = new AppliedFiles(Store.Versions, current, isExport: origin is not null, isForced: options.AllowsRemoval);
+        var bundle = files.Choose(built, changes);
+        // A script that applies the same values again changes nothing, even if a generated comment differs.
+        if (origin is null && ReadHead() is { } same && same.HasSameContent(bundle))
+            bundle = same;
         var root = ConfigTree.Parse(text, [])!;
         foreach (var warning in RepeatedKeys.FindWarnings(text).Concat(ReplacedRules.FindWarnings(text, root)))
             options.Progress($"note: {warning}");
@@ -156,15 +167,15 @@ internal sealed class RolloutCoordinator(
 
         // With -if-revision, the operator has seen the latest revision.
         var stale = options.IfRevision is null ? StaleFile.Find(text, root, origin, reloader.Loaded, Store) : null;
-        if (StaleFile.FindAmong(bundle, changes) is { } file && (stale is null || file.IsCertain))
-            stale = file;
-        return await OfferAsync(bundle, new Change(history, "", options)
+        var result = await OfferAsync(bundle, new Change(history, "", options)
         {
-            StaleFile = stale,
+            StaleFile = files.Refusal ?? stale,
             Origin = origin,
             KeepsText = ReadHead() is { } head && head.HasSameText(bundle),
-            Supplied = origin is null ? bundle.ListDigests() : FindNewFiles(bundle),
+            Supplied = WithOwnDigests(origin is null ? built.ListDigests() : FindNewFiles(bundle), files.Taken),
+            UndoneFiles = DescribeUndone(files.Taken),
         });
+        return result.Ok ? AddWarnings(result, [files.Warning, .. origin is null ? [] : changes.Refusals]) : result;
     }
 
     private async Task<CommandResult> RollBackOnceAsync(int? number, bool restoresFiles, RolloutOptions options)
@@ -197,27 +208,41 @@ internal sealed class RolloutCoordinator(
         bool KeepsFilesOf(Revision later) => undoesPublications ? later.IsRenewal : later.TextId is not null;
     }
 
-    private ConfigBundle BuildBundle(ConfigText text)
+    /// <summary>An edit of the text takes only the certificates that are new in a folder, which a new site may need.</summary>
+    private static FileChanges LeaveOutChangedFiles(FileChanges changes, Dictionary<string, byte[]> current, RolloutOptions options)
     {
-        var bundle = BundleBuilder.Build(text, reloader.Loaded, reloader.CreateReader(), KeptFiles.None);
-        // A script that applies the same values again changes nothing, even if a generated comment differs.
-        return ReadHead() is { } current && current.HasSameContent(bundle) ? current : bundle;
-    }
-
-    /// <summary>An edit of the text keeps the cluster's files. Only an unchanged export publishes those of this node.</summary>
-    private ConfigBundle BuildEditedBundle(ConfigText text, FileChanges changes, RolloutOptions options)
-    {
-        var bundle = BundleBuilder.Build(text, reloader.Loaded, reloader.CreateReader(), KeptFiles.Of(Store, changes.Publishable));
-        if (ReadHead() is not { } head)
-            return bundle;
-
         foreach (var error in changes.Errors)
             options.Progress($"note: {error}");
-        if (head.HasSameText(bundle))
-            return FileChanges.Apply(bundle, changes.Publishable);
-        var current = head.ListFiles();
         if (changes.Edited.FindAll(file => current.ContainsKey(file.Path)) is [_, ..] pending)
             options.Progress($"note: this change leaves out {FileChanges.NamesOf(pending)}; run haactors reload to publish it");
+        var added = new FileChanges();
+        added.Edited.AddRange(changes.Publishable.Where(file => !current.ContainsKey(file.Path)));
+        return added;
+    }
+
+    /// <summary>What the cluster has received of a merged file is not what this machine has.</summary>
+    private static Dictionary<string, string> WithOwnDigests(Dictionary<string, string> digests, IEnumerable<OriginalFile> files)
+    {
+        foreach (var file in files.Where(file => file.Merged is not null))
+            digests[file.Path] = file.Digest;
+        return digests;
+    }
+
+    private static CommandResult AddWarnings(CommandResult result, params string?[] warnings) =>
+        warnings.Prepend(result.Warning).OfType<string>().ToList() is [_, ..] lines
+            ? result with { Warning = string.Join('\n', lines) }
+            : result;
+
+    private string? DescribeUndone(IEnumerable<OriginalFile> files) =>
+        FileChanges.DescribeUndone(files, ReadHead()?.ListFiles() ?? [], Store.Versions);
+
+    private ConfigBundle BuildBundle(ConfigText text, KeptFiles? kept = null) =>
+        BundleBuilder.Build(text, reloader.Loaded, reloader.CreateReader(), kept ?? KeptFiles.None);
+
+    /// <summary>Validates the text with this node's changed files, and returns it with the cluster's versions.</summary>
+    private ConfigBundle BuildExportedBundle(ConfigText text, FileChanges changes, Dictionary<string, byte[]> current)
+    {
+        var bundle = BuildBundle(text, KeptFiles.Of(Store, changes.Publishable));
 
         // A new key may name a file that the cluster has already.
         var reread = bundle.FileSets.Values.SelectMany(set => set)
@@ -247,7 +272,7 @@ internal sealed class RolloutCoordinator(
             var result = await RollOutAsync(change with { Bundle = id });
             if (result.Changed == true)
                 await agent.RecordOriginalsAsync(change.Supplied);
-            return result;
+            return result.Ok && change.UndoneFiles is { } undone ? AddWarnings(result, $"Warning: the change {undone}.") : result;
         }
         finally
         {
@@ -374,11 +399,13 @@ internal sealed class RolloutCoordinator(
         {
             Origin = change.Origin,
             TextId = change.KeepsText ? history.Head.TextId ?? history.Head.Id : null,
+            IsDeployment = change.KeepsText && !options.IsPublication,
         };
         var next = history.Append(draft, change.Resolves is [] ? [] : history.Forks, keep) with { Nodes = quorum.Nodes };
         if (await run.CommitAsync(next, self) is { Count: > 0 } behind)
             options.Progress(FormatList("These nodes have not stored the revision and will catch up", behind));
-        node.RecordEvent($"applied cluster revision {next.Head.Number}, by {options.Issuer}");
+        var undone = change.UndoneFiles is null ? "" : $"; it {change.UndoneFiles}";
+        node.RecordEvent($"applied cluster revision {next.Head.Number}, by {options.Issuer}{undone}");
         var isSafe = options.AllowsMinority ? run.Saved.Count > 0 : quorum.IsReachedBy(run.Saved);
         var text = isSafe
             ? $"Applied cluster revision {next.Head.Number}."
@@ -440,6 +467,9 @@ internal sealed class RolloutCoordinator(
 
         /// <summary>Describes what the file would undo because it is out of date, or null.</summary>
         public StaleFile? StaleFile { get; init; }
+
+        /// <summary>See <see cref="FileChanges.DescribeUndone"/>.</summary>
+        public string? UndoneFiles { get; init; }
 
         /// <inheritdoc cref="Revision.Origin"/>
         public string? Origin { get; init; }

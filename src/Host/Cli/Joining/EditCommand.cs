@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using System.Security.Cryptography;
 using HaActors.Actors.Common;
 using HaActors.Host.Common;
 using HaActors.Host.Revisions;
@@ -29,7 +28,7 @@ internal sealed class EditCommand(EditTarget target, Action<string> edit, TextRe
 
     public async Task<int> RunAsync()
     {
-        var draft = Path.Combine(target.Folder, $"edit-{RandomNumberGenerator.GetHexString(8, lowercase: true)}.conf");
+        var draft = Path.Combine(target.Folder, EditDraft.CreateName());
         AtomicFile.WritePrivate(draft, target.Content);
         var isDone = false;
         try

@@ -78,7 +78,8 @@ internal abstract record EditTarget(string Text, string Folder)
             if (latest != exported && current[latest.Header.Length..] != Text[exported.Header.Length..])
                 throw new RevisionException($"cluster revision {latest.Number} was applied while you edited; run haactors edit again");
             string[] guards = ["-if-revision", $"{latest.Number}", "-allow-removal", YesOrNo(Consent.AllowsRemoval)];
-            var result = await Node.RunAsync(Output, ["config", "apply", "-file", draft, "-comment", "edit", .. guards, .. switches]);
+            var result = await Node.RunAsync(
+                Output, ["config", "apply", "-file", draft, "-comment", EditDraft.Comment, .. guards, .. switches]);
             return isPreview ? FailOnWarning(result) : result;
         }
     }

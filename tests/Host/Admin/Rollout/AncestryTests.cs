@@ -30,6 +30,18 @@ public sealed class AncestryTests : IDisposable
         Assert.True((await _cluster.ApplyAsync(3, options: Forced)).Ok);
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void Node_without_revisions_follows_a_single_peer_only_if_it_has_no_shared_keys(bool isBlank, int expected)
+    {
+        var peer = new ClusterNode("h1", "10.0.0.11:4053");
+        var history = RevisionHistory.Empty.Append(new Revision(0, 0, "bundle", "h1", "", ""), [], keep: 2) with { Nodes = [peer] };
+        var comparison = new HistoryComparison("10.0.0.12:4053", [], [new PeerHistory(peer, history)]) { IsBlank = isBlank };
+
+        Assert.Equal(expected, comparison.Follow(RevisionHistory.Empty).Head.Number);
+    }
+
     [Fact]
     public async Task Only_one_side_of_a_split_pair_accepts_a_change()
     {

@@ -84,10 +84,11 @@ public sealed class ExportTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false, Weight, "10.1.0.0/16")]
-    [InlineData(true, Weight, "10.1.0.0/16")]
-    [InlineData(true, "", "10.2.0.0/16")]
-    public async Task Edit_of_the_text_keeps_a_copied_file(bool isChangedHere, string edit, string expected)
+    [InlineData(false, Weight, "export.conf", "10.1.0.0/16")]
+    [InlineData(true, Weight, "export.conf", "10.2.0.0/16")]
+    [InlineData(true, "", "export.conf", "10.2.0.0/16")]
+    [InlineData(true, Weight, "edit-0123abcd.conf", "10.1.0.0/16")]
+    public async Task Export_includes_a_changed_file_unless_it_is_an_edit(bool isChangedHere, string edit, string name, string expected)
     {
         var file = _cluster.Files.Write("banned", "10.1.0.0/16");
         await _cluster.ApplyAsync(2, $"ha.clients.banned = [\"{file}\"]\n");
@@ -95,7 +96,8 @@ public sealed class ExportTests : IDisposable
         if (!isChangedHere)
             File.Delete(file);
 
-        Assert.True((await ApplyAsync(1, Export(1) + edit)).Ok);
+        var text = ConfigLoader.Load(_cluster.Files.Write(name, Export(1) + edit));
+        Assert.True((await _cluster.Nodes[1].Coordinator.ApplyAsync(() => text, _cluster.Options with { Comment = EditDraft.Comment })).Ok);
 
         Assert.Equal(expected, $"{Assert.Single(_cluster.Nodes[2].Services.Clients.Banned)}");
     }

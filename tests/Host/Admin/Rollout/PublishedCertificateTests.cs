@@ -126,6 +126,42 @@ public sealed class PublishedCertificateTests : IDisposable
         Assert.False((await H1.ReloadAsync()).Changed);
     }
 
+    [Fact]
+    public async Task Deployment_through_a_node_that_has_missed_a_renewal_keeps_the_renewal()
+    {
+        var old = await ApplyAsync();
+        var key = File.ReadAllText($"{Live}/shop.test/privkey.pem");
+        _cluster.Nodes[2].IsUp = false;
+        var renewed = Issue("shop.test", days: 90);
+        await PollAsync();
+        Write("shop.test", old, key);
+        await _cluster.Nodes[2].RestartAsync();
+        var line = $"ha.frontends.www.tls.certificates = [\"{Live}\"]";
+
+        Assert.True((await _cluster.ApplyAsync(3, line, via: 2)).Ok);
+        Assert.Equal([renewed], Published);
+
+        var other = _ca.Issue("other.test");
+        Write("shop.test", File.ReadAllText(other.Certificate), File.ReadAllText(other.Key));
+        _cluster.HaveSameFiles = false;
+        Assert.True((await _cluster.ApplyAsync(4, line, via: 2)).Ok);
+        Assert.Equal([File.ReadAllText(other.Certificate)], Published);
+    }
+
+    [Fact]
+    public async Task Deployment_may_replace_a_certificate_with_an_earlier_one()
+    {
+        var old = await ApplyAsync();
+        var key = File.ReadAllText($"{Live}/shop.test/privkey.pem");
+        Issue("shop.test", days: 90);
+        await PollAsync();
+        Write("shop.test", old, key);
+
+        Assert.True((await _cluster.ApplyAsync(3, $"ha.frontends.www.tls.certificates = [\"{Live}\"]")).Ok);
+
+        Assert.Equal([old], Published);
+    }
+
     private async Task<string> ApplyAsync(string more = "")
     {
         var chain = Issue("shop.test", days: 30);

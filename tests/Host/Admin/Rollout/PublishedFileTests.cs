@@ -41,11 +41,11 @@ public sealed class PublishedFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1, true)]
-    [InlineData(2, false)]
-    [InlineData(3, true)]
-    [InlineData(4, false)]
-    public async Task Node_that_has_missed_two_versions_undoes_nothing_and_its_change_is_refused(int version, bool isReloaded)
+    [InlineData(1, 3)]
+    [InlineData(2, 2)]
+    [InlineData(3, 3)]
+    [InlineData(4, 4)]
+    public async Task Node_that_has_missed_two_versions_of_a_list_publishes_only_a_change(int version, int expected)
     {
         await ApplyListAsync();
         _cluster.HaveSameFiles = false;
@@ -55,10 +55,10 @@ public sealed class PublishedFileTests : IDisposable
         File.SetLastWriteTimeUtc(WriteList(version), DateTime.UtcNow.AddDays(1));
         await H3.RestartAsync();
 
-        Assert.Equal(isReloaded, (await H3.ReloadAsync()).Ok);
+        Assert.True((await H3.ReloadAsync()).Ok);
 
-        Assert.Equal(["192.0.2.3/32"], Banned);
-        Assert.Equal(isReloaded, H3.Problems.Current.IsEmpty);
+        Assert.Equal([$"192.0.2.{expected}/32"], Banned);
+        Assert.Empty(H3.Problems.Current);
     }
 
     [Fact]

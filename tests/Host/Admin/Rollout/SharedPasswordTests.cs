@@ -56,22 +56,22 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     [Fact]
     public async Task Content_that_a_node_with_the_current_version_has_too_is_published()
     {
-        await DeleteBobAsync(leftOnH3: "alice carol");
+        await DeleteBobAsync(leftOnH3: "alice bob carol");
         _cluster.HaveSameFiles = true;
 
         Assert.True((await H3.ReloadAsync()).Ok);
 
-        Assert.Equal("alice carol", Users);
+        Assert.Equal("alice bob carol", Users);
     }
 
     [Theory]
-    [InlineData(true, "alice dave")]
+    [InlineData(true, "alice bob dave")]
     [InlineData(false, "alice")]
     public async Task Content_that_no_node_has_based_on_the_current_version_needs_all_nodes(bool areAllUp, string expected)
     {
         Assert.True((await ReplaceWithDraftAsync("alice")).Ok);
         _cluster.HaveSameFiles = true;
-        Write("alice dave");
+        Write("alice bob dave");
         H3.IsUp = areAllUp;
 
         Assert.Equal(areAllUp, (await H1.ReloadAsync()).Ok);

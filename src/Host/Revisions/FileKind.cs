@@ -1,0 +1,56 @@
+using System.Text.RegularExpressions;
+using HaActors.Config;
+
+namespace HaActors.Host.Revisions;
+
+/// <summary>How the configuration uses a file. If it has several uses, the later member counts.</summary>
+internal enum FileKind
+{
+    /// <summary>A list or map, whose entries may appear in messages.</summary>
+    List,
+
+    /// <summary>A file without entries, or one that may hold secrets.</summary>
+    Opaque,
+
+    AllowList,
+
+    Passwords,
+}
+
+/// <summary>Derives the <see cref="FileKind"/> from the values that name a file.</summary>
+internal static partial class FileKinds
+{
+    /// <summary>Whether an entry that returns by mistake gives a client access.</summary>
+    public static bool GrantsAccess(this FileKind kind) => kind is FileKind.Passwords or FileKind.AllowList;
+
+    /// <summary>Returns the kinds by original path.</summary>
+    public static Dictionary<string, FileKind> Of(ConfigBundle bundle)
+    {
+        var uses = from value in WrittenValue.FromTree(bundle.ToOverlay("", _ => "").Written)
+                   from name in bundle.References.GetValueOrDefault(value.Path)?.Names ?? []
+                   group Classify(value, name.Key) by name.Value;
+        return uses.ToDictionary(file => file.Key, file => file.Max());
+    }
+
+    private static FileKind Classify(WrittenValue value, string name)
+    {
+        var key = value.Path.Split('.')[^1].Split('[')[0];
+        if (value.Value != name)
+            return ClassifyInRule(value.Value, name);
+        if (key == "password-file" || value.Path.StartsWith("ha.userlists.", StringComparison.Ordinal))
+            return FileKind.Passwords;
+        if (key is "allow" or "allowed")
+            return FileKind.AllowList;
+        return key is "deny" or "banned" or "trusted-proxies" ? FileKind.List : FileKind.Opaque;
+    }
+
+    private static FileKind ClassifyInRule(string rule, string name)
+    {
+        if (Regex.IsMatch(rule, $@"^\s*basic-auth\s+[""']?{ConfigBundle.BuildFileNamePattern([name])}"))
+            return FileKind.Passwords;
+        return SecretWord().IsMatch(rule.Replace(name, Path.GetFileName(name), StringComparison.Ordinal)) ? FileKind.Opaque : FileKind.List;
+    }
+
+    [GeneratedRegex(@"auth|token|key|secret|pass|cook|param|query|hdr\S*\((?!host|user-agent|referer|origin)", RegexOptions.IgnoreCase)]
+    private static partial Regex SecretWord();
+}
