@@ -12,6 +12,9 @@ internal sealed partial record PathKey(string Text, string? Pattern = null)
     public const string Rule = "must be a path below / with a block, such as \"/api\" { to = \"10.0.0.31:8080\" }; "
         + "a pattern is written as \"*.php\" or \"~REGEX\"";
 
+    private const string RootRule = "must be a path below /; the keys of the whole site belong beside paths. "
+        + "To redirect only the home page, write rules = [\"redirect location /start if { path / }\"]";
+
     public static readonly PathKey WholeSite = new("");
 
     /// <summary>The text with which every matching path starts, if a slash is appended to the path.</summary>
@@ -30,7 +33,7 @@ internal sealed partial record PathKey(string Text, string? Pattern = null)
 
         var text = key.EndsWith("/*", StringComparison.Ordinal) ? key[..^2] : key.TrimEnd('/');
         if (!PathPattern().IsMatch(text is ['*', _, ..] ? $"/{text}" : text) || text.Split('/').Any(segment => segment is "." or ".."))
-            throw new FormatException(Rule);
+            throw new FormatException(text.Length == 0 ? RootRule : Rule);
         if (!text.Contains('*'))
             return new PathKey(text);
         var body = string.Join("[^/]*", text.Split('*').Select(part => Regex.Escape(Patterns.PercentEncode(part))));

@@ -13,6 +13,9 @@ namespace HaActors.Config.Sites;
 internal sealed partial class RouteReader(
     string host, PathKey path, ConfigObject block, Section section, bool usesTls, RouteReader? parent)
 {
+    private const string EmptyScriptsRule = "must not be empty in a path, because that lets every script run. "
+        + "To run none, give the path only a root; to run all, write [\"/*.php\", \"/*\"]";
+
     private static readonly Dictionary<string, RouteTarget> Targets = new()
     {
         ["to"] = RouteTarget.Servers,
@@ -31,7 +34,7 @@ internal sealed partial class RouteReader(
         ("php-scripts", "php"),
     ];
 
-    private static readonly (string[] Key, GuardKinds Kind)[] GuardKeys =
+    public static readonly (string[] Key, GuardKinds Kind)[] GuardKeys =
     [
         (["deny"], GuardKinds.Deny), (["allow"], GuardKinds.Allow), (["password-file"], GuardKinds.Password),
         (["forward-auth"], GuardKinds.Login), (["backend", "rules"], GuardKinds.BackendRules),
@@ -59,6 +62,9 @@ internal sealed partial class RouteReader(
     public PathRole Role { get; private init; } = parent is null || HasTarget(block) ? PathRole.Target : PathRole.Addition;
 
     public List<PathMerge> Merges { get; } = [];
+
+    /// <inheritdoc cref="SitePath.ExemptFrom"/>
+    public HashSet<string> ExemptFrom { get; } = [];
 
     /// <summary>Its own keys that become settings of a backend. Its backend.rules may use the ACLs of the levels around it.</summary>
     public ConfigObject BackendKeys => field ??= EntryKeys.SelectForBackend(WithInheritedAcls(), MergesCompression);
@@ -152,6 +158,7 @@ internal sealed partial class RouteReader(
             Keys = Role == PathRole.Merged ? [] : EntryKeys.List(block),
             Includes = [.. Levels.Select(level => level.Name)],
             Merges = [.. Merges],
+            ExemptFrom = [.. ExemptFrom],
         };
         part = AddGuards(part, settings, overrides);
         return new SiteRoute(part, settings, SiteEntries.Customize(backend.Build(), overrides, defaults: null))
@@ -166,7 +173,7 @@ internal sealed partial class RouteReader(
         };
     }
 
-    private static bool IsEmpty(ConfigValue? value) => value is ConfigList { Items.IsEmpty: true } or ConfigScalar { Text: "" };
+    public static bool IsEmpty(ConfigValue? value) => value is ConfigList { Items.IsEmpty: true } or ConfigScalar { Text: "" };
 
     [GeneratedRegex(@"^(\d+/\d+[a-z]+)?\z")]
     private static partial Regex RatePattern();
@@ -251,6 +258,8 @@ internal sealed partial class RouteReader(
             section.Reading.Fail(written, "must not be empty");
         if (RunsPhp && !HasFolder && block.Find("php") is { } php)
             section.Reading.Fail(php, "needs root, the folder with the scripts");
+        if (Role == PathRole.Addition && block.Find("php-scripts") is ConfigList { Items.IsEmpty: true } scripts)
+            section.Reading.Fail(scripts, EmptyScriptsRule);
 
         bool IsOwn(string key) => section.Find(key) is not null && block.Find(key) is not null;
     }

@@ -89,6 +89,9 @@ public sealed record SitePath(string Prefix, string Backend)
     /// <summary>Those of <see cref="Replaces"/> that it sets to an empty value.</summary>
     public GuardKinds Lifts { get; init; }
 
+    /// <summary>The backends of the later patterns around this pattern. <see cref="Lifts"/> applies to no other pattern.</summary>
+    public ImmutableArray<string> ExemptFrom { get; init; } = [];
+
     /// <summary>True if the frontend has a limit with the name of <see cref="Backend"/>.</summary>
     public bool HasRateLimit { get; init; }
 

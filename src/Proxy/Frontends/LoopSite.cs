@@ -10,7 +10,7 @@ namespace HaActors.Proxy.Frontends;
 /// <summary>
 /// Applies the rule of paths to the requests of one site. The site, the matching paths from short to long, and the matching patterns from
 /// last to first apply. Headers, rules, <c>deny</c> and limits add up; for any other key the last entry wins. A pattern never lifts a
-/// guard that a path sets. Allocates nothing. Used only on the loop's thread.
+/// guard that a path sets, and that of a later pattern only from inside it. Allocates nothing. Used only on the loop's thread.
 /// </summary>
 internal sealed class LoopSite
 {
@@ -18,6 +18,7 @@ internal sealed class LoopSite
     private readonly Dictionary<string, LoopPath> _byBackend;
     private readonly LoopPath[] _restricted;
     private readonly List<LoopPath> _fileEntries = [];
+    private readonly List<LoopPath> _lifting = [];
     private readonly List<(LoopPath Path, GuardKinds Kinds)> _found = [];
     private readonly RuleEnvironment _environment;
 
@@ -207,7 +208,8 @@ internal sealed class LoopSite
         ReadOnlySpan<byte> path, ReadOnlySpan<byte> received, List<LoopPath> entries, GuardKinds ofSite, PathMatches matches)
     {
         _found.Clear();
-        GuardKinds byPaths = default, byPatterns = default, lifted = default;
+        _lifting.Clear();
+        GuardKinds byPaths = default, byPatterns = default;
         foreach (var entry in entries)
         {
             var keys = entry.Settings;
@@ -220,16 +222,34 @@ internal sealed class LoopSite
             if (keys.HasRateLimit)
                 matches.AddLimit(entry);
             var ignored = entry is { IsPattern: true, InheritsLogin: true } && HasOtherLogin(entry, entries) ? GuardKinds.Login : default;
-            _found.Add((entry, keys.Guards & ~ignored & ~(entry.IsPattern ? lifted : byPaths)));
+            _found.Add((entry, keys.Guards & ~ignored & ~(entry.IsPattern ? FindLifted(entry) : byPaths)));
             if (!entry.IsPattern)
+            {
                 byPaths |= keys.Replaces;
+            }
             else if (keys.Role == PathRole.Target || (keys.Replaces != GuardKinds.None && !ScriptPaths.MayEndEarlier(path, keys.Prefix)))
-                (byPatterns, lifted) = (byPatterns | (keys.Replaces & ~ignored), lifted | keys.Lifts);
+            {
+                byPatterns |= keys.Replaces & ~ignored;
+                _lifting.Add(entry);
+            }
         }
 
         if (_restricted.Length > 0)
             FindSpellings(path, received, entries, matches);
         AddFoundGuards(matches);
+    }
+
+    /// <summary>The guards of a pattern that the earlier matching patterns lift.</summary>
+    private GuardKinds FindLifted(LoopPath pattern)
+    {
+        var lifted = GuardKinds.None;
+        foreach (var earlier in _lifting)
+        {
+            if (earlier.Settings.ExemptFrom.Contains(pattern.Settings.Backend))
+                lifted |= earlier.Settings.Lifts;
+        }
+
+        return lifted;
     }
 
     /// <summary>

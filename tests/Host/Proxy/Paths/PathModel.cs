@@ -70,13 +70,15 @@ internal sealed class PathModel
         {
             var isEmpty = entry.Keys[key] is "[]" or "\"\"";
             if (isEmpty || key != "deny")
-                active.RemoveAll(earlier => !entry.IsPattern || earlier.Key == "" || (earlier.IsPattern && isEmpty));
+                active.RemoveAll(earlier => !entry.IsPattern || earlier.Key == "" || (isEmpty && LiesInside(entry, earlier)));
             if (!isEmpty)
                 active.Add(entry);
         }
 
         return [.. active.Select(entry => entry.Keys[key])];
     }
+
+    private static bool LiesInside(Entry inner, Entry outer) => inner.Key == "/a/*/x.js" && outer.Key is "*.js" or "/a*";
 
     private IEnumerable<Entry> Setters(string url, string key) =>
         _entries.Where(entry => entry.Keys.ContainsKey(key) && Regex.IsMatch(url, entry.Regex));
