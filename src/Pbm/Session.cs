@@ -33,14 +33,16 @@ internal sealed class Session(NodeClient client, TextWriter output, TextWriter e
         if (words.Count < 2 || words[1].StartsWith('-'))
         {
             var palettes = await client.GetPalettesAsync().ConfigureAwait(false);
-            // If a command group has only one command, the user may omit the command's name.
-            if (palettes.FirstOrDefault(palette => palette.Name == words[0]) is not { Commands: [var only] })
+            // As with haactors, a group alone runs its only command, or else its show command.
+            var commands = palettes.FirstOrDefault(palette => palette.Name == words[0])?.Commands ?? [];
+            var implied = commands is [var only] ? only : commands.FirstOrDefault(command => command.Name == "show");
+            if (implied is null)
             {
                 HelpText.Print(palettes, [words[0]], error, error);
                 return PbmStatus.Usage;
             }
 
-            words = [words[0], only.Name, .. words.Skip(1)];
+            words = [words[0], implied.Name, .. words.Skip(1)];
         }
 
         var arguments = words.Skip(2).ToList();

@@ -21,6 +21,17 @@ public sealed class PbmCommandTests : IAsyncLifetime
         Assert.Equal(new PbmResult(PbmStatus.Success, "hello world\n", ""), await _node.PbmAsync("test", "echo", "-m", "hello world"));
 
     [Fact]
+    public async Task Group_alone_runs_its_show_command()
+    {
+        await using var node = PbmNode.Start([Create("test"), Create("show")]);
+
+        Assert.Equal(new PbmResult(PbmStatus.Success, "show\n", ""), await node.PbmAsync("alerts"));
+
+        static PbmCommand Create(string name) =>
+            new("alerts", name, PbmLevel.User, "", [], _ => Task.FromResult(new CommandResult(true, name)));
+    }
+
+    [Fact]
     public async Task Argument_can_be_passed_with_any_alias_of_its_switch() =>
         Assert.Equal("-c!\n", (await _node.PbmAsync("test", "echo", "-M", "-c", "-s", "!")).Output);
 
