@@ -27,6 +27,9 @@ public sealed record Membership(
     /// <summary>The kind of problem for two machines with one name. Its subject is the name, or the endpoint of a refused copy.</summary>
     public const string DuplicateProblem = "duplicate-node";
 
+    /// <summary>The endpoints of the reachable members that share their name with another.</summary>
+    public ImmutableArray<string> Namesakes { get; init; } = [];
+
     /// <summary>Whether this node is the leader, which makes the plans.</summary>
     public bool IsLeader => Leader is not null && Leader.Equals(Self);
 
@@ -83,7 +86,10 @@ public sealed record Membership(
                     group node by node.Name into incarnations
                     select incarnations.OrderByDescending(node => node.Reachable).ThenByDescending(node => node.IsUp).First();
         return new Membership(
-            state.Leader, self, named.ToImmutableSortedDictionary(node => node.Name, node => node, StringComparer.Ordinal));
+            state.Leader, self, named.ToImmutableSortedDictionary(node => node.Name, node => node, StringComparer.Ordinal))
+        {
+            Namesakes = [.. FindDuplicateNames(state).Values.SelectMany(machines => machines.Split(" and "))],
+        };
     }
 }
 

@@ -1,5 +1,6 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
+using HaActors.Net.Model;
 using HaActors.Net.Peers;
 using HaActors.Net.Status;
 
@@ -51,6 +52,7 @@ internal static class NetworkProblems
     {
         var view = observation.Snapshot.View;
         var alive = observation.Wire.Peers.Where(peer => !peer.IsSilent && observation.Time.GetElapsedTime(peer.Since) >= JoinTime)
+            .Where(peer => !peer.Addresses.Any(address => view.Namesakes.Any(member => HostText.IsOnHost(member, address))))
             .Select(observation.NameOf)
             .OfType<string>();
         return from node in alive.Distinct().Order(StringComparer.Ordinal)
