@@ -9,7 +9,7 @@ namespace HaActors.Proxy.Backends;
 /// </summary>
 internal sealed class ConnectionReuse
 {
-    // Servers close idle connections after a second at the earliest, so a younger one does not close just as it is reused.
+    // A server that keeps idle connections does so for at least a second, so a younger one does not close just as it is reused.
     private const long RecentMilliseconds = 500;
 
     /// <summary>The connections of the client connection that sent the request.</summary>
@@ -49,7 +49,16 @@ internal sealed class ConnectionReuse
         var needsNew = IsFirst && !IsRepeatable && pool is { Reuse: not HttpReuse.Always, Route: null };
         if (pool.ServerClose || server.IsPrivate || needsNew)
             return null;
-        var usedSince = IsSentOnce && pool.Reuse != HttpReuse.Always ? server.Backend.Loop.Now - RecentMilliseconds : long.MinValue;
+        var isCautious = IsSentOnce && pool.Reuse != HttpReuse.Always;
+        if (isCautious && pool.Route is not null && !ObserveKeepAlive(server))
+        {
+            // The new connection replaces an idle one. The oldest stays, to show whether the server closes it.
+            if (server.Idle.Count > 1)
+                server.Idle.CloseNewest();
+            return null;
+        }
+
+        var usedSince = isCautious ? server.Backend.Loop.Now - RecentMilliseconds : long.MinValue;
         while (server.Idle.TakeNewest(usedSince) is { } idle)
         {
             if (AttachAndCheckIdle(idle, user))
@@ -73,6 +82,19 @@ internal sealed class ConnectionReuse
             connection.KeepFor(Private);
         else
             connection.Close();
+    }
+
+    /// <summary>Returns whether the server has been seen to keep a connection open.</summary>
+    private static bool ObserveKeepAlive(LoopServer server)
+    {
+        var evidence = server.Load.KeepAlive;
+        if (!evidence.KeepsOpen && server.Idle.Oldest is { } oldest && Sockets.IsIdle(oldest.Fd))
+        {
+            var now = server.Backend.Loop.Now;
+            evidence.OnStillOpen(now - oldest.LastActive, (long)server.Backend.Settings.Http.IdleTimeout.TotalMilliseconds, now);
+        }
+
+        return evidence.KeepsOpen;
     }
 
     // Checks that the connection is still idle. This costs a system call, so it is done only for a request that cannot be resent.

@@ -271,7 +271,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         TryAgain(AttemptFailure.Refused, SessionOutcome.NoServer);
     }
 
-    /// <summary>Notes a WebSocket or an event stream, which says nothing about how busy its server is.</summary>
+    /// <summary>Notes that the response has begun. How long a download or a stream lasts does not show how busy its server is.</summary>
     public void MarkLongLived()
     {
         if (!HasSlot || _isLongLived)

@@ -12,6 +12,8 @@ internal sealed class IdleConnectionPool(LoopBackend backend) : WheelTimer
 
     public int Count => _all.Count;
 
+    public ServerConnection? Oldest => _all.First?.Value;
+
     public void Add(ServerConnection connection)
     {
         _all.AddLast(connection.IdleNode);
@@ -34,6 +36,8 @@ internal sealed class IdleConnectionPool(LoopBackend backend) : WheelTimer
         _all.Remove(connection.IdleNode);
         backend.Loop.Backends.IdleConnections--;
     }
+
+    public void CloseNewest() => _all.Last?.Value.Close();
 
     public void CloseOldest() => _all.First?.Value.Close();
 

@@ -323,6 +323,10 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     /// <summary>Returns the connection to the idle pool if it is reusable, and closes it otherwise.</summary>
     public void Release()
     {
+        if (Uses > 0)
+            Server.Load.KeepAlive.OnReused();
+        else if (HungUp && !IsStream)
+            Server.Load.KeepAlive.OnClosed(idle: 0, Loop.Now);
         if (_server!.Idle.Count < _server.Backend.Settings.Http.MaxIdle && Loop.Backends.CanKeepIdle && CanReuse)
         {
             _user = null;
@@ -387,8 +391,11 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
         // section 4.6.1). ProbeIdle consumes what has arrived, including close_notify, so the connection must not be reused if ProbeIdle
         // returns false.
         var isQuiet = IsPlain ? !Readable && !HungUp : !HungUp && ProbeIdle();
-        if (!isQuiet)
-            Close();
+        if (isQuiet)
+            return;
+        if (Uses == 0)
+            Server.Load.KeepAlive.OnClosed(Loop.Now - LastActive, Loop.Now);
+        Close();
     }
 
     /// <summary>

@@ -30,6 +30,8 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     /// <summary>Used only with <c>server-failover</c>.</summary>
     public ServerRecord Record { get; } = new();
 
+    public KeepAliveEvidence KeepAlive { get; } = new();
+
     /// <summary>Connections that were refused, reset or timed out.</summary>
     public ConsecutiveFailures ConnectionErrors { get; } = new();
 
@@ -54,7 +56,7 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
 
     public long Open => Volatile.Read(ref _open);
 
-    /// <summary>The slots of requests that the server is working on, as opposed to long-lived sessions.</summary>
+    /// <summary>The slots of requests whose response has not begun.</summary>
     public long Active => Math.Max(0, Open - Volatile.Read(ref _longLived));
 
     /// <summary>The peak number of slots in use.</summary>

@@ -26,6 +26,7 @@ namespace HaActors.Proxy.Http;
 /// <item>Transaction, when complete: Idle, or Lingering or Free without keep-alive. On status 101: Tunnel.</item>
 /// <item>Tunnel, when both sides have closed: Free.</item>
 /// <item>Streams, on close or timeout: Free, or Lingering after a protocol violation.</item>
+/// <item>Streams, on close just after a request to PHP: Departed. Departed, on timeout: Free.</item>
 /// <item>Lingering, on close or timeout: Free.</item>
 /// </list>
 /// </remarks>
@@ -49,6 +50,9 @@ internal class HttpSession : Session, IPipelineClient
     // The idle timeout of a site's clients during a drain. An active client sends a request earlier, and is told to close in the response.
     private const long DrainIdleMilliseconds = 4500;
 
+    // How long a request to PHP outlasts its HTTP/2 connection, to reach its script.
+    private const long ScriptStartMilliseconds = 1000;
+
     private enum Phase : byte
     {
         Free,
@@ -56,17 +60,19 @@ internal class HttpSession : Session, IPipelineClient
         Transaction,
         Tunnel,
         Streams,
+        Departed,
         Lingering,
     }
 
     private readonly HttpTransaction _transaction;
     private Tunnel? _tunnel;                // created on first use
     private Http2ClientConnection? _streams;        // set for HTTP/2
+    private HttpSession? _connection;       // the session that carries this HTTP/2 stream
     private Phase _phase;
     private int _requests;
     private bool _headBegun;
-    private SessionOutcome _outcome;        // reported when lingering ends
-    private long _deadline;                 // applies in Idle and Lingering
+    private SessionOutcome _outcome;        // reported when Lingering or Departed ends
+    private long _deadline;                 // applies in Idle, Lingering and Departed; the streams set it for the last
     private long _discarded;                // the bytes read while lingering
     private long _timerDeadline = long.MaxValue;    // the time that the timer is set to
 
@@ -83,7 +89,7 @@ internal class HttpSession : Session, IPipelineClient
     public override SessionPhase? CurrentPhase => _phase switch
     {
         Phase.Free => null,
-        Phase.Idle or Phase.Streams => SessionPhase.Request,
+        Phase.Idle or Phase.Streams or Phase.Departed => SessionPhase.Request,
         Phase.Transaction => _transaction.Phase,
         Phase.Lingering => SessionPhase.Last,
         _ => SessionPhase.Data,
@@ -134,6 +140,7 @@ internal class HttpSession : Session, IPipelineClient
     {
         Client.Attach(stream, owner.Client);
         Begin(owner);
+        _connection = owner as HttpSession;
         Exchange.Reuse!.Private = owner.Exchange.Reuse!.Private;
         AwaitFirstRequest();
     }
@@ -162,8 +169,9 @@ internal class HttpSession : Session, IPipelineClient
         if (_phase == Phase.Free)
             return;
         Client.OnEvents(events);
-        // A half-closed client may still be waiting for its response. A client whose connection has failed is not.
-        if ((events & EpollEvents.Error) != 0 && _phase == Phase.Transaction)
+        // A half-closed client may still be waiting for its response. A client whose connection has failed is not. But a caller that
+        // starts a PHP job closes without reading, which unread TLS tickets turn into a reset. ClientDeparture decides about that one.
+        if ((events & EpollEvents.Error) != 0 && _phase == Phase.Transaction && (Client.IsStream || !_transaction.AwaitsScript))
             End(SessionOutcome.ClientReset, abort: true);
         else if ((events & EpollEvents.Error) != 0 && _phase == Phase.Lingering)
             End(_outcome, abort: false);
@@ -252,6 +260,9 @@ internal class HttpSession : Session, IPipelineClient
                 break;
             case Phase.Transaction:
                 _transaction.OnTimeout();
+                break;
+            case Phase.Departed:
+                End(_outcome, abort: _outcome == SessionOutcome.ClientReset);
                 break;
             case Phase.Tunnel:
                 EndIfFinished(_tunnel!.OnTimeout());
@@ -379,6 +390,7 @@ internal class HttpSession : Session, IPipelineClient
         if (!isSelected || !Client.Protocol.IsPersistent)
             return false;
         _phase = Phase.Streams;
+        _deadline = long.MinValue;
         _transaction.Request.Unread.Clear();
         (_streams = Loop.Http2Clients.Rent()).Begin(this, received);
         return true;
@@ -395,16 +407,25 @@ internal class HttpSession : Session, IPipelineClient
                 ScheduleResume();
                 break;
             case FrameReadResult.Ended:
-                End(SessionOutcome.ClientClosed, abort: false);
+                OnHttp2Closed(SessionOutcome.ClientClosed);
                 break;
             case FrameReadResult.Broken:
-                End(SessionOutcome.ClientReset, abort: true);
+                OnHttp2Closed(SessionOutcome.ClientReset);
                 break;
             case FrameReadResult.Failed:
                 return EndHttp2(SessionOutcome.BadRequest);
         }
 
         return false;
+    }
+
+    private void OnHttp2Closed(SessionOutcome outcome)
+    {
+        _outcome = outcome;
+        if (_streams!.StreamCount > 0 && Loop.Now < _deadline)
+            _phase = Phase.Departed;
+        else
+            End(outcome, abort: outcome == SessionOutcome.ClientReset);
     }
 
     /// <summary>Sends GOAWAY and lingers. Closing immediately could send an RST that overtakes the frame.</summary>
@@ -434,12 +455,16 @@ internal class HttpSession : Session, IPipelineClient
     private bool ProcessTransaction()
     {
         if (!_transaction.Process())
+        {
+            if (_connection is { _phase: Phase.Streams } && _transaction.AwaitsScript)
+                _connection._deadline = Loop.Now + ScriptStartMilliseconds;
             return false;
+        }
+
         switch (_transaction.Next)
         {
             case AfterTransaction.Tunnel:
                 _phase = Phase.Tunnel;
-                Exchange.MarkLongLived();
                 (_tunnel ??= new Tunnel(this, Exchange, _transaction.Request.Body, _transaction.Response.Body))
                     .Begin(hasPendingResponse: true);
                 _transaction.Request.Unread.MoveTo(_transaction.Request.Body);

@@ -88,6 +88,11 @@ internal sealed class HttpTransaction : IExchangeOwner
 
     public bool IsResponseComplete => _phase == TransactionPhase.Responding && Response.Body.IsDone;
 
+    /// <summary>True if the request may be for a PHP script, and has yet to reach it.</summary>
+    public bool AwaitsScript => _phase is not (TransactionPhase.Responding or TransactionPhase.Ended)
+        && Request.Context?.Backend is { Settings.Http.Php: not null }
+        && !(_phase == TransactionPhase.AwaitingResponse && Request.Body.IsAllRead);
+
     HoldLimit IExchangeOwner.HoldLimit
     {
         get
@@ -428,9 +433,13 @@ internal sealed class HttpTransaction : IExchangeOwner
         switch (Response.ReadHead(Server!))
         {
             case ResponseState.Started:
+                // A complete response releases its slot at once.
+                if (!Response.Body.IsDone)
+                    Exchange.MarkLongLived();
                 OnResponseStarted();
                 break;
             case ResponseState.Upgraded:
+                Exchange.MarkLongLived();
                 _phase = TransactionPhase.Ended;
                 Next = AfterTransaction.Tunnel;
                 ReleaseRequest();

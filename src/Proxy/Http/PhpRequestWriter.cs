@@ -44,8 +44,8 @@ internal sealed class PhpRequestWriter(EventLoop loop)
         var writer = new RecordWriter(loop.Layers.Get<EncodingBuffer>().GetSpan(size));
         writer.BeginRequest();
         writer.AddParam("GATEWAY_INTERFACE"u8, "CGI/1.1"u8);
-        // WordPress offers permalinks without /index.php only if it finds the name of a server that has a fallback.
-        writer.AddParam("SERVER_SOFTWARE"u8, "haactors (like nginx)"u8);
+        // Applications choose features such as X-Accel-Redirect by this name, so it must not contain that of another server.
+        writer.AddParam("SERVER_SOFTWARE"u8, "haactors"u8);
         writer.AddParam("REDIRECT_STATUS"u8, "200"u8);
         writer.AddParam("DOCUMENT_ROOT"u8, root);
         writer.AddParam("SCRIPT_FILENAME"u8, root, script.Name);

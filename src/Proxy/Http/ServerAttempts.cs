@@ -81,6 +81,8 @@ internal sealed class ServerAttempts(HttpTransaction transaction, HttpSession se
     private void OnStaleConnection(LoopServer server)
     {
         FailoverPolicy.OnDropped(server.Record);
+        if (Server is { Uses: 1, IsStream: false })
+            server.Load.KeepAlive.OnLost(Server.Loop.Now);
         if (Exchange.TryAgain(AttemptFailure.Stale, SessionOutcome.ServerReset))
             return;
         // After a close, most clients send the request again, whatever its method. HAProxy relies on that (http_ana.c, abort_keep_alive).

@@ -9,10 +9,13 @@ internal abstract class BalancedServer
     /// <summary>The server's current score in the smooth weighted round robin algorithm.</summary>
     public int Score { get; set; }
 
+    /// <summary>For <see cref="LeastBusy"/>: true if the server has taken the turn of another since its own.</summary>
+    public bool HasSubstituted { get; set; }
+
     /// <summary>The slots in use, across all loops.</summary>
     public abstract long OpenSessions { get; }
 
-    /// <summary>Those of the <see cref="OpenSessions"/> that are not WebSockets, event streams or sessions of an old worker.</summary>
+    /// <summary>Those of the <see cref="OpenSessions"/> that still wait for their response, in this worker.</summary>
     public virtual long ActiveRequests => OpenSessions;
 
     public abstract bool HasFreeSlot { get; }

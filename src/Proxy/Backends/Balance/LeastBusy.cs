@@ -2,11 +2,13 @@ namespace HaActors.Proxy.Backends.Balance;
 
 /// <summary>
 /// Gives turns by weight, like <see cref="RoundRobin"/>. A server leaves its turn to the least busy one if that would then still be no
-/// busier, relative to the weights. An idle server with a small weight therefore gets its share and no more.
+/// busier, relative to the weights. Unequal weights state the shares that the operator wants, as for a canary. A server then takes at most
+/// one other turn for each of its own, because the others may only be holding long polls.
 /// </summary>
 internal sealed class LeastBusy(BalancedServer[] servers, int next) : Balancer
 {
     private readonly RoundRobin _turns = new(servers);
+    private readonly bool _limitsShares = servers.DistinctBy(server => server.Weight).Count() > 1;
     private int _start = servers.Length == 0 ? 0 : next % servers.Length;     // rotates the substitutes that are equally busy
 
     public override int Next => _start;
@@ -14,6 +16,7 @@ internal sealed class LeastBusy(BalancedServer[] servers, int next) : Balancer
     public override BalancedServer? Pick(ulong hash, ReadOnlySpan<BalancedServer> failed)
     {
         var inTurn = _turns.Pick(hash, failed);
+        inTurn?.HasSubstituted = false;
         if (inTurn is not { ActiveRequests: > 0 and var bestLoad })
             return inTurn;
         var best = inTurn;
@@ -22,7 +25,7 @@ internal sealed class LeastBusy(BalancedServer[] servers, int next) : Balancer
             var server = servers[i];
             var load = server.ActiveRequests + 1;
             var excess = (load * best.Weight) - (bestLoad * server.Weight);
-            if ((excess < 0 || (excess == 0 && best == inTurn)) && IsEligible(server, failed) && server.MayTakeOtherTurns)
+            if ((excess < 0 || (excess == 0 && best == inTurn)) && IsEligible(server, failed) && MaySubstitute(server))
             {
                 best = server;
                 bestLoad = load;
@@ -30,6 +33,9 @@ internal sealed class LeastBusy(BalancedServer[] servers, int next) : Balancer
             }
         }
 
+        best.HasSubstituted = best != inTurn;
         return best;
     }
+
+    private bool MaySubstitute(BalancedServer server) => !(_limitsShares && server.HasSubstituted) && server.MayTakeOtherTurns;
 }

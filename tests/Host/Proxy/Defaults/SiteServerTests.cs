@@ -24,7 +24,7 @@ public sealed class SiteServerTests : KeptClientTest
         Assert.Equal(expected, Read($"\"a.test\" {{ to = @A, {keys} }}", more).Backends.Single(each => each.Site is not null).Balance);
 
     [Fact]
-    public async Task Writes_in_sequence_leave_one_server_connection_for_each_loop()
+    public async Task Writes_in_sequence_leave_at_most_two_server_connections_for_each_loop()
     {
         ConcurrentDictionary<string, bool> open = [];
         await using var server = new TestServer(context =>
@@ -39,27 +39,59 @@ public sealed class SiteServerTests : KeptClientTest
         for (var i = 0; i < 30; i++)
         {
             Assert.Equal(200, (await SendAsync(Post)).Status);
-            if (i >= 20)
+            Poll.Until(() => open.Count(each => each.Value) <= 4, Timeout);
+            if (i is 10 or >= 20)
                 Skip(1);
         }
 
         Assert.NotEqual(0, Plane.ReadCounters().Backends.Sum(backend => backend.Exchanges.Reuses));
-        Assert.True(open.Count > 9, "a write has used an old connection");
-        Poll.Until(() => open.Count(each => each.Value) <= 2, Timeout);
+        Assert.True(open.Count > 20, "a write has used an old connection");
 
         static IConnectionLifetimeFeature ConnectionOf(HttpContext context) => context.Features.Get<IConnectionLifetimeFeature>()!;
     }
 
     [Theory]
-    [InlineData("Connection: upgrade\r\nUpgrade: websocket\r\n", 101)]
-    [InlineData("", 200)]
-    public async Task Open_WebSockets_and_event_streams_do_not_make_a_server_busy(string headers, int status)
+    [InlineData("", 0, 0, false)]
+    [InlineData("", 1, 0, true)]
+    [InlineData("", 0, 1000, true)]
+    [InlineData("backend.http-reuse = always", 0, 0, true)]
+    [InlineData("backend.pool-purge-delay = 400ms", 0, 250, true)]
+    [InlineData("backend.http-server-close = on", 1, 1000, false)]
+    public async Task Write_reuses_a_connection_only_if_the_server_has_kept_one_open(string keys, int reads, int pause, bool reuses)
+    {
+        const string Write = "POST / HTTP/1.1\r\nHost: a.test\r\nContent-Length: 0\r\n\r\n";
+        ConcurrentQueue<string> connections = [];
+        await using var server = new TestServer(context => Task.Run(() => connections.Enqueue(context.Connection.Id)));
+        Configure($"\"a.test\" {{ to = \"{server.Endpoint}\", {keys} }}");
+        StopClocks(ahead: 0);
+        using var client = await ConnectAsync();
+
+        foreach (var request in Enumerable.Repeat(Get, reads).Prepend(Write))
+            await ExchangeAsync(client, request);
+        StopClocks(ahead: pause);
+        await ExchangeAsync(client, Write);
+        await ExchangeAsync(client, Write);
+
+        Assert.Equal(reuses, connections.SkipLast(1).Contains(connections.Last()));
+
+        void StopClocks(int ahead) => Plane.RunOnEveryLoop((loop, _) =>
+        {
+            var now = loop.Clock() + ahead;
+            loop.Clock = () => now;
+        });
+    }
+
+    [Theory]
+    [InlineData("Connection: upgrade\r\nUpgrade: websocket\r\n", 101, null)]
+    [InlineData("", 200, "text/event-stream")]
+    [InlineData("", 200, "application/zip")]
+    public async Task Open_WebSockets_streams_and_downloads_do_not_make_a_server_busy(string headers, int status, string? type)
     {
         await using var first = new TestServer(async context =>
         {
             if (context.Request.Path != "/live")
                 return;
-            context.Response.ContentType = "text/event-stream";
+            context.Response.ContentType = type;
             if (context.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true } upgrade)
                 await upgrade.UpgradeAsync();
             else
