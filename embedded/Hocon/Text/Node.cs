@@ -1,4 +1,4 @@
-// HoconText: the HOCON reader shared, as linked source, by the stand-ins for Akka (Akka.Configuration) and Hocon.
+// HoconText: the HOCON reader of the stand-in for Hocon. HaActors.Config links the same source.
 //   HoconTextParser.Parse(text, include)  -> ObjectNode, all includes read and all substitutions resolved
 //   ObjectNode.Find(path) / Merge         -> look up, lay one tree over another
 //   NodeReader.ToInt64(node), ...         -> typed values, FormatException when a value is not of the type

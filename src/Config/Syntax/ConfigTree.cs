@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
+using HaActors.Embedded.HoconText;
 using HaActors.Net.Common;
 using HaActors.Net.Files;
 using Hocon;
 
 namespace HaActors.Config.Syntax;
 
-/// <summary>An immutable parsed value. Only this file references the HOCON parser.</summary>
+/// <summary>An immutable parsed value. Only this file references the Hocon package.</summary>
 /// <param name="Path">Path in the configuration.</param>
 /// <param name="Source">File and line.</param>
 internal abstract record ConfigValue(string Path, string Source);
@@ -60,35 +61,44 @@ internal static class ConfigTree
             return null;
         }
 
-        var input = new ParserInput(text, pastesIncludes: !StandIns.IsEmbedded("Hocon.Configuration"));
+        var input = new ParserInput(text, pastesIncludes: false);
         try
         {
-            var root = HoconConfigurationFactory.ParseString(input.ReadMain(), (_, name) => Task.FromResult(input.ReadInclude(name))).Root;
-            foreach (var file in text.Files)
-            {
-                if (file.Scanned.FirstReserved is not { } at)
-                    continue;
-                errors.Add(SyntaxError(file, FileText.LineAt(file.Text, at), $"a value with '{file.Text[at]}' must be in double quotes"));
-                return null;
-            }
-
-            var tree = (ConfigObject)new Builder(text.Lines.FirstOrDefault(""), errors).Build(root, "", KeyOrigin.From(text));
-            if (errors.Count > 0)
+            var tree = StandIns.IsEmbedded("Hocon.Configuration") ? Read(text, input, errors) : ReadWithPackage(text, input, errors);
+            if (tree is null || errors.Count > 0)
                 return null;
             return input.HasPlaceholders ? InheritedLists.Expand(tree) : tree;
         }
-        catch (Exception e) when (e is HoconException or HoconParserException or FormatException or InvalidCastException)
+        catch (Exception e) when (e is HoconException or HoconParserException or HoconTextException or FormatException
+            or InvalidCastException)
         {
-            // Strips the path and line number that Hocon 2.0.4 appends to its message. The path contains the value if '=' was forgotten,
-            // and the line number ignores includes.
-            var (file, message) = input.Locate(e.Message.Split(" At path '")[0]);
-            errors.Add(SyntaxError(file, (e as HoconParserException)?.LineNumber ?? 0, message));
+            var (file, message) = input.Locate(e.Message);
+            var line = (e as HoconParserException)?.LineNumber ?? (e as HoconTextException)?.Line ?? 0;
+            errors.Add(SyntaxError(file, line, message));
             return null;
         }
-        catch (Exception e) when (e is not OutOfMemoryException && !StandIns.IsEmbedded("Hocon.Configuration"))
+    }
+
+    private static ConfigObject Read(ConfigText text, ParserInput input, ICollection<ConfigError> errors)
+    {
+        var root = HoconConfigurationFactory.ParseString(input.ReadMain(), (_, name) => Task.FromResult(input.ReadInclude(name))).Root;
+        return (ConfigObject)new Builder(text.Lines.FirstOrDefault(""), errors).Build(root, "", KeyOrigin.From(text));
+    }
+
+    /// <summary>Our parser reads the text first, so syntax errors are the same in every build.</summary>
+    private static ConfigObject? ReadWithPackage(ConfigText text, ParserInput input, ICollection<ConfigError> errors)
+    {
+        var expected = HoconTextParser.Parse(input.ReadMain(), (_, name) => input.ReadInclude(name));
+        try
         {
-            // Hocon 2.0.4 fails with arbitrary exceptions on some malformed texts, such as one that ends with '['.
-            errors.Add(SyntaxError(text, 0, $"the parser failed with {e.GetType().Name}"));
+            var tree = Read(text, new ParserInput(text, pastesIncludes: true), errors);
+            if (PackageCheck.FindError(expected, tree) is { } misread)
+                errors.Add(misread);
+            return tree;
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            errors.Add(PackageCheck.DescribeFailure(e, text));
             return null;
         }
     }

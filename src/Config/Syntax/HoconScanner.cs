@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text;
 
 namespace HaActors.Config.Syntax;
 
@@ -20,6 +19,9 @@ internal sealed record HoconStatement(ImmutableArray<string> Path, int Start, in
 
     /// <summary>True if the key is followed by <c>+=</c>.</summary>
     public bool Appends { get; init; }
+
+    /// <summary>True if a substitution is the value or is concatenated with it, as in <c>{ a = 1 } ${other}</c>.</summary>
+    public bool Copies { get; init; }
 }
 
 /// <summary>
@@ -41,33 +43,29 @@ internal sealed class HoconScanner
 
     private const string Include = "include";
 
-    /// <summary>
-    /// The characters that the HOCON specification forbids in unquoted values, except those that have another syntactic meaning there.
-    /// </summary>
-    private const string Reserved = ":=`^?!@*&\\";
-
     private readonly string _text;
-    private readonly Stack<ImmutableArray<string>> _objects = new([[]]);
     private readonly List<HoconStatement> _found = [];
-    private readonly StringBuilder _word = new();
-    private int _position;
+
+    // For each open brace, the index of its key in _found. Null for the braces that may enclose a whole file.
+    private readonly Stack<int?> _owners = [];
+    private HoconToken _token;
     private bool _hasExtraClosingBrace;
 
-    private HoconScanner(string text) => _text = text;
+    private HoconScanner(string text)
+    {
+        _text = text;
+        MoveTo(0);
+    }
 
     public IReadOnlyList<HoconStatement> Statements => _found;
 
     /// <summary>True if the text closes exactly the blocks that it opens.</summary>
-    public bool IsBalanced => _objects.Count == 1 && !_hasExtraClosingBrace;
+    public bool IsBalanced => _owners.Count == 0 && !_hasExtraClosingBrace;
 
     /// <summary>Whether objects, lists or the elements of a key are nested deeper than <see cref="MaxDepth"/>.</summary>
     public bool NestsTooDeep { get; private set; }
 
-    /// <summary>
-    /// The index of the first reserved character in an unquoted value, or null. Hocon 2.0.4 accepts some of them, and so reads
-    /// <c>a = 1 b = 2</c> as one value.
-    /// </summary>
-    public int? FirstReserved { get; private set; }
+    private ImmutableArray<string> Enclosing => _owners.TryPeek(out var owner) && owner is { } index ? _found[index].Path : [];
 
     public static IEnumerable<HoconStatement> FindIncludes(string text) =>
         text.Contains(Include, StringComparison.Ordinal) ? Scan(text).Statements.Where(statement => statement.Include is not null) : [];
@@ -75,199 +73,135 @@ internal sealed class HoconScanner
     public static HoconScanner Scan(string text)
     {
         var scanner = new HoconScanner(text);
-        while (scanner._position < text.Length)
+        while (scanner._token.Kind != TokenKind.EndOfText)
             scanner.ScanNext();
         return scanner;
     }
 
-    private char Current => _position < _text.Length ? _text[_position] : '\n';
-
     private void ScanNext()
     {
-        if (SkipComment() || char.IsWhiteSpace(Current) && Advance() || Current == ',' && Advance())
-            return;
-        switch (Current)
+        switch (_token.Kind)
         {
-            case '{': // the braces that may enclose a whole file
-                EnterObject(_objects.Peek());
+            case TokenKind.OpenBrace:
+                EnterObject(owner: null);
                 break;
-            case '}':
-                if (_objects.Count > 1)
-                    _objects.Pop();
-                else
-                    _hasExtraClosingBrace = true;
-                _position++;
+            case TokenKind.CloseBrace:
+                LeaveObject();
                 break;
-            default:
+            case TokenKind.Quoted or TokenKind.Unquoted:
                 if (!TryScanInclude())
                     ScanKey();
+                break;
+            default:
+                Advance();
                 break;
         }
     }
 
-    /// <summary>Enters an object. Stops scanning if the nesting is too deep.</summary>
-    private void EnterObject(ImmutableArray<string> path)
+    private void EnterObject(int? owner)
     {
-        _objects.Push(path);
-        _position++;
-        CheckDepth(_objects.Count);
+        _owners.Push(owner);
+        Advance();
+        CheckDepth(_owners.Count + 1);
     }
 
+    /// <summary>The value of the object's key continues to the end of the line, possibly with another object.</summary>
+    private void LeaveObject()
+    {
+        _hasExtraClosingBrace |= !_owners.TryPop(out var owner);
+        Advance();
+        if (owner is { } index)
+            ScanValue(index);
+    }
+
+    /// <summary>Stops scanning if the nesting is too deep.</summary>
     private void CheckDepth(int depth)
     {
-        if (depth > MaxDepth)
-            (NestsTooDeep, _position) = (true, _text.Length);
+        if (depth <= MaxDepth)
+            return;
+        NestsTooDeep = true;
+        MoveTo(_text.Length);
     }
 
     private bool TryScanInclude()
     {
-        if (string.CompareOrdinal(_text, _position, Include, 0, Include.Length) != 0)
+        var keyword = _token;
+        if (_text.AsSpan(keyword.Start..keyword.End) is not Include)
             return false;
-        var start = _position;
-        _position += Include.Length;
-        while (_position < _text.Length && (char.IsAsciiLetter(Current) || Current is '(' or ' ' or '\t'))
-            _position++;
-        var wrapper = string.Concat(_text[(start + Include.Length).._position].Split(' ', '\t'));
-        if (Current != '"')
+        while (_token.Kind is TokenKind.Unquoted or TokenKind.Space)
+            Advance();
+        if (_token.Kind != TokenKind.Quoted)
         {
-            _position = start;
+            _token = keyword;
             return false;
         }
 
-        var target = ScanQuotedString();
-        while (Current is ')' or ' ')
-            _position++;
-        var namesFile = wrapper.Replace("required(", "").Trim() is "" or "file(";
-        var include = new HoconInclude(target, namesFile, wrapper.StartsWith("required(", StringComparison.Ordinal));
-        _found.Add(new HoconStatement(_objects.Peek(), start, _position, include));
+        var wrapper = string.Concat(_text[keyword.End.._token.Start].Split());
+        var namesFile = wrapper.Replace("required(", "") is "" or "file(";
+        var isRequired = wrapper.StartsWith("required(", StringComparison.Ordinal);
+        var include = new HoconInclude(HoconTokenizer.Unquote(_text, _token), namesFile, isRequired);
+        MoveTo(_text.Length - _text.AsSpan(_token.End).TrimStart(") ").Length);
+        _found.Add(new HoconStatement(Enclosing, keyword.Start, _token.Start, include));
         return true;
     }
 
     private void ScanKey()
     {
-        var start = _position;
-        var path = _objects.Peek();
-        _word.Clear();
-        var isPlain = true;
-        while (_position < _text.Length && Current is not ('=' or ':' or '{' or '}' or '\n' or ',' or '#') && !IsAt("+=") && !IsAt("//"))
-        {
-            isPlain &= Current != '.';
-            if (Current == '"')
-                _word.Append(ScanQuotedString());
-            else if (Current == '.')
-                EndWord();
-            else if (char.IsWhiteSpace(Current))
-                _position++;
-            else
-                _word.Append(_text[_position++]);
-        }
-
-        var end = _position;
-        path = path.Add(_word.ToString());
+        var start = _token.Start;
+        var key = HoconTokenizer.ReadPath(_text, start, out var end);
+        var path = Enclosing.AddRange(key);
+        MoveTo(end);
+        CheckDepth(path.Length);
         SkipBlankLines();
-        var appends = IsAt("+=") && Advance();
-        if (Current is '=' or ':')
-            _position++;
+        var appends = _token.Kind == TokenKind.Append;
+        if (appends || _token.Kind == TokenKind.Assign)
+            Advance();
         SkipBlankLines();
-        var valueStart = _position;
-        isPlain &= ScanValue(path) && !appends;
-        _found.Add(new HoconStatement(path, start, end, null, isPlain)
-        {
-            ValueStart = valueStart,
-            ValueEnd = Math.Min(_position, _text.Length),
-            Appends = appends,
-        });
 
-        void EndWord()
-        {
-            path = path.Add(_word.ToString());
-            _word.Clear();
-            _position++;
-            CheckDepth(path.Length);
-        }
+        _found.Add(new HoconStatement(path, start, end, null) { ValueStart = _token.Start, Appends = appends });
+        var isLiteral = ScanValue(_found.Count - 1);
+        _found[^1] = _found[^1] with { ValueEnd = _token.Start, IsPlain = isLiteral && key.Length == 1 && !appends };
     }
 
-    /// <summary>Advances past a value. If the value contains an object, scans the keys of that object as well.</summary>
+    /// <summary>Advances past a value, or into its next object.</summary>
+    /// <param name="owner">The index of the value's key.</param>
     /// <returns>True if the value contains neither an object to merge nor a substitution.</returns>
-    private bool ScanValue(ImmutableArray<string> path)
+    private bool ScanValue(int owner)
     {
         var depth = 0;
-        var objects = 0;
-        var isPlain = true;
-        while (_position < _text.Length)
+        var isLiteral = true;
+        for (; _token.Kind != TokenKind.EndOfText; Advance())
         {
-            if (SkipComment())
-                continue;
-            switch (Current)
+            isLiteral &= _token.Kind != TokenKind.Substitution;
+            switch (_token.Kind)
             {
-                case '"':
-                    ScanQuotedString();
-                    continue;
-                case '$' when _position + 1 < _text.Length && _text[_position + 1] == '{':
-                    _position = Math.Max(_text.IndexOf('}', _position), _position) + 1;
-                    isPlain = false;
-                    continue;
-                case '{' when depth == 0:
-                    EnterObject(path);
+                case TokenKind.NewLine or TokenKind.Comma or TokenKind.CloseBrace when depth == 0:
+                    return isLiteral;
+                case TokenKind.Substitution when depth == 0:
+                    _found[owner] = _found[owner] with { Copies = true };
+                    break;
+                case TokenKind.OpenBrace when depth == 0:
+                    EnterObject(owner);
                     return false;
-                case '[' or '{':
+                case TokenKind.OpenBrace or TokenKind.OpenBracket:
                     CheckDepth(++depth);
                     break;
-                case '}' when depth == 0:
-                    return isPlain;
-                case ']' or '}':
+                case TokenKind.CloseBrace or TokenKind.CloseBracket:
                     depth--;
                     break;
-                case '\n' or ',' when depth == 0:
-                    return isPlain;
             }
-
-            objects += Current switch { '{' => 1, '}' => -1, _ => 0 };
-            if (objects == 0 && Reserved.Contains(Current))
-                FirstReserved ??= _position;
-            _position++;
         }
 
-        return isPlain;
+        return isLiteral;
     }
-
-    /// <summary>Reads a string in plain or triple quotes, and advances the position past it.</summary>
-    private string ScanQuotedString()
-    {
-        var fence = string.CompareOrdinal(_text, _position, "\"\"\"", 0, 3) == 0 ? "\"\"\"" : "\"";
-        var start = _position + fence.Length;
-        _position = start;
-        while (_position < _text.Length && string.CompareOrdinal(_text, _position, fence, 0, fence.Length) != 0)
-            _position += fence.Length == 1 && Current == '\\' ? 2 : 1;
-        var content = _text[start..Math.Min(_position, _text.Length)];
-        _position = Math.Min(_position + fence.Length, _text.Length);
-        return content;
-    }
-
-    private bool IsAt(string expected) => string.CompareOrdinal(_text, _position, expected, 0, expected.Length) == 0;
 
     private void SkipBlankLines()
     {
-        SkipComment();
-        while (_position < _text.Length && char.IsWhiteSpace(Current))
-        {
-            _position++;
-            SkipComment();
-        }
+        while (_token.Kind is TokenKind.Space or TokenKind.NewLine or TokenKind.Comment)
+            Advance();
     }
 
-    private bool SkipComment()
-    {
-        if (Current != '#' && (Current != '/' || _position + 1 >= _text.Length || _text[_position + 1] != '/'))
-            return false;
-        while (_position < _text.Length && Current != '\n')
-            _position++;
-        return true;
-    }
+    private void Advance() => MoveTo(_token.End);
 
-    private bool Advance()
-    {
-        _position++;
-        return true;
-    }
+    private void MoveTo(int position) => _token = HoconTokenizer.Read(_text, position);
 }

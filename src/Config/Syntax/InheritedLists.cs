@@ -28,11 +28,12 @@ internal static class InheritedLists
                 var first = Enumerable.Range(1, each.Path.Length - 1)
                     .Select(length => copies.GetValueOrDefault(string.Join('.', each.Path[..length])))
                     .FirstOrDefault(copy => copy is not null) ?? each;
-                var rest = string.Concat(each.Path.Skip(first.Path.Length).Select(key => $".\"{key}\""));
-                placeholders.Add((first.Statement, $"{first.KeyText.TrimEnd()}{rest} = [\"{Placeholder}{each.Path[^1]}\"], "));
+                var rest = string.Concat(each.Path.Skip(first.Path.Length).Select(key => $".{HoconText.Quote(key)}"));
+                var item = HoconText.Quote(Placeholder + each.Path[^1]);
+                placeholders.Add((first.Statement, $"{first.KeyText.TrimEnd()}{rest} = [{item}], "));
             }
 
-            if (each.ValueText.StartsWith("${", StringComparison.Ordinal))
+            if (each.Statement.Copies)
                 copies.TryAdd(path, each);
         }
 

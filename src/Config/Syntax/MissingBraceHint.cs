@@ -1,19 +1,18 @@
-using System.Text.RegularExpressions;
-
 namespace HaActors.Config.Syntax;
 
 /// <summary>
 /// Guesses where a brace is missing. The parser fails only at the end of the file and reports the outermost brace. In an indented file, the
 /// first pair of braces with different indentation is near the mistake.
 /// </summary>
-internal static partial class MissingBraceHint
+internal static class MissingBraceHint
 {
     /// <summary>Returns a hint to append to the parser's message. Empty if the braces balance or the indentation gives no clue.</summary>
     public static string Find(ConfigText text)
     {
         var open = new Stack<int>();
         var guess = "";
-        foreach (var brace in TokenPattern().Matches(text.Text).Where(token => token.Value is "{" or "}").Select(token => token.Index))
+        var braces = HoconTokenizer.Split(text.Text).Where(token => token.Kind is TokenKind.OpenBrace or TokenKind.CloseBrace);
+        foreach (var brace in braces.Select(token => token.Start))
         {
             if (text.Text[brace] == '{')
                 open.Push(brace);
@@ -37,8 +36,4 @@ internal static partial class MissingBraceHint
             end++;
         return text[start..end];
     }
-
-    /// <summary>Matches braces, and the strings and comments in which braces do not count.</summary>
-    [GeneratedRegex("\"\"\"[\\s\\S]*?\"\"\"|\"(?:\\\\.|[^\"\\\\\\n])*\"|(?:#|//).*|[{}]")]
-    private static partial Regex TokenPattern();
 }

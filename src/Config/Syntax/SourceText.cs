@@ -49,10 +49,11 @@ internal static partial class SourceText
     {
         var end = statement.ValueEnd;
         var depth = text[end - 1] == '{' ? 1 : 0;
-        for (var token = Braces().Match(text, end); depth > 0 && token.Success; token = token.NextMatch())
+        while (depth > 0 && end < text.Length)
         {
-            depth += token.Value switch { "{" => 1, "}" => -1, _ => 0 };
-            end = token.Index + token.Length;
+            var token = HoconTokenizer.Read(text, end);
+            depth += token.Kind switch { TokenKind.OpenBrace => 1, TokenKind.CloseBrace => -1, _ => 0 };
+            end = token.End;
         }
 
         return end;
@@ -97,10 +98,6 @@ internal static partial class SourceText
 
     [GeneratedRegex(@"(^[ \t]*#.*\n)*^[ \t]*\z", RegexOptions.Multiline | RegexOptions.RightToLeft)]
     private static partial Regex CommentsAbove();
-
-    // Comments and quoted strings are matched too, but only so that their content is skipped.
-    [GeneratedRegex(""""(?:#|//).*|"""(?s:.*?)"""|"(?:\\.|[^"\\])*"|[{}]"""")]
-    private static partial Regex Braces();
 
     [GeneratedRegex(@"^(?!include)[a-z][a-z0-9-]*\z")]
     private static partial Regex PlainWord();

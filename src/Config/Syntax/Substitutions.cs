@@ -1,21 +1,34 @@
-using System.Text.RegularExpressions;
+using System.Text;
 
 namespace HaActors.Config.Syntax;
 
 /// <summary>Finds the substitutions, such as <c>${a.b}</c>, in a HOCON text.</summary>
-internal static partial class Substitutions
+internal static class Substitutions
 {
-    public static IEnumerable<string[]> FindPaths(string text) =>
-        text.Contains("${", StringComparison.Ordinal) ? Pattern().Matches(text).Select(PathOf).OfType<string[]>() : [];
+    public static IEnumerable<string[]> FindPaths(string text) => Find(text).Select(token => PathOf(text, token));
 
     /// <param name="textOf">Returns the replacement for a path, or null to keep the substitution.</param>
-    public static string Replace(string text, Func<string[], string?> textOf) =>
-        Pattern().Replace(text, match => (PathOf(match) is { } path ? textOf(path) : null) ?? match.Value);
+    public static string Replace(string text, Func<string[], string?> textOf)
+    {
+        var replaced = new StringBuilder();
+        var done = 0;
+        foreach (var token in Find(text))
+        {
+            if (textOf(PathOf(text, token)) is not { } replacement)
+                continue;
+            replaced.Append(text, done, token.Start - done).Append(replacement);
+            done = token.End;
+        }
 
-    private static string[]? PathOf(Match match) =>
-        match.Groups["path"] is { Success: true } path ? path.Value.Replace("\"", "").Split('.', StringSplitOptions.TrimEntries) : null;
+        return replaced.Append(text.AsSpan(done)).ToString();
+    }
 
-    // Comments and quoted strings are matched too, but only so that their content is skipped.
-    [GeneratedRegex(""""(?:#|//).*|"""(?s:.*?)"""|"(?:\\.|[^"\\])*"|\$\{\??(?<path>[^}$]*)\}"""")]
-    private static partial Regex Pattern();
+    private static IEnumerable<HoconToken> Find(string text) =>
+        text.Contains("${", StringComparison.Ordinal) ? HoconTokenizer.Split(text).Where(each => each.Kind == TokenKind.Substitution) : [];
+
+    private static string[] PathOf(string text, HoconToken token)
+    {
+        var opening = text.AsSpan(token.Start).StartsWith("${?") ? "${?" : "${";
+        return [.. HoconTokenizer.ReadPath(text, token.Start + opening.Length, out _)];
+    }
 }

@@ -15,11 +15,11 @@ internal static partial class TypoHints
     /// <summary>Returns a hint for a line that is not valid HOCON, or empty if there is none.</summary>
     public static string FindLineHint(string line)
     {
-        var text = CommentPattern().Replace(line, "$1");
+        var text = string.Concat(HoconTokenizer.Split(line).Select(token => Simplify(line, token)));
         return text.AsSpan().IndexOfAny(Typographic) >= 0 ? TypographicQuotesHint
             : text.Contains(FileText.Unreadable) ? "; it contains invalid UTF-8: save the file as UTF-8"
             : SingleQuotedPattern().IsMatch(text) ? "; single quotes are not valid: use \""
-            : SemicolonPattern().IsMatch(text) ? "; a semicolon is not a separator: use a comma"
+            : text.Contains(';') ? "; a semicolon is not a separator: use a comma"
             : SecondKeyOnLinePattern().Match(text) is { Success: true } next ? $"; a comma is missing before {next.Groups["key"].Value}"
             : "";
     }
@@ -31,17 +31,18 @@ internal static partial class TypoHints
         : MissingCommaPattern().IsMatch(value) && path.EndsWith(']') ? "; a comma is missing between the values"
         : "";
 
-    /// <summary>Matches comments. Quoted strings are captured and kept, because they may contain a comment marker.</summary>
-    [GeneratedRegex("(\"(?:\\\\.|[^\"\\\\])*\")|(?:#|//).*")]
-    private static partial Regex CommentPattern();
+    /// <summary>Drops comments and the content of strings. A string stays if a typographic quote may have been meant to end it.</summary>
+    private static string Simplify(string line, HoconToken token) => token.Kind switch
+    {
+        TokenKind.Comment => "",
+        TokenKind.Quoted when !line.AsSpan(token.Start..token.End).ContainsAny(Typographic) => "string",
+        _ => line[token.Start..token.End],
+    };
 
     [GeneratedRegex(@"[=:\[,]\s*'[^']*'")]
     private static partial Regex SingleQuotedPattern();
 
-    [GeneratedRegex(@"^(?:[^""]|""[^""]*"")*;")]
-    private static partial Regex SemicolonPattern();
-
-    [GeneratedRegex(@"=\s*(?:""[^""]*""|[^\s"",{}\[\]=]+)\s+(?<key>[\w.-]+)\s*[={]")]
+    [GeneratedRegex(@"=\s*[^\s"",{}\[\]=]+\s+(?<key>[\w.-]+)\s*[={]")]
     private static partial Regex SecondKeyOnLinePattern();
 
     /// <summary>Matches two strings that HOCON concatenated, such as "*:80" "*:81" without a comma.</summary>

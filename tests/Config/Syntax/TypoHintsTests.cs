@@ -54,13 +54,13 @@ public sealed class TypoHintsTests
     }
 
     [Theory]
-    [InlineData("a = 1 b = 2", 8)]
-    [InlineData("a = '*:9000'", 5)]
-    [InlineData("a = [x, y:1]", 9)]
-    [InlineData("a = \"*:9000\" # b = c!", null)]
-    [InlineData("a : ${?B}, c += [{ d = 1, e : [2] }], f { g = 1e+3 }", null)]
-    public void Scanner_detects_reserved_characters_that_the_Hocon_library_would_accept(string text, int? index) =>
-        Assert.Equal(index, HoconScanner.Scan(text).FirstReserved);
+    [InlineData("a = 1 b = 2", false)]
+    [InlineData("a = '*:9000'", false)]
+    [InlineData("a = [x, y:1]", false)]
+    [InlineData("a = \"*:9000\" # b = c!", true)]
+    [InlineData("a : ${?B}, c += [{ d = 1, e : [2] }], f { g = 1e+3 }", true)]
+    public void Reserved_characters_that_the_Hocon_package_would_accept_need_quotes(string text, bool isValid) =>
+        Assert.Equal(isValid, ConfigTree.Parse(ConfigLoader.FromText("", text), []) is not null);
 
     [Fact]
     public void Value_that_is_not_utf8_is_rejected()
