@@ -6,6 +6,7 @@ using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Net.Model;
+using HaActors.Net.Native.Network;
 using HaActors.Proxy.Tls;
 
 namespace HaActors.Host.Cli;
@@ -68,9 +69,8 @@ internal static class CheckCommand
         if (settings.AllowsUnauthenticatedPeers)
             errors.WriteLine($"note: {ConfigWarnings.FormatNoAuthWarning(settings)}");
         // Without the node's interface, the file is meant for another machine.
-        var kernel = checkKernel is not null && interfaces.Has(settings.Services.Node.Interface)
-            ? checkKernel(settings.Services)
-            : KernelCheck.Skipped;
+        var checksMachine = checkKernel is not null && interfaces.Has(settings.Services.Node.Interface);
+        var kernel = checksMachine ? checkKernel!(settings.Services) : KernelCheck.Skipped;
         foreach (var note in ConfigWarnings.Find(settings, interfaces, DateTime.UtcNow).Concat(kernel.Warnings)
             .Concat(ExposedFiles.FindWarnings(settings, result.Written)).Concat(result.Warnings)
             .Concat(new FolderCheck(settings.Services).FindWarnings()))
@@ -82,6 +82,8 @@ internal static class CheckCommand
         var failures = kernel.Errors.ToList();
         if (checkKernel is not null && Http3Check.FindError(settings.Services) is { } missingLibrary)
             failures.Add(missingLibrary);
+        if (checksMachine && settings.Services.Vips is [var vip, ..] && !PcapLibrary.IsInstalled)
+            failures.Add($"ha.vips.{vip.Name}: {PcapLibrary.Missing}");
         failures.ForEach(errors.WriteLine);
         return failures.Count > 0 ? ExitStatus.BadConfiguration : ReportSuccess(file, settings, output);
     }

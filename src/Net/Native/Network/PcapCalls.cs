@@ -11,10 +11,7 @@ internal static unsafe class PcapCalls
     // The offset of the length in struct pcap_pkthdr (pcap/pcap.h). It follows the timestamp, which has 16 bytes on 64-bit systems.
     private const int LengthInHeader = 16;
 
-    // The library names in the order in which SharpPcap tries them, so that this class and SharpPcap load the same library.
-    private static readonly string[] Names = ["libpcap.so", "libpcap.so.0", "libpcap.so.0.8", "libpcap.so.1"];
-
-    private static readonly nint Library = Load();
+    private static readonly nint Library = PcapLibrary.TryLoad() ?? throw new DllNotFoundException(PcapLibrary.Missing);
     private static readonly delegate* unmanaged<nint, int> GetFd =
         (delegate* unmanaged<nint, int>)NativeLibrary.GetExport(Library, "pcap_get_selectable_fd");
     private static readonly delegate* unmanaged<nint, Statistics*, int> GetStatistics =
@@ -31,17 +28,6 @@ internal static unsafe class PcapCalls
     {
         Statistics statistics;
         return GetStatistics(capture.DangerousGetHandle(), &statistics) == 0 ? statistics.Dropped : 0;
-    }
-
-    private static nint Load()
-    {
-        foreach (var name in Names)
-        {
-            if (NativeLibrary.TryLoad(name, out var library))
-                return library;
-        }
-
-        throw new DllNotFoundException("libpcap is missing (Debian package libpcap0.8)");
     }
 
     /// <summary>struct pcap_stat, pcap/pcap.h.</summary>
