@@ -38,8 +38,11 @@ usage: ./ha COMMAND
   sim rollouts [--seed N]   the same for config apply: forks, newcomers, full disks and wrong clocks
   bench NAME [OPTION...]    runs a benchmark; ./ha bench lists the names
   package [ARCHITECTURE]    builds a self-contained Debian package and tar.gz in artifacts/package; amd64 or arm64
+  package rpm [ARCHITECTURE]
+                            the same with an RPM instead of the Debian package
   package image             builds a container image as an OCI archive, in artifacts/package
   package tool              builds packages for dotnet tool install, in artifacts/package
+  docs [serve]              builds the manual as a web site in artifacts/docs/site; serve shows it on port 8080
   format [--check]          formats the source, or only checks it; both run the analyzers
 
 environment:
@@ -232,6 +235,7 @@ bench)
     exec dotnet run -c Release -p:RunAnalyzers=false --project bench/HaActors.Bench.csproj -- "$@"
     ;;
 package) . "$root/packaging/package.sh" ;;
+docs) shift; . "$root/packaging/site/build.sh" ;;
 format)
     [ "${2:-}" = --check ] || no_more "$@"
     need_sdk
