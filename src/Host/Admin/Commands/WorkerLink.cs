@@ -40,7 +40,7 @@ internal sealed class WorkerLink(IDataPlane plane)
         await Task.WhenAny(result, ping, Task.Delay(PingGrace));
         if (result.IsCompleted || ping.IsCompleted)
             return await result;
-        var silent = new WorkerSilentException("the reload completes when it responds or is replaced, and the log then has the result");
+        var silent = new WorkerSilentException("the reload completes when it responds, or fails if it is replaced; see the log");
         return new CommandResult(false, silent.Message) { IsTransient = true };
     }
 }
