@@ -11,9 +11,10 @@ public sealed class ConfigApplyTests
     [SkippableFact]
     public void Configuration_change_is_applied_on_all_nodes_or_on_none()
     {
-        using var site = new SiteUnderTest(ConfigApply.Nodes, ConfigApply.Addresses);
+        // A rollout watches each node for as long as its checks may take.
+        using var site = new SiteUnderTest(ConfigApply.Nodes, ConfigApply.Addresses, slowTimers: false);
         // Other tests share the machine. A stalled node must keep its addresses and its membership.
-        LabSite.AppendSharedConfig("ha.vip-defaults.advert-interval = 1s");
+        LabSite.AppendSharedConfig("ha.vip-defaults.advert-interval = 1s, ha.cluster.acceptable-pause = 8s");
         var reporter = TimeLimits.CreateReporter();
 
         ConfigApply.RunShort(reporter, site.Lab);
