@@ -58,6 +58,8 @@ internal sealed partial class ListenerState(int loops, ImmutableArray<HeldListen
     /// <summary>Closes the node's copies of the inherited sockets. Those that a frontend has taken stay open.</summary>
     public void CloseInherited()
     {
+        if (_inherited.Count > 0)
+            ListenSockets.Reserve([.. Binds.All, .. _inherited.Select(each => new Bind("", each.Key, each.Value))]);
         FileDescriptor.CloseAll(_inherited.Values.SelectMany(sockets => sockets));
         _inherited.Clear();
     }
@@ -97,5 +99,9 @@ internal sealed partial class ListenerState(int loops, ImmutableArray<HeldListen
     private ImmutableArray<int> OpenSockets(FrontendSettings frontend, IPEndPoint endpoint, bool isOwn) =>
         _inherited.TryGetValue(endpoint, out var sockets)
             ? [.. sockets.Select(socket => FileDescriptor.Duplicate(socket, 0))]
-            : ListenSockets.Open(frontend, endpoint, loops, isOwn || _inherited.Keys.Any(endpoint.Overlaps));
+            : ListenSockets.Open(frontend, endpoint, loops, isOwn || _inherited.Keys.Any(endpoint.Overlaps), FindSibling(endpoint));
+
+    private int? FindSibling(IPEndPoint endpoint) =>
+        Binds.All.Where(bind => bind.Endpoint.Port == endpoint.Port).SelectMany(bind => bind.Sockets)
+            .Concat(_inherited.Where(each => each.Key.Port == endpoint.Port).SelectMany(each => each.Value)).Cast<int?>().FirstOrDefault();
 }

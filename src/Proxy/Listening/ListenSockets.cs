@@ -16,15 +16,17 @@ internal static class ListenSockets
 
     /// <summary>Opens one socket per loop for an endpoint. The kernel distributes new connections among them by hash.</summary>
     /// <param name="isOwn">True if this process already listens on the port, on the same address or the wildcard.</param>
+    /// <param name="sibling">A listener of this process on the same port. Only sockets with its owner can share the port.</param>
     /// <exception cref="ListenException">The endpoint cannot be bound. No socket is left open.</exception>
-    public static ImmutableArray<int> Open(FrontendSettings frontend, IPEndPoint endpoint, int loops, bool isOwn)
+    public static ImmutableArray<int> Open(FrontendSettings frontend, IPEndPoint endpoint, int loops, bool isOwn, int? sibling = null)
     {
+        var owner = (sibling is { } other ? ListenerOwner.Of(other) : null) ?? ListenerOwner.Reserved;
         var name = new SocketName(endpoint);
         var sockets = new List<int>(loops);
         var errno = isOwn ? 0 : CheckPortIsFree(name);
         while (errno == 0 && sockets.Count < loops)
         {
-            errno = TryOpen(name, shared: true, listens: true, out var socket);
+            errno = TryOpen(name, owner, listens: true, out var socket);
             if (errno != 0)
                 break;
             sockets.Add(socket);
@@ -39,6 +41,19 @@ internal static class ListenSockets
             return [.. sockets];
         FileDescriptor.CloseAll(sockets);
         throw new ListenException($"ha.frontends.{frontend.Name}.bind = {FormatEndpoint(endpoint)}: {DescribeErrno(errno)}", errno);
+    }
+
+    /// <summary>Gives the listeners that an earlier release has opened to <see cref="ListenerOwner.Reserved"/>, if permitted.</summary>
+    public static void Reserve(IEnumerable<Bind> binds)
+    {
+        var changed = binds.Where(bind => bind.Sockets.All(socket => ListenerOwner.TrySet(socket, ListenerOwner.Reserved))).ToList();
+
+        // The kernel admits the user of a port's latest bind without a check (inet_csk_update_fastreuse).
+        foreach (var bind in changed)
+        {
+            if (TryOpen(new SocketName(bind.Endpoint), ListenerOwner.Reserved, listens: false, out var socket) == 0)
+                _ = FileDescriptor.Close(socket);
+        }
     }
 
     /// <summary>Returns why an endpoint cannot be bound, or null.</summary>
@@ -61,19 +76,20 @@ internal static class ListenSockets
     /// </summary>
     private static int CheckPortIsFree(in SocketName name)
     {
-        var errno = TryOpen(name, shared: false, listens: false, out var probe);
+        var errno = TryOpen(name, owner: null, listens: false, out var probe);
         if (errno == 0)
             _ = FileDescriptor.Close(probe);
         return errno;
     }
 
-    private static int TryOpen(in SocketName name, bool shared, bool listens, out int socket)
+    /// <param name="owner">The user whose sockets may share the port; null if none may.</param>
+    private static int TryOpen(in SocketName name, uint? owner, bool listens, out int socket)
     {
-        socket = Sockets.Open(name.Family);
+        socket = owner is { } user ? ListenerOwner.OpenSocket(name.Family, user) : Sockets.Open(name.Family);
         if (socket < 0)
             return Marshal.GetLastSystemError();
         Sockets.SetNoDelay(socket);
-        if (Sockets.Bind(socket, name, shared) >= 0 && (!listens || Sockets.Listen(socket) >= 0))
+        if (Sockets.Bind(socket, name, shared: owner is not null) >= 0 && (!listens || Sockets.Listen(socket) >= 0))
             return 0;
         var errno = Marshal.GetLastSystemError();
         _ = FileDescriptor.Close(socket);

@@ -1,0 +1,49 @@
+using System.Net;
+using System.Net.Sockets;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+using HaActors.Proxy.Listening;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Worker;
+
+public sealed class ListenerOwnerTests
+{
+    private static readonly FrontendSettings Frontend = new("www", [], "app", 1, new TrafficTimeouts(default, default, default));
+
+    [SkippableFact]
+    public void Other_program_of_root_cannot_share_a_port()
+    {
+        Needs.NetworkNamespaces();
+        var endpoint = new IPEndPoint(IPAddress.Loopback, TestPorts.Next());
+        var sockets = ListenSockets.Open(Frontend, endpoint, loops: 2, isOwn: false);
+
+        Assert.Throws<SocketException>(() => ListenShared(endpoint));
+        FileDescriptor.CloseAll(sockets);
+    }
+
+    [SkippableFact]
+    public void Inherited_listener_of_root_shares_its_port_with_the_node_only()
+    {
+        Needs.NetworkNamespaces();
+        var endpoint = new IPEndPoint(IPAddress.Loopback, TestPorts.Next());
+        using var inherited = ListenShared(endpoint);
+        var descriptor = (int)inherited.Handle;
+        FileDescriptor.CloseAll(ListenSockets.Open(Frontend, endpoint, loops: 1, isOwn: true, descriptor));
+
+        ListenSockets.Reserve([new Bind("www", endpoint, [descriptor])]);
+
+        Assert.Throws<SocketException>(() => ListenShared(endpoint));
+        FileDescriptor.CloseAll(ListenSockets.Open(Frontend, endpoint, loops: 1, isOwn: true, descriptor));
+    }
+
+    // On Linux, .NET's ReuseAddress also sets SO_REUSEPORT.
+    private static Socket ListenShared(IPEndPoint endpoint)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
+        socket.Bind(endpoint);
+        socket.Listen();
+        return socket;
+    }
+}
