@@ -117,7 +117,7 @@ internal static partial class KeySearch
     private static bool IsMisspelling(string word, string name) =>
         word.Length > 4 && word.Length <= name.Length + 1 && word[0] == name[0] && Spelling.Correct(word, [name]) is not null;
 
-    private static bool HaveSameStem(string first, string second) => first == second
+    public static bool HaveSameStem(string first, string second) => first == second
         || (Math.Min(first.Length, second.Length) >= 4
             && (first.StartsWith(second, StringComparison.Ordinal) || second.StartsWith(first, StringComparison.Ordinal)));
 

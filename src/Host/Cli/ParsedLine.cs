@@ -41,7 +41,7 @@ internal sealed record ParsedLine(string? Address, string[] Words, ParseResult R
     {
         if (Address is not null && !NodeAddress.TryParse(Address, out _))
             return NodeAddress.DescribeInvalid(Address);
-        if (UsageErrors.Describe(Result) is { } mistake)
+        if (UsageErrors.Describe(Result, () => CommandCatalog.Silent.CreateRoot()) is { } mistake)
             return mistake;
         return Address is not null && Command is not (RemoteCommand or { Name: "top" or "help" } or { Action: null })
             ? $"{Command.GetFullName()} works only on this machine; omit '{Address}'."

@@ -12,7 +12,8 @@ internal static class CachePalette
     [
         Table.Of(new CacheMessages.GetCaches(), (CacheMessages.CacheTable reply) => reply.Rows).ByBackend(row => row.Backend)
             .Show("cache", "Shows the response caches of all nodes: hit rate, size, and why responses were not stored."),
-        new("cache", "purge", PbmLevel.Admin, "Removes stored responses on all nodes. A node that is away does so when it returns.",
+        new("cache", "purge", PbmLevel.Admin,
+            "Clears stored responses on all nodes, or flushes a whole cache. A node that is away does so when it returns.",
             [
                 Optional("url", "One URL with all its variants, a path on all hosts, or a whole site.") with { IsPositional = true },
                 Optional("prefix", "Every URL that begins with this one."),

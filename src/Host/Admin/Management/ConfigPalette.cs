@@ -81,7 +81,7 @@ internal static class ConfigPalette
             ReplacesSettings = true,
             NeedsAuthentication = true,
         },
-        new("config", "rollback", PbmLevel.Admin, "Applies an earlier revision to all nodes.",
+        new("config", "rollback", PbmLevel.Admin, "Reverts all nodes to an earlier revision, to undo a change.",
             [
                 Optional("to", "The revision; 0 for each node's own file. Default: the previous one."),
                 Files,

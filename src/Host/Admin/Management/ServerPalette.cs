@@ -26,7 +26,9 @@ internal static class ServerPalette
         Table.Of(AddressTable.ReadAsync).Show("server", "Shows each server address once, with the sites and backends that use it.")
             .WithDetail("host", "Only this HOST:PORT or HOST, or the servers of this site or service.",
                 run => new DetailConsole(run.Console).ShowServerAsync(run["host"], run.Output)),
-        new("server", "drain", PbmLevel.Admin, "Sends no new clients to an address or a host, in all sites and backends and on all nodes.",
+        new("server", "drain", PbmLevel.Admin,
+            "Sends no new clients to an address or a host, in all sites and backends and on all nodes. "
+                + "Use it to disable a server for maintenance, or before you stop it.",
             [
                 Host,
                 Optional("wait", "yes: wait until it has no sessions.", "no", "yes"),
@@ -34,7 +36,8 @@ internal static class ServerPalette
                 AllowOutage,
             ],
             run => run.Maintenance.DrainServerAsync(run["host"], run["wait"], run["timeout"], run[AllowOutage.Name])),
-        new("server", "undrain", PbmLevel.Admin, "Ends the drain of an address or a host. Servers in maintenance stay there.",
+        new("server", "undrain", PbmLevel.Admin,
+            "Ends the drain of an address or a host, which enables it again. Servers in maintenance stay there.",
             [Host],
             run => new ServerConsole(run.Console).UndrainAsync(run["host"])),
     ];

@@ -11,7 +11,8 @@ namespace HaActors.Host.Cli.Syntax;
 internal static class UsageErrors
 {
     /// <summary>Returns null if the line is valid.</summary>
-    public static string? Describe(ParseResult parsed)
+    /// <param name="createRoot">Supplies all commands, because the parser may know only one group.</param>
+    public static string? Describe(ParseResult parsed, Func<Command> createRoot)
     {
         var command = parsed.CommandResult.Command;
         if (parsed.Tokens is [{ Type: TokenType.Directive }, ..] && parsed.Errors.Count == 0)
@@ -19,7 +20,12 @@ internal static class UsageErrors
         if (parsed.Action is HelpAction && command.Subcommands.Count == 0)
             return null;
         if (FindUnknownWords(parsed) is [_, ..] unknown)
-            return DescribeUnknown(unknown[0] == parsed.Tokens[0].Value ? parsed.RootCommandResult.Command : command, unknown).TrimEnd();
+        {
+            var scope = unknown[0] == parsed.Tokens[0].Value ? parsed.RootCommandResult.Command : command;
+            var isCommand = scope.Subcommands.Count > 0 && !unknown[0].StartsWith('-');
+            return DescribeUnknown(scope, unknown).TrimEnd() + (isCommand ? ListMatches(createRoot(), parsed) : "");
+        }
+
         return parsed.Errors.Count == 0 ? null : string.Join('\n', parsed.Errors.Select(error => error.Message).Distinct());
     }
 
@@ -54,6 +60,13 @@ internal static class UsageErrors
         return $"Unexpected argument '{word}'. Usage: {HelpRow.Of(command).Usage}";
     }
 
+    private static string ListMatches(Command root, ParseResult parsed)
+    {
+        var matches = CommandSearch.Find(root, parsed.Tokens.Select(token => token.Value));
+        var lines = matches.Select(match => $"\n  {match.GetFullName()}: {match.Description!.Split(". ")[0].TrimEnd('.')}.");
+        return matches.Count == 0 ? "" : $"\nClosest commands:{string.Concat(lines)}";
+    }
+
     private static string? SuggestOption(Command command, string word)
     {
         var names = command.Options.Where(option => !option.Hidden).Select(option => option.Name[2..]).Append("help");
@@ -71,6 +84,10 @@ internal static class UsageErrors
         var firstWords = root.Subcommands.Where(command => !command.Hidden).ToList();
         var known = firstWords.Concat(firstWords.SelectMany(group => group.Subcommands)).Where(command => !command.Hidden).ToList();
         var name = Spelling.Correct(word, known.Select(command => command.Name));
+
+        // In "add-site", the first part is not a misspelled command.
+        if (word.Contains('-') && name?.Length < word.Length - 2)
+            return null;
         var similar = (firstWords.Exists(command => command.Name == name) ? firstWords : known).FindAll(command => command.Name == name);
         return similar.Count == 0 ? null : $"Did you mean {string.Join(" or ", similar.Take(3).Select(CommandTree.GetFullName))}?";
     }
