@@ -164,7 +164,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
-        root = DefaultInterface.Add(root, interfaces, RunningNode, IsOffline, own.Enrollment);
+        root = DefaultInterface.Add(root, interfaces, RunningNode, IsOffline, own);
         var withSites = root;
         root = SiteEntries.Add(root, reading, out var sites);
         root = ServiceEntries.Add(root, reading, out var tcpServices);

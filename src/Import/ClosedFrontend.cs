@@ -12,9 +12,14 @@ internal static class ClosedFrontend
     /// Closes the frontend to clients. Binding it to loopback is not enough on its own, because another frontend or a local proxy may
     /// forward clients to a loopback address.
     /// </summary>
-    public static void Close(HoconBlock frontends, string name)
+    public static void Close(HoconBlock frontends, string name, Statement cause, ImportWarnings warnings)
     {
         var frontend = frontends.GetOrAddBlock(name);
+        var ownRules = string.Join(", ", frontend.GetItems("connection-rules"));
+        var example = frontend.GetValue("mode") == "http" ? "deny" : "reject";
+        warnings.AddCorrection(cause,
+            $"Set this in ha.frontends.{name}. If the restriction is needed, add it as a rule: \"{example} if {{ CONDITION }}\".",
+            $"bind = {frontend.Find("bind")?.Text}", $"connection-rules = [{ownRules}]");
         var taken = frontends.Keys.Where(other => other != name).SelectMany(other => frontends.GetOrAddBlock(other).GetItems("bind"))
             .Select(bind => bind.Value).ToHashSet();
         var ports = frontend.GetItems("bind").Select(bind => bind.Value[bind.Value.LastIndexOf(':')..]).Distinct();

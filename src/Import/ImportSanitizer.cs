@@ -11,7 +11,7 @@ internal static class ImportSanitizer
 {
     // A dummy <c>ha.node</c> block, which validation needs because node settings are not imported. Its address is reserved for
     // documentation (RFC 5737), so it cannot collide with an imported address.
-    private const string PlaceholderNode = "\nha.node { name = import, interface = import, address = 192.0.2.1 }\n";
+    public const string PlaceholderNode = "\nha.node { name = import, interface = import, address = 192.0.2.1 }\n";
 
     private static readonly string[] MachineSpecificKeys =
         ["certificates", "certificate", "client-ca", "client-crl", "client-auth", "ca-file", "crl-file", "error-files", "script-user"];
@@ -32,7 +32,7 @@ internal static class ImportSanitizer
         while (FindErrors(root) is { Length: > 0 } errors)
         {
             var removed = new HashSet<string>();
-            var weakened = new List<(string Kind, string Name)>();
+            var weakened = new List<(string Kind, string Name, Statement Cause)>();
             foreach (var error in errors)
             {
                 // Another error in a block that is already removed would remove the block's parent.
@@ -45,16 +45,16 @@ internal static class ImportSanitizer
                 var text = error.Path == path ? "not imported." : $"{path} is not imported.";
                 if (WeakenedSection(path, guarded) is { } section && closed.Add(section))
                 {
-                    weakened.Add(section);
+                    weakened.Add((section.Kind, section.Name, at ?? WholeInput));
                     text += section.Kind == "frontends" ? $" {ClosedFrontend.Notice}" : $" ha.{section.Kind}.{section.Name} is closed.";
                 }
 
-                warnings.AddChanged(
-                    at ?? WholeInput, missing.Contains(error.Path) ? $"without {error.Path}" : error.Text.TrimEnd('.'), text);
+                var subject = missing.Contains(error.Path) ? $"without {error.Path}" : error.Text.TrimEnd('.');
+                warnings.AddChanged(at ?? WholeInput, subject, text, IsEssential(path) || WeakenedSection(path, guarded) is not null);
                 missing.Add(path);
             }
 
-            weakened.ForEach(section => DisableSection(ha, section.Kind, section.Name));
+            weakened.ForEach(section => DisableSection(ha, section.Kind, section.Name, section.Cause, warnings));
             if (removed.Count == 0)
                 return;
         }
@@ -83,13 +83,17 @@ internal static class ImportSanitizer
             _ => null,
         };
 
-    private static void DisableSection(HoconBlock ha, string kind, string name)
+    private static bool IsEssential(string path) =>
+        path.Split('[')[0].Split('.') is [_, "vips" or "track" or "frontends" or "backends" or "userlists", ..] keys
+        && !TuningKeys.Covers(keys);
+
+    private static void DisableSection(HoconBlock ha, string kind, string name, Statement cause, ImportWarnings warnings)
     {
         if (!ha.Has(kind) || !ha.GetOrAddBlock(kind).Has(name))
             return;
         var section = ha.GetOrAddBlock(kind).GetOrAddBlock(name);
         if (kind == "frontends")
-            ClosedFrontend.Close(ha.GetOrAddBlock(kind), name);
+            ClosedFrontend.Close(ha.GetOrAddBlock(kind), name, cause, warnings);
         else if (kind == "admin")
             ha.Remove([kind, name], null);
         else if (section.Has("rules"))

@@ -23,6 +23,16 @@ internal sealed class ImportWarnings
 
     private readonly HashSet<(string File, int Line, WarningGrade Grade, string Text)> _all = [];
     private readonly HashSet<string> _reportedOnce = [];
+    private readonly List<Blocker> _blockers = [];
+    private readonly List<(Statement At, Correction Correction)> _corrections = [];
+
+    public IEnumerable<Blocker> Blockers => _blockers.DistinctBy(blocker => blocker.Title).Select(blocker => blocker with
+    {
+        Corrections = [.. _corrections.Where(each => each.At.IsOnLineOf(blocker.At)).Select(each => each.Correction)],
+    });
+
+    /// <summary>Decisions of the import that the verdict shows even if the switch is safe.</summary>
+    public List<string> Notices { get; } = [];
 
     /// <summary>The comments of the input. Like warnings, they are collected by line while the input is parsed.</summary>
     public SourceComments Comments { get; } = new();
@@ -34,9 +44,23 @@ internal sealed class ImportWarnings
     public int Count(WarningGrade grade) =>
         _all.Where(warning => warning.Grade == grade).DistinctBy(warning => (warning.File, warning.Text)).Count();
 
-    public void AddChanged(Statement line, string text) => AddChanged(line.Consume(), $"{line}", text);
+    public void AddChanged(Statement line, string text, bool blocks = false) => AddChanged(line.Consume(), $"{line}", text, blocks);
 
-    public void AddChanged(Statement at, string subject, string text) => Add(WarningGrade.ChangesBehaviour, at, subject, text);
+    /// <param name="blocks">True if the change is also a <see cref="Blocker"/>.</param>
+    public void AddChanged(Statement at, string subject, string text, bool blocks = false)
+    {
+        Add(WarningGrade.ChangesBehaviour, at, subject, text);
+        if (blocks)
+            _blockers.Add(new Blocker($"{subject}: {text}") { At = at });
+    }
+
+    public void AddBlocker(Statement line, string text) => AddChanged(line, text, blocks: true);
+
+    public void AddBlocker(Statement at, string subject, string text) => AddChanged(at, subject, text, blocks: true);
+
+    /// <summary>Adds the lines that correct the blockers of an input line.</summary>
+    public void AddCorrection(Statement at, string instruction, params string[] lines) =>
+        _corrections.Add((at, new Correction(instruction, lines)));
 
     public void AddNeedsAction(Statement line, string text) => AddNeedsAction(line.Consume(), $"{line}", text);
 

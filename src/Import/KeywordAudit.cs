@@ -68,6 +68,11 @@ internal sealed class KeywordAudit(ImmutableArray<KeywordNote> notes, ImportWarn
 {
     private const string Unsupported = "not imported: unknown or unsupported here.";
 
+    // Traffic, a guard or the failover depends on these, in either program.
+    private static readonly KeywordNote Essential = KeywordNote.Changed("*",
+        "use-fcgi-app, proto fcgi, dispatch, transparent, option transparent|http_proxy, rate-limit, static_ipaddress|static_routes, "
+        + "static_rules, net_namespace, vrrp_mcast_group*, mcast_dst_ip, track_bfd, auth_hmac, full_command, misc_dynamic, quorum_up", "");
+
     /// <param name="section">The <c>KeywordNote</c> scope in which to look up the line's first word.</param>
     /// <param name="options">The scope in which to look up the line's other words.</param>
     public void ReportUnconsumed(Statement line, string section, string options)
@@ -84,10 +89,15 @@ internal sealed class KeywordAudit(ImmutableArray<KeywordNote> notes, ImportWarn
             if (note is { Grade: null })
                 continue;
             var subject = start == 0 ? $"{line}" : $"{line.Keyword} … {ImportSecrets.Hide(line.Words, start..end)}";
-            warnings.Add(note?.Grade ?? WarningGrade.ChangesBehaviour, line, subject,
-                note is null ? Unsupported : $"not imported: {note.Reason}");
+            var text = note is null ? Unsupported : $"not imported: {note.Reason}";
+            if (Essential.Match(section, line.Words.AsSpan()[start..end]) > 0 && !IsDefaultGroup(line))
+                warnings.AddBlocker(line, subject, text);
+            else
+                warnings.Add(note?.Grade ?? WarningGrade.ChangesBehaviour, line, subject, text);
         }
     }
+
+    private static bool IsDefaultGroup(Statement line) => line[1] is "224.0.0.18" or "ff02::12";
 
     private (KeywordNote? Note, int Length) Find(string scope, ReadOnlySpan<string> words)
     {

@@ -29,4 +29,17 @@ internal static class ProgramImport
         [['/', ..] command, ..] => (command, words.RemoveAt(0)),
         _ => ("/usr/bin/env", words),
     };
+
+    /// <summary>True if the command's program is a text file on this machine that does not name its interpreter.</summary>
+    public static bool LacksInterpreter(string command)
+    {
+        try
+        {
+            return command.StartsWith('/') && ImportFile.Read(command.Split(' ')[0]) is not ['#', '!', ..];
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
 }

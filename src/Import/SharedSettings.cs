@@ -6,7 +6,7 @@ internal static class SharedSettings
     private static readonly string[] FrontendKeys = ["maxconn", "timeout-client", "log-format", "tcpka"];
 
     // Frontends in other modes ignore the defaults of these keys.
-    private static readonly string[] HttpKeys =
+    public static readonly string[] HttpKeys =
         ["timeout-http-request", "timeout-http-keep-alive", "error-files", "forwarded-for", "forwarded-proto", "rules-see-changes"];
 
     private static readonly string[] BackendKeys =

@@ -35,6 +35,8 @@ internal sealed record Statement(string File, int Line, ImmutableArray<string> W
     /// <summary>Returns the words from an index onwards; empty if the line is shorter.</summary>
     public ImmutableArray<string> WordsFrom(int index) => index < Words.Length ? Words[index..] : [];
 
+    public bool IsOnLineOf(Statement? other) => other?.File == File && other.Line == Line;
+
     public bool IsConsumed(int index) => _consumed[index];
 
     /// <summary>Marks the first words as translated; by default, all of them.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Text.RegularExpressions;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
@@ -23,8 +24,11 @@ internal sealed record ImportRun(
     public string ErrorText { get; private init; } = "";
 
     public static ImportRun Of(
-        string? keepalived = null, string? haproxy = null, string? hfm = null, bool withTimeouts = false, string? home = "h2")
+        string? keepalived = null, string? haproxy = null, string? hfm = null, bool withTimeouts = false, string? home = "")
     {
+        // By default, the option is given as an operator would: for the file of a BACKUP.
+        if (home == "")
+            home = (keepalived ?? "").Split("vrrp_instance").Skip(1).Any(IsBackup) ? "h2" : null;
         using var files = new TempFiles();
         using var output = new StringWriter();
         using var errors = new StringWriter();
@@ -60,7 +64,10 @@ internal sealed record ImportRun(
         return Settings!.Services;
     }
 
-    private static Interfaces EthernetOf(string address)
+    private static bool IsBackup(string instance) => Regex.IsMatch(instance, "state|priority")
+        && !Regex.IsMatch(instance, @"state\s+MASTER|priority\s+255|nopreempt|@");
+
+    public static Interfaces EthernetOf(string address)
     {
         var parts = address.Split('/');
         return new Interfaces(ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty

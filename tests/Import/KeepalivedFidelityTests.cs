@@ -144,7 +144,7 @@ public sealed class KeepalivedFidelityTests
 
     [Theory]
     [InlineData("pidof haproxy", false)]
-    [InlineData("pidof haproxy && pidof nginx", true)]
+    [InlineData("pidof haproxy && test -e /run/up", true)]
     [InlineData("/nowhere/check_haproxy.sh", true)]
     public void Replaced_script_asks_for_a_track_if_it_may_check_more(string script, bool isUncertain)
     {

@@ -15,8 +15,8 @@ internal static class DefaultInterface
 
     /// <summary>Returns the configuration unchanged if it names the interface, or if several interfaces are possible.</summary>
     /// <param name="running">The node that reloads, or null. It keeps its interface and address when the seeds or VIPs change.</param>
-    /// <param name="enrollment">Selects the address if the file has neither an address nor seeds.</param>
-    public static ConfigObject Add(ConfigObject root, Interfaces interfaces, NodeSettings? running, bool isOffline, Enrollment? enrollment)
+    /// <param name="file">The node's own file. Its enrollment selects the address if it has neither an address nor seeds.</param>
+    public static ConfigObject Add(ConfigObject root, Interfaces interfaces, NodeSettings? running, bool isOffline, ConfigDocument file)
     {
         if (root.Find("ha") is not ConfigObject ha)
             return root;
@@ -26,7 +26,7 @@ internal static class DefaultInterface
         List<IPAddress> nodes = [.. AddressesIn(ha.Find(["node", "address"])), .. AddressesIn(ha.Find(["cluster", "seeds"]))];
         var node = new BlockBuilder(ha with { Path = "ha.node" });
         var written = (ha.Find(["node", "interface"]) as ConfigScalar)?.Text;
-        var remembered = nodes.Count == 0 ? enrollment : null;
+        var remembered = nodes.Count == 0 ? file.Enrollment : null;
         if (written is not null && (remembered is null || written != (running?.Interface ?? written)))
             return root;
 
@@ -36,7 +36,7 @@ internal static class DefaultInterface
             Select(last.Interface, last.Prefix.Address);
         else if (remembered is not null)
             node.Set("interface", remembered.Interface);
-        else if (nodes.Count + vips.Count == 0)
+        else if (nodes.Count + vips.Count == 0 && !(AwaitsCluster(file) && Find(interfaces, [], []) is not null))
             node.Set("interface", Loopback);
         else if (isOffline)
             node.Set("interface", Placeholder);
@@ -74,6 +74,9 @@ internal static class DefaultInterface
             ? best.MinBy(each => Subnets.IsV6(each.Prefix.Address) != prefersV6)
             : null;
     }
+
+    /// <summary>True for the file of a joined node, which its cluster must reach even if the state folder is lost.</summary>
+    private static bool AwaitsCluster(ConfigDocument file) => ApplyReader.IsEnabledIn(file.Root) && !file.HasSharedKeys;
 
     // The readers report invalid values.
     private static IEnumerable<IPAddress> AddressesIn(ConfigValue? value) => value switch

@@ -40,7 +40,7 @@ internal sealed class CommandCatalog(TextWriter output, TextWriter errors, strin
             "Set up",
             new("proxy", () => ProxyCommand.Create(output, errors), "proxy: Runs a load balancer without a configuration file"),
             new("init", () => InitCommand.Create(Keyboard, output, errors), "init: Writes a first configuration"),
-            new("import", () => _local.CreateImport(), "import: Converts keepalived, HAProxy and hfm files"),
+            new("import", () => new ImportCommandLine(output, errors).Create(), "import: Converts keepalived, HAProxy and hfm files"),
             new("run", () => _local.CreateRun(), "run [FILE]: Runs this machine's node in the foreground"),
             new("invite", () => Cluster.CreateInvite(), "invite: Prints the command that adds another machine"),
             new("join", () => Cluster.CreateJoin(), "join ADDRESS [TOKEN]: Adds this machine to a cluster"),

@@ -25,7 +25,7 @@ internal sealed class Invitations(TimeProvider time)
         }
     }
 
-    /// <summary>Reserves a valid token for the first address that presents it. That machine may retry if its own checks fail.</summary>
+    /// <summary>Reserves a valid token for the first address that presents it. That machine may retry until it has joined.</summary>
     public bool TryClaim(byte[] secret, IPAddress client)
     {
         lock (_lock)

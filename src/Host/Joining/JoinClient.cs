@@ -53,8 +53,8 @@ internal sealed class JoinClient(Socket socket) : IDisposable
         return reply.Requirements ?? throw new RevisionException($"{reply.Error}");
     }
 
-    /// <summary>Uses up the token. Listens on the cluster port meanwhile, so that the inviting node can test it.</summary>
-    public async Task<(JoinOffer Offer, string Key)> RedeemAsync(string name, int port)
+    /// <summary>Fetches the secrets. Listens on the cluster port meanwhile, so that the inviting node can test it.</summary>
+    public async Task<(JoinOffer Offer, string Key)> FetchOfferAsync(string name, int port)
     {
         using var listener = new TcpListener(OwnAddress, port);
         listener.Start();
@@ -65,7 +65,7 @@ internal sealed class JoinClient(Socket socket) : IDisposable
             : throw new RevisionException($"{reply.Error}");
     }
 
-    /// <summary>Returns the offer with the committed history.</summary>
+    /// <summary>Uses up the token, and returns the offer with the committed history.</summary>
     public async Task<JoinOffer> ConfirmAsync()
     {
         if (_earlyOffer is not null)

@@ -32,8 +32,8 @@ internal sealed record JoinReply(string? Error = null, JoinOffer? Offer = null, 
 /// The exchange inside the TLS connection has three rounds:
 /// <list type="number">
 /// <item>The token's secret yields the <see cref="JoinRequirements"/>, which hold no secrets.</item>
-/// <item>A <see cref="JoinRequest"/> uses up the token, and yields the key and a <see cref="JoinOffer"/>.</item>
-/// <item>A <see cref="JoinConfirmation"/> makes the inviting node commit a first revision if needed, and yields the final offer.</item>
+/// <item>A <see cref="JoinRequest"/> yields the key and a <see cref="JoinOffer"/>.</item>
+/// <item>A <see cref="JoinConfirmation"/> commits a first revision if needed, uses up the token, and yields the final offer.</item>
 /// </list>
 /// The secret is sent as it is, so nothing is parsed before it is verified. The others are JSON after a 4-byte big-endian length, and their
 /// property names are part of the format. A node of release 0.4 sends the final offer in the first round, and has no third.

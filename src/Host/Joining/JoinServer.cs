@@ -74,13 +74,16 @@ internal sealed class JoinServer(IInvitingNode node, TimeProvider time)
         var request = await JoinProtocol.ReadAsync<JoinRequest>(stream, JoinProtocol.MaxRequestBytes, timeout);
         using var probe = await JoinProtocol.ConnectAsync(new IPEndPoint(client, request.Port), "the inviting node");
         var offer = node.CreateOffer(client);
-        if (!Invitations.TryRedeem(secret))
+        if (!Invitations.TryClaim(secret, client))
             return Refusal;
         node.RecordEvent($"sent the configuration and the cluster key to {PrintableText.From(request.Name)} at {client}");
         await JoinProtocol.WriteAsync(stream, new JoinReply(Offer: offer, Key: node.Key.ToFileText()), timeout);
 
         await JoinProtocol.ReadAsync<JoinConfirmation>(stream, JoinProtocol.MaxRequestBytes, timeout);
+        if (!Invitations.TryClaim(secret, client))
+            return Refusal;
         await node.PublishAsync();
-        return new JoinReply(Offer: node.CreateOffer(client));
+        offer = node.CreateOffer(client);
+        return Invitations.TryRedeem(secret) ? new JoinReply(Offer: offer) : Refusal;
     }
 }

@@ -10,12 +10,18 @@ internal static class JoinCheck
 {
     public static IEnumerable<string> FindErrors(HostSettings settings, Interfaces interfaces) =>
     [
-        .. StartCheck.FindErrors(settings, interfaces, Privileges.OfThisProcess())
+        .. StartCheck.FindErrors(WithoutHaproxyPort(settings), interfaces, Privileges.OfThisProcess())
             .Union(JoinRequirements.Of(settings, members: []).FindErrors(settings.Services.Node.Name)),
         .. FindUnusableVips(settings.Services, interfaces),
         .. TlsValidation.BuildContexts(settings.Services),
         .. KernelCheck.Run(settings.Services).Errors,
     ];
+
+    /// <summary>HAProxy may still serve its statistics on the port of the status pages.</summary>
+    private static HostSettings WithoutHaproxyPort(HostSettings settings) =>
+        settings.Admin.Http is { } pages && new ReplacedDaemons().FindHaproxyPorts().Contains(pages.Endpoint.Port)
+            ? settings with { Admin = settings.Admin with { Http = null } }
+            : settings;
 
     private static IEnumerable<string> FindUnusableVips(NodeConfiguration settings, Interfaces interfaces)
     {

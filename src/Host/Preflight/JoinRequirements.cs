@@ -4,12 +4,13 @@ using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Net.Folders;
 using HaActors.Net.Model;
+using HaActors.Proxy.Listening;
 
 namespace HaActors.Host.Preflight;
 
 /// <summary>
-/// What a machine most often lacks to serve a cluster's configuration. It holds no secrets, so <c>haactors join</c> can check it without
-/// using up its token. Property names are JSON keys on the wire.
+/// What a machine most often lacks to serve a cluster's configuration. It holds no secrets, so <c>haactors join</c> checks it before it
+/// asks for the key. Property names are JSON keys on the wire.
 /// </summary>
 /// <param name="Members">The running nodes.</param>
 internal sealed record JoinRequirements(ImmutableArray<KnownMember> Members)
@@ -23,31 +24,45 @@ internal sealed record JoinRequirements(ImmutableArray<KnownMember> Members)
     /// <summary>The addresses of the VIPs.</summary>
     public ImmutableArray<string> Vips { get; init; } = [];
 
+    /// <summary>False if the inviting node runs release 0.6, which uses up the token when it sends the configuration.</summary>
+    public bool KeepsToken { get; init; }
+
     public static JoinRequirements Of(HostSettings settings, ImmutableArray<KnownMember> members) => new(members)
     {
+        KeepsToken = true,
         Vips = [.. settings.Services.Vips.SelectMany(vip => vip.Addresses, (_, prefix) => $"{prefix.Address}")],
         Listeners = [.. ListListeners(settings)],
         Programs = [.. ConfiguredProgram.FindAll(settings.Services).DistinctBy(each => each.Program)],
         Folders = [.. settings.Services.Backends.Select(backend => backend.Http.Folder).OfType<StaticFolder>().Distinct()],
     };
 
+    /// <summary>Returns what would remain wrong once keepalived and HAProxy have stopped.</summary>
     /// <param name="name">The name of the new node.</param>
     public IEnumerable<string> FindErrors(string name) =>
     [
         .. Members.Where(member => member.Name == name)
             .Select(_ => $"the cluster has a running node named {name}; change the host name, or add --name"),
-        .. FindConflicts(),
+        .. FindBindErrors(new ReplacedDaemons().FindHaproxyPorts()),
         .. MissingPrograms.FindWarnings(Programs),
         .. Folders.Select(folder => FolderProbe.FindFaultInTime(folder)).OfType<string>(),
     ];
 
-    private List<string> FindConflicts()
+    public IEnumerable<string> FindBindErrors(IReadOnlyCollection<int> ignoredPorts) =>
+        from listener in Listeners
+        let endpoint = IPEndPoint.Parse(listener.Endpoint)
+        where !ignoredPorts.Contains(endpoint.Port)
+        let error = StartCheck.FindBindError(endpoint, listener.Purpose, ignoreNonLocal: true)
+        where error is not null
+        select error;
+
+    /// <summary>Returns null unless keepalived or HAProxy must be stopped before the node starts.</summary>
+    public string? FindRunningDaemons()
     {
-        var errors = Listeners.Select(each => StartCheck.FindBindError(IPEndPoint.Parse(each.Endpoint), each.Purpose, ignoreNonLocal: true))
-            .OfType<string>().ToList();
-        if (new ReplacedDaemons().FindError(Vips.IsDefault ? [] : Vips, hasPortConflict: errors.Count > 0) is { } running)
-            errors.Add(running);
-        return errors;
+        var daemons = new ReplacedDaemons();
+        var ports = daemons.FindHaproxyPorts();
+        var hasConflict = Listeners.Select(listener => IPEndPoint.Parse(listener.Endpoint))
+            .Any(endpoint => ports.Contains(endpoint.Port) && ListenSockets.FindBindError(endpoint) is not null);
+        return daemons.FindError(Vips.IsDefault ? [] : Vips, hasConflict);
     }
 
     private static IEnumerable<RequiredListener> ListListeners(HostSettings settings)

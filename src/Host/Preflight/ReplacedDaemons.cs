@@ -20,7 +20,26 @@ internal sealed class ReplacedDaemons(string processes = "/proc")
             services.Add("haproxy");
         return services.Count == 0
             ? null
-            : $"this machine still runs {string.Join(" and ", services)}. Next, run: systemctl disable --now {string.Join(' ', services)}";
+            : $"this machine still runs {string.Join(" and ", services)}. Next, run: "
+                + ReplacedUnits.FormatRetire(string.Join(' ', services));
+    }
+
+    /// <summary>The TCP ports that become free when HAProxy stops.</summary>
+    public HashSet<int> FindHaproxyPorts()
+    {
+        const string Listening = "0A";
+        var descriptors = FindProcesses("haproxy")
+            .SelectMany(folder => TryRead(() => string.Join('\n', Directory.GetFileSystemEntries($"{folder}/fd"))).Split('\n'))
+            .Select(link => TryRead(() => new FileInfo(link).LinkTarget)).ToHashSet();
+        string[] tables = descriptors.Count == 0 ? [] : ["tcp", "tcp6"];
+        return
+        [
+            .. from table in tables
+               from line in TryRead(() => File.ReadAllText($"{processes}/self/net/{table}")).Split('\n')
+               let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+               where fields.Length > 9 && fields[3] == Listening && descriptors.Contains($"socket:[{fields[9]}]")
+               select Convert.ToInt32(fields[1].Split(':')[1], 16),
+        ];
     }
 
     private static string ConfigOf(string[] arguments) =>
@@ -34,10 +53,13 @@ internal sealed class ReplacedDaemons(string processes = "/proc")
             .Any(match => IPAddress.TryParse(match.Groups[1].Value, out var address) && vips.Contains($"{address}"));
 
     private IEnumerable<string[]> FindCommandLines(string program) =>
+        FindProcesses(program).Select(folder => TryRead(() => File.ReadAllText($"{folder}/cmdline")).Split('\0'));
+
+    private IEnumerable<string> FindProcesses(string program) =>
         from folder in Directory.GetDirectories(processes)
         where TryRead(() => File.ReadAllText($"{folder}/comm")).TrimEnd() == program
         where NetworkOf(folder) == NetworkOf($"{processes}/self")
-        select TryRead(() => File.ReadAllText($"{folder}/cmdline")).Split('\0');
+        select folder;
 
     private static string NetworkOf(string folder) => TryRead(() => new FileInfo($"{folder}/ns/net").LinkTarget);
 

@@ -15,7 +15,7 @@ internal static partial class ForwardProxies
         var lines = section.Lines.Prepend(section.Head).Where(line => line.Keyword != "acl" && !RefusesAllMatches(line)).ToList();
         var route = lines.Find(line => NamesConnect(line) || line.Words.Any(word => acls.Contains(word.TrimStart('!'))));
         if ((route ?? lines.Find(NamesProxy)) is { } certain)
-            warnings.AddDifference(certain, $"in {section.Title}, {Effect}", WarningGrade.ChangesBehaviour);
+            warnings.AddBlocker(certain, ImportWarnings.BuiltInSubject, $"in {section.Title}, {Effect}");
         else if (section.Lines.Prepend(section.Head).FirstOrDefault(SuggestsProxy) is { } likely)
             warnings.AddDifference(likely, Effect);
     }

@@ -36,6 +36,7 @@ internal static class HaproxyImport
             unused.ConsumeOwnLines();
         }
 
+        file.AllowUnclosedPlaceholder();
         EmailAlertImport.Write(sections, ha, warnings);
         HaproxyDifferences.Report(served, warnings);
         file.NamePlaceholders.Report(file);

@@ -86,7 +86,7 @@ internal static class KeepalivedDifferences
     /// <summary>keepalived 2 takes one word or quoted string as the command line, and runs it without a shell (notify.c).</summary>
     private static void ReportCommandLine(Statement line, ImportWarnings warnings)
     {
-        if (ReplacedPrograms.LacksInterpreter(line[1]))
+        if (ProgramImport.LacksInterpreter(line[1]))
             warnings.AddDifference(line, $"{line[1].Split(' ')[0]} needs a #! line. Add one.", WarningGrade.ChangesBehaviour);
         if (line.Keyword is "script" or "misc_path" && line.Words.Length > 2 && line.IsConsumed(2))
         {

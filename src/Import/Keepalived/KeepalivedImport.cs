@@ -18,6 +18,8 @@ internal static class KeepalivedImport
     public static void Read(string file, string text, HoconBlock ha, ImportWarnings warnings, Interfaces? interfaces, string? home)
     {
         var site = KeepalivedClusterConfig.Read(file, text, warnings) with { OtherHome = home };
+        if (home is not null && !site.Blocks.Any(block => block.Keyword == "vrrp_instance"))
+            throw new IOException($"--home {home}: {file} has no vrrp_instance; omit the option");
         var global = new KeepalivedGlobals(warnings);
         foreach (var block in site.Blocks.Where(block => block.Keyword is "global_defs"))
             global.Read(block, ha);
@@ -46,6 +48,8 @@ internal static class KeepalivedImport
             }
         }
 
+        if (home is not null)
+            PreferredNodeImport.ApplyUnusedHome(ha, home, warnings);
         if (ha.Has("vips") && blocks.LastOrDefault(block => block.Keyword == "vrrp_instance") is { } last)
             PreferredNodeImport.ReportBalancing(ha.GetOrAddBlock("vips"), last.Head, warnings);
         PlainVipImport.Write(ha, blocks, groups, warnings);

@@ -80,7 +80,7 @@ internal sealed partial class KeepalivedPreprocessor
             return;
         if (depth > MaxDepth)
         {
-            _warnings.AddChanged(ToStatement(line), "recursion", "not imported: a definition or an included file refers to itself.");
+            _warnings.AddBlocker(ToStatement(line), "recursion", "not imported: a definition or an included file refers to itself.");
             return;
         }
 
@@ -112,7 +112,7 @@ internal sealed partial class KeepalivedPreprocessor
         {
             var iterations = LoopIterations(loop.Groups["kind"].Value, loop.Groups["arguments"].Value);
             if (iterations is null)
-                _warnings.AddChanged(ToStatement(line), loop.Value.Trim(), "not imported: the arguments are invalid.");
+                _warnings.AddBlocker(ToStatement(line), loop.Value.Trim(), "not imported: the arguments are invalid.");
             foreach (var values in (iterations ?? []).TakeWhile(_ => TryCountExpansion(line, text.Length - loop.Length)))
             {
                 foreach (var (name, value) in values)
@@ -137,7 +137,7 @@ internal sealed partial class KeepalivedPreprocessor
         _lines.Add(line);
         if (_lines.Count == MaxLines)
         {
-            _warnings.AddChanged(
+            _warnings.AddBlocker(
                 ToStatement(line), "size limit", $"the input has more than {MaxLines:N0} lines. The rest is not imported.");
         }
     }
@@ -174,12 +174,15 @@ internal sealed partial class KeepalivedPreprocessor
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            _warnings.AddChanged(ToStatement(line), $"include {pattern}", $"not imported: {error.Message}");
+            _warnings.AddBlocker(ToStatement(line), $"include {pattern}", $"not imported: {error.Message}");
             return;
         }
 
         if (files.Length == 0)
-            _warnings.AddChanged(ToStatement(line), $"include {pattern}", "no such file. Run the import on a machine that has it.");
+        {
+            _warnings.AddChanged(ToStatement(line), $"include {pattern}", "no such file. Run the import on a machine that has it.",
+                blocks: !pattern.Contains('*'));
+        }
     }
 
     /// <summary>Expands <c>$NAME</c> followed by whitespace, and <c>${NAME}</c>. Undefined names are left unchanged.</summary>
@@ -207,7 +210,7 @@ internal sealed partial class KeepalivedPreprocessor
         sum += cost;
         if (sum > max)
         {
-            _warnings.AddChanged(
+            _warnings.AddBlocker(
                 ToStatement(line), "size limit", $"{description} more than {max:N0} characters. The rest is not imported.");
         }
         return sum <= max;

@@ -65,6 +65,20 @@ internal static class PreferredNodeImport
         ha.GetOrAddBlock("placement").Set("return-home", "true");
     }
 
+    /// <summary>Makes <c>--home</c> the home of all VIPs if no instance has left room for it, as when both files say MASTER.</summary>
+    public static void ApplyUnusedHome(HoconBlock ha, string home, ImportWarnings warnings)
+    {
+        var vips = ha.EntriesOf("vips").ConvertAll(vip => vip.Block!);
+        if (vips.Count == 0 || vips.Exists(vip => vip.GetValue("home").Trim('"') == home))
+            return;
+
+        vips.ForEach(vip => vip.SetQuoted("home", home));
+        if (vips.TrueForAll(vip => vip.Has("preempt")))
+            warnings.Notices.Add($"{home} is the home, but with nopreempt a running owner keeps the VIP. For failback, remove preempt.");
+        else
+            ha.GetOrAddBlock("placement").Set("return-home", "true");
+    }
+
     /// <summary>Reports that the cluster distributes VIPs over the nodes, which takes precedence over <c>home</c>.</summary>
     public static void ReportBalancing(HoconBlock vips, Statement at, ImportWarnings warnings)
     {

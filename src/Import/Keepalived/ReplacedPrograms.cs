@@ -64,19 +64,8 @@ internal static partial class ReplacedPrograms
     private static string[] SplitCommands(string line) => line.Split([";", "&&", "||"], StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Returns the commands in the script that a command line runs; null if it is not a readable script.</summary>
-    private static string[]? TryReadCommands(string script)
-    {
-        try
-        {
-            return PathOf(script) is var path && File.Exists(path) && ImportFile.Read(path) is ['#', '!', ..] text
-                ? [.. text.Split('\n').Where(line => !line.TrimStart().StartsWith('#')).SelectMany(SplitCommands)]
-                : null;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    private static IReadOnlyList<string>? TryReadCommands(string script) =>
+        ShellProgram.Read(script) is { HasScript: true } program ? program.Commands : null;
 
     /// <summary>Returns the program that a command line checks by signal, process id or service status.</summary>
     private static string? FindCheckedProgram(string line) =>
@@ -89,17 +78,4 @@ internal static partial class ReplacedPrograms
 
     [GeneratedRegex(@"\b(?:start|stop|restart|reload)\b|\b(?:killall|pkill|kill)\b(?!.*\s(?:-s\s*|-)0\b)")]
     private static partial Regex ControlPattern();
-
-    /// <summary>True if the command's program is a text file on this machine that does not name its interpreter.</summary>
-    public static bool LacksInterpreter(string command)
-    {
-        try
-        {
-            return command.StartsWith('/') && ImportFile.Read(command.Split(' ')[0]) is not ['#', '!', ..];
-        }
-        catch (IOException)
-        {
-            return false;
-        }
-    }
 }

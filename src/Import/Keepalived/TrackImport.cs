@@ -64,7 +64,7 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
 
         if (ReplacedPrograms.FindCheck(block.ReadText("script"), block.ReadValue("process")) is { } check)
         {
-            ReportProcessCheck(block.ConsumeAll(), check);
+            ReportProcessCheck(block.ConsumeAll(), check, ShellProgram.Read(block.ReadText("script")));
             line.Consume();
             return [];
         }
@@ -128,17 +128,31 @@ internal sealed class TrackImport(HoconBlock ha, KeepalivedGlobals global, Impor
     }
 
     /// <summary>A check of a replaced program needs no equivalent, because a node that ends releases its VIPs.</summary>
-    private void ReportProcessCheck(Statement head, ReplacedCheck check)
+    private void ReportProcessCheck(Statement head, ReplacedCheck check, ShellProgram script)
     {
         var text = $"not imported: it checks {check.Program}, which HaActors replaces. A node that ends releases its VIPs.";
         var doubt = check.Doubt is null ? "" : $" {check.Doubt} Add a track for any other test.";
-        if (check.Program != "haproxy")
+        if (script.FindOtherTest(includesPorts: check.Program != "haproxy") is { } test)
+        {
+            warnings.AddBlocker(head, $"{head}", $"{text} The script also tests something else, which no longer moves the VIP.");
+            warnings.AddCorrection(head, "Add this track, and list it under track in the VIP:", FormatTrack(head, test));
+        }
+        else if (check.Program != "haproxy")
+        {
             warnings.Add(check.Doubt is null ? WarningGrade.NeedsAction : WarningGrade.ChangesBehaviour, head, $"{head}", text + doubt);
+        }
         else if (_hasHaproxyFrontends)
+        {
             warnings.Add(check.Doubt is null ? WarningGrade.Cosmetic : WarningGrade.NeedsAction, head, $"{head}", text + doubt);
+        }
         else
-            warnings.AddChanged(head, $"{head}", $"{text} Import its file too with --haproxy, or add a track if it stays in use.{doubt}");
+        {
+            warnings.AddBlocker(head, $"{head}", $"{text} Import its file too with --haproxy, or add a track if it stays in use.{doubt}");
+            warnings.AddCorrection(head, "The track, for the VIP's list track:", FormatTrack(head, "type = process, process = haproxy"));
+        }
     }
+
+    private static string FormatTrack(Statement head, string keys) => $"ha.track.{ImportNames.Sanitize(head[1])} {{ {keys} }}";
 
     private void WriteWeight(HoconBlock track, (int Weight, bool Reverse) weight, bool isFile, Statement at)
     {

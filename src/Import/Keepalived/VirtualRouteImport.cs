@@ -17,14 +17,14 @@ internal sealed class VirtualRouteImport
             if (mayRunAsRoot)
                 _entries.Add((true, route));
             else
-                warnings.AddChanged(at!, $"route {route}", NeedsRoot);
+                warnings.AddBlocker(at!, $"route {route}", NeedsRoot);
         }
 
         foreach (var block in instance.Inner.Where(inner => inner.Keyword is "virtual_routes" or "virtual_rules"))
         {
             if (!mayRunAsRoot)
             {
-                warnings.AddChanged(block.ConsumeAll(), NeedsRoot);
+                warnings.AddBlocker(block.ConsumeAll(), NeedsRoot);
                 continue;
             }
 

@@ -26,7 +26,7 @@ internal static class VrrpAddresses
         {
             // Such an instance only elects a node for its programs. These ranges are reserved for documentation (RFC 5737, RFC 3849).
             var placeholder = isV6 ? $"2001:db8::{id}/128" : $"203.0.113.{id}/32";
-            warnings.AddChanged(instance.Head, $"{instance.Head}", "the instance has no address, but a VIP needs one. Imported with the "
+            warnings.AddBlocker(instance.Head, $"{instance.Head}", "the instance has no address, but a VIP needs one. Imported with the "
                 + $"placeholder {placeholder}. keepalived rejects these adverts, so migrate all nodes together.");
             return [new HoconItem(placeholder, instance.Head)];
         }
@@ -34,11 +34,11 @@ internal static class VrrpAddresses
         foreach (var (head, isAdvertised) in lines)
         {
             if (NormalizePrefix(head.Keyword) is not { } prefix)
-                warnings.AddChanged(head, "not imported: not an IP address.");
+                warnings.AddBlocker(head, "not imported: not an IP address.");
             else if (isAdvertised && prefix.Contains(':') != isV6)
                 warnings.AddNeedsAction(head, OtherFamilyWarning);
             else if (addresses.Count == MaxAddresses)
-                warnings.AddChanged(head, $"not imported: a VIP has at most {MaxAddresses} addresses. Add this one to another VIP.");
+                warnings.AddBlocker(head, $"not imported: a VIP has at most {MaxAddresses} addresses. Add this one to another VIP.");
             else
                 addresses.Add(new HoconItem(prefix, head.Consume(1)));
         }

@@ -20,7 +20,7 @@ internal sealed class VrrpInstanceImport(
         var addresses = VrrpAddresses.Read(instance, warnings);
         if (addresses.IsEmpty || instance.ReadNumber("virtual_router_id") is not (>= 1 and <= 255))
         {
-            warnings.AddChanged(instance.ConsumeAll(),
+            warnings.AddBlocker(instance.ConsumeAll(),
                 "not imported: a VIP needs a valid address and a virtual_router_id of 1-255. If the file is a template, fill it in first.");
             return;
         }
@@ -112,7 +112,7 @@ internal sealed class VrrpInstanceImport(
         other.SetQuoted("interface", addresses.Key);
         other.SetList("addresses", addresses);
         VrrpAddresses.WriteLabels(other);
-        warnings.AddChanged(addresses.First().At!, $"dev {addresses.Key}",
+        warnings.AddBlocker(addresses.First().At!, $"dev {addresses.Key}",
             $"these addresses are advertised on {addresses.Key}. Check that id {vip.GetValue("id")} is free there, "
             + "and migrate all nodes together.");
     }
@@ -271,7 +271,8 @@ internal sealed class VrrpInstanceImport(
         if (authentication.ReadValue("auth_type") != "PASS")
         {
             warnings.AddChanged(authentication.Head, $"auth_type {authentication.ReadValue("auth_type")}",
-                "not imported: only PASS is supported, so adverts are not authenticated. Set password, and use PASS on all routers.");
+                "not imported: only PASS is supported, so adverts are not authenticated. Set password, and use PASS on all routers.",
+                blocks: authentication.ReadValue("auth_type") == "AH");
         }
         else if (word.Length > 0)
         {
@@ -284,7 +285,7 @@ internal sealed class VrrpInstanceImport(
         byte[] bytes = [.. Encoding.UTF8.GetBytes(line[1]).Take(MaxPasswordLength)];
         if (!Utf8.IsValid(bytes))
         {
-            warnings.AddChanged(line, line.Keyword,
+            warnings.AddBlocker(line, line.Keyword,
                 $"not imported: the limit of {MaxPasswordLength} bytes splits a character. Set another password on all routers.");
             return;
         }

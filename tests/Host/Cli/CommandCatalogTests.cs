@@ -76,6 +76,27 @@ public sealed class CommandCatalogTests : CommandTest
     public void Mistake_is_explained(string line, string expected) => Assert.Contains(expected, Parse(line).FindMistake());
 
     [Theory]
+    [InlineData("site add shop.test", "edit")]
+    [InlineData("add-vip", "edit")]
+    [InlineData("config set maxconn 5", "edit")]
+    [InlineData("compression on", "edit")]
+    [InlineData("node add", "invite")]
+    [InlineData("node remove lb2", "leave")]
+    [InlineData("server disable 10.0.0.21", "server drain")]
+    [InlineData("failover", "vip drill")]
+    [InlineData("migrate", "import")]
+    public void Unknown_command_shows_at_most_three_whose_description_fits(string line, string expected)
+    {
+        var shown = Parse(line).FindMistake()!.Split("\n  haactors ")[1..];
+
+        Assert.Contains(expected, shown.Select(each => each.Split(':')[0]));
+        Assert.InRange(shown.Length, 1, 3);
+    }
+
+    [Fact]
+    public void Word_that_no_description_has_shows_no_command() => Assert.Equal("Unknown command 'xyzzy'.", Parse("xyzzy").FindMistake());
+
+    [Theory]
     [InlineData("node --config a.conf", "run")]
     [InlineData("node --config=a.conf", "run")]
     [InlineData("node -o json", "node show")]

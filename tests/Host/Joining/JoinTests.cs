@@ -41,16 +41,30 @@ public sealed class JoinTests : IInvitingNode, IDisposable
     public void Dispose() => _listener.Dispose();
 
     [Fact]
-    public async Task Token_yields_the_key_once()
+    public async Task Token_yields_the_key_until_a_join_is_confirmed()
     {
         using var first = await PresentAsync(_token);
         using var concurrent = await PresentAsync(_token);
 
-        Assert.Equal(Key.ToFileText(), (await first.RedeemAsync("lb2", 0)).Key);
+        Assert.Equal(Key.ToFileText(), (await first.FetchOfferAsync("lb2", 0)).Key);
+        await first.ConfirmAsync();
 
-        await AssertRefusedAsync(concurrent.RedeemAsync("lb3", 0));
+        await AssertRefusedAsync(concurrent.FetchOfferAsync("lb3", 0));
         await AssertRefusedAsync(PresentAsync(_token));
         Assert.Equal(2, _presentations);
+    }
+
+    [Fact]
+    public async Task Join_that_ends_before_its_confirmation_leaves_the_token_to_that_address()
+    {
+        using (var failed = await PresentAsync(_token))
+            await failed.FetchOfferAsync("lb2", 0);
+
+        await AssertRefusedAsync(PresentAsync(_token, from: IPAddress.Parse("127.0.0.2")));
+        using var again = await PresentAsync(_token);
+        await again.FetchOfferAsync("lb2", 0);
+        await again.ConfirmAsync();
+        Assert.Empty(_server.Invitations.Describe());
     }
 
     [Fact]
@@ -70,7 +84,7 @@ public sealed class JoinTests : IInvitingNode, IDisposable
     {
         using (var client = await PresentAsync(_token))
         {
-            await client.RedeemAsync("lb2", 0);
+            await client.FetchOfferAsync("lb2", 0);
             if (confirms)
                 await client.ConfirmAsync();
         }
@@ -87,7 +101,7 @@ public sealed class JoinTests : IInvitingNode, IDisposable
 
         Assert.Equal(1, _server.Invitations.Revoke(_token.Id));
 
-        await AssertRefusedAsync(open.RedeemAsync("lb2", 0));
+        await AssertRefusedAsync(open.FetchOfferAsync("lb2", 0));
         Assert.Equal([$"{other.Id} expires in 60 min"], _server.Invitations.Describe());
         Assert.Equal(1, _server.Invitations.Revoke(Invitations.All));
         await AssertRefusedAsync(PresentAsync(other));
@@ -122,7 +136,7 @@ public sealed class JoinTests : IInvitingNode, IDisposable
         using var open = await PresentAsync(_token);
         _clock.Advance(Hour);
 
-        await AssertRefusedAsync(open.RedeemAsync("lb2", 0));
+        await AssertRefusedAsync(open.FetchOfferAsync("lb2", 0));
         await AssertRefusedAsync(PresentAsync(_token));
     }
 

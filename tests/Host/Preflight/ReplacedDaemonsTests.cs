@@ -23,7 +23,20 @@ public sealed class ReplacedDaemonsTests : IDisposable
 
         var error = new ReplacedDaemons(Path.Combine(_files.Folder, "proc")).FindError(["10.0.0.100"], hasConflict);
 
-        Assert.Equal(end, error?.Split("systemctl ")[1]);
+        Assert.Equal(end, error?.Split("systemctl ")[1].Split(" &&")[0]);
+    }
+
+    [Fact]
+    public void Only_the_listeners_of_haproxy_count_as_its_ports()
+    {
+        AddProcess("self", "net:[1]", "haactors");
+        AddProcess("8", "net:[1]", "haproxy");
+        var descriptors = Directory.CreateDirectory($"{_files.Folder}/proc/8/fd").FullName;
+        File.CreateSymbolicLink($"{descriptors}/3", "socket:[70]");
+        File.CreateSymbolicLink($"{descriptors}/4", "socket:[72]");
+        _files.Write("proc/self/net/tcp", "0: 0:0050 0:0 0A 0 0 0 0 0 70\n1: 0:0051 0:0 0A 0 0 0 0 0 71\n2: 0:0052 0:0 01 0 0 0 0 0 72");
+
+        Assert.Equal([80], new ReplacedDaemons($"{_files.Folder}/proc").FindHaproxyPorts());
     }
 
     private void AddProcess(string id, string network, params string[] command)

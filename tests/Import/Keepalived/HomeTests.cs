@@ -28,6 +28,19 @@ public sealed class HomeTests
         Assert.True(services.Placement.ReturnHome);
     }
 
+    [Theory]
+    [InlineData("MASTER", true)]
+    [InlineData("BACKUP\nnopreempt", false)]
+    public void Option_applies_to_all_instances_if_none_leaves_room_for_it(string state, bool returns)
+    {
+        var services = ImportRun.Of(Instance(1, state), home: "lb1").AssertValid();
+
+        Assert.Equal(("lb1", returns), (services.Vips[0].Home, services.Placement.ReturnHome));
+    }
+
+    [Fact]
+    public void Option_without_an_instance_is_refused() => Assert.Equal(1, ImportRun.Of("global_defs {\n}", home: "lb1").Status);
+
     private static string Instance(int id, string state) => $"vrrp_instance v{id} {{\nstate {state}\npriority 100\ninterface eth0\n"
         + $"virtual_router_id {id}\nvirtual_ipaddress {{ 10.0.10.10{id}/16 }}\n}}\n";
 }

@@ -5,6 +5,7 @@ using HaActors.Config.Values;
 using HaActors.Host.Cli.Setup;
 using HaActors.Host.Common;
 using HaActors.Host.Revisions;
+using HaActors.Import;
 
 namespace HaActors.Host.Cli.Joining;
 
@@ -19,7 +20,7 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
         var vips = ServiceSwitches.CreateListOption("--vip", "ADDRESS/LENGTH", "The first virtual address. Can be repeated.", false);
         var name = ServiceSwitches.CreateOption("--interface", "NAME", "This node's interface. Default: the one in the VIP's subnet.", "");
         var expires = ServiceSwitches.CreateOption("--expires", "DURATION", "How long the token is valid, at most 24h.", "1h");
-        var command = new Command("invite", "Prints the command with which another machine joins this node's cluster.")
+        var command = new Command("invite", "Prints the command that adds another machine to this cluster as a new node.")
         {
             vips, name, expires, _config, _state,
         };
@@ -31,7 +32,7 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
     {
         var timeout = ServiceSwitches.CreateOption("--timeout", "DURATION", "How long to wait for the node's connections.", "5m");
         var force = new Option<bool>("--force") { Description = "Leaves even if VIPs or connections remain after the timeout." };
-        var command = new Command("leave", "Drains this node, takes it out of its cluster for good, and disables its service.")
+        var command = new Command("leave", "Drains this node, removes it from its cluster for good, and disables its service.")
         {
             timeout, force, _config, _state,
         };
@@ -51,13 +52,25 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
         var file = ServiceSwitches.CreateOption("--token-file", "FILE", "Reads the token from a file.", "");
         var name = ServiceSwitches.CreateOption("--name", "NAME", "The name of the new node. Default: the host name.", "");
         var noStart = new Option<bool>("--no-start") { Description = "Writes the files, but does not start the service." };
-        var command = new Command("join", "Makes this machine a node of the cluster that has invited it, and starts it.")
+        var check = new Option<bool>("--check")
         {
-            address, token, file, name, noStart, _config, _state,
+            Description = "Only checks this machine and compares its old files, also while keepalived and HAProxy run.",
+        };
+        var keepalived = new Option<string?>("--keepalived")
+        {
+            Description = $"This machine's old file, to compare. Default: {OldFiles.DefaultKeepalived}.",
+            HelpName = "FILE",
+        };
+        var haproxy = ImportCommandLine.CreatePaths("--haproxy", $"The same for HAProxy. Default: {OldFiles.DefaultHaproxy}.");
+        var command = new Command("join", "Adds this machine as a node to the cluster that has invited it, and starts it.")
+        {
+            address, token, file, name, noStart, check, keepalived, haproxy, _config, _state,
         };
         return WithAction(command, parsed => new JoinCommand(new NodeFiles(ConfigOf(parsed), parsed.GetValue(_state)!), output, errors)
         {
             Name = parsed.GetValue(name)!,
+            OnlyChecks = parsed.GetValue(check),
+            GivenFiles = new ImportOptions(parsed.GetValue(keepalived), [.. parsed.GetValue(haproxy) ?? []], null),
             StartsService = !parsed.GetValue(noStart) && ConfigOf(parsed) == CommonOptions.DefaultConfig,
         }.RunAsync(parsed.GetValue(address)!, JoinCommand.ReadToken(parsed.GetValue(token), parsed.GetValue(file)!, Console.In)));
     }
@@ -72,7 +85,10 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
             Description = "A file that the configuration names, such as a password file. Edits the cluster's version of it instead.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var command = new Command("edit", "Opens the cluster's configuration in your editor, shows the differences and applies them.")
+        var command = new Command(
+            "edit",
+            "Opens the cluster's configuration in your editor, shows the differences and applies them. Use it to add, change, rename or "
+                + "remove a site, service, VIP, frontend, backend, server, certificate or user, and to create, set or delete any key.")
         {
             file, local, allowRemoval, allowMinority, _config,
         };

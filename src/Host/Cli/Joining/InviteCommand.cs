@@ -7,6 +7,7 @@ using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli.Setup;
 using HaActors.Host.Common;
 using HaActors.Host.Joining;
+using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
@@ -51,16 +52,17 @@ internal sealed class InviteCommand(string file, string stateFolder, TextWriter 
         errors.WriteLine("Members of a cluster are root on each other, so keep the token secret.");
         errors.WriteLine($"To withdraw it, run: haactors cluster revoke {JoinToken.Parse(token)?.Id}");
         errors.WriteLine($"It admits one machine within {expires}. Run this there as root:");
-        if (isAlone && !settings.Services.Vips.IsEmpty && FormatStopCommand() is { } stop)
-            errors.WriteLine(stop);
         var port = settings.Cluster.Port;
-        output.WriteLine($"haactors join {(port == JoinCommand.DefaultPort ? own.Address : new IPEndPoint(own.Address, port))} {token}");
+        var join = $"haactors join {(port == JoinCommand.DefaultPort ? own.Address : new IPEndPoint(own.Address, port))} {token}";
+        if (isAlone && !settings.Services.Vips.IsEmpty && FormatStopCommand() is { } stop)
+            errors.WriteLine($"First add --check to the last command, while the old programs run. If that passes:\n{stop}");
+        output.WriteLine(join);
         return ExitStatus.Success;
     }
 
     /// <summary>Returns null unless the node's file was imported.</summary>
     private string? FormatStopCommand() => ImportCommand.FindServices(File.ReadLines(file).FirstOrDefault() ?? "") is { } services
-        ? $"systemctl disable --now {services}"
+        ? ReplacedUnits.FormatRetire(services)
         : null;
 
     private ConfigResult Load()

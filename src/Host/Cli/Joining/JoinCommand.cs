@@ -10,6 +10,7 @@ using HaActors.Host.Joining;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
+using HaActors.Import;
 using HaActors.Net.Files;
 using HaActors.Net.Native;
 
@@ -31,6 +32,12 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
     public string Name { get; init; } = "";
 
     public bool StartsService { get; init; }
+
+    /// <summary>True to stop after the checks, which keepalived and HAProxy do not disturb.</summary>
+    public bool OnlyChecks { get; init; }
+
+    /// <summary>The old files of this machine, unless they are in the usual places.</summary>
+    public ImportOptions GivenFiles { get; init; } = new(null, [], null);
 
     private string NodeName => Name.Length > 0 ? Name : Environment.MachineName;
 
@@ -67,9 +74,13 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
         try
         {
             await CheckAsync(requirements, own);
-            (offer, var key) = await client.RedeemAsync(NodeName, own.Port);
-            advice = "The token is used up. Correct this, and run haactors invite again.";
-            settings = Stage(staged, offer, key, own);
+            (offer, var key) = await client.FetchOfferAsync(NodeName, own.Port);
+            if (!requirements.KeepsToken)
+                advice = "The token is used up. Correct this, and run haactors invite again.";
+            (settings, var differs) = Stage(staged, offer, key, own);
+            if (OnlyChecks)
+                return ReportCheck(differs);
+            RequireStoppedDaemons(requirements);
             offer = await client.ConfirmAsync();
         }
         catch (Exception e) when (RevisionException.IsExpected(e))
@@ -92,11 +103,31 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
     {
         var portError = StartCheck.FindBindError(own, "ha.cluster.port");
         RevisionException.ThrowIfAny(requirements.FindErrors(NodeName).Append(portError).OfType<string>());
+        if (!requirements.KeepsToken && OnlyChecks)
+            throw new RevisionException("--check would use up the token, because the inviting node runs an earlier release");
+        if (!requirements.KeepsToken)
+            RequireStoppedDaemons(requirements);
         foreach (var member in requirements.Members)
             (await JoinProtocol.ConnectAsync(IPEndPoint.Parse(member.Endpoint), "this machine")).Dispose();
     }
 
-    private HostSettings Stage(StagedFiles staged, JoinOffer offer, string key, IPEndPoint own)
+    private static void RequireStoppedDaemons(JoinRequirements requirements)
+    {
+        if (requirements.FindRunningDaemons() is { } running)
+            throw new RevisionException(running);
+    }
+
+    private int ReportCheck(bool differs)
+    {
+        output.WriteLine("Nothing was changed, and the token stays valid for this address.");
+        output.WriteLine(differs
+            ? "Do not join yet, unless these changes are intended. Correct them with haactors edit on a node, and check again."
+            : "This machine can join.");
+        return differs ? ExitStatus.BadConfiguration : ExitStatus.Success;
+    }
+
+    /// <returns>The node's settings, and whether they differ harmfully from the machine's old files.</returns>
+    private (HostSettings Settings, bool Differs) Stage(StagedFiles staged, JoinOffer offer, string key, IPEndPoint own)
     {
         var link = DefaultInterface.Find(_interfaces, [own.Address], vips: [])?.Interface ?? "";
         var host = Environment.MachineName;
@@ -105,22 +136,40 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
         {
             Self = new Enrollment(offer.Cluster, own.Port, NodeName, host, link, $"{own.Address}", files.Config, files.Key),
         };
-        var read = staged.Write(offer, WriteNodeFile(offer, link), key, members, new HaConfigReader(_interfaces, host));
+        var read = Read(offer.NodeFile);
+        var differs = false;
+        if (ValuesOf(read) is { } copied)
+        {
+            var old = OldFiles.Find(GivenFiles, copied, _interfaces);
+            var adapted = new MachineKeys(copied, _interfaces, link, old?.CompareWith(copied)).Adapt(offer.NodeFile);
+            if (adapted != offer.NodeFile)
+                read = Read(adapted);
+            differs = old?.Report(ValuesOf(read) ?? copied, read.Overlay?.Files ?? [], output) ?? false;
+            if (old is null && OnlyChecks)
+                output.WriteLine("No old files were compared. If this machine has some, name them with --keepalived and --haproxy.");
+        }
+
         RevisionException.ThrowIfAny(read.Errors.Select(error => error with { Source = "the cluster's configuration" }));
-        var settings = read.Settings!;
-        RevisionException.ThrowIfAny(JoinCheck.FindErrors(settings, _interfaces));
-        return settings;
+        RevisionException.ThrowIfAny(JoinCheck.FindErrors(read.Settings!, _interfaces));
+        return (read.Settings!, differs);
+
+        ConfigResult Read(string localKeys) =>
+            staged.Write(offer, WriteNodeFile(localKeys, link), key, members, new HaConfigReader(_interfaces, host));
     }
 
-    // With the last line, the node follows its cluster again even after it has lost its state folder.
-    private string WriteNodeFile(JoinOffer offer, string link)
+    private static ConfigObject? ValuesOf(ConfigResult read) =>
+        read is { Overlay: { } overlay, Own: { } own } ? ConfigOverlay.Merge(overlay.Written, own.Root) : null;
+
+    // With this file, the node follows its cluster again even after it has lost its state folder. It then finds only a sole interface.
+    private string WriteNodeFile(string localKeys, string link)
     {
         var name = Name.Length > 0 ? $"ha.node.name = {HoconText.Quote(Name)}\n" : "";
+        var isFound = DefaultInterface.Find(_interfaces, nodes: [], vips: [])?.Interface == link;
+        var choice = isFound ? "" : $"ha.node.interface = {HoconText.Quote(link)}\n";
         return $"""
             # The settings of this machine. The cluster holds the sites and VIPs; change them with `haactors edit`.
-            {offer.NodeFile}
-            {name}ha.node.interface = {HoconText.Quote(link)}
-            ha.admin.apply.enabled = on
+            {localKeys}
+            {name}{choice}ha.admin.apply.enabled = on
 
             """;
     }
@@ -141,9 +190,20 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
     {
         var node = new LocalNode(settings.Admin.Pbm.Socket);
         await node.WaitForMembersAsync(members);
-        await LocalNode.WaitAsync(IsHealthyAsync, SettleTimeout);
+        string? status = null;
+        await LocalNode.WaitAsync(IsSettledAsync, SettleTimeout);
         output.WriteLine($"{settings.Services.Node.Name} has joined the cluster.");
-        output.WriteLine(await node.QueryAsync("status", "show"));
+        output.WriteLine(status ?? await node.QueryAsync("status", "show"));
+
+        // A VIP may begin to move home right after a good result.
+        async Task<bool> IsSettledAsync()
+        {
+            if (!await IsHealthyAsync())
+                return false;
+            var shown = await node.QueryAsync("status", "show");
+            status = await IsHealthyAsync() ? shown : null;
+            return status is not null;
+        }
 
         async Task<bool> IsHealthyAsync() =>
             (await node.QueryAsync("status", "show", "-check", "yes")).StartsWith("OK", StringComparison.Ordinal);

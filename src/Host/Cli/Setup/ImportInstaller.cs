@@ -5,6 +5,7 @@ using HaActors.Host.Common;
 using HaActors.Host.Preflight;
 using HaActors.Host.State;
 using HaActors.Import;
+using HaActors.Import.Review;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 
@@ -23,21 +24,39 @@ internal sealed class ImportInstaller(string file, string stateFolder, TextWrite
             if (FindObstacle() is { } obstacle)
                 return Fail(obstacle, ExitStatus.StartFailed);
 
-            using var text = new StringWriter();
-            if (!ImportCommand.Run(options, text, errors, interfaces))
-                return Fail("nothing was written", ExitStatus.BadConfiguration);
-            Write($"{text}", hasVips: options.Keepalived is not null);
+            return Translation.TryCreate(options, interfaces, errors) is { } translation
+                ? Install(translation, checkKernel)
+                : Fail("nothing was written", ExitStatus.BadConfiguration);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return Fail(e.Message, ExitStatus.StartFailed);
         }
+    }
 
-        var status = CheckCommand.Run(file, interfaces, output, errors, stateFolder: null, checkKernel);
-        if (status != ExitStatus.Success)
-            output.WriteLine($"Correct these errors until haactors check {file} passes.");
-        PrintNextCommands(options);
-        return status;
+    private int Install(Translation translation, Func<NodeConfiguration, KernelCheck>? checkKernel)
+    {
+        var review = new SwitchReview(translation, DateTime.UtcNow);
+        if (translation.Options.IsStrict && !review.PassesStrict)
+        {
+            translation.Warnings.Write(errors);
+            foreach (var line in review.Blockers.SelectMany(blocker => blocker.Format()))
+                errors.WriteLine(line);
+            errors.WriteLine($"{translation.Warnings.Summary} With --strict, nothing was written.");
+            output.WriteLine($"{ImportVerdict.Unsafe} Correct the old files, or import without --strict and correct the result.");
+            return ExitStatus.BadConfiguration;
+        }
+
+        Write(translation.Text, hasVips: translation.Options.Keepalived is not null);
+        var machine = MachineReview.Run(file, translation.Interfaces, checkKernel);
+        review.Blockers.AddRange(machine.Blockers);
+        var verdict = new ImportVerdict(translation, review, machine.Notes);
+        File.AppendAllText(file, verdict.FormatDetails());
+        var start = file == CommonOptions.DefaultConfig
+            ? "systemctl enable --now haactors"
+            : $"STATE_DIRECTORY={stateFolder} haactors run --config {file}";
+        verdict.Print(file, start, output);
+        return verdict.IsSafe ? ExitStatus.Success : ExitStatus.BadConfiguration;
     }
 
     private string? FindObstacle()
@@ -54,7 +73,7 @@ internal sealed class ImportInstaller(string file, string stateFolder, TextWrite
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(file))!);
         if (File.Exists(file))
         {
-            var copy = $"{file}.before-import-{DateTime.UtcNow.ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture)}";
+            var copy = $"{file}.before-import-{DateTime.UtcNow.ToString("yyyyMMdd-HHmmss-fff", CultureInfo.InvariantCulture)}";
             File.Copy(file, copy);
             output.WriteLine($"Kept a copy: {copy}");
         }
@@ -66,21 +85,6 @@ internal sealed class ImportInstaller(string file, string stateFolder, TextWrite
             extension.CreateKey();
         extension.Keep();
         output.WriteLine(hasVips ? $"Wrote {file} and the cluster key." : $"Wrote {file}.");
-    }
-
-    private void PrintNextCommands(ImportOptions options)
-    {
-        var old = options.Services;
-        var start = file == CommonOptions.DefaultConfig
-            ? "systemctl enable --now haactors"
-            : $"STATE_DIRECTORY={stateFolder} haactors run --config {file}";
-        output.WriteLine(options.Hfm is null ? "Next, switch this machine:" : "Next, stop hfm and switch this machine:");
-        if (old.Length > 0)
-            output.WriteLine($"  systemctl disable --now {old}");
-        output.WriteLine($"  {start}");
-        output.WriteLine(options.Keepalived is null ? "  haactors status" : "  haactors invite");
-        if (old.Length > 0)
-            output.WriteLine($"To go back: systemctl disable --now haactors && systemctl enable --now {old}");
     }
 
     private int Fail(string reason, int status)

@@ -38,6 +38,9 @@ internal sealed record ImportedAction(ActionKind Kind, string Text = "")
 {
     /// <summary>Describes the part of the action that was not imported and what to do about it; null if nothing was lost.</summary>
     public string? LossWarning { get; init; }
+
+    /// <summary>True if the rule denies requests only because the original action is not supported.</summary>
+    public bool ClosesRoute { get; init; }
 }
 
 /// <summary>Converts the actions of <c>http-request</c>, <c>http-response</c> and <c>redirect</c> (HAProxy manual, section 4.2).</summary>
@@ -104,6 +107,7 @@ internal static class ActionImport
             : new ImportedAction(ActionKind.Guard, "deny 503")
             {
                 LossWarning = "this action is not supported and may restrict access. Its route is closed until you replace the rule.",
+                ClosesRoute = true,
             };
     }
 

@@ -46,7 +46,7 @@ internal sealed class HttpFrontendRuleImport(
             if (when != Formula.False)
                 MonitorFail = (Formula.Or(MonitorFail?.When ?? Formula.False, when.Approximate(widen: true)), fail);
             if (!when.IsExact)
-                warnings.AddChanged(fail, $"{when.UnknownReasons}. The monitor URI reports failure until you correct monitor-fail.");
+                warnings.AddBlocker(fail, $"{when.UnknownReasons}. The monitor URI reports failure until you correct monitor-fail.");
         }
 
         ReadUseBackend(own.Acls);
@@ -122,7 +122,7 @@ internal sealed class HttpFrontendRuleImport(
             if (when.IsExact && facts.BackendName(UseServerImport.NameOf(backend, line)) is { } name)
                 _useServerRules.Add(new ImportedRule($"use-backend {name}", Formula.And(chosen, when), line));
             else
-                warnings.AddChanged(line, "not imported: give the server its own backend, and select it with a use-backend rule.");
+                warnings.AddBlocker(line, "not imported: give the server its own backend, and select it with a use-backend rule.");
         }
     }
 }

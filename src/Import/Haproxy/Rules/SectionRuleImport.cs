@@ -176,13 +176,13 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
                 return;
             case ActionKind.Serve:
                 AddDenyRule(line, new ImportedAction(ActionKind.Guard, "deny 503"), full);
-                warnings.AddChanged(line, "this route is closed. Scrape /metrics at admin.http.bind instead.");
+                warnings.AddBlocker(line, "this route is closed. Scrape /metrics at admin.http.bind instead.");
                 return;
             case ActionKind.Cosmetic:
                 warnings.AddCosmetic(line, $"not imported: {imported.Text}");
                 return;
             case ActionKind.Missing:
-                warnings.AddChanged(line, $"not imported: {imported.Text}");
+                warnings.AddChanged(line, $"not imported: {imported.Text}", blocks: DirectsTraffic(action));
                 MarkDropped(action);
                 return;
             case ActionKind.Guard:
@@ -190,7 +190,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
                 AddDenyRule(line, imported, full);
                 break;
             case ActionKind.Answer when !full.IsExact:
-                warnings.AddChanged(line, $"not imported: {full.UnknownReasons}.");
+                warnings.AddBlocker(line, $"not imported: {full.UnknownReasons}.");
                 return;
             case ActionKind.Answer:
                 Rules.Add(new ImportedRule(imported.Text, full, line));
@@ -206,9 +206,14 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         if (imported.LossWarning is null || (_isConnectionStage && action is ["reject"]))
             return;
         var isReset = _isConnectionStage && action is ["silent-drop", ..];
-        warnings.AddChanged(line, isReset ? "the connection is reset instead of being dropped silently." : imported.LossWarning);
+        var loss = isReset ? "the connection is reset instead of being dropped silently." : imported.LossWarning;
+        warnings.AddChanged(line, loss, blocks: imported.ClosesRoute);
         MarkDropped(action);
     }
+
+    /// <summary>True if a request reaches another server or resource without the action.</summary>
+    private static bool DirectsTraffic(ImmutableArray<string> action) => action is [var name, ..]
+        && (PathActionImport.IsRewrite(name) || name is "reqrep" or "reqirep" or "set-dst" or "set-dst-port" or "expect-proxy");
 
     /// <summary>Only the first matching rule for a counter takes effect (HAProxy manual, track-sc0).</summary>
     private Formula ExcludeTracked(string counter, Formula when)
@@ -257,7 +262,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         var effect = bound != Formula.True ? "The route is closed to every client that the rule might match."
             : backend.Length > 0 ? "The backend is closed: it denies all requests."
             : ClosedFrontend.Notice;
-        warnings.AddChanged(line, $"{condition.UnknownReasons}. {effect}");
+        warnings.AddBlocker(line, $"{condition.UnknownReasons}. {effect}");
     }
 
     private void AddModifyRule(Statement line, ImportedAction imported, Formula condition, ImmutableArray<string> action)
@@ -280,7 +285,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         var isHeader = action is ["set-header" or "del-header", var header, ..]
             && !header.Equals("Host", StringComparison.OrdinalIgnoreCase);
         warnings.AddChanged(line,
-            $"not imported: {condition.UnknownReasons}.{(isHeader ? " The header is deleted to prevent forgery." : "")}");
+            $"not imported: {condition.UnknownReasons}.{(isHeader ? " The header is deleted to prevent forgery." : "")}",
+            blocks: DirectsTraffic(action));
         if (isHeader)
             Rules.Add(new ImportedRule($"del-header {action[1]}", condition.Approximate(widen: true), line));
         MarkDropped(action);

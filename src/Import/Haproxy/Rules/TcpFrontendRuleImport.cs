@@ -46,7 +46,7 @@ internal sealed class TcpFrontendRuleImport(
 
             if (!IsSupported(choice.When))
             {
-                warnings.AddChanged(
+                warnings.AddBlocker(
                     choice.Line, "this condition is not supported in mode tcp. Connections that match no earlier rule reach no server.");
                 defaultBackend = "";
                 break;
@@ -66,7 +66,7 @@ internal sealed class TcpFrontendRuleImport(
                 Rules.Add(new ImportedRule($"use-backend {ResolveBackend(backend)}", when, line));
         }
 
-        Backend = defaultBackend is null ? null : facts.BackendName(defaultBackend);
+        Backend = defaultBackend is null ? null : ResolveBackend(defaultBackend);
         string[] reached =
         [
             .. new[] { defaultBackend }.Concat(chosen.Select(choice => choice.Backend))
@@ -145,7 +145,7 @@ internal sealed class TcpFrontendRuleImport(
         var effect = isUsable
             ? $"its HTTP settings do not apply to {section.Title}, which is in mode tcp."
             : $"its rules and responses need mode http, so the route from {section.Title}, which is in mode tcp, is closed.";
-        warnings.AddChanged(backend.Head, backend.Title, $"{effect} Serve this backend from a frontend in mode http.");
+        warnings.AddChanged(backend.Head, backend.Title, $"{effect} Serve this backend from a frontend in mode http.", blocks: !isUsable);
         return isUsable;
     }
 
@@ -165,7 +165,7 @@ internal sealed class TcpFrontendRuleImport(
             Rules.Add(rule);
         if (rules.Rules.Concat(rules.ConnectionRules.Where(rule => !IsSupported(rule.When))).FirstOrDefault() is { } guard)
         {
-            warnings.AddChanged(guard.At,
+            warnings.AddBlocker(guard.At,
                 $"not supported in mode tcp. Use the frontend's connection-rules instead. {ClosedFrontend.Notice}");
             ClosedBy ??= guard.At;
         }
@@ -190,7 +190,7 @@ internal sealed class TcpFrontendRuleImport(
                 var advice = line.Words.Any(word => word.StartsWith("nbsrv(", StringComparison.Ordinal))
                     ? " If it counts the votes of Redis Sentinels, use a check with role = primary and sentinels instead."
                     : "";
-                warnings.AddChanged(line, $"not imported: give the server its own backend, and select it in connection-rules.{advice}");
+                warnings.AddBlocker(line, $"not imported: give the server its own backend, and select it in connection-rules.{advice}");
             }
         }
     }

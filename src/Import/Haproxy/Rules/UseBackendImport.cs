@@ -28,7 +28,7 @@ internal sealed partial class UseBackendImport(
         foreach (var choice in Expand(line.Consume()))
         {
             if (!backends.TryGetValue(choice.Backend, out var backend) && (choice.Backend.Length > 0 || !line[1].Contains('%')))
-                warnings.AddChanged(line, $"backend {choice.Backend} is not defined, so this route is closed.");
+                warnings.AddBlocker(line, $"backend {choice.Backend} is not defined, so this route is closed.");
             if (choice.When.Approximate(widen: false) is var certain && certain != Formula.False)
                 yield return choice with { When = certain };
             if (choice.When.IsExact)
@@ -40,7 +40,7 @@ internal sealed partial class UseBackendImport(
             var advice = choice.When.Unknowns.Any(unknown => unknown.NeedsHttp)
                 ? " Serve HTTP on its own port with a frontend in mode http, or route by sni, alpn or src in connection-rules."
                 : "";
-            warnings.AddChanged(line, isGuard
+            warnings.AddBlocker(line, isGuard
                 ? $"{choice.When.UnknownReasons}. The route is closed to every client that the rule might match.{advice}"
                 : $"not imported: {choice.When.UnknownReasons}.{advice}");
             if (isGuard)
@@ -69,7 +69,7 @@ internal sealed partial class UseBackendImport(
         if (PlaceholderPattern().Match(name) is not { Success: true } placeholder
             || Sample.Parse(placeholder.Groups["sample"].Value) is not { } sample)
         {
-            warnings.AddChanged(line, "this dynamic backend name is not supported, so this route is closed. "
+            warnings.AddBlocker(line, "this dynamic backend name is not supported, so this route is closed. "
                 + "Add a use-backend rule for each backend.");
             return [new BackendChoice(line, "", when)];
         }
@@ -98,7 +98,7 @@ internal sealed partial class UseBackendImport(
         var fallback = map[1].Length > 0 && backends.ContainsKey(name(map[1])) ? [new BackendChoice(line, name(map[1]), when)] : rest;
         if (PatternFile.TryReadLines(map[0]) is not { } entries)
         {
-            warnings.AddChanged(line, $"{map[0]} cannot be read on this machine, so this route is closed.");
+            warnings.AddBlocker(line, $"{map[0]} cannot be read on this machine, so this route is closed.");
             return [new BackendChoice(line, "", when)];
         }
 

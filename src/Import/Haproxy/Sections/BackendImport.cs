@@ -46,7 +46,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             // backend's static servers.
             if (server.SrvName is not null && servers.Length > 1)
             {
-                _warnings.AddChanged(server.Line, "not imported: SRV records cannot be mixed with other servers. "
+                _warnings.AddBlocker(server.Line, "not imported: SRV records cannot be mixed with other servers. "
                     + "Add a discovery block to the backend.");
                 continue;
             }

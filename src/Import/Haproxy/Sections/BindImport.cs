@@ -88,7 +88,7 @@ internal sealed record BindImport(
                     bind = bind with { DeferAccept = true };
                     break;
                 case "interface" or "namespace" or "sigalgs" or "client-sigalgs" or "accept-netscaler-cip" or "tcp-md5sig":
-                    warnings.AddChanged(line, $"bind … {line[i++]}", $"this restriction is not supported. {ClosedFrontend.Notice}");
+                    warnings.AddBlocker(line, $"bind … {line[i++]}", $"this restriction is not supported. {ClosedFrontend.Notice}");
                     bind = bind with { ClosedBy = line };
                     break;
                 case var flag when TlsOptionImport.IsFlag(flag):
@@ -108,7 +108,7 @@ internal sealed record BindImport(
 
         if (isTls && bind.Certificates.IsEmpty)
         {
-            warnings.AddChanged(line, "not imported: ssl needs a certificate (crt).");
+            warnings.AddBlocker(line, "not imported: ssl needs a certificate (crt).");
             return null;
         }
 
@@ -120,7 +120,7 @@ internal sealed record BindImport(
         if (global.RestrictsTlsBinds
             || bind.Certificates.Any(each => each.IsRestricted || each.Auth is { Verify: not null, CaFile: null }))
         {
-            warnings.AddChanged(line, "bind … ssl", $"a TLS restriction cannot be imported. {ClosedFrontend.Notice}");
+            warnings.AddBlocker(line, "bind … ssl", $"a TLS restriction cannot be imported. {ClosedFrontend.Notice}");
             return bind with { ClosedBy = line };
         }
 
@@ -166,7 +166,7 @@ internal static class BindAddresses
                 return [local];
             }
 
-            warnings.AddChanged(line, $"bind {text}",
+            warnings.AddBlocker(line, $"bind {text}",
                 "not imported: frontends listen only on TCP ports. Use 127.0.0.1:PORT for local clients.");
             return [];
         }
@@ -195,9 +195,11 @@ internal static class BindAddresses
             || last < first
             || last - first >= MaxPorts)
         {
-            warnings.AddChanged(line, $"bind {text}", text.Split('@')[0] is "quic4" or "quic6"
+            var isQuic = text.Split('@')[0] is "quic4" or "quic6";
+            var reason = isQuic
                 ? "not imported: for HTTP/3, set http3 = on in the frontend with TLS. Remove any alt-svc rule."
-                : $"not imported: a bind needs an IP address and at most {MaxPorts} TCP ports.");
+                : $"not imported: a bind needs an IP address and at most {MaxPorts} TCP ports.";
+            warnings.AddChanged(line, $"bind {text}", reason, blocks: !isQuic);
             return [];
         }
 

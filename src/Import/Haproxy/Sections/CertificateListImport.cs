@@ -50,7 +50,7 @@ internal static partial class CertificateListImport
     {
         var lines = PatternFile.TryReadLines(global.CertificatePath(file));
         if (lines is null)
-            warnings.AddChanged(line, $"bind … crt-list {file}", "not imported: the file cannot be read on this machine.");
+            warnings.AddBlocker(line, $"bind … crt-list {file}", "not imported: the file cannot be read on this machine.");
         return
         [
             .. lines?.Select(text => ReadEntry(text, line, global, warnings))
@@ -74,7 +74,7 @@ internal static partial class CertificateListImport
             var names = certificate.Filters.IsEmpty ? ReadCertificateNames(certificate.File) : certificate.Filters;
             if (certificate.Auth != fallback && (names.IsEmpty || !names.All(ClientAuthReader.IsServerName)))
             {
-                warnings.AddChanged(line, $"bind … {certificate.File}", "its client authentication is not imported, because its names "
+                warnings.AddBlocker(line, $"bind … {certificate.File}", "its client authentication is not imported, because its names "
                     + $"cannot be read or include a negative filter. List the names in tls.client-auth. {ClosedFrontend.Notice}");
                 return null;
             }

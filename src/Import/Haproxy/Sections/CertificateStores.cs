@@ -17,7 +17,7 @@ internal sealed class CertificateStores(ImportWarnings warnings)
         foreach (var line in sections.SelectMany(section => section.Lines))
         {
             foreach (var name in line.Arguments.Where((word, i) => line[i] == "crt" && word.StartsWith('@') && Find(word) is null))
-                warnings.AddChanged(line, $"crt {name}", "no crt-store defines this certificate. Import all files together.");
+                warnings.AddBlocker(line, $"crt {name}", "no crt-store defines this certificate. Import all files together.");
         }
     }
 

@@ -183,7 +183,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         if (section.Consume("external-check", "command") is not { } command || !command[2].StartsWith('/'))
         {
             check.Set("type", "tcp");
-            warnings.AddChanged(option, "the command needs an absolute path, so a TCP check is used. Set type = program and command.");
+            warnings.AddBlocker(option, "the command needs an absolute path, so a TCP check is used. Set type = program and command.");
             return;
         }
 

@@ -19,7 +19,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         var binds = section.Binds.Select(ReadBind).OfType<BindImport>().ToList();
         if (binds.Count == 0)
         {
-            _warnings.AddChanged(section.Head, "not imported: the section has no usable bind.");
+            _warnings.AddBlocker(section.Head, "not imported: the section has no usable bind.");
             section.ConsumeOwnLines();
             return;
         }
@@ -41,7 +41,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         }
 
         if (section.FindLast("default_backend") is { } backend && !file.Backends.ContainsKey(backend[1]))
-            _warnings.AddChanged(backend, "this backend is not defined. Import all files together.");
+            _warnings.AddBlocker(backend, "this backend is not defined. Import all files together.");
     }
 
     private BindImport? ReadBind(Statement line) => BindImport.Read(line, file.Global, file.Sockets, _warnings);
@@ -122,12 +122,13 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         if (section.FindEffectiveOption("clitcpka", "tcpka")?.Consume(2) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
         var (closedBy, backend) = section.IsHttp ? HttpFrontendImport.Write(block, section, facts, file) : WriteTcp(block, facts);
+        closedBy ??= binds.FirstOrDefault(bind => bind.ClosedBy is not null)?.ClosedBy;
         if (backend is null && section.IsHttp)
             block.Remove(["backend"], null);
         else
-            block.Set("backend", backend ?? file.AddPlaceholderBackend());
-        if ((closedBy ?? binds.FirstOrDefault(bind => bind.ClosedBy is not null)?.ClosedBy) is not null)
-            ClosedFrontend.Close(ha.GetOrAddBlock("frontends"), name);
+            block.Set("backend", backend ?? (closedBy is null ? file.AddUnroutedBackend() : file.AddPlaceholderBackend()));
+        if (closedBy is not null)
+            ClosedFrontend.Close(ha.GetOrAddBlock("frontends"), name, closedBy, _warnings);
     }
 
     private (Statement? Closed, string? Backend) WriteTcp(HoconBlock block, FrontendFacts facts)

@@ -16,6 +16,7 @@ internal sealed class HaproxyFile
     private readonly HaproxySection[] _frontends;
     private readonly ILookup<string?, HaproxySection> _byStatsBackend;
     private HashSet<int>? _commonPages;
+    private string? _placeholder;
     private readonly Dictionary<string, IReadOnlyList<(Statement Line, string Name)>> _servers = [];
 
     public HaproxyFile(ImmutableArray<HaproxySection> sections, HoconBlock ha, HaproxyGlobals global, ImportWarnings warnings)
@@ -140,7 +141,7 @@ internal sealed class HaproxyFile
         if (_servers.TryGetValue(backend.Name, out var known))
             return known;
         foreach (var line in backend.Lines.Where(line => line.Keyword == "server" && !IsReachable(line[2])))
-            Warnings.AddChanged(line, "not imported: this kind of socket is not supported. Let the server listen on 127.0.0.1:PORT.");
+            Warnings.AddBlocker(line, "not imported: this kind of socket is not supported. Let the server listen on 127.0.0.1:PORT.");
         var names = new ImportNames();
         var seen = new HashSet<string>();
         return _servers[backend.Name] =
@@ -166,10 +167,27 @@ internal sealed class HaproxyFile
 
     private bool IsReachable(string address) => !LocalSockets.IsSocket(address) || Sockets.GetServerAddress(address) is not null;
 
-    /// <summary>Adds a backend whose only server is disabled, for traffic that must reach no server.</summary>
-    public string AddPlaceholderBackend()
+    /// <summary>Adds the backend of routes that the import has closed. The status reports them as not served.</summary>
+    public string AddPlaceholderBackend() => _placeholder = AddEmptyBackend("nobody");
+
+    /// <summary>If the import has closed nothing, the placeholder stands only for backends that had no server in HAProxy either.</summary>
+    public void AllowUnclosedPlaceholder()
     {
-        var name = Names.GetUniqueName(Backends.ContainsKey("nobody") ? "no backend" : "nobody");
+        if (_placeholder is not null && !Warnings.Blockers.Any())
+            _ha.GetOrAddBlock("backends").GetOrAddBlock(_placeholder).Set("may-be-empty", "on");
+    }
+
+    /// <summary>Adds the backend of connections for which HAProxy had no backend either.</summary>
+    public string AddUnroutedBackend()
+    {
+        var name = AddEmptyBackend("unrouted");
+        _ha.GetOrAddBlock("backends").GetOrAddBlock(name).Set("may-be-empty", "on");
+        return name;
+    }
+
+    private string AddEmptyBackend(string preferredName)
+    {
+        var name = Names.GetUniqueName(Backends.ContainsKey(preferredName) ? $"{preferredName} placeholder" : preferredName);
         var server = _ha.GetOrAddBlock("backends").GetOrAddBlock(name).GetOrAddBlock("servers").GetOrAddBlock("none");
         server.SetQuoted("address", "127.0.0.1:1");
         server.Set("disabled", "true");

@@ -124,9 +124,6 @@ internal sealed class HaproxyGlobals(HoconBlock ha, ImportWarnings warnings)
         var socket = ha.GetOrAddBlock("admin").GetOrAddBlock("haproxy-socket", line.Consume(3));
         socket.SetQuoted("bind", address.StartsWith(':') ? $"*{address}" : address);
 
-        if (address.StartsWith('/') && Path.GetDirectoryName(address) is not "/run/haactors" and var folder)
-            warnings.AddNeedsAction(line, "stats socket", $"the node must be able to write to {folder}. Check the owner of that folder.");
-
         // If the line sets no mode, use 600: with the usual umask, only the owner can connect to HAProxy's socket.
         socket.Set("mode", line.ConsumeOption("mode")?.TrimStart('0').PadLeft(3, '0') ?? "600");
         if (line.ConsumeOption("group") is { } group)

@@ -203,7 +203,7 @@ internal sealed class ServerImport
             return $"{host}:{port}";
         if (clientPort is not null && int.TryParse(port is "" ? "0" : port, out var offset))
             return $"{host}:{int.Parse(clientPort) + offset}";
-        _file.Warnings.AddChanged(
+        _file.Warnings.AddBlocker(
             Line, $"server {Name} {_address}", "the port depends on the client's port. Write a backend for each port.");
         return host;
     }

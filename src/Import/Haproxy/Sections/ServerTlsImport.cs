@@ -25,7 +25,7 @@ internal static partial class ServerTlsImport
         foreach (var server in servers.Where(server =>
             server.Has("ssl") && TlsOptions.Count(word => server.GetOption(word) != first.GetOption(word)) > 0))
         {
-            warnings.AddChanged(server.Line, $"server {server.Name}",
+            warnings.AddBlocker(server.Line, $"server {server.Name}",
                 $"this server now uses the TLS settings of {first.Name}. Move it to a separate backend.");
         }
 
@@ -83,7 +83,7 @@ internal static partial class ServerTlsImport
             return;
         block.Set("no-ssl", "true");
         if (backend.GetValue("proto") == "h2" && server.PeekOption("proto") != "h2")
-            warnings.AddChanged(server.Line, $"server {server.Name}", "this server now gets HTTP/2. Move it to a separate backend.");
+            warnings.AddBlocker(server.Line, $"server {server.Name}", "this server now gets HTTP/2. Move it to a separate backend.");
         if (server.IsChecked && server.Has("check-ssl"))
             warnings.AddChanged(server.Line, $"server {server.Name}", "its check inherits verify, ca-file and sni from the TLS servers.");
     }
@@ -110,7 +110,7 @@ internal static partial class ServerTlsImport
             case "tls":
                 return;
             default:
-                warnings.AddChanged(server.Line, $"server {server.Name} … ssl",
+                warnings.AddBlocker(server.Line, $"server {server.Name} … ssl",
                     $"a check of type {type} does not support implicit TLS. Use type = tls.");
                 return;
         }
@@ -132,7 +132,7 @@ internal static partial class ServerTlsImport
             block.SetQuoted("ca-file", caFile);
         var sniName = sni is not null && ConstantSniPattern().Match(sni) is { Success: true } match ? match.Groups[1].Value : null;
         if (sni is not null && sniName is null)
-            warnings.AddChanged(server.Line, $"server {server.Name} … sni {sni}", "not imported: set a fixed name in tls.sni.");
+            warnings.AddBlocker(server.Line, $"server {server.Name} … sni {sni}", "not imported: set a fixed name in tls.sni.");
         var verifyHost = server.GetOption("verifyhost");
         if (sniName is not null && verifyHost is not null && verifyHost != sniName)
         {

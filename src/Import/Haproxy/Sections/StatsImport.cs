@@ -175,7 +175,7 @@ internal static class StatsImport
         var scope = ReadScope(section, all);
         if (scope is [])
         {
-            warnings.AddChanged(section.FindLast("stats", "scope")!, $"no proxy is in scope, so {uri} is closed. Correct the names.");
+            warnings.AddBlocker(section.FindLast("stats", "scope")!, $"no proxy is in scope, so {uri} is closed. Correct the names.");
             rules = [at.Rewrite("http-request", "deny")];
         }
 
@@ -183,7 +183,7 @@ internal static class StatsImport
             .Concat(section.IsFrontend ? [] : section.Lines.Where(line => line.Words is ["http-request", "allow", ..]).Select(_ => at));
         foreach (var line in unsupported)
         {
-            warnings.AddChanged(line, $"an access restriction on the statistics page cannot be imported, so {uri} is closed.");
+            warnings.AddBlocker(line, $"an access restriction on the statistics page cannot be imported, so {uri} is closed.");
             rules = [at.Rewrite("http-request", "deny")];
         }
 

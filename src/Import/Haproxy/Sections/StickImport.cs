@@ -12,6 +12,14 @@ internal static class StickImport
         // Without a stick rule the table only holds counters for rules, which are imported separately.
         if (section.Lines.FirstOrDefault(line => line.Keyword == "stick") is not { } stick)
             return;
+        if (section.LinesOf("stick").All(line => line[1] == "store-request"))
+        {
+            foreach (var line in section.LinesOf("stick"))
+                file.Warnings.AddCosmetic(line, "not imported: without stick match, the stored entries select no server.");
+            section.FindLast("stick-table")?.Consume();
+            return;
+        }
+
         if (stick.Words is ["stick", "on", "dst"])
         {
             WriteSingleActiveServer(stick, backend, file.Warnings);

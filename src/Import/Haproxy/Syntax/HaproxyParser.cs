@@ -50,7 +50,7 @@ internal static class HaproxyParser
                 ? $"{string.Join(", ", words.UnsetVariables.Distinct())} is not set. Run the import with HAProxy's environment."
                 : null);
             if (error is not null && blocks.IsActive)
-                warnings.AddChanged(statement, statement.Keyword, isKept || isDirective ? error : $"not imported: {error}");
+                warnings.AddBlocker(statement, statement.Keyword, isKept || isDirective ? error : $"not imported: {error}");
             if (blocks.TryProcessDirective(statement.Keyword, string.Join(' ', statement.Arguments)) || !blocks.IsActive)
                 continue;
             if (error is not null && !isKept)

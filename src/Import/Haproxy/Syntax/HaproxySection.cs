@@ -135,7 +135,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
             var parent = head.ConsumeOption("from");
             var from = parent is null ? defaults : named.GetValueOrDefault(parent, []);
             if (parent is not null && !named.ContainsKey(parent))
-                warnings.AddChanged(head, $"from {parent}", "these defaults are not defined. Import all files together.");
+                warnings.AddBlocker(head, $"from {parent}", "these defaults are not defined. Import all files together.");
             switch (head.Keyword)
             {
                 case "defaults":
@@ -144,7 +144,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
                     named[head[1]] = defaults;
                     break;
                 case "frontend" or "backend" or "listen" when head[1].Length == 0:
-                    warnings.AddChanged(head, "not imported: the section has no name.");
+                    warnings.AddBlocker(head, "not imported: the section has no name.");
                     break;
                 case "frontend" or "backend" or "listen":
                     sections.Add(new HaproxySection(EnsureUniqueName(head.Consume(2), taken, warnings), Merge(from, lines)));

@@ -109,10 +109,10 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
                 break;
             case "UDP_CHECK":
                 check.Set("type", "icmp");
-                warnings.AddChanged(checker.Head, "imported as a ping, which does not test the port. Use a check of type dns or program.");
+                warnings.AddBlocker(checker.Head, "imported as a ping, which does not test the port. Use a check of type dns or program.");
                 break;
             default:
-                warnings.AddChanged(
+                warnings.AddBlocker(
                     checker.ConsumeAll(), "not supported, so a TCP check is used. Replace it with a check of type program.");
                 return null;
         }

@@ -15,7 +15,7 @@ internal static class VirtualAddresses
         var head = server.Head.Consume(3);
         if (server.ReadValue("protocol").ToUpperInvariant() is { Length: > 0 } protocol && protocol is not ("TCP" or "UDP"))
         {
-            warnings.AddChanged(head, $"not imported: protocol {protocol} is not supported. Keep IPVS for this service.");
+            warnings.AddBlocker(head, $"not imported: protocol {protocol} is not supported. Keep IPVS for this service.");
             return [];
         }
 
@@ -23,7 +23,7 @@ internal static class VirtualAddresses
             return ReadEndpoints(head, head[1], head[2], warnings);
         var group = all.FirstOrDefault(block => block.Keyword == "virtual_server_group" && block.Head[1] == head[2]);
         if (group is null)
-            warnings.AddChanged(head, "not imported: the virtual_server_group is not defined.");
+            warnings.AddBlocker(head, "not imported: the virtual_server_group is not defined.");
         group?.Head.Consume(2);
         return [.. group?.Inner.SelectMany(line => ReadEndpoints(line.Head.Consume(2), line.Keyword, line.Head[1], warnings)) ?? []];
     }
@@ -32,7 +32,7 @@ internal static class VirtualAddresses
     {
         if (ushort.TryParse(port, out var number) && number > 0 && ExpandRange(text) is { IsEmpty: false } addresses)
             return [.. addresses.Select(address => new IPEndPoint(address, number).ToString())];
-        warnings.AddChanged(at, "not imported: a frontend needs an address and a port. Define a frontend for each service.");
+        warnings.AddBlocker(at, "not imported: a frontend needs an address and a port. Define a frontend for each service.");
         return [];
     }
 

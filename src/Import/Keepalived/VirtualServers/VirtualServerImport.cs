@@ -185,7 +185,7 @@ internal sealed class VirtualServerImport(
         {
             text = _ports.Any(own => $"{own}" == text) ? text : $"{_ports[0]}";
             if (_ports.Distinct().Count() > 1)
-                warnings.AddChanged(head, $"{head}", $"all ports of the group go to port {text}. Define a frontend for each port.");
+                warnings.AddBlocker(head, $"{head}", $"all ports of the group go to port {text}. Define a frontend for each port.");
         }
 
         block.SetQuoted(

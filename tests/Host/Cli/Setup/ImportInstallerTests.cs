@@ -38,7 +38,8 @@ public sealed class ImportInstallerTests : IDisposable
         var settings = new HaConfigReader(Machine, "lb2").ReadFile(Config, revision: 1).Settings!;
         Assert.True(settings is { Cluster.Key: not null, Admin.Apply: not null, Services.Vips: [{ Home: "lb1" }] });
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Config));
-        Assert.Matches("(?s)is good.*disable --now keepalived haproxy\n.*haactors invite\nTo go back", $"{_printed}");
+        Assert.Matches("(?s)disable --now keepalived haproxy.* mask .*haactors invite\nTo go back.* unmask ", $"{_printed}");
+        Assert.Matches("\nVerdict: safe to switch.* not compared.*\n$", $"{_printed}");
     }
 
     [Fact]
@@ -65,14 +66,37 @@ public sealed class ImportInstallerTests : IDisposable
     {
         Install(Haproxy.Replace("bind *:80", "bind 10.0.0.100:80,10.0.0.12:81"));
 
-        Assert.Contains("[needs action] bind 10.0.0.12:81: this is the address of one machine", $"{_printed}");
-        Assert.DoesNotContain("bind 10.0.0.100", $"{_printed}");
+        Assert.Contains("[needs action] bind 10.0.0.12:81: this is the address of one machine", File.ReadAllText(Config));
+        Assert.DoesNotContain("bind 10.0.0.100", File.ReadAllText(Config));
+        Assert.DoesNotContain("10.0.0.12:81", $"{_printed}");
     }
 
-    private int Install(string haproxy)
+    [Theory]
+    [InlineData("tcp-request connection reject if { lua.bad }", "bind = [\"*:80\"]")]
+    [InlineData("bind *:443 ssl crt /nowhere/site.pem", "/nowhere/site.pem")]
+    public void Harmful_import_is_written_and_says_how_to_continue(string line, string expected)
     {
-        var options = new ImportOptions(_files.Write("keepalived.conf", Keepalived), [_files.Write("haproxy.cfg", haproxy)], null, true)
+        Assert.Equal(1, Install(Haproxy + line, isStrict: false));
+
+        Assert.Contains(expected, $"{_printed}");
+        Assert.Matches("(?s)haactors check .*\nVerdict: do not switch yet", $"{_printed}");
+        Assert.DoesNotMatch("is good|Next,|safe", $"{_printed}");
+        Assert.Contains(expected, File.ReadAllText(Config));
+    }
+
+    [Fact]
+    public void Cost_of_a_vip_without_a_proxy_is_shown()
+    {
+        Assert.Equal(0, Install(Haproxy.Replace("*:80", "127.0.0.1:80")));
+
+        Assert.Contains("costs the fast takeover", $"{_printed}");
+    }
+
+    private int Install(string haproxy, bool isStrict = true)
+    {
+        var options = new ImportOptions(_files.Write("keepalived.conf", Keepalived), [_files.Write("haproxy.cfg", haproxy)], null)
         {
+            IsStrict = isStrict,
             Home = "lb1",
         };
         return new ImportInstaller(Config, Path.Combine(_files.Folder, "state"), _printed, _printed).Run(options, Machine, null);

@@ -1,0 +1,75 @@
+using HaActors.Config;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
+using HaActors.Host.Revisions;
+using HaActors.Import;
+using HaActors.Import.Review;
+
+namespace HaActors.Host.Cli.Joining;
+
+/// <summary>The keepalived and HAProxy files of a machine that joins, and what the cluster's configuration changes in them.</summary>
+internal sealed class OldFiles(Translation translation)
+{
+    public const string DefaultKeepalived = "/etc/keepalived/keepalived.conf", DefaultHaproxy = "/etc/haproxy/haproxy.cfg";
+
+    private const string Side = "this machine's old files";
+
+    /// <summary>Returns null if no file is given, and those in the usual places are missing or describe other services.</summary>
+    public static OldFiles? Find(ImportOptions given, ConfigObject cluster, Interfaces interfaces)
+    {
+        var options = given;
+        if (given.Keepalived is null && Has("vips") && File.Exists(DefaultKeepalived))
+            options = options with { Keepalived = DefaultKeepalived };
+        if (given.Haproxy.IsEmpty && Has("frontends") && File.Exists(DefaultHaproxy))
+            options = options with { Haproxy = [DefaultHaproxy] };
+        if (options.Services.Length == 0)
+            return null;
+
+        using var errors = new StringWriter();
+        var files = Translation.TryCreate(options, interfaces, errors) is { } translated ? new OldFiles(translated) : null;
+        if (given.Services.Length > 0)
+            return files ?? throw new RevisionException($"{errors}".TrimEnd());
+        return files?.CompareWith(cluster).AreRelated == true ? files : null;
+
+        bool Has(string kind) => ConfigValues.KeysOf(cluster.Find(["ha", kind])).Any();
+    }
+
+    public MeaningComparison CompareWith(ConfigObject cluster)
+    {
+        var own = translation.Interfaces.ByName.Values.SelectMany(prefixes => prefixes, (_, prefix) => prefix.Address).ToHashSet();
+        return new MeaningComparison(translation.Values, cluster, address => !own.Contains(address));
+    }
+
+    /// <summary>Prints what the join changes. Returns true if that may lose traffic, a guard or the failover.</summary>
+    /// <param name="shared">The files that come with the cluster's configuration.</param>
+    public bool Report(ConfigObject cluster, IEnumerable<CopiedFile> shared, TextWriter output)
+    {
+        // The import has asked the operator to replace these programs.
+        var options = translation.Options;
+        var replaced = ProgramReview.FindBlockers(translation.Values, options.Services).Keys;
+        var differences = CompareWith(cluster).FindDifferences()
+            .FindAll(difference => !replaced.Any(path => $"{difference.Key}.".StartsWith($"{path}.", StringComparison.Ordinal)));
+        List<Blocker> blockers =
+        [
+            .. differences.Where(difference => difference.IsHarmful).Select(difference => difference.ToBlocker(Side)),
+            .. ProgramReview.FindBlockers(cluster, options.Services).Values,
+            .. translation.Warnings.Blockers.Select(each =>
+                new Blocker($"{each.At}: cannot be translated. Check that the cluster has an equivalent.") { At = each.At }),
+        ];
+        List<string> lines =
+        [
+            .. blockers.SelectMany(blocker => blocker.Format()),
+            .. differences.Where(difference => !difference.IsHarmful).Select(difference => $"- {difference.Describe(Side)}"),
+            .. shared.Where(Differs).Select(file => $"- {file.Original} differs. The cluster's version applies.").Distinct(),
+        ];
+
+        var names = string.Join(" and ", options.Haproxy.Prepend(options.Keepalived).OfType<string>());
+        output.WriteLine(lines.Count == 0 ? $"The cluster's configuration matches {names}." : $"The cluster differs from {names}:");
+        lines.ForEach(output.WriteLine);
+        return blockers.Count > 0;
+    }
+
+    private static bool Differs(CopiedFile file) => File.Exists(file.Original) && File.Exists(file.Copy)
+        && (new FileInfo(file.Original).Length != new FileInfo(file.Copy).Length
+            || !File.ReadAllBytes(file.Original).SequenceEqual(File.ReadAllBytes(file.Copy)));
+}

@@ -1,0 +1,18 @@
+namespace HaActors.Import;
+
+/// <summary>An instruction, and the lines that it asks the operator to write.</summary>
+internal sealed record Correction(string Instruction, params string[] Lines);
+
+/// <summary>A reason not to switch yet: traffic, a guard or the failover would be lost.</summary>
+internal sealed record Blocker(string Text, params Correction[] Corrections)
+{
+    /// <summary>The line of the input, if one is the cause.</summary>
+    public Statement? At { get; init; }
+
+    public string Title => At is null ? Text : $"{At.File}:{At.Line}: {Text}";
+
+    /// <summary>Returns the lines of a list item.</summary>
+    public IEnumerable<string> Format() => Corrections
+        .SelectMany(correction => correction.Lines.Select(line => $"    {line}").Prepend($"  {correction.Instruction}"))
+        .Prepend($"- {Title}").Select(line => line.ReplaceLineEndings(@"\n"));
+}

@@ -1,0 +1,75 @@
+using HaActors.Config;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
+using HaActors.Import.Haproxy;
+using HaActors.Import.Hfm;
+using HaActors.Import.Keepalived;
+
+namespace HaActors.Import;
+
+/// <summary>The configuration that one machine's files translate to.</summary>
+internal sealed class Translation
+{
+    private ConfigObject? _values;
+
+    private Translation(ImportOptions options, Interfaces interfaces)
+    {
+        Options = options;
+        Interfaces = interfaces;
+        Peer = options.Peer is null ? null : new Translation(options.Peer, interfaces);
+        var root = new HoconBlock();
+        Ha = root.GetOrAddBlock("ha");
+        Ha.GetOrAddBlock("node");
+        ReadFiles();
+
+        ImportSanitizer.RemoveInvalidSettings(root, Warnings);
+        MachineAddresses.Complete(Ha, Peer?.Ha, interfaces, Warnings);
+        var suggestions = Suggestions.Format(Ha);
+        SharedSettings.Extract(Ha);
+        if (Ha.GetOrAddBlock("node").IsEmpty)
+            Ha.Remove("node");
+        Warnings.Comments.WriteTo(root);
+        Text = $"{ImportCommand.FormatHeader(options)}\n{root}{suggestions}";
+    }
+
+    public ImportOptions Options { get; }
+
+    public Interfaces Interfaces { get; }
+
+    /// <summary>The translation of <see cref="ImportOptions.Peer"/>, or null.</summary>
+    public Translation? Peer { get; }
+
+    public ImportWarnings Warnings { get; } = new();
+
+    public HoconBlock Ha { get; }
+
+    public string Text { get; }
+
+    /// <summary>The parsed <see cref="Text"/>.</summary>
+    public ConfigObject Values => _values ??= ConfigTree.Parse(ConfigLoader.FromText("import", Text), []) ?? new ConfigObject("", "", []);
+
+    /// <summary>Returns null after writing why an input is not usable.</summary>
+    public static Translation? TryCreate(ImportOptions options, Interfaces interfaces, TextWriter errors)
+    {
+        try
+        {
+            return new Translation(options, interfaces);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            errors.WriteLine(error.Message);
+            return null;
+        }
+    }
+
+    private void ReadFiles()
+    {
+        // Import the HAProxy files first, because keepalived's checks of HAProxy are needless only if it is replaced.
+        if (!Options.Haproxy.IsEmpty)
+            HaproxyImport.Read(ImportFile.ReadAll(Options.Haproxy, "*.cfg"), Ha, Warnings);
+        if (Options.Keepalived is { } keepalived)
+            KeepalivedImport.Read(keepalived, ImportFile.ReadAll([keepalived])[0].Text, Ha, Warnings, Interfaces, Options.Home);
+        if (Options.Hfm is { } hfm)
+            HighFrequencyMonitorImport.Read(hfm, ImportFile.ReadAll([hfm])[0].Text, Ha, Warnings);
+    }
+}

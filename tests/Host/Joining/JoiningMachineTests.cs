@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using System.Net;
+using HaActors.Config;
+using HaActors.Config.Credentials;
+using HaActors.Config.Syntax;
+using HaActors.Config.Values;
+using HaActors.Host.Cli.Joining;
+using HaActors.Import;
+using HaActors.Net.Model;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Joining;
+
+/// <summary>What a join takes from the machine and from its old files.</summary>
+public sealed class JoiningMachineTests : IDisposable
+{
+    private const string Keepalived = "vrrp_instance VI_1 {\ninterface ens4\nvirtual_router_id 51\nvirtual_ipaddress { 192.0.2.9/32 }\n"
+        + "notify_master \"/bin/true one\"\n}\n";
+
+    private const string Shared = "ha.vips.web { id = 51, protocol = vrrp2, advert-interval = 1s, addresses = [\"192.0.2.9/32\"] }\n";
+
+    private static readonly Interfaces Machine = new(ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty
+        .Add("ens3", [new(IPAddress.Parse("10.0.0.11"), 24)]).Add("ens4", [new(IPAddress.Parse("10.0.1.11"), 24)]));
+
+    private readonly TempFiles _files = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Theory]
+    [InlineData("10.0.0.100/24", null)]
+    [InlineData("10.0.1.100/24", "ens4")]
+    [InlineData("10.0.2.100/24", "eth0")]
+    public void Vip_takes_the_interface_in_its_subnet_and_omits_that_of_the_node(string address, string? expected)
+    {
+        const string Local = "ha.vips.web.interface = eth0\n";
+        var cluster = Parse($"{Local}ha.vips.web.addresses = [\"{address}\"]");
+
+        var adapted = Parse(new MachineKeys(cluster, Machine, "ens3", old: null).Adapt(Local));
+
+        Assert.Equal(expected, (adapted.Find(["ha", "vips", "web", "interface"]) as ConfigScalar)?.Text);
+    }
+
+    [Fact]
+    public void Local_keys_keep_the_values_of_the_old_file()
+    {
+        const string Local = "ha.node.local-keys = [\"ha.vips.web.notify-master\"]\n"
+            + "ha.vips.web { interface = eth0, notify-master = [\"/bin/true\", two] }\n";
+        var cluster = Parse(Shared + Local);
+
+        var adapted = new MachineKeys(cluster, Machine, "ens3", FindOld(cluster).CompareWith(cluster)).Adapt(Local);
+
+        Assert.Matches("(?s)\"ens4\".*\"one\"", adapted);
+        Assert.DoesNotMatch("eth0|two", adapted);
+    }
+
+    [Theory]
+    [InlineData("one", false)]
+    [InlineData("two", true)]
+    public void Other_notify_argument_is_named(string argument, bool differs)
+    {
+        var cluster = Parse($"{Shared}ha.vips.web.notify-master = [\"/bin/true\", {argument}]");
+        using var output = new StringWriter();
+
+        Assert.Equal(differs, FindOld(cluster).Report(cluster, [], output));
+        Assert.Equal(differs, $"{output}".Contains("\"one\""));
+    }
+
+    [Theory]
+    [InlineData("", "ens3")]
+    [InlineData("ha.backends.b.servers.a.address = \"10.0.0.21:80\"", "lo")]
+    public void Only_a_joined_file_finds_its_interface_without_the_state_folder(string sharedKeys, string expected)
+    {
+        File.SetUnixFileMode(_files.Write("cluster.key", ClusterKey.GenerateFileText()), UnixFileMode.UserRead);
+        var file = _files.Write("node.conf", $"ha.admin.apply.enabled = on\n{sharedKeys}");
+
+        var read = new HaConfigReader(new Interfaces(Machine.ByName.Remove("ens4")), "lb1").ReadFile(file, revision: 1);
+
+        Assert.Equal(expected, read.Settings!.Services.Node.Interface);
+    }
+
+    private static ConfigObject Parse(string text) => ConfigTree.Parse(ConfigLoader.FromText("test", text), [])!;
+
+    private OldFiles FindOld(ConfigObject cluster) =>
+        OldFiles.Find(new ImportOptions(_files.Write("keepalived.conf", Keepalived), [], null), cluster, Machine)!;
+}
