@@ -137,19 +137,25 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
 
     private void Migrate()
     {
+        Run(Lb2, "mkdir /root/lb1");
+        _machines[Lb2].Write("/root/lb1/keepalived.conf", Run(Lb1, "cat /etc/keepalived/keepalived.conf"));
+        _machines[Lb2].Write("/root/lb1/haproxy.cfg", Run(Lb1, "cat /etc/haproxy/haproxy.cfg"));
         var advice = WithoutFailures(() => Run(Lb2, Step("Import")));
         Assert.All(Lines(Step("Switch the standby")), line => Assert.Contains($"  {line}\n", advice));
 
         var invitation = AcrossPrograms(Lb2, () => Run(Lb2, Step("Switch the standby")));
         Poll.Until(() => _machines[Lb2].Try("haactors status").Output.Contains("migration"), WaitTimeout, "status names the stage");
         var token = Regex.Match(invitation, @"(?m)^haactors join \S+ (\S+)$").Groups[1].Value;
-        var join = Step("Join the other machine").Replace("TOKEN", token, StringComparison.Ordinal);
+        var check = Step("Join the other machine").Replace("TOKEN", token, StringComparison.Ordinal);
+        Assert.Contains("configuration matches", Run(Lb1, check));
+        var join = Step("Join the other machine", block: 1).Replace("TOKEN", token, StringComparison.Ordinal);
         Assert.All(Lines(join), line => Assert.Contains(line, invitation));
 
         WithoutFailures(() =>
         {
             Assert.Contains(Lines(join)[0], _machines[Lb1].Try(Lines(join)[1]).Output);
             Run(Lb1, join);
+            Assert.Contains("masked", _machines[Lb1].Try("systemctl restart haproxy").Output);
             return AwaitGoodStatus();
         });
     }
