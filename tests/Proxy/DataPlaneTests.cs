@@ -113,7 +113,7 @@ public sealed class DataPlaneTests
         plane.UseServers(listener);
         var clients = Enumerable.Range(0, 10).Select(_ => plane.Connect()).ToList();
         var servers = Enumerable.Range(0, 10).Select(_ => Accept(listener)).ToList();
-        WaitUntil(() => plane.Server("s1").Sessions == 10, "ten sessions");
+        WaitUntil(() => plane.Server("s1") is { Sessions: 10, Total: 10 }, "ten sessions");
 
         var sessions = plane.Plane.ListSessions(new SessionFilter(Backend: "app", Server: "s1"), 100);
         Assert.Equal(10, sessions.DistinctBy(session => session.Id).Count());

@@ -590,8 +590,6 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     {
         if (!HasSlot)
             return;
-        if (_isCounted)
-            Server!.Counters.Add(ServerCounter.Ended, 1);
         if (_isLongLived)
             Server!.Load.AddLongLived(-1);
         HasSlot = _isCounted = _isLongLived = false;

@@ -16,6 +16,7 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
 
     private long _open;
     private long _longLived;
+    private long _oldSessions;
     private long _peak;
     private bool _wasUsed;
 
@@ -56,6 +57,9 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
 
     public long Open => Volatile.Read(ref _open);
 
+    /// <summary>The slots in use without those of old workers. Read it under the data plane's lock.</summary>
+    public long OwnSessions => Open - _oldSessions;
+
     /// <summary>The slots of requests whose response has not begun.</summary>
     public long Active => Math.Max(0, Open - Volatile.Read(ref _longLived));
 
@@ -95,6 +99,7 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     /// <summary>Counts sessions of old workers as slots in use or, if negative, releases them.</summary>
     public void AddOldSessions(long change)
     {
+        _oldSessions += change;
         AddLongLived(change);
         Interlocked.Add(ref _open, change);
     }

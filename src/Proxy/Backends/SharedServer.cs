@@ -65,13 +65,11 @@ internal sealed class SharedServer(string backend, string server, int loops, Str
     {
         if (!Load.WasUsed)
             return _unused ??= new ServerCounters(backend, server, 0, 0, 0, 0, 0);
-        var ended = Cells.Sum(ServerCounter.Ended);
-        var connected = Cells.Sum(ServerCounter.Connected);
         var counters = new ServerCounters(
             backend,
             server,
-            connected - ended,
-            connected,
+            Load.OwnSessions,
+            Cells.Sum(ServerCounter.Connected),
             Cells.Sum(ServerCounter.ConnectErrors),
             Cells.Sum(ServerCounter.BytesIn),
             Cells.Sum(ServerCounter.BytesOut))

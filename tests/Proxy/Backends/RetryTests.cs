@@ -85,6 +85,22 @@ public sealed class RetryTests
     }
 
     [Fact]
+    public void Session_counts_while_it_connects_to_a_server_with_a_full_backlog()
+    {
+        using var plane = new ProxyFixture(loops: 1, timeouts: new(TestTimeout, TestTimeout, TestTimeout));
+        using var listener = plane.Listen();
+        listener.Listen(0);
+        using var filler = new TcpClient(AddressFamily.InterNetwork);
+        filler.Connect((IPEndPoint)listener.LocalEndPoint!);
+        Assert.True(listener.Poll(TestTimeout, SelectMode.SelectRead));
+        plane.UseServers(listener);
+
+        using var client = plane.Connect();
+
+        WaitUntil(() => plane.Server("s1") is { Sessions: 1, Total: 0 }, "the connecting session");
+    }
+
+    [Fact]
     public void First_reply_from_a_server_resets_its_consecutive_error_count()
     {
         using var plane = new ProxyFixture(loops: 1);

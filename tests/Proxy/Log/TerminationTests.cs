@@ -199,7 +199,7 @@ public sealed class TerminationTests
         plane.UseServers(listener);
         using var client = plane.Connect();
         using var server = Accept(listener);
-        WaitUntil(() => plane.Server("s1").Sessions == 1, "the session");
+        WaitUntil(() => plane.Server("s1").Total == 1, "the session");
 
         Assert.Equal(0, plane.Plane.KillSessions(new SessionFilter(Id: 999_999), outcome));
         Assert.Equal(0, plane.Plane.KillSessions(new SessionFilter(Frontend: "other"), outcome));

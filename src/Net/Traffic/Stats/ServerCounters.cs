@@ -1,7 +1,7 @@
 namespace HaActors.Net.Traffic.Stats;
 
 /// <summary>Traffic of one server through this node.</summary>
-/// <param name="Sessions">Currently open.</param>
+/// <param name="Sessions">Currently open or connecting. A drained server still receives both.</param>
 /// <param name="Total">Connected since startup.</param>
 /// <param name="ConnectErrors">Connection attempts that failed or timed out.</param>
 /// <param name="BytesIn">From clients to the server.</param>
@@ -90,17 +90,16 @@ public sealed record ServerCounters(
 internal static class ServerCounter
 {
     public const int Connected = 0;
-    public const int Ended = 1;
-    public const int ConnectErrors = 2;
-    public const int BytesIn = 3;
-    public const int BytesOut = 4;
-    public const int Retries = 5;
-    public const int Redispatches = 6;
-    public const int HandshakeErrors = 7;
-    public const int NoPorts = 8;
-    public const int Saved = 9;
+    public const int ConnectErrors = 1;
+    public const int BytesIn = 2;
+    public const int BytesOut = 3;
+    public const int Retries = 4;
+    public const int Redispatches = 5;
+    public const int HandshakeErrors = 6;
+    public const int NoPorts = 7;
+    public const int Saved = 8;
 
     /// <summary>The offset of the <see cref="ExchangeCounter"/> counters.</summary>
-    public const int Exchange = 10;
+    public const int Exchange = 9;
     public const int Count = Exchange + ExchangeCounter.Count;
 }
