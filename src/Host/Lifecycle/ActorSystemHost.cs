@@ -25,9 +25,6 @@ internal sealed class ActorSystemHost
     /// </summary>
     public const string GuardianName = "ha";
 
-    /// <summary>Timeout for management commands.</summary>
-    private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
-
     /// <summary>
     /// The timeout for a reload. It must exceed the time that a running frontend waits for the first health checks of a new backend.
     /// </summary>
@@ -64,8 +61,8 @@ internal sealed class ActorSystemHost
     /// <summary>Starts an actor system, which does not join a cluster yet.</summary>
     /// <param name="beforeActors">Runs between the starts of Akka and of the node's actors.</param>
     public static ActorSystemHost Start(
-        Reloader reloader, NodeServices services, GuardianLink link, ClusterPort port, RejectedPeerLog rejectedPeers,
-        RolloutService rollouts, Action? beforeActors = null)
+        Reloader reloader, NodeServices services, NodeEnvironment environment, GuardianLink link, ClusterPort port,
+        RejectedPeerLog rejectedPeers, RolloutService rollouts, Action? beforeActors = null)
     {
         var settings = reloader.Current;
         var identity = settings.Cluster.CreateIdentity();
@@ -78,9 +75,13 @@ internal sealed class ActorSystemHost
             new JoinSetup(rollouts.Joins.ServeAsync));
         beforeActors?.Invoke();
         rollouts.Attach(system);
-        var guardian = system.ActorOf(NodeGuardian.Props(reloader.Active, services, new NodeTimings()), GuardianName);
+        var guardian = system.ActorOf(NodeGuardian.Props(reloader.Active, services, environment.Timings), GuardianName);
         link.Attach(guardian, Task.WhenAny(guardian.WatchAsync(), system.WhenTerminated));
-        var console = new NodeConsole(link, CommandTimeout, reloader) { ClusterPort = port, Worker = new WorkerLink(services.DataPlane) };
+        var console = new NodeConsole(link, environment.CommandTimeout, reloader)
+        {
+            ClusterPort = port,
+            Worker = new WorkerLink(services.DataPlane),
+        };
         var incarnation = new ActorSystemHost(system, guardian, console, reloader.Active)
         {
             Managed = new ManagedNode(console, system)
@@ -136,12 +137,12 @@ internal sealed class ActorSystemHost
 
     /// <inheritdoc cref="GuardianMessages.SuccessorOutlook"/>
     /// <exception cref="TimeoutException">The node is not a member of a cluster yet.</exception>
-    public async Task<bool> MayHaveSuccessorAsync()
+    public async Task<bool> MayHaveSuccessorAsync(TimeSpan timeout)
     {
         try
         {
             var query = new GuardianMessages.GetSuccessorOutlook();
-            return (await _guardian.Ask<GuardianMessages.SuccessorOutlook>(query, CommandTimeout)).MayHaveSuccessor;
+            return (await _guardian.Ask<GuardianMessages.SuccessorOutlook>(query, timeout)).MayHaveSuccessor;
         }
         catch (Exception e) when (e is AskTimeoutException or TaskCanceledException)
         {

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using System.Net.Sockets;
 using HaActors.Actors.Cluster;
 using HaActors.Config;
@@ -15,9 +14,8 @@ namespace HaActors.Host.Lifecycle;
 /// </summary>
 /// <param name="outside">Updated with the nodes that run outside this cluster.</param>
 /// <param name="wasRemoved">Whether the previous incarnation was removed from a cluster.</param>
-/// <param name="stop">Completes when the node must stop.</param>
 internal sealed partial class ClusterDiscovery(
-    HostSettings settings, ActorSystemHost incarnation, OutsideNodes outside, bool wasRemoved, Task stop, ILogger logger)
+    HostSettings settings, ActorSystemHost incarnation, OutsideNodes outside, bool wasRemoved, NodeEnvironment environment, ILogger logger)
 {
     private static readonly TimeSpan JoinInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MergeInterval = TimeSpan.FromSeconds(1);
@@ -26,28 +24,29 @@ internal sealed partial class ClusterDiscovery(
 
     private readonly HostPort _own = new(settings.Services.Node.Address.ToString(), settings.Cluster.Port);
     private readonly HashSet<string> _known = [];
+    private readonly Task _stop = environment.Requests.StopRequested;
 
-    private SeedQueries Queries => field ??= new(incarnation.QueryMembersAsync, QueryOnNewConnectionAsync, TimeProvider.System, logger);
+    private SeedQueries Queries => field ??= new(incarnation.QueryMembersAsync, QueryOnNewConnectionAsync, environment.Time, logger);
 
     public required MemberRoster Roster { private get; init; }
 
     public required MemberContacts Contacts { private get; init; }
 
-    private bool IsStopped => stop.IsCompleted || Roster.Retired.IsCompleted || incarnation.IsTerminating;
+    private bool IsStopped => _stop.IsCompleted || Roster.Retired.IsCompleted || incarnation.IsTerminating;
 
     /// <summary>Runs until the incarnation terminates.</summary>
     /// <returns>Whether this node has left its cluster for another one.</returns>
     public async Task<bool> RunAsync()
     {
         using var queries = Queries;
-        var ended = Task.WhenAny(stop, incarnation.Terminated);
-        var start = Stopwatch.GetTimestamp();
+        var ended = Task.WhenAny(_stop, incarnation.Terminated);
+        var start = environment.Time.GetTimestamp();
         while (!IsStopped)
         {
             try
             {
                 if (incarnation.Members is not { IsEmpty: false } own)
-                    await JoinAsync(Stopwatch.GetElapsedTime(start));
+                    await JoinAsync(environment.Time.GetElapsedTime(start));
                 else if (await FindPreferredClusterAsync(own) is { } other)
                     return Leave(own, other);
             }
@@ -81,7 +80,7 @@ internal sealed partial class ClusterDiscovery(
             LogFormingAgain(logger);
         else if (target == _own)
             LogForming(logger);
-        await Task.WhenAny(incarnation.JoinAsync(target), Task.Delay(JoinTimeout), stop);
+        await Task.WhenAny(incarnation.JoinAsync(target), environment.DelayAsync(JoinTimeout), _stop);
     }
 
     /// <summary>A node that may not form a cluster would otherwise wait forever for a seed that ignores its actor system.</summary>
@@ -145,7 +144,7 @@ internal sealed partial class ClusterDiscovery(
     private async Task<SeedProbeResult> ProbeAsync(HostPort seed)
     {
         // Probe with plain TCP first: after failing to reach a node, Akka does not retry for a while.
-        var (listens, refuses) = await ProbePortAsync(seed);
+        var (listens, refuses) = await environment.ProbePortAsync(seed);
         if (!listens)
             Contacts.OnUnreachable(seed);
         var members = listens ? await Queries.QueryAsync(seed) : null;

@@ -1,6 +1,5 @@
 using System.Net;
 using HaActors.Actors;
-using HaActors.Actors.Admin;
 using HaActors.Actors.Cluster;
 using HaActors.Config;
 using HaActors.Config.Values;
@@ -8,7 +7,6 @@ using HaActors.Host.Admin.Commands;
 using HaActors.Host.Certificates;
 using HaActors.Host.Common;
 using HaActors.Host.Logging;
-using HaActors.Host.Peers;
 using HaActors.Host.Preflight;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
@@ -66,7 +64,8 @@ internal static partial class NodeProcess
         var arp = new ArpSettings();
         var problems = new NodeProblems(TimeProvider.System);
         var jobs = new JobRunner(problems, logger);
-        var state = new StoredState(StateFolder.PathOf(""), problems, logs.CreateLogger("state"));
+        var stateFolder = StateFolder.PathOf("");
+        var state = new StoredState(stateFolder, problems, logs.CreateLogger("state"));
         var wire = new SegmentMonitor(TimeProvider.System);
         var driftEvents = new KernelDriftEvents();
         driftEvents.Lost += loss => LogKernelDrift(
@@ -146,10 +145,11 @@ internal static partial class NodeProcess
             logs.LineLost += cause => services.Tally.Increment("log", "lost", cause);
             logs.LineLost += cause => problems.Raise("log", "process", $"log lines were lost: {cause}", lifetime: DiskMonitor.LossLifetime);
             jobs.Start(signals.StopRequested, ListMachineJobs(reloader, problems, proxy, logs));
-            var rejectedPeers = new RejectedPeerLog(logs.CreateLogger("cluster"), TimeProvider.System);
-            rejectedPeers.Rejected += cause => services.Tally.Increment("connections", "refused", CountersActor.KindOf(cause));
+            var progress = new ProgressWait(() => Environment.CpuUsage.TotalTime, () => proxy.OpenSteps, TimeProvider.System);
+            var environment =
+                new NodeEnvironment(TimeProvider.System, stateFolder, signals, SystemdNotifier.FromEnvironment(logger), progress, jobs);
             Task.WaitAny(firstLookups, signals.StopRequested);
-            var running = new NodeRunner(reloader, services, signals, rejectedPeers, parts, jobs, arrival)
+            var running = new NodeRunner(reloader, services, environment, new UpgradeSteps(parts, arrival, logger))
                 .RunAsync(arrival is null ? AwaitWorker : null, errors);
             arrival?.UnblockSignalsWhenComplete(running);
             return running.GetAwaiter().GetResult();

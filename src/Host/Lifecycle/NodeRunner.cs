@@ -1,9 +1,11 @@
 using HaActors.Actors;
+using HaActors.Actors.Admin;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Admin;
 using HaActors.Host.Admin.Alerts;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Common;
 using HaActors.Host.Peers;
@@ -17,10 +19,9 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Lifecycle;
 
 /// <summary>Runs a node until it receives a stop signal. Starts a new actor system whenever the current one terminates.</summary>
-/// <param name="arrival">Null unless an upgrade started this program.</param>
-internal sealed partial class NodeRunner(
-    Reloader reloader, NodeServices services, StopSignals signals, RejectedPeerLog rejectedPeers, NodeParts parts, JobRunner jobs,
-    UpgradeArrival? arrival) : IRunningNode
+/// <param name="upgrades">Null if the node shares its process, and so cannot replace the program.</param>
+internal sealed partial class NodeRunner(Reloader reloader, NodeServices services, NodeEnvironment environment, UpgradeSteps? upgrades)
+    : IRunningNode
 {
     /// <summary>How often a start continues with a new actor system. The cluster removes a member that is too busy to respond.</summary>
     private const int MaxRestartsDuringStart = 3;
@@ -42,10 +43,14 @@ internal sealed partial class NodeRunner(
 
     private readonly ILogger _logger = services.Logs.CreateLogger("host");
     private readonly GuardianLink _link = new(RejoinWait);
-    private readonly Backoff _backoff = new();
-    private readonly SystemdNotifier _systemd = SystemdNotifier.FromEnvironment(services.Logs.CreateLogger("host"));
+    private readonly Backoff _backoff = new(environment.Time);
+    private readonly NodeRequests _requests = environment.Requests;
+    private readonly SystemdNotifier _systemd = environment.Systemd;
     private readonly ClusterPort _port = new(reloader.Current, services.Logs.CreateLogger("cluster"));
-    private readonly RunMarker _marker = new(StateFolder.PathOf(RunMarker.FileName), isUpgraded: arrival is not null);
+    private readonly RejectedPeerLog _rejectedPeers = new(services.Logs.CreateLogger("cluster"), environment.Time);
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly RunMarker _marker =
+        new(environment.StateFolder is { } folder ? Path.Combine(folder, RunMarker.FileName) : null, services.IsUpgraded);
 
     // Held while an upgrade executes the next program, so that the actor system that it has ended is not restarted.
     private readonly SemaphoreSlim _upgrading = new(1, 1);
@@ -56,11 +61,15 @@ internal sealed partial class NodeRunner(
     /// <summary>Whether this node has left its cluster for another one.</summary>
     private bool _isSwitchingCluster;
 
-    bool IRunningNode.IsStopping => signals.StopRequested.IsCompleted;
+    bool IRunningNode.IsStopping => _requests.StopRequested.IsCompleted;
 
-    private ProgressWait Progress => field ??= new(() => Environment.CpuUsage.TotalTime, () => parts.Proxy.OpenSteps, TimeProvider.System);
+    /// <summary>Completes when the node has begun to serve.</summary>
+    public Task Started => _started.Task;
 
-    private NodePause Pause => field ??= new(services, _link, () => signals.StopRequested.IsCompleted);
+    /// <summary>The current actor system. Available after <see cref="Started"/>.</summary>
+    public ManagedNode Node => _incarnation!.Managed;
+
+    private NodePause Pause => field ??= new(services, _link, () => _requests.StopRequested.IsCompleted);
 
     private HostSettings Settings => reloader.Current;
 
@@ -82,14 +91,14 @@ internal sealed partial class NodeRunner(
         reloader.ConfigureAdmin = admin.Configure;
         reloader.Problems = services.Problems;
         _port.OpenForPeersOn(services.Wire);
-        if (arrival?.Handoff.Pause is { } paused)
-            Pause.Inherit(paused);
+        _rejectedPeers.Rejected += cause => services.Tally.Increment("connections", "refused", CountersActor.KindOf(cause));
+        upgrades?.Inherit(Pause);
         var members = new MemberMonitor(reloader, Rollouts.Network, services);
         _ = StopWhenRetiredAsync();
         ActorSystemHost incarnation;
         try
         {
-            incarnation = ActorSystemHost.Start(reloader, services, _link, _port, rejectedPeers, Rollouts, awaitWorker);
+            incarnation = StartActors(awaitWorker);
         }
         catch (Exception e) when (Settings.Akka.Length > 0 && e is not (WorkerStartException or StartFailedException))
         {
@@ -101,28 +110,29 @@ internal sealed partial class NodeRunner(
         admin.AttachNodeToPbm(incarnation.Managed);
         var started = WaitForStartAsync(incarnation, next => admin.AttachNodeToPbm((incarnation = next).Managed));
         _ = DiscoverClusterAsync(incarnation, wasRemoved: false);
-        await Task.WhenAny(started, signals.StopRequested);
+        await Task.WhenAny(started, _requests.StopRequested);
         if (started.IsCompleted && await started is { } failure)
         {
             errors.WriteLine($"haactors: {failure}");
 
             // The previous program has to take over again without waiting for the actors to leave.
-            arrival?.Abandon();
-            await Task.WhenAny(incarnation.LeaveAsync(), Task.Delay(LeaveReserve));
+            upgrades?.Abandon();
+            await Task.WhenAny(incarnation.LeaveAsync(), environment.DelayAsync(LeaveReserve));
             await StartupCatchUp.ReportFailureAsync(reloader.Loaded, Settings, failure, services.Logs);
             return ExitStatus.StartFailed;
         }
 
         AttachHost(incarnation);
         admin.AttachNode(incarnation.Managed);
-        signals.ReloadRequested += Reload;
-        AcceptUpgrades(admin);
+        _requests.ReloadRequested += Reload;
+        upgrades?.AcceptUpgrades(this, Pause, admin, Rollouts);
         LogStarted(_logger, Settings.Services.Node.Name, Settings.Services.Vips.Length, Settings.Services.Frontends.Length);
         if (Settings.AllowsUnauthenticatedPeers)
             LogConfigWarning(_logger, ConfigWarnings.FormatNoAuthWarning(Settings));
         _systemd.NotifyReady();
-        jobs.Start(signals.StopRequested, ListJobs(members));
-        while (await Task.WhenAny(signals.StopRequested, incarnation.Terminated) != signals.StopRequested)
+        environment.Jobs.Start(_requests.StopRequested, ListJobs(members));
+        _started.SetResult();
+        while (await Task.WhenAny(_requests.StopRequested, incarnation.Terminated) != _requests.StopRequested)
         {
             await _upgrading.WaitAsync();
             _upgrading.Release();
@@ -130,7 +140,7 @@ internal sealed partial class NodeRunner(
             {
                 _marker.SetLeaving(true);
                 _systemd.NotifyStopping(Settings.ShutdownTimeout + ExitReserve);
-                await new ActorlessShutdown(Settings, services, _logger).RunAsync(Settings.ShutdownTimeout, signals.ForceStopRequested);
+                await new ActorlessShutdown(Settings, services, _logger).RunAsync(Settings.ShutdownTimeout, _requests.ForceStopRequested);
                 return ExitStatus.Success;
             }
 
@@ -144,7 +154,7 @@ internal sealed partial class NodeRunner(
         return ExitStatus.Success;
     }
 
-    Task<bool> IRunningNode.MayHaveSuccessorAsync() => _incarnation!.MayHaveSuccessorAsync();
+    Task<bool> IRunningNode.MayHaveSuccessorAsync() => _incarnation!.MayHaveSuccessorAsync(environment.CommandTimeout);
 
     async Task IRunningNode.OutsideClusterAsync(Action action)
     {
@@ -152,13 +162,13 @@ internal sealed partial class NodeRunner(
         try
         {
             if (_incarnation!.Members.Length > 1)
-                await Task.WhenAny(_incarnation.LeaveAsync(), Task.Delay(LeaveReserve));
+                await Task.WhenAny(_incarnation.LeaveAsync(), environment.DelayAsync(LeaveReserve));
             _marker.SetLeaving(true);
             action();
         }
         finally
         {
-            _marker.SetLeaving(signals.StopRequested.IsCompleted);
+            _marker.SetLeaving(_requests.StopRequested.IsCompleted);
             _upgrading.Release();
         }
     }
@@ -166,7 +176,7 @@ internal sealed partial class NodeRunner(
     private BackgroundJob[] ListJobs(MemberMonitor members)
     {
         var alerts = new AlertService(Settings.Services.Node.Name, () => _incarnation!.Managed.Console, services, _marker);
-        var address = new NodeAddressMonitor(Settings.Services, Interfaces.ReadLocal, OnAddressLost, _logger);
+        var address = new NodeAddressMonitor(Settings.Services, environment.ReadInterfaces, OnAddressLost, _logger);
         return
         [
             new("alerts", TimeSpan.Zero, alerts.PollAsync),
@@ -179,8 +189,9 @@ internal sealed partial class NodeRunner(
     /// <returns>Null once the node serves, otherwise an error message.</returns>
     private async Task<string?> WaitForStartAsync(ActorSystemHost incarnation, Action<ActorSystemHost> onRestarted)
     {
-        var timeout = arrival is null ? StartTimeout : UpgradeArrival.ListenTimeout;
-        Task<string?> ListenAsync() => incarnation.WaitForStartAsync(Progress, timeout, () => _systemd.NotifyProgress(3 * timeout));
+        var timeout = services.IsUpgraded ? UpgradeArrival.ListenTimeout : StartTimeout;
+        Task<string?> ListenAsync() =>
+            incarnation.WaitForStartAsync(environment.Progress, timeout, () => _systemd.NotifyProgress(3 * timeout));
         var failure = await ListenAsync();
         for (var i = 0; i < MaxRestartsDuringStart && failure is not null && incarnation.Terminated.IsCompleted; i++)
         {
@@ -190,38 +201,16 @@ internal sealed partial class NodeRunner(
             failure = await ListenAsync();
         }
 
-        if (arrival is null)
-            return failure;
-
-        // The rules of the relay must list all peers from the first update on.
-        var paused = arrival.Handoff.Pause;
-        if (failure is null)
-        {
-            await Task.WhenAll(
-                UpgradeArrival.WaitForChecksAsync(parts), paused is null ? Task.CompletedTask : Pause.WaitUntilSettledAsync());
-        }
-
-        if (arrival.Commit(parts, failure) is { } refusal)
-            return refusal;
-        if (paused is not null)
-            await Pause.ResumeRelayAsync(paused);
-        arrival.ReleaseInherited();
-        return null;
+        return upgrades is null ? failure : await upgrades.TakeOverAsync(Pause, failure);
     }
 
-    private void AcceptUpgrades(AdminEndpoints admin)
-    {
-        var upgrader = new NodeUpgrader(parts, this, Pause, OwnProgram.FindStartCommand(arrival?.Handoff), _logger);
-        var agent = new UpgradeAgent(upgrader, Pause, reloader, Rollouts, arrival?.Handoff, _logger);
-        admin.AcceptUpgrades(agent.RunAsync);
-        Rollouts.AcceptUpgrades(agent);
-        _ = arrival?.CompleteAsync(Pause, agent.End, _logger);
-    }
+    private ActorSystemHost StartActors(Action? beforeActors = null) =>
+        ActorSystemHost.Start(reloader, services, environment, _link, _port, _rejectedPeers, Rollouts, beforeActors);
 
     private void AttachHost(ActorSystemHost incarnation)
     {
         _incarnation = incarnation;
-        ApplySettings apply = next => incarnation.ReconfigureAsync(next, Progress);
+        ApplySettings apply = next => incarnation.ReconfigureAsync(next, environment.Progress);
         reloader.Apply = apply;
         _ = incarnation.Terminated.ContinueWith(_ => reloader.ClearApplyCallback(apply), TaskScheduler.Default);
     }
@@ -230,7 +219,7 @@ internal sealed partial class NodeRunner(
     {
         await reloader.Members.Retired;
         LogConfigWarning(_logger, reloader.Members.Displacement ?? MemberList.RetirementNotice);
-        signals.RequestStop();
+        _requests.RequestStop();
     }
 
     private void OnAddressLost(string text) => _incarnation?.Warn(Settings.Services.Node.Name, text);
@@ -250,7 +239,7 @@ internal sealed partial class NodeRunner(
     /// </summary>
     private async Task<ActorSystemHost?> RestartAsync()
     {
-        while (await Task.WhenAny(signals.StopRequested, _joinDelay) != signals.StopRequested)
+        while (await Task.WhenAny(_requests.StopRequested, _joinDelay) != _requests.StopRequested)
         {
             var isSwitchingCluster = _isSwitchingCluster;
             _isSwitchingCluster = false;
@@ -258,7 +247,7 @@ internal sealed partial class NodeRunner(
                 _joinDelay = BackOffAsync();
             try
             {
-                var next = ActorSystemHost.Start(reloader, services, _link, _port, rejectedPeers, Rollouts);
+                var next = StartActors();
                 _ = DiscoverClusterAsync(next, wasRemoved: !isSwitchingCluster);
                 return next;
             }
@@ -275,13 +264,13 @@ internal sealed partial class NodeRunner(
     {
         var wait = _backoff.NextDelay();
         LogRejoining(_logger, wait.TotalSeconds);
-        return Task.Delay(wait);
+        return environment.DelayAsync(wait);
     }
 
     private async Task DiscoverClusterAsync(ActorSystemHost incarnation, bool wasRemoved)
     {
         await _joinDelay;
-        var discovery = new ClusterDiscovery(Settings, incarnation, services.Outside, wasRemoved, signals.StopRequested, _logger)
+        var discovery = new ClusterDiscovery(Settings, incarnation, services.Outside, wasRemoved, environment, _logger)
         {
             Roster = reloader.Members,
             Contacts = new MemberContacts(reloader, Rollouts.Network, services.Wire, _port),
@@ -295,11 +284,11 @@ internal sealed partial class NodeRunner(
         var timeout = Settings.ShutdownTimeout;
         _systemd.NotifyStopping(timeout + ExitReserve);
         LogStopping(_logger, Durations.Format(timeout));
-        var timedOut = Task.Delay(timeout);
+        var timedOut = environment.DelayAsync(timeout);
         var drained = incarnation.StopServingAsync(timeout, timeout + ReleaseReserve);
-        await Task.WhenAny(drained, signals.ForceStopRequested);
+        await Task.WhenAny(drained, _requests.ForceStopRequested);
         var left = incarnation.LeaveAsync();
-        await Task.WhenAny(left, Task.WhenAll(timedOut, Task.Delay(LeaveReserve)), signals.ForceStopRequested);
+        await Task.WhenAny(left, Task.WhenAll(timedOut, environment.DelayAsync(LeaveReserve)), _requests.ForceStopRequested);
         if (drained.IsCompletedSuccessfully && await drained && left.IsCompleted)
             LogStopped(_logger);
         else

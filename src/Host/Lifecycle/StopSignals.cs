@@ -8,14 +8,12 @@ namespace HaActors.Host.Lifecycle;
 /// Handles process signals. The first SIGTERM or SIGINT requests a graceful stop and the second forces it. SIGUSR1 reopens the log files.
 /// SIGHUP reopens them and reloads.
 /// </summary>
-internal sealed partial class StopSignals : IDisposable
+internal sealed partial class StopSignals : NodeRequests, IDisposable
 {
     // From signal(7); the same on all architectures that .NET supports. The runtime has no name for it.
     private const PosixSignal UserSignal1 = (PosixSignal)10;
 
     private readonly ILogger _logger;
-    private readonly TaskCompletionSource _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly TaskCompletionSource _forceStop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PosixSignalRegistration[] _registrations;
 
     public StopSignals(ILogger logger)
@@ -33,20 +31,8 @@ internal sealed partial class StopSignals : IDisposable
         ];
     }
 
-    /// <summary>Raised on a runtime thread for every SIGHUP.</summary>
-    public event Action? ReloadRequested;
-
     /// <summary>Raised on a runtime thread for every SIGUSR1 and SIGHUP, even during startup.</summary>
     public event Action? ReopenRequested;
-
-    /// <summary>Completes on the first stop signal.</summary>
-    public Task StopRequested => _stop.Task;
-
-    /// <summary>Completes on the second stop signal.</summary>
-    public Task ForceStopRequested => _forceStop.Task;
-
-    /// <summary>Begins a graceful stop without a signal.</summary>
-    public void RequestStop() => _stop.TrySetResult();
 
     public void Dispose()
     {
@@ -57,8 +43,7 @@ internal sealed partial class StopSignals : IDisposable
     private void OnStopSignal(PosixSignalContext context)
     {
         context.Cancel = true;
-        if (!_stop.TrySetResult())
-            _forceStop.TrySetResult();
+        RequestOrForceStop();
     }
 
     private void OnReopenSignal(PosixSignalContext context)
@@ -70,9 +55,7 @@ internal sealed partial class StopSignals : IDisposable
     private void OnReloadSignal(PosixSignalContext context)
     {
         OnReopenSignal(context);
-        if (ReloadRequested is { } reload)
-            reload();
-        else
+        if (!TryRequestReload())
             LogEarlyReload(_logger);
     }
 

@@ -25,12 +25,16 @@ internal sealed partial class Reloader
 
     private static readonly CommandResult Rejoining = CreateRejection([RejoiningException.Unavailable]) with { IsTransient = true };
 
+    private static readonly CommandResult Starting =
+        CreateRejection(["this node is still starting. Try again shortly"]) with { IsTransient = true };
+
     private readonly ILogger _logger;
     private readonly Func<Interfaces> _interfaces;
     private readonly SemaphoreSlim _reloadLock = new(1, 1);
     private volatile HostSettings _current;
     private volatile ConfigResult _loaded;
     private volatile ApplySettings? _apply;
+    private volatile bool _hasStarted;
     private TaskCompletionSource _nextActors = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Creates a reloader for a node without a state folder.</summary>
@@ -76,6 +80,7 @@ internal sealed partial class Reloader
         set
         {
             _apply = value;
+            _hasStarted = true;
             Interlocked.Exchange(ref _nextActors, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
         }
     }
@@ -214,7 +219,7 @@ internal sealed partial class Reloader
         }
 
         if (_apply is not { } apply)
-            return Rejoining;
+            return _hasStarted ? Rejoining : Starting;
 
         GuardianMessages.Reconfigured outcome;
         try
