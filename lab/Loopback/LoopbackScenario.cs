@@ -62,7 +62,7 @@ internal sealed class LoopbackScenario(ScenarioReporter reporter, LoopbackSite s
     {
         reporter.Step($"The server {server.Name} is drained");
         RunCommand(node, "server", "drain", server.Address);
-        reporter.Await(Timeout, "every node shows the drain", () => AllShow(server, "admin", "drain"));
+        reporter.Check(AllShow(server, "admin", "drain"), "every node shows the drain");
         CheckRequests(site.Servers.Except([server]));
     }
 

@@ -96,19 +96,19 @@ public sealed class OperatorTests
     [Fact]
     public async Task Drained_frontend_is_closed_on_all_nodes_until_it_is_set_ready()
     {
-        await using var cluster = new TestCluster();
+        await using var cluster = new TestCluster { AwaitsAllNodes = true };
         await cluster.StartAsync(2);
 
         await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetFrontend("www", AdminState.Drain));
         Assert.Equal(
             AdminState.Drain,
             (await cluster["h1"].AskAsync<AdminMessages.FrontendAdminState>(new AdminMessages.GetFrontendAdminState("www"))).State);
-        await TestCluster.UntilAsync(() => cluster.RunningNodes.All(node => node.DataPlane.Frontends.IsEmpty), "no listener");
+        Assert.True(cluster.RunningNodes.All(node => node.DataPlane.Frontends.IsEmpty), "no listener");
         await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetFrontend("www", AdminState.Ready));
         Assert.Equal(
             AdminState.Ready,
             (await cluster["h2"].AskAsync<AdminMessages.FrontendAdminState>(new AdminMessages.GetFrontendAdminState("www"))).State);
-        await TestCluster.UntilAsync(() => cluster.RunningNodes.All(node => node.DataPlane.Frontends.Count == 1), "all listen");
+        Assert.True(cluster.RunningNodes.All(node => node.DataPlane.Frontends.Count == 1), "all listen");
     }
 
     [Fact]

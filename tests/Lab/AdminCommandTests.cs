@@ -48,14 +48,11 @@ public sealed class AdminCommandTests
         }, "both servers have three");
 
         RunCommand(node, "set-server", "-backend", "app", "-server", "s1", "-state", "drain");
-        AwaitListed("s1", "admin", "drain");
         AllGoTo("s2");
         RunCommand(node, "set-server", "-backend", "app", "-server", "s1", "-state", "ready", "-weight", "0");
-        AwaitListed("s1", "weight", "0");
         AllGoTo("s2");
         RunCommand(node, "set-server", "-backend", "app", "-server", "s1", "-weight", "configured");
         RunCommand(node, "set-server", "-backend", "app", "-server", "s2", "-state", "maint");
-        AwaitListed("s2", "admin", "maint");
         AllGoTo("s1");
         Assert.Equal("maint", node.ShowTable("lb").Single(row => row["server"] == "s2")["admin"]);
         RunCommand(node, "set-server", "-backend", "app", "-state", "ready");
@@ -82,20 +79,20 @@ public sealed class AdminCommandTests
         }
 
         RunCommand(node, "set-frontend", "-frontend", "raw", "-state", "drain");
-        Poll.Until(() => FetchServerName(Tcp) is null, "its port is closed");
+        Assert.True(FetchServerName(Tcp) is null, "its port is closed");
         Assert.NotNull(FetchServerName(Http));
         Assert.All(held, each => Assert.True(each.IsAlive()));
         RunCommand(node, "set-frontend", "-frontend", "raw", "-state", "ready");
-        Poll.Until(() => FetchServerName(Tcp) is not null, "its port is open");
+        Assert.True(FetchServerName(Tcp) is not null, "its port is open");
 
         // Drain a whole backend: new connections fail and existing ones complete.
         RunCommand(node, "set-server", "-backend", "app", "-state", "drain");
-        Poll.Until(() => FetchServerName(Tcp) is null && FetchServerName(Http) is null, "nobody is let in");
+        Assert.True(FetchServerName(Tcp) is null && FetchServerName(Http) is null, "nobody is let in");
         var finished = held[0];
         Assert.Equal(server[finished], finished.CompleteRequest());
         held.RemoveAt(0);
         RunCommand(node, "set-server", "-backend", "app", "-state", "ready");
-        Poll.Until(() => FetchServerName(Tcp) is not null && FetchServerName(Http) is not null, "all are let in");
+        Assert.True(FetchServerName(Tcp) is not null && FetchServerName(Http) is not null, "all are let in");
 
         // Kill the sessions of one server, then those of a frontend.
         RunCommand(node, "kill", "-backend", "app", "-server", "s1");
@@ -108,13 +105,8 @@ public sealed class AdminCommandTests
         Poll.Until(() => Rows(node).Length == 0, "none is listed");
         Assert.Equal(0, node.Stop());
 
-        // A command can return before the pool has changed. The table changes only after the pool.
-        void AwaitListed(string name, string column, string value) => Poll.Until(
-            () => node.ShowTable("lb").Any(row => row["server"] == name && row[column] == value), $"{name} has {column} {value}");
-
         void AllGoTo(string name)
         {
-            Poll.Until(() => FetchServerName(Tcp) == name && FetchServerName(Http) == name, $"new ones go to {name}");
             for (var i = 0; i < 4; i++)
                 Assert.Equal((name, name), (FetchServerName(Tcp), FetchServerName(Http)));
         }

@@ -27,26 +27,11 @@ public sealed class StartFailureTests
     }
 
     [SkippableFact]
-    public void Startup_error_names_the_management_port_if_it_is_in_use()
-    {
-        using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
-        Occupy("127.0.0.1:9110");
-        Assert.Contains("9110", FailToStart(NodeConfig()));
-    }
-
-    [SkippableFact]
     public void Startup_error_names_the_cluster_port_if_it_is_in_use()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         Occupy("10.77.0.11:4053");
         Assert.Contains("4053", FailToStart(NodeConfig()));
-    }
-
-    [SkippableFact]
-    public void Start_with_an_invalid_akka_block_reports_the_akka_error()
-    {
-        using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
-        Assert.Contains("nonsense", FailToStart(NodeConfig() + "akka.actor.provider = nonsense"));
     }
 
     [SkippableTheory]

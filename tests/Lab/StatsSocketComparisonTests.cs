@@ -69,7 +69,7 @@ public sealed class StatsSocketComparisonTests
         using var haproxy = Shell.Start($"{config}.log", "ip", ["netns", "exec", LabNetwork.NamespaceOf(Host), "haproxy", "-f", config]);
         Poll.Until(() => File.Exists(Ours) && File.Exists(Theirs), Timeout, "both sockets exist");
 
-        AssertSameState("the start");
+        Poll.Until(() => StateOf(Theirs) == StateOf(Ours), Timeout, "both have started");
         foreach (var input in Inputs)
         {
             Assert.Equal((input, Send(Theirs, input)), (input, Send(Ours, input)));
@@ -81,8 +81,7 @@ public sealed class StatsSocketComparisonTests
 
     private static void AssertSameState(string after)
     {
-        var (expected, actual) = ("", "");
-        Poll.TryUntil(() => (expected = StateOf(Theirs)) == (actual = StateOf(Ours)), Timeout);
+        var (expected, actual) = (StateOf(Theirs), StateOf(Ours));
         Assert.True(expected == actual, $"After {after}, HAProxy has\n{expected}\nand the node has\n{actual}");
     }
 

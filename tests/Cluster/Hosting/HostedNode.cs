@@ -69,9 +69,9 @@ internal sealed class HostedNode(int number = 1) : IAsyncDisposable
     /// <returns>The path of the configuration file.</returns>
     public string Configure(string settings) => _files.Write("node.conf", $$"""
         ha {
-          node { name = {{Name}}, interface = lo, address = {{Endpoint.Host}} }
+          node { name = {{Name}}, interface = lo }
           cluster.port = {{Endpoint.Port}}
-          shutdown-timeout = 10m
+          node.shutdown-timeout = 10m
           admin.pbm { socket = "{{_files.Folder}}/pbm.sock", host = "" }
           frontends.www { bind = "{{Endpoint.Host}}:8080", backend = app }
           backends.app.servers { s1.address = "127.0.0.1:8081", s2.address = "127.0.0.1:8082" }

@@ -17,7 +17,7 @@ public sealed class RejoinTests
         HostedNode[] majority = [.. cluster.Nodes.Except([lost])];
 
         lost.SetIsolated(true);
-        await Poll.UntilAsync(() => lost.WasRemoved);
+        await Poll.UntilAsync(() => lost.WasRemoved && !lost.Cluster.IsTerminated);
         await AwaitMembersAsync(majority);
         // Each round probes both other seeds. The first seed could form a cluster after the first round.
         var probes = lost.FailedProbes;

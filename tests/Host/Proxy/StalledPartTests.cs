@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Threading.Channels;
 using HaActors.Host.Worker;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Http;
@@ -101,6 +102,7 @@ public sealed class StalledPartTests : WorkerTest
         var held = await BeginRequestAsync();
         await UntilAsync(() => Proxy.ReadCounters().Frontends.Single().Sessions == 1);
         var old = Proxy.WorkerId!.Value;
+        Assert.Equal(SettleOutcome.Settled, await Proxy.SettleAsync());
         Configure("""ha.backends.other { source-client = true, servers.s1.address = "10.77.0.21:80" }""");
 
         await StopAsync(old);
@@ -111,6 +113,7 @@ public sealed class StalledPartTests : WorkerTest
         var log = Files.Write("second.log", "");
         Proxy.ConfigureLog(new AccessLog(log, null, 1));
         await Proxy.RefreshCountersAsync();
+        Assert.Equal(SettleOutcome.MayLag, await Proxy.SettleAsync());
         Assert.DoesNotContain(commands, command => command.IsCompleted);
         Signal("CONT", old);
 

@@ -98,7 +98,7 @@ public sealed class DiscoveryTests
         Assert.StartsWith("Only servers in maintenance", Send("del server app/s2"));
         Assert.Equal("", Send("disable server app/s2"));
         Poll.Until(() => Send("del server app/s2") == "Server deleted.", "the server is idle and deleted");
-        Poll.Until(() => node.ShowTable("lb").Count == 1, "only the configured server is left");
+        Assert.True(node.ShowTable("lb").Count == 1, "only the configured server is left");
     }
 
     private static LabNode StartNode(string backend, string mode = "http")

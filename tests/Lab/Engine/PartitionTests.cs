@@ -3,24 +3,13 @@ using Xunit.Abstractions;
 namespace HaActors.Lab.Tests.Engine;
 
 /// <summary>
-/// Partitions the cluster's network with real packet loss. A single cluster of three must exist after every partition: at most one side
-/// survives, and removed nodes rejoin it. https://getakka.net/articles/clustering/split-brain-resolver.html
+/// Partitions the cluster's network with real packet loss in one direction, whose effect depends on the kernel's TCP. The majority must
+/// survive, and the removed node must rejoin it. The other partitions are in tests/Cluster/Hosting.
 /// </summary>
 [RunsInPairs]
 public sealed class PartitionTests(ITestOutputHelper output)
 {
     private const string Timing = "down-after = 3s";
-
-    [SkippableFact]
-    public void Nodes_in_the_minority_partition_leave_the_cluster_and_rejoin_later()
-    {
-        using var cluster = ClusterUnderTest.Start(Timing);
-        PacketLoss.Cut("h3", ["10.77.0.11", "10.77.0.12"]);
-        AssertMajoritySurvives(cluster);
-
-        PacketLoss.Clear("h3");
-        AssertClusterHeals(cluster);
-    }
 
     [SkippableTheory]
     [InlineData(true)]
@@ -32,19 +21,6 @@ public sealed class PartitionTests(ITestOutputHelper output)
         AssertMajoritySurvives(cluster);
 
         PacketLoss.Clear("h3");
-        AssertClusterHeals(cluster);
-    }
-
-    /// <summary>Only the first seed can form a new cluster. It must not form a second one while it is isolated.</summary>
-    [SkippableFact]
-    public void First_seed_in_the_minority_does_not_form_a_second_cluster()
-    {
-        using var cluster = ClusterUnderTest.Start(Timing);
-        PacketLoss.Cut("h1", ["10.77.0.12", "10.77.0.13"]);
-        cluster.AwaitRemoved(cluster.Nodes[0]);
-        cluster.AwaitMembers(cluster.Nodes[1..], up: 2);
-
-        PacketLoss.Clear("h1");
         AssertClusterHeals(cluster);
     }
 

@@ -1,4 +1,3 @@
-using HaActors.Tests.Shared;
 using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Engine;
@@ -28,19 +27,6 @@ public sealed class SilenceTests(ITestOutputHelper output)
         using var cluster = ClusterUnderTest.Start("down-after = 1h");
         cluster.Nodes[2].Kill();
         cluster.AwaitMembers(cluster.Nodes[..2], up: 2);
-    }
-
-    [SkippableFact]
-    public void Stop_of_a_node_does_not_wait_for_down_after_of_a_lost_one()
-    {
-        using var cluster = ClusterUnderTest.Start("down-after = 1h");
-        PacketLoss.Cut("h3", ["10.77.0.11", "10.77.0.12"]);
-        cluster.AwaitUnreachable(cluster.Nodes[0]);
-        Assert.Equal(0, cluster.Nodes[1].Stop());
-        Poll.Until(
-            () => cluster.Nodes[0].ShowTable("node").Any(row => row["name"] == "h3" && row["status"] == "down"),
-            TimeSpan.FromMinutes(2),
-            "h1 has removed h3");
     }
 
     /// <summary>

@@ -53,7 +53,7 @@ public sealed class KernelModeBenchTests
 
         // Drain a server: existing clients stay, new ones go to the other server.
         RunCommand("set-server", "-backend", "app", "-server", "s1", "-state", "drain");
-        Poll.Until(() => Enumerable.Range(0, 4).All(_ => FetchServerName(Client) == "s2"), "nobody new comes to the drained one");
+        Assert.True(Enumerable.Range(0, 4).All(_ => FetchServerName(Client) == "s2"), "nobody new comes to the drained one");
         Assert.Equal(2, udpClients.Count(udpClient => udpClient.Query() == $"s1 {Address}"));
         RunCommand("set-server", "-backend", "app", "-server", "s1", "-state", "ready");
         Assert.Equal(["s1", "s1", "s2", "s2"], held.Select(each => each.CompleteRequest()).Order());
