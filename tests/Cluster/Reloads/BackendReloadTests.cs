@@ -116,14 +116,14 @@ public sealed class BackendReloadTests
     [Fact]
     public async Task Backend_unchanged_by_a_reload_still_reacts_to_health_checks_and_operator_commands()
     {
-        await using var cluster = new TestCluster();
+        await using var cluster = new TestCluster { AwaitsAllNodes = true };
         await cluster.StartAsync(1);
         var node = cluster["h1"];
 
         var command = node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Maint, null));
         await ReloadAsync(node, 2, Samples.Backend, Other);
         Assert.True((await command).Accepted);
-        await TestCluster.UntilAsync(() => node.DataPlane.Pools["app"].Servers is [{ Name: "s2" }], "s1 gets nothing");
+        Assert.True(node.DataPlane.Pools["app"].Servers is [{ Name: "s2" }], "s1 gets nothing");
 
         node.Probes.Set("s2", ProbeCode.L4CON);
         await TestCluster.UntilAsync(() => node.DataPlane.Pools["app"].Servers.IsEmpty, "s2 gets nothing");
@@ -132,11 +132,11 @@ public sealed class BackendReloadTests
     [Fact]
     public async Task Reload_result_reports_a_frontend_that_still_cannot_listen()
     {
-        await using var cluster = new TestCluster();
+        await using var cluster = new TestCluster { AwaitsAllNodes = true };
         await cluster.StartAsync(1);
         var node = cluster["h1"];
         await node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetFrontend("www", AdminState.Drain));
-        await TestCluster.UntilAsync(() => node.DataPlane.Frontends.IsEmpty, "www is closed");
+        Assert.True(node.DataPlane.Frontends.IsEmpty, "www is closed");
         node.DataPlane.ListenError = new ListenException("the port is taken", 98);
         await node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetFrontend("www", AdminState.Ready));
         await TestCluster.UntilAsync(
