@@ -181,7 +181,7 @@ internal sealed class FrontendRegistry(LoopGroup loops, ResourceBudget budget, L
         {
             activateLimits();
             _frontends[frontend.Name] = shared;
-            shared.MaxConnections = frontend.MaxConnections;
+            shared.MaxConnections = locals[0].MaxConnections;
             shared.SetOldSessions(_oldSessions.GetValueOrDefault(frontend.Name));
         });
         return new CompiledFrontend(frontend, locals, inputs, tlsInputs);

@@ -162,6 +162,7 @@ internal static class TrafficReader
             LogFormat = ReadLogFormat(section),
             Disabled = section.GetBool("disabled"),
             MaxConnections = section.GetInt("maxconn", 1, 1_000_000),
+            HasDefaultMaxConnections = ReferenceConf.IsDefault(section.Find("maxconn")),
             Timeouts = new TrafficTimeouts(
                 section.GetDuration("timeout-connect", MinTimeout, MaxTimeout),
                 section.GetDuration("timeout-client", MinTimeout, MaxTimeout),

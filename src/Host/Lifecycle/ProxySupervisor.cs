@@ -61,7 +61,13 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
 
         var monitor = new ProxyMonitor(problems, proxy.TakeHealth, logger) { CountersAge = () => proxy.Counters.AgeSeconds };
         proxy.SilenceChanged += monitor.OnSilence;
-        jobs.Start(_stop.Task, new BackgroundJob("proxy", ProxyMonitor.Interval, monitor.Check) { WaitsFirst = true });
+        var slots = new SlotMonitor(problems);
+        var check = () =>
+        {
+            monitor.Check();
+            slots.Check(proxy.Counters);
+        };
+        jobs.Start(_stop.Task, new BackgroundJob("proxy", ProxyMonitor.Interval, check) { WaitsFirst = true });
         if (Environment.GetEnvironmentVariable("WATCHDOG_USEC") is not null)
         {
             var systemd = SystemdNotifier.FromEnvironment(logger);

@@ -54,6 +54,9 @@ public sealed record FrontendSettings(
     /// <summary>Null in mode tcp, which proxies connections unchanged.</summary>
     public HttpSettings? Http { get; init; }
 
+    /// <summary>True if <c>maxconn</c> is not written. A frontend with sites then takes more clients if the machine allows it.</summary>
+    public bool HasDefaultMaxConnections { get; init; }
+
     /// <summary>The protocol of the entry of <c>ha.services</c> that has this name; null for other frontends.</summary>
     public string? ServiceProtocol { get; init; }
 

@@ -14,6 +14,9 @@ internal static class MemoryCost
     /// <summary>OpenSSL's state of an established connection that holds no record.</summary>
     public const int Tls = 16 * 1024;
 
+    /// <summary>A browser's connection with TLS and HTTP/2, and one request to a server.</summary>
+    public const int SiteClient = (2 * Session) + Tls + Multiplexer + ServerConnection;
+
     /// <summary>One of OpenSSL's buffers, which it holds only while the buffer is in use.</summary>
     public const int TlsBuffer = 18 * 1024;
 

@@ -57,6 +57,9 @@ internal sealed class ResourceBudget(int descriptors, int loops, long memory = 1
 
     public int MaxSockets => (2 * MaxSessions(Listeners)) + Spare;
 
+    /// <summary>The clients that fit into half of the memory and half of the slots. The rest is for buffers and other frontends.</summary>
+    public int SiteClients => (int)Math.Min(memory / 2 / MemoryCost.SiteClient, MaxSessions(listeners: 0) / 2);
+
     public int FreeSockets => MaxSockets - Sockets;
 
     /// <summary>

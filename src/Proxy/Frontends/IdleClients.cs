@@ -30,7 +30,7 @@ internal sealed class IdleClients(EventLoop loop, IReadOnlyList<EventLoop> loops
         var ofNode = loop.Memory.Budget.FreeSockets < 2 ? loops.Count : limit.NodeSurplus;
         if (ofNode > 0)
             RequestSlots(null, ofNode);
-        else if (frontend.Http?.Sites is not null && limit.GetSurplus(frontend.Settings.MaxConnections) is > 0 and var own)
+        else if (frontend.Http?.Sites is not null && limit.GetSurplus(frontend.MaxConnections) is > 0 and var own)
             RequestSlots(limit, own);
     }
 

@@ -52,7 +52,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
         loop.Frontends.Idle.MakeRoom(frontend);
         for (var i = 0; i < max && !_paused; i++)
         {
-            if (frontend.Pending.EvictionCandidate(frontend.Settings.MaxConnections, loop.Now) is { } slowest
+            if (frontend.Pending.EvictionCandidate(frontend.MaxConnections, loop.Now) is { } slowest
                 && Sockets.AcceptQueue(fd).Waiting > 0)
             {
                 slowest.Kill(SessionOutcome.Evicted);
@@ -150,13 +150,16 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
     private void PauseAtLimit()
     {
         _atLimit = true;
+        var waiting = Sockets.AcceptQueue(fd).Waiting;
+        if (waiting > 0)
+            frontend.CountSlotWait();
         if (!frontend.IsNodeFull && !IsOutOfSockets)
         {
             Pause(LimitPauseMilliseconds);
             return;
         }
 
-        loop.Frontends.Shedder.OnNodeFull(Sockets.AcceptQueue(fd).Waiting);
+        loop.Frontends.Shedder.OnNodeFull(waiting);
         PauseForResources(FrontendCounter.FullPauses);
     }
 

@@ -31,6 +31,9 @@ internal sealed class LoopFrontend
             : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.Backends.Get(rule.Backend)))]);
         Format = LogFormat.FromSetting(settings.LogFormat, isHttp: Http is not null);
         IsTls = tls is not null;
+        MaxConnections = settings.HasDefaultMaxConnections && Http?.Sites is not null
+            ? Math.Max(settings.MaxConnections, loop.Memory.Budget.SiteClients)
+            : settings.MaxConnections;
     }
 
     public FrontendRuntime Runtime { get; }
@@ -38,6 +41,9 @@ internal sealed class LoopFrontend
     public FrontendSettings Settings { get; private set; }
 
     public string Name => Settings.Name;
+
+    /// <summary>The <c>maxconn</c> that applies on this node.</summary>
+    public int MaxConnections { get; }
 
     public LoopBackend Backend { get; private set; }
 
@@ -86,7 +92,7 @@ internal sealed class LoopFrontend
     /// True if more than half of the frontend's or node's slots are in use. Clients are then not tarpitted, because a tarpitted client
     /// occupies a slot.
     /// </summary>
-    public bool IsHalfFull => Runtime.Limit.Open * 2 > Settings.MaxConnections || Runtime.Limit.IsNodeHalfFull;
+    public bool IsHalfFull => Runtime.Limit.Open * 2 > MaxConnections || Runtime.Limit.IsNodeHalfFull;
 
     /// <summary>True if the frontend needs the server name from the ClientHello in mode tcp.</summary>
     public bool NeedsServerName => ServerNames is not null || Rules is { NeedsServerName: true };
@@ -115,7 +121,15 @@ internal sealed class LoopFrontend
     public bool RejectsConnection(in LimitDecision decision) => decision.Blocks && !(decision.NeedsResponse && Http is not null);
 
     /// <summary>Reserves a slot for a session. Returns false if maxconn is reached.</summary>
-    public bool TryAcquireSlot() => Runtime.Limit.TryAcquire(Settings.MaxConnections);
+    public bool TryAcquireSlot() => Runtime.Limit.TryAcquire(MaxConnections);
+
+    /// <summary>Counts a client that found no slot, unless the operator has chosen the limit.</summary>
+    public void CountSlotWait()
+    {
+        var isNodeShort = IsNodeFull || Backend.Loop.Memory.Budget.FreeSockets < 2;
+        if (Settings.HasDefaultMaxConnections || (isNodeShort && Runtime.Limit.Open < MaxConnections))
+            Counters.Add(FrontendCounter.SlotWaits, 1);
+    }
 
     /// <summary>True if the node has no free slot for any frontend.</summary>
     public bool IsNodeFull => Runtime.Limit.IsNodeFull;

@@ -160,11 +160,16 @@ internal sealed class QuicListener : IQuicListener, IEventHandler
 
     private bool TryAcquireSlot(LoopFrontend frontend)
     {
-        frontend.Pending.EvictionCandidate(frontend.Settings.MaxConnections, Loop.Now)?.Kill(SessionOutcome.Evicted);
+        frontend.Pending.EvictionCandidate(frontend.MaxConnections, Loop.Now)?.Kill(SessionOutcome.Evicted);
         Loop.Frontends.Idle.MakeRoom(frontend);
         if (frontend.IsNodeFull)
             Loop.Frontends.Shedder.OnNodeFull(waitingClients: 1);
-        return Loop.Frontends.Shedder.TryAdmitClient(frontend) && frontend.TryAcquireSlot();
+        if (!Loop.Frontends.Shedder.TryAdmitClient(frontend))
+            return false;
+        if (frontend.TryAcquireSlot())
+            return true;
+        frontend.CountSlotWait();
+        return false;
     }
 
     // Not limited, because honest clients depend on it during a flood. It is a tenth of the size of the client's datagram.

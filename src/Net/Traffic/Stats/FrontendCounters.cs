@@ -91,6 +91,10 @@ public sealed record FrontendCounters(
     [Counter(CounterKind.Total, Cell = FrontendCounter.FullPauses)]
     public long FullPauses { get; init; }
 
+    /// <summary>How often a loop found no slot for a waiting client, unless a written <c>maxconn</c> was the cause.</summary>
+    [Counter(CounterKind.Total, Cell = FrontendCounter.SlotWaits)]
+    public long SlotWaits { get; init; }
+
     /// <summary>Mode http: requests that ended because the client timed out while sending the body.</summary>
     [Counter(CounterKind.Total, Cell = FrontendCounter.BodyTimeouts)]
     public long HalfBodies { get; init; }
@@ -130,9 +134,10 @@ internal static class FrontendCounter
     public const int BadRequests = Responses + ExchangeCounter.StatusClasses;
     public const int Regressions = BadRequests + 1;
     public const int FullPauses = Regressions + 1;
+    public const int SlotWaits = FullPauses + 1;
 
     /// <summary>Clients that timed out while sending a request body.</summary>
-    public const int BodyTimeouts = FullPauses + 1;
+    public const int BodyTimeouts = SlotWaits + 1;
 
     public const int Http1Requests = BodyTimeouts + 1;
     public const int Http2Requests = Http1Requests + 1;
