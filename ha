@@ -231,7 +231,7 @@ bench)
         set -- "${arguments[@]}"
     fi
     [ "${1:-}" != capacity ] || lab_needs
-    if [[ ${1:-} =~ ^(failover|figures|first-minute|growth|health|http3|idle|overload|pool|proxy|servers|site|soak)$ ]]; then lab_needs && build_programs; fi
+    if [[ ${1:-} =~ ^(failover|figures|first-minute|growth|health|http3|idle|overload|pool|proxy|servers|site|soak|visitors)$ ]]; then lab_needs && build_programs; fi
     exec dotnet run -c Release -p:RunAnalyzers=false --project bench/HaActors.Bench.csproj -- "$@"
     ;;
 package) . "$root/packaging/package.sh" ;;

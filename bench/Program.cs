@@ -14,6 +14,7 @@ using HaActors.Bench.Relay;
 using HaActors.Bench.Servers;
 using HaActors.Bench.Site;
 using HaActors.Bench.Soak;
+using HaActors.Bench.Visitors;
 using HaActors.Lab.Network;
 
 var programs = Path.GetFullPath(Path.Combine("artifacts", "bin"));
@@ -44,6 +45,11 @@ try
             return ServerFaultBench.Run(programs, isAlone: args.Length > 1);
         case ["http3"]:
             return Http3Bench.Run(programs);
+        case ["visitors"]:
+            Machine.WaitUntilIdle();
+            return VisitorFigures.Print(programs, VisitorBench.DefaultVisits);
+        case ["visitors", "--once"]:
+            return VisitorFigures.Print(programs, visits: 1);
         case ["relay"]:
             return RelayBench.Run();
         case ["pool"]:
@@ -64,13 +70,15 @@ try
             Console.Error.WriteLine("""
                 usage: bench NAME [OPTION...]
                   figures [SECTION...]               writes the tables of docs/figures.md and README.md, and docs/failover.svg; needs
-                                                     HAProxy 3; SECTION repeats a part: failover, idle, reloads, proxy or servers
+                                                     HAProxy 3; SECTION repeats a part: failover, idle, reloads, proxy, servers, visitors
                   proxy [--from COMMIT] [SCENARIO...] [--rounds N] [--seconds N] [--latency]
                                                      a VIP of two nodes vs. HAProxy, nginx and a bare relay: CPU time, packets, system
                                                      calls, memory; SCENARIO filters by a part of the name (tcp, http, h2, tls, bbr, site,
                                                      cache, file, first, idle) or adds one ("2 cores", limit, steady); --latency adds runs
                                                      at a fixed rate; --from adds the version of that commit
                   http3                              CPU time per request over HTTP/3, vs. Caddy and HAProxy; needs gtlsclient
+                  visitors [--once]                  when a page is usable in Chromium on a slow link, vs. nginx, HAProxy and the first
+                                                     caddy on PATH: three visits each, or one; status 1 if a target is missed
                   first-minute                       CPU time and latency of a node under load, from the moment that it serves
                   failover [--trials N] [--only TEXT]  the outage when an owner fails or returns, vs. keepalived and ucarp: ten
                                                      trials, or N; TEXT filters by fault or contender; status 1 if a target is missed

@@ -1,4 +1,5 @@
 using HaActors.Bench.Proxy;
+using HaActors.Bench.Visitors;
 using HaActors.Lab.Network;
 
 namespace HaActors.Bench.Figures;
@@ -11,8 +12,11 @@ internal static class Prerequisites
         LabNetwork.EnsureRoot();
         LabNetwork.EnsureNoLabExists();
         (string File, string Package)[] tools =
-            [.. Workspace.Requirements, PhpOrigin.Requirement, ("keepalived", "keepalived"), ("nft", "nftables")];
-        var missing = string.Join(' ', tools.Where(tool => Tools.FindProgram(tool.File) is null).Select(tool => tool.Package));
+        [
+            .. Workspace.Requirements, .. VisitorBench.Requirements,
+            PhpOrigin.Requirement, ("keepalived", "keepalived"), ("nft", "nftables"),
+        ];
+        var missing = string.Join(' ', tools.Distinct().Where(tool => Tools.FindProgram(tool.File) is null).Select(tool => tool.Package));
         if (missing != "")
             throw new BenchException($"tools are missing: run apt-get install {missing}");
 
