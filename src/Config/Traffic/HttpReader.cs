@@ -18,7 +18,7 @@ internal static class HttpReader
     private static readonly string[] HttpOnlyKeys =
     [
         "rules", "response-rules", "forwarded-for", "forwarded-proto", "forwarded", "compression", "monitor-uri", "monitor-fail",
-        "error-files", "capture-request-headers", "capture-response-headers", "max-body-size",
+        "error-files", "capture-request-headers", "capture-response-headers", "max-body-size", "http-priorities",
         "rules-see-changes", "path-matching", "host-matching", "timeout-http-request", "timeout-http-keep-alive", "request-id-header",
     ];
 

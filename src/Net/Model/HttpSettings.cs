@@ -49,6 +49,9 @@ public sealed record HttpSettings : HttpRuleSettings
     /// </summary>
     public bool RulesSeeChanges { get; init; }
 
+    /// <summary>Orders HTTP/2 and HTTP/3 responses by the client's priorities (RFC 9218), and keeps little unsent in the socket.</summary>
+    public bool FollowsPriorities { get; init; } = true;
+
     /// <summary>Conditions, maps and limits match the normalized path. If false, they match the bytes sent, as in HAProxy.</summary>
     public bool NormalizesPath { get; init; } = true;
 

@@ -71,6 +71,9 @@ internal class Connection(EventLoop loop)
     /// <summary>The bytes in the kernel's send queue at the last call of <see cref="PollSendProgress"/>.</summary>
     public int Undelivered { get; private set; }
 
+    /// <summary>The last value of <see cref="LimitUnsent"/>; 0 if the system's limit applies.</summary>
+    public int MaxUnsent { get; private set; }
+
     /// <summary>True during the TLS handshake, and while a record is partly received or sent.</summary>
     public bool HoldsTlsBuffers => _tls is { HoldsBuffers: true };
 
@@ -376,6 +379,16 @@ internal class Connection(EventLoop loop)
         loop.Epoll.Modify(Fd, ReadEvents | EpollEvents.Out, _token);
     }
 
+    /// <inheritdoc cref="Sockets.LimitUnsent"/>
+    public void LimitUnsent(int bytes) => Sockets.LimitUnsent(Fd, MaxUnsent = bytes);
+
+    /// <summary>Like <see cref="WaitForWritable"/>, when no write has failed. The kernel then reports room only after a poll.</summary>
+    public void RequestWritableEvent()
+    {
+        _watchesWritable = false;
+        WaitForWritable();
+    }
+
     public void Close(bool abort)
     {
         if (Fd < 0 && _stream is null)
@@ -438,7 +451,7 @@ internal class Connection(EventLoop loop)
         Readable = Writable = connected;
         HungUp = IsBroken = IsRegistered = _watchesWritable = _isCorked = false;
         LastActive = loop.Now;
-        Undelivered = _needlessEvents = 0;
+        Undelivered = MaxUnsent = _needlessEvents = 0;
         _seenEvents = EpollEvents.None;
     }
 

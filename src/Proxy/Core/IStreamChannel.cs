@@ -16,6 +16,9 @@ internal interface IStreamChannel
 
     void WaitForWritable();
 
+    /// <summary>Marks the response as a WebSocket or a stream of events, whose messages must not wait for other responses.</summary>
+    void MarkInteractive();
+
     void ShutdownSend();
 
     void Close(bool abort);

@@ -5,7 +5,7 @@ namespace HaActors.Proxy.Core;
 /// <summary>The kernel's buffers of a connection. They matter only if <see cref="ResourceBudget.CountsSocketBuffers"/> is true.</summary>
 internal static class SocketBuffers
 {
-    private const int SmallSize = 64 * 1024;
+    public const int SmallSize = 64 * 1024;
 
     /// <summary>Returns the kernel memory that closing the connection would return to the budget, in bytes.</summary>
     public static int MeasureSocketBuffers(this Connection connection) =>
@@ -14,8 +14,11 @@ internal static class SocketBuffers
     /// <summary>Limits the buffers if the budget is running short.</summary>
     public static void ShrinkSocketBuffers(this Connection connection)
     {
-        if (connection.Loop.Memory.Budget.Pressure != MemoryPressure.None && AreCharged(connection))
-            Sockets.LimitBuffers(connection.Fd, SmallSize);
+        if (connection.Loop.Memory.Budget.Pressure == MemoryPressure.None || !AreCharged(connection))
+            return;
+        Sockets.LimitUnread(connection.Fd, SmallSize);
+        if (connection.MaxUnsent is 0 or > SmallSize)
+            connection.LimitUnsent(SmallSize);
     }
 
     private static bool AreCharged(Connection connection) =>

@@ -78,6 +78,10 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     public bool AllowsKeepAlive =>
         !Frontend.IsClosed && Admission == AdmissionState.Admitted && !Loop.Frontends.IsNodeStopping && !HasAddressMoved;
 
+    /// <summary>True if the client may order its responses. One user of a trusted proxy must not delay the others.</summary>
+    public bool FollowsPriorities =>
+        Frontend.Http is { Settings.FollowsPriorities: true } && !Frontend.Limits.Guard.IsTrustedProxy(Endpoints.Source.AddressBytes);
+
     private bool HasAddressMoved => Loop.Frontends.DrainingAddresses is { Count: > 0 } draining
         && Client.LocalName is { Family: SocketName.FamilyIPv4 or SocketName.FamilyIPv6 } local
         && draining.Contains(WireAddress.Read(local.AddressBytes));

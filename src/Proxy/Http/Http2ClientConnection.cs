@@ -1,9 +1,11 @@
+using System.Buffers.Binary;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http2;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Http2;
 using HaActors.Proxy.Http2.FlowControl;
+using HaActors.Proxy.Scheduling;
 
 namespace HaActors.Proxy.Http;
 
@@ -69,11 +71,16 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
         (_owner, _graceDeadline, _isClosing) = (owner, 0, false);
         _resets.Begin(Loop.Now);
         Begin(owner.Client, received, InitialWindow);
-        WriteSettings(
-            InitialWindow,
+        Scheduler.LimitsUnsent = owner.Http.Settings.FollowsPriorities;
+        ReadOnlySpan<(Http2Setting, uint)> settings =
+        [
             (Http2Setting.MaxConcurrentStreams, MaxStreams),
             (Http2Setting.MaxHeaderListSize, (uint)Loop.Memory.BufferSize),
-            (Http2Setting.EnableConnectProtocol, 1u));
+            (Http2Setting.EnableConnectProtocol, 1u),
+            (Http2Setting.NoRfc7540Priorities, 1u),
+        ];
+        // Without the last setting, clients stop sending PRIORITY_UPDATE (RFC 9218 section 2.1.1).
+        WriteSettings(InitialWindow, owner.FollowsPriorities ? settings : settings[..^1]);
     }
 
     /// <summary>Starts a graceful shutdown. Requests in progress still complete.</summary>
@@ -153,6 +160,29 @@ internal sealed class Http2ClientConnection(EventLoop loop) : Http2Connection(lo
             ProcessTrailers(open, isEnd);
         else
             ProcessRequestHeaders(stream, isEnd);
+    }
+
+    protected override void OnPriorityUpdate(in FrameHeader header, ReadOnlySpan<byte> payload)
+    {
+        if (!_owner.FollowsPriorities)
+            return;
+        CountControlFrame(Http2Violation.PriorityFlood);
+        if (header.Stream != 0)
+            Fail(Http2Violation.WrongStream);
+        else if (!BinaryPrimitives.TryReadInt32BigEndian(payload, out var id))
+            Fail(Http2Violation.FrameSize);
+        else if (id % 2 == 0)
+            Fail(Http2Violation.IdleStream);
+        else if (PriorityField.Parse(payload[sizeof(int)..]) is { } priority)
+            UpdatePriority(id & int.MaxValue, priority);
+    }
+
+    private void UpdatePriority(int id, Priority priority)
+    {
+        if (id > LastStreamId)
+            Scheduler.Queue.UpdateEarly(id, priority);
+        else if (Streams.Find(id) is { } stream)
+            Scheduler.Queue.Update(stream.Ticket, priority);
     }
 
     private void CountReset(bool isExpensive, Http2Violation flood)

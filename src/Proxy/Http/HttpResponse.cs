@@ -392,6 +392,8 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             server.AckPartialResponse();
         server.Server.RecordResponse(head.Status);
         ServerKeepAlive &= Body.ExcessLength == 0;
+        if (!Body.IsAllRead && session.Client.Channel is { } stream && (upgrades || StreamingContent.IsStreamingResponse(head, bytes)))
+            stream.MarkInteractive();
         Body.Deliver(data, response.Writer.Written);
         exchange.CountBytes(0, head.Length + Body.TakeByteCount());
         return upgrades ? ResponseState.Upgraded : ResponseState.Started;

@@ -18,6 +18,7 @@ internal sealed class StreamSession : HttpSession, IStreamOwner
         : base(loop)
     {
         _stream = new Http2Stream(loop.Streams.Memory, this);
+        _stream.Ticket.Client = Client;
     }
 
     /// <summary>Starts a request whose headers have been decoded.</summary>
@@ -27,6 +28,7 @@ internal sealed class StreamSession : HttpSession, IStreamOwner
     {
         BeginStream(owner, _stream);
         _stream.Open(connection, id, request.IsHead ? OutgoingMessageKind.HeadResponse : OutgoingMessageKind.Response);
+        connection.Scheduler.Queue.Open(_stream.Ticket, request.Priority is { } priority && FollowsPriorities ? priority : null);
         _stream.ReceiveHead(request, isEnd);
     }
 

@@ -55,7 +55,7 @@ internal abstract class Http2Connection : Http2Sender
     public abstract int MaxWindowGrowth { get; }
 
     /// <summary>True if the peer is not reading, or has sent only a part of a frame or of a header block.</summary>
-    public bool IsStalled => (!Output.IsEmpty && !Socket.Writable) || _input.HasPending || _block.Stream != 0;
+    public bool IsStalled => (HasPendingOutput && !Socket.Writable) || _input.HasPending || _block.Stream != 0;
 
     /// <summary>True if the peer is a client and therefore opens the streams.</summary>
     protected abstract bool IsPeerClient { get; }
@@ -96,6 +96,11 @@ internal abstract class Http2Connection : Http2Sender
     {
     }
 
+    /// <summary>Handles PRIORITY_UPDATE. The frame has not been validated.</summary>
+    protected virtual void OnPriorityUpdate(in FrameHeader header, ReadOnlySpan<byte> payload)
+    {
+    }
+
     /// <summary>Handles GOAWAY. The peer will not process streams with a higher ID.</summary>
     protected virtual void OnGoAway(int last)
     {
@@ -104,7 +109,7 @@ internal abstract class Http2Connection : Http2Sender
     /// <summary>Reads the available frames, and schedules a flush if the socket has become writable.</summary>
     public FrameReadResult Read()
     {
-        if (!Output.IsEmpty && Socket.Writable)
+        if (HasPendingOutput && Socket.Writable)
             ScheduleFlush();
         var state = HasFailed ? FrameReadResult.Failed : _input.Read(Socket);
         return IsBroken ? FrameReadResult.Broken : state;
@@ -178,6 +183,7 @@ internal abstract class Http2Connection : Http2Sender
     public virtual void Remove(Http2Stream stream)
     {
         Streams.Remove(stream);
+        Scheduler.Queue.Remove(stream.Ticket);
         _input.DetachStream(stream);
         IdleSince = Loop.Now;
     }
@@ -217,6 +223,9 @@ internal abstract class Http2Connection : Http2Sender
                 break;
             case FrameType.Priority when (BinaryPrimitives.ReadInt32BigEndian(payload) & int.MaxValue) == header.Stream:
                 RejectPriority(header.Stream, Http2Violation.SelfDependency);
+                break;
+            case FrameType.PriorityUpdate:
+                OnPriorityUpdate(header, payload);
                 break;
             case FrameType.ResetStream when header.Stream > LastStreamId:
                 Fail(Http2Violation.IdleStream);

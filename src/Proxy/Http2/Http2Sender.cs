@@ -8,8 +8,8 @@ using HaActors.Proxy.Http2.Translation;
 namespace HaActors.Proxy.Http2;
 
 /// <summary>
-/// The sending side of an HTTP/2 connection. It shares buffer space and the send window among the streams in turn, and sends their frames
-/// in batches. Used only on the loop's thread.
+/// The sending side of an HTTP/2 connection. It shares buffer space and the send window among the streams, and sends their frames in
+/// batches. Used only on the loop's thread.
 /// </summary>
 internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
 {
@@ -40,6 +40,8 @@ internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
 
     public FrameWriter Output { get; } = new(loop.Memory);
 
+    public DataScheduler Scheduler => field ??= new DataScheduler(loop, this);
+
     public EncodedFieldCache FieldCache => loop.Streams.FieldCache;
 
     /// <summary>The send window of a new stream.</summary>
@@ -56,6 +58,9 @@ internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
     /// <summary>True if the socket has failed.</summary>
     protected bool IsBroken { get; private set; }
 
+    /// <summary>True if frames or streams wait to be sent.</summary>
+    protected bool HasPendingOutput => !Output.IsEmpty || Scheduler.Queue.Count > 0;
+
     protected ref ConnectionWindow Window => ref _window;
 
     private ConnectionWindow _window;
@@ -66,6 +71,7 @@ internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
         (Socket, InitialSendWindow, HasFailed, IsBroken) = (socket, StreamMemory.InitialWindow, false, false);
         (MustResizeTable, _settingsSentAt, _roundTrip) = (false, Microseconds, -1);
         _window.Begin(window);
+        Scheduler.Begin();
         _controlFrames.Begin(loop.Now);
     }
 
@@ -159,24 +165,46 @@ internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
         return Output.Available >= count || Output.IsEmpty;
     }
 
+    /// <summary>Returns true if the window is open and the buffer has room for a DATA frame that is worth waking a stream.</summary>
+    public bool TryMakeRoomForData() => !HasFailed && _window.Sendable > 0 && TryMakeRoom(FrameHeader.DefaultMaxFrameSize / 2);
+
+    /// <summary>Sends the pending frames now. Returns false if the socket is full.</summary>
+    public bool TrySendAll()
+    {
+        if (Socket.Writable && !Output.IsEmpty)
+        {
+            Send();
+            ScheduleFlush();
+        }
+
+        return Socket.Writable && Output.IsEmpty;
+    }
+
     /// <summary>Reserves window and buffer space for a stream's DATA.</summary>
     /// <returns>The bytes that the stream may send now, in one frame.</returns>
-    public int ReserveData(Http2Stream stream, int count)
+    public int ReserveData(Http2Stream stream, int length)
     {
-        count = Math.Min(Math.Min(count, FrameHeader.DefaultMaxFrameSize), Math.Min(stream.SendWindow, _window.Sendable));
-        if (count <= 0)
+        var count = Math.Min(Math.Min(length, FrameHeader.DefaultMaxFrameSize), Math.Min(stream.SendWindow, _window.Sendable));
+        if (count <= 0 || !Scheduler.TryAdmit(stream.Ticket, length))
             return 0;
         TryMakeRoom(FrameHeader.Size + count);
         count = Math.Max(Math.Min(count, Output.Available - FrameHeader.Size), 0);
         stream.SendWindow -= count;
         _window.DeductSent(count);
+        Scheduler.OnData(stream.Ticket, count);
         if (count > 0)
             OnPayloadFrame();
         return count;
     }
 
     /// <summary>Queues a stream that has data but cannot send now.</summary>
-    public void EnqueueBlocked(Http2Stream stream) => Streams.EnqueueBlocked(stream);
+    public void EnqueueBlocked(Http2Stream stream)
+    {
+        if (stream.IsHeadPending)
+            Streams.EnqueueBlocked(stream);
+        else
+            Scheduler.Queue.Enqueue(stream.Ticket, loop.Now);
+    }
 
     /// <summary>Schedules a flush for the end of the loop iteration, or shortly after.</summary>
     public void ScheduleFlush()
@@ -199,11 +227,12 @@ internal abstract class Http2Sender(EventLoop loop) : IBatchedOutput
             WakeBlockedStreams();
     }
 
-    /// <summary>Wakes blocked streams in FIFO order while there is buffer space.</summary>
+    /// <summary>Wakes blocked streams while there is room. Heads go first, because they need no window.</summary>
     protected void WakeBlockedStreams()
     {
         for (var left = Streams.BlockedCount; left > 0 && !HasFailed && Output.Available > FrameHeader.DefaultMaxFrameSize / 2; left--)
             Streams.DequeueBlocked()?.Wake();
+        Scheduler.Run();
     }
 
     protected void Send(bool more = false)

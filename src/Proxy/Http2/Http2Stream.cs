@@ -6,6 +6,7 @@ using HaActors.Proxy.Core;
 using HaActors.Proxy.Http2.FlowControl;
 using HaActors.Proxy.Http2.Translation;
 using HaActors.Proxy.Messages;
+using HaActors.Proxy.Scheduling;
 
 namespace HaActors.Proxy.Http2;
 
@@ -45,6 +46,8 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner)
     // Used by the connection's stream table and its queue of blocked streams.
     public int TableIndex { get; set; }
     public LinkedListNode<Http2Stream> WaitNode => field ??= new LinkedListNode<Http2Stream>(this);
+
+    public SendTicket Ticket => field ??= new SendTicket(this);
 
     /// <summary>True once the final, non-interim head has been received.</summary>
     public bool HasHead { get; private set; }
@@ -98,6 +101,7 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner)
         _window.Begin(Http2Sender.Microseconds);
         _input.Begin();
         _output.Begin(kind);
+        Ticket.Begin(id);
         parent.Add(this);
     }
 
@@ -236,6 +240,8 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner)
         if (!_isStalled && !_isReset)
             Parent.EnqueueBlocked(this);
     }
+
+    public void MarkInteractive() => Ticket.IsInteractive = true;
 
     /// <summary>Adjusts the send window. Returns false if it would overflow.</summary>
     public bool TryIncreaseWindow(int increment)

@@ -40,6 +40,8 @@ internal sealed record Http2Violation(
         new("too many PING frames without other traffic", Http2Error.EnhanceYourCalm, Http2Abuse.ControlFrames);
     public static readonly Http2Violation SettingsFlood =
         new("too many SETTINGS frames without other traffic", Http2Error.EnhanceYourCalm, Http2Abuse.ControlFrames);
+    public static readonly Http2Violation PriorityFlood =
+        new("too many PRIORITY_UPDATE frames without other traffic", Http2Error.EnhanceYourCalm, Http2Abuse.ControlFrames);
     public static readonly Http2Violation EmptyFrameFlood =
         new("too many empty DATA frames", Http2Error.EnhanceYourCalm, Http2Abuse.EmptyFrames);
     public static readonly Http2Violation RapidReset =

@@ -1,7 +1,7 @@
 namespace HaActors.Proxy.Http2;
 
 /// <summary>
-/// A connection's open streams, and the queue of those blocked on buffer space or window. Used only on the loop's thread.
+/// A connection's open streams, and the queue of those whose head waits for buffer space. Used only on the loop's thread.
 /// </summary>
 internal sealed class StreamTable
 {

@@ -6,6 +6,7 @@ using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Http2;
 using HaActors.Proxy.Messages;
+using HaActors.Proxy.Scheduling;
 
 namespace HaActors.Proxy.Http3;
 
@@ -50,6 +51,11 @@ internal sealed class Http3Stream : MessageProtocol, IStreamChannel
 
     public RequestInput Input { get; }
 
+    public SendTicket Ticket => field ??= new SendTicket(this);
+
+    /// <summary>True until the request has begun.</summary>
+    public bool AwaitsHead => _phase == Phase.Head;
+
     /// <summary>True while it waits for <see cref="Dispatch"/>.</summary>
     public bool IsQueued { get; set; }
 
@@ -77,6 +83,7 @@ internal sealed class Http3Stream : MessageProtocol, IStreamChannel
     {
         Parent = parent;
         Id = id;
+        Ticket.Begin(id);
         _phase = Phase.Head;
         _isCancelled = _isClosed = IsQueued = false;
     }
@@ -108,6 +115,8 @@ internal sealed class Http3Stream : MessageProtocol, IStreamChannel
     public void OnCancelled() => _isCancelled = true;
 
     public void OnClosed() => _isClosed = true;
+
+    public void StartTurn() => _output.StartTurn();
 
     public ReadOnlySpan<byte> TakeBody(out BodyEnd end)
     {
@@ -150,6 +159,8 @@ internal sealed class Http3Stream : MessageProtocol, IStreamChannel
 
     public void WaitForWritable() => WakeWriter();
 
+    public void MarkInteractive() => Ticket.IsInteractive = true;
+
     public void ShutdownSend()
     {
         if (!IsBroken && _output.IsTunnel)
@@ -159,6 +170,7 @@ internal sealed class Http3Stream : MessageProtocol, IStreamChannel
     public void Close(bool abort)
     {
         _request = null;
+        Ticket.Client = null;
         Parent.RemoveRequest();
         if (!abort)
             ShutdownSend();
@@ -210,6 +222,8 @@ internal sealed class Http3Stream : MessageProtocol, IStreamChannel
         _output.IsForHeadRequest = _shared.Request.IsHead;
         _request = (Http3Request)_shared.Requests.Rent();
         _request.Start(Session, this);
+        Ticket.Client = _request.Client;
+        Parent.Queue.Open(Ticket, _shared.Request.Priority is { } priority && Session.FollowsPriorities ? priority : null);
         Notify(EpollEvents.In);
     }
 

@@ -1,6 +1,7 @@
 using HaActors.Net.Native.Quic;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Http2;
+using HaActors.Proxy.Scheduling;
 
 namespace HaActors.Proxy.Http3;
 
@@ -16,10 +17,13 @@ internal sealed class RequestStreams(Http3LoopState shared, QuicSession session)
     private readonly Dictionary<long, Http3Stream> _streams = [];
     private readonly Queue<Http3Stream> _changed = [];
     private FloodMeter _resets;
+    private FloodMeter _priorityUpdates;
     private int _unread;
     private int _withheld;      // received bytes for which the connection's window has not been extended
 
     public QuicSession Session => session;
+
+    public SendQueue Queue { get; } = new();
 
     /// <summary>The requests in progress. A stream outlasts its request until the client has acknowledged the response.</summary>
     public int Requests { get; private set; }
@@ -34,7 +38,7 @@ internal sealed class RequestStreams(Http3LoopState shared, QuicSession session)
 
     public bool HasServed { get; private set; }
 
-    /// <summary>True once the client has cancelled too many requests (Rapid Reset, CVE-2023-44487).</summary>
+    /// <summary>True once the client has cancelled too many requests (Rapid Reset, CVE-2023-44487) or sent too many updates.</summary>
     public bool IsFlooded { get; private set; }
 
     public void Begin()
@@ -42,6 +46,8 @@ internal sealed class RequestStreams(Http3LoopState shared, QuicSession session)
         HasServed = IsFlooded = false;
         Requests = Unacknowledged = _unread = _withheld = 0;
         _resets.Begin(shared.Loop.Now);
+        _priorityUpdates.Begin(shared.Loop.Now);
+        Queue.Begin();
     }
 
     /// <summary>Aborts all requests and frees their streams.</summary>
@@ -101,7 +107,12 @@ internal sealed class RequestStreams(Http3LoopState shared, QuicSession session)
         Unacknowledged += change;
     }
 
-    public void CountResponse() => _resets.EarnTokens(1);
+    public void CountResponse()
+    {
+        _resets.EarnTokens(1);
+        // As many as a response with one DATA frame earns in HTTP/2.
+        _priorityUpdates.EarnTokens(4);
+    }
 
     public void CountReset(int cost) => IsFlooded |= !_resets.TrySpend(cost, shared.Loop.Now);
 
@@ -132,11 +143,34 @@ internal sealed class RequestStreams(Http3LoopState shared, QuicSession session)
 
     void IQuicHandler.OnCancelled(long stream) => Change(stream).OnCancelled();
 
+    void IQuicHandler.OnPriorityUpdate(long stream, ReadOnlySpan<byte> value)
+    {
+        if (!session.FollowsPriorities)
+            return;
+        IsFlooded |= !_priorityUpdates.TrySpend(FloodMeter.Expensive, shared.Loop.Now);
+        if (PriorityField.Parse(value) is not { } priority)
+            return;
+        if (_streams.TryGetValue(stream, out var open) && !open.AwaitsHead)
+            Queue.Update(open.Ticket, priority);
+        else
+            Queue.UpdateEarly(stream, priority);
+    }
+
+    long? IQuicHandler.StartNextTurn()
+    {
+        if (Queue.Dequeue(shared.Loop.Now)?.Stream is not Http3Stream stream)
+            return null;
+        _priorityUpdates.EarnTokens(2);
+        stream.StartTurn();
+        return stream.Id;
+    }
+
     ReadOnlySpan<byte> IQuicHandler.TakeBody(long stream, out BodyEnd end) => _streams[stream].TakeBody(out end);
 
     void IQuicHandler.OnAcknowledged(long stream, int count)
     {
         _streams[stream].OnAcknowledged(count);
+        Queue.OnProgress(count, shared.Loop.Now);
         OnProgress();
     }
 

@@ -1,6 +1,7 @@
 using System.Text;
 using HaActors.Net.Native.Quic;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Scheduling;
 
 namespace HaActors.Proxy.Http3;
 
@@ -9,6 +10,9 @@ internal sealed class ResponseOutput(Http3LoopState shared, Http3Stream stream)
 {
     // The bytes that wait for the congestion window, per stream.
     private const int MaxUnsent = 128 << 10;
+
+    // With more queued streams, each may hold less. They would otherwise use up the connection's limit, and leave an urgent one no room.
+    private const int ManyQueued = 32, MaxUnsentIfMany = 32 << 10;
 
     // Per connection. 8 MB fill 600 Mbit/s at a round-trip time of 100 ms.
     private const int MaxUnacknowledged = 8 << 20, MaxUnacknowledgedIfShort = 256 << 10;
@@ -24,6 +28,7 @@ internal sealed class ResponseOutput(Http3LoopState shared, Http3Stream stream)
     private SendBuffer _body = new(shared.Loop.Memory);
     private Phase _phase;
     private BodyEnd _end;
+    private int _granted;       // the unsent bytes that have had their turn
 
     public bool IsForHeadRequest { get; set; }
 
@@ -43,14 +48,17 @@ internal sealed class ResponseOutput(Http3LoopState shared, Http3Stream stream)
     {
         get
         {
+            var maxUnsent = Queue.Count > ManyQueued ? MaxUnsentIfMany : MaxUnsent;
             var room = shared.IsMemoryShort
                 ? Math.Min(SendBuffer.SegmentSize - _body.Unsent, MaxUnacknowledgedIfShort - stream.Parent.Unacknowledged)
-                : Math.Min(MaxUnsent - _body.Unsent, MaxUnacknowledged - stream.Parent.Unacknowledged);
+                : Math.Min(maxUnsent - _body.Unsent, MaxUnacknowledged - stream.Parent.Unacknowledged);
             return Math.Max(0, Math.Max(room, SendBuffer.SegmentSize - _body.Count));
         }
     }
 
     private QuicConnection Quic => stream.Parent.Session.Quic;
+
+    private SendQueue Queue => stream.Parent.Queue;
 
     /// <param name="isLast">True if a tunnel ends with this text.</param>
     /// <returns>The bytes consumed.</returns>
@@ -75,7 +83,7 @@ internal sealed class ResponseOutput(Http3LoopState shared, Http3Stream stream)
         if (count == rest.Length && (IsTunnel ? isLast : IsFinalPart))
             WriteEnd(default);
         else
-            Quic.ResumeBody(stream.Id);
+            OfferBody();
         return text.Length - rest.Length + count;
     }
 
@@ -87,12 +95,17 @@ internal sealed class ResponseOutput(Http3LoopState shared, Http3Stream stream)
         _end = shared.Fields.All.IsEmpty ? BodyEnd.End : BodyEnd.Trailers;
         if (_end == BodyEnd.Trailers)
             Quic.SendTrailers(stream.Id, shared.Fields);
-        Quic.ResumeBody(stream.Id);
+        OfferBody();
     }
+
+    public void StartTurn() => _granted = Math.Min(_body.Unsent, SendQueue.TurnSize);
 
     public ReadOnlySpan<byte> Take(out BodyEnd end)
     {
-        var part = _body.Take();
+        var part = _body.Take(_granted);
+        _granted -= part.Length;
+        stream.Ticket.Sent += part.Length;
+        AwaitTurn();
         end = _body.Unsent == 0 ? _end : BodyEnd.More;
         return part;
     }
@@ -108,8 +121,27 @@ internal sealed class ResponseOutput(Http3LoopState shared, Http3Stream stream)
     {
         stream.Parent.CountUnacknowledged(-_body.Count);
         _body.Clear();
+        _granted = 0;
+        Queue.Remove(stream.Ticket);
         _phase = Phase.Head;
         _end = BodyEnd.More;
+    }
+
+    // Without priorities, nghttp3 gets all data, and lets the streams take turns by itself.
+    private void OfferBody()
+    {
+        if (!Queue.HasPriorities || Queue.TryBypass(stream.Ticket, _body.Unsent - _granted))
+            _granted = _body.Unsent;
+        AwaitTurn();
+        if (!stream.Ticket.IsQueued)
+            Quic.ResumeBody(stream.Id);
+    }
+
+    // A stream whose window is closed does not finish its turn, so it stays out of the queue and delays no other.
+    private void AwaitTurn()
+    {
+        if (_granted == 0 && _body.Unsent > 0)
+            Queue.Enqueue(stream.Ticket, shared.Loop.Now);
     }
 
     /// <returns>What follows the head.</returns>

@@ -35,10 +35,10 @@ internal struct SendBuffer(LoopMemory memory)
         }
     }
 
-    /// <summary>Returns the unsent bytes of one segment.</summary>
-    public ReadOnlySpan<byte> Take()
+    /// <summary>Returns unsent bytes of one segment.</summary>
+    public ReadOnlySpan<byte> Take(int maxLength)
     {
-        var part = _sending.Span.Slice(_taken, Math.Min(Unsent, _sending.Span.Length - _taken));
+        var part = _sending.Span.Slice(_taken, Math.Min(Math.Min(Unsent, maxLength), _sending.Span.Length - _taken));
         Unsent -= part.Length;
         _taken += part.Length;
         if (_sending.IsRented && _taken == _sending.Span.Length)

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Http3;
 
-/// <summary>A node with 512 MB against the clients of unruly.py. The script ends with an ordinary request.</summary>
+/// <summary>A node with 512 MB against the clients of unruly.py.</summary>
 [Trait("Tier", "Release")]
 public sealed class Http3GuardTests(ITestOutputHelper log)
 {
@@ -15,6 +15,9 @@ public sealed class Http3GuardTests(ITestOutputHelper log)
 
     [SkippableFact]
     public void Unusual_requests_are_served_and_violations_end_only_their_connection() => Run("odd");
+
+    [SkippableFact]
+    public void Responses_follow_priorities_and_none_starves() => Run("order");
 
     /// <returns>The node's metrics.</returns>
     private string Run(params string[] arguments)

@@ -1,9 +1,11 @@
-"""unruly.py stall COUNT | odd: HTTP/3 clients that test the guards of a node on 127.0.0.1:443, and its server on port 8080.
+"""unruly.py stall COUNT | odd | order: HTTP/3 clients that test a node on 127.0.0.1:443, and its server on port 8080.
 
-The server responds to /large with 10 MB, never to /silent, and otherwise with the request as it arrived.
+The server responds to /large with 10 MB, to /photo and /events with 100 kB, never to /silent, and otherwise with the request as it arrived.
 """
 import asyncio
+import itertools
 import random
+import re
 import resource
 import select
 import socket
@@ -13,7 +15,8 @@ import threading
 import time
 
 from aioquic import tls
-from aioquic.h3.connection import H3Connection
+from aioquic.buffer import encode_uint_var
+from aioquic.h3.connection import H3Connection, encode_frame
 from aioquic.h3.events import DataReceived, HeadersReceived
 from aioquic.quic.configuration import QuicConfiguration
 from aioquic.quic.connection import QuicConnection
@@ -21,6 +24,7 @@ from aioquic.quic.events import HandshakeCompleted, StreamReset
 
 NODE = ("127.0.0.1", 443)
 CANCELLED, EXCESSIVE_LOAD, MALFORMED, ALERT = 0x10C, 0x107, 0x10E, 0x100
+CONTROL_STREAM, PRIORITY_UPDATE = 2, 0xF0700
 waiting = set()
 
 
@@ -35,6 +39,9 @@ async def respond(reader, writer):
             for _ in range(200):
                 writer.write(bytes(50_000))
                 await writer.drain()
+        elif b" /photo " in request or b" /events " in request:
+            kind = b"image/gif" if b" /photo " in request else b"text/event-stream"
+            writer.write(b"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Type: " + kind + b"\r\n\r\n" + bytes(100_000))
         else:
             if b"chunked" in request:
                 request += await reader.readuntil(b"\r\n\r\n")
@@ -94,6 +101,9 @@ class Client:
     def read(self, stream):
         self.until(lambda: any(each.stream_ended for each in self.find((DataReceived, HeadersReceived), stream)))
         return b"".join(each.data for each in self.find(DataReceived, stream))
+
+    def update(self, stream, priority):
+        self.quic.send_stream_data(CONTROL_STREAM, encode_frame(PRIORITY_UPDATE, encode_uint_var(stream) + priority))
 
     def refusal(self, stream):
         self.until(lambda: self.error or self.find(StreamReset, stream))
@@ -175,6 +185,70 @@ def violations():
     assert client.error == EXCESSIVE_LOAD, client.error
 
 
+def order(*requests, early=(), late=(), size=None):
+    """Returns the runs of data as (stream letter, bytes). The connection's window is closed until the responses wait in the node."""
+    client = Client(max_data=1, max_stream_data=1 << 24)
+    raise_limits, client.quic._write_connection_limits = client.quic._write_connection_limits, lambda **_: None
+    for update in early:
+        client.update(*update)
+    for path, priority in requests:
+        client.request(path, fields=[(b"priority", priority)] if priority else [])
+    ready = time.monotonic() + 0.7
+    client.until(lambda: time.monotonic() > ready)
+    for update in late:
+        client.update(*update)
+    client.flush()
+    parts = []
+
+    def is_complete():
+        parts.extend(("abc"[each.stream_id // 4], len(each.data)) for each in client.events if isinstance(each, DataReceived) and each.data)
+        client.events.clear()
+        # A small window keeps the socket from overflowing, so no packet is lost and repeated out of order.
+        window = client.quic._local_max_data
+        window.value = max(window.value, window.used + 20_000)
+        return sum(length for _, length in parts) >= (size or 100_000 * len(requests))
+
+    def write_limits(**arguments):
+        window = client.quic._local_max_data
+        used, window.used = window.used, 0
+        raise_limits(**arguments)
+        window.used = used
+
+    client.quic._write_connection_limits = write_limits
+    client.until(is_complete)
+    return [(name, sum(length for _, length in run)) for name, run in itertools.groupby(parts, lambda part: part[0])]
+
+
+def priorities():
+    def expect(pattern, *requests, **options):
+        names = "".join(name for name, _ in order(*requests, **options))
+        assert re.fullmatch(pattern, names), (requests, options, names)
+
+    def photos(*values):
+        return [(b"/photo", value) for value in values]
+
+    order(*photos(None))
+    turns = "[ab]{10,}"
+    expect("cba", *photos(b"u=5", None, b"u=1"))
+    expect("abc", *photos(b"u=2", b"u=2", b"u=2"))
+    expect(turns, *photos(None, None))
+    expect(turns, *photos(b"i", b"u=0,,"))
+    expect("bca", *photos(b"u=2", b"u=7", b"u=7"), early=[(4, b"u=0")], late=[(8, b"u=1")])
+    expect("b", (b"/silent", b"u=0"), (b"/photo", b"u=7"), size=100_000)
+    expect(turns, (b"/photo", b"u=0"), (b"/events", b"u=7"))
+    runs = order((b"/large", b"u=0"), (b"/photo", b"u=7"), size=1_300_000)
+    assert sum(length for name, length in runs if name == "b") == 100_000, runs
+
+    # An update whose bytes arrive one by one, and then a flood.
+    client = Client()
+    for byte in encode_frame(PRIORITY_UPDATE, b"\0u=1"):
+        client.quic.send_stream_data(CONTROL_STREAM, bytes([byte]))
+        client.read(client.request())
+    for _ in range(5000):
+        client.update(0, b"u=1")
+    assert client.until(lambda: client.error) == EXCESSIVE_LOAD
+
+
 def noise(chance):
     client = Client(max_stream_data=chance.choice([10, 100_000]))
     client.http.handle_event = lambda _: []
@@ -204,6 +278,8 @@ server = loop.run_until_complete(asyncio.start_server(respond, "127.0.0.1", 8080
 threading.Thread(target=loop.run_forever, daemon=True).start()
 if sys.argv[1] == "stall":
     stall(int(sys.argv[2]))
+elif sys.argv[1] == "order":
+    priorities()
 else:
     unusual_requests()
     violations()

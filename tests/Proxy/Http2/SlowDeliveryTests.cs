@@ -16,7 +16,8 @@ public sealed class SlowDeliveryTests
     public void Slow_client_gets_the_whole_response_after_the_idle_timeout_or_a_drain(bool drains)
     {
         var hour = TimeSpan.FromHours(1);
-        using var plane = new HttpProxyFixture(timeouts: new(hour, hour, hour));
+        // Without priorities, the socket takes the whole response.
+        using var plane = new HttpProxyFixture(new() { FollowsPriorities = false }, timeouts: new(hour, hour, hour));
         var clock = new LoopClock(plane.Plane);
         var client = new Http2TestPeer(plane.Connect(), (Http2Setting.InitialWindowSize, Length));
         client.Send(FrameType.WindowUpdate, 0, 0, Http2TestPeer.Number(Length));
@@ -30,6 +31,31 @@ public sealed class SlowDeliveryTests
 
         client.Expect($"HEADERS 1 :status=200 content-length={Length}");
         Assert.Equal(Length, client.ReadBody(1, Length).Length);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Response_that_waits_in_the_proxy_outlasts_the_idle_timeout_or_a_drain(bool drains)
+    {
+        var hour = TimeSpan.FromHours(1);
+        using var plane = new HttpProxyFixture(new() { Rules = [NarrowLink.Return(Length)] }, timeouts: new(hour, hour, hour));
+        var clock = new LoopClock(plane.Plane);
+        var client = new Http2TestPeer(plane.Connect(), (Http2Setting.InitialWindowSize, Length));
+        client.Send(FrameType.WindowUpdate, 0, 0, Http2TestPeer.Number(Length));
+        client.SendRequest(1, isEnd: true);
+        Assert.StartsWith("HEADERS 1 ", client.Next());
+        if (drains)
+            plane.Plane.CloseFrontend("www");
+
+        clock.Advance(30_000);
+
+        for (var left = Length; left > 0;)
+        {
+            var frame = client.Next();
+            Assert.Matches("^(DATA 1 |GOAWAY None)", frame);
+            left -= frame.Count(each => each == 'x');
+        }
     }
 
     [Fact]

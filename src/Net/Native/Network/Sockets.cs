@@ -129,12 +129,26 @@ internal static unsafe partial class Sockets
         return getsockopt(fd, LevelSocket, MemoryInfo, info, &size) == 0 ? info[Received] + info[Unsent] : 0;
     }
 
-    /// <summary>Limits the unread and the unsent bytes, which the kernel otherwise lets grow to several megabytes.</summary>
-    public static void LimitBuffers(int fd, int bytes)
+    /// <summary>Limits the unread bytes, which the kernel otherwise lets grow to several megabytes.</summary>
+    public static void LimitUnread(int fd, int bytes)
     {
-        const int ReceiveBuffer = 8, UnsentLimit = 25;      // SO_RCVBUF, TCP_NOTSENT_LOWAT
+        const int ReceiveBuffer = 8;        // SO_RCVBUF
         _ = setsockopt(fd, LevelSocket, ReceiveBuffer, &bytes, sizeof(int));
+    }
+
+    /// <summary>Limits <see cref="UnsentBytes"/>. The socket becomes writable below half of the limit.</summary>
+    public static void LimitUnsent(int fd, int bytes)
+    {
+        const int UnsentLimit = 25;         // TCP_NOTSENT_LOWAT
         _ = setsockopt(fd, LevelTcp, UnsentLimit, &bytes, sizeof(int));
+    }
+
+    /// <summary>The bytes that were written and have not been transmitted yet.</summary>
+    public static int UnsentBytes(int fd)
+    {
+        const int NotSent = 0x894B;         // SIOCOUTQNSD
+        int bytes;
+        return ioctl(fd, NotSent, &bytes) == 0 ? bytes : 0;
     }
 
     /// <summary>The local endpoint of a connection.</summary>

@@ -27,6 +27,12 @@ internal interface IQuicHandler
     /// <summary>The client has abandoned its request, or refuses the response.</summary>
     void OnCancelled(long stream);
 
+    /// <summary>Delivers a PRIORITY_UPDATE frame. Its stream may have closed, or may not be open yet.</summary>
+    void OnPriorityUpdate(long stream, ReadOnlySpan<byte> value);
+
+    /// <summary>Called when nghttp3 has nothing to send. Returns a stream for which <see cref="TakeBody"/> now has data, or null.</summary>
+    long? StartNextTurn();
+
     /// <summary>Returns the next part of a response. It must be unmanaged memory that lasts until it is acknowledged or closed.</summary>
     ReadOnlySpan<byte> TakeBody(long stream, out BodyEnd end);
 

@@ -9,6 +9,10 @@ internal sealed unsafe partial class QuicConnection
 {
     private static readonly void** HttpCallbacks = CreateHttpCallbacks();
 
+    // Indexed by the number of the client's unidirectional stream.
+    private readonly ControlStreamReader?[] _controlReaders = new ControlStreamReader[MaxControlStreams];
+    private bool _wasBodyEmpty;
+
     public void SendInterim(long stream, OutgoingFields head)
     {
         fixed (Field* fields = head.All)
@@ -17,7 +21,7 @@ internal sealed unsafe partial class QuicConnection
 
     public void SendHead(long stream, OutgoingFields head, bool isEnd)
     {
-        // Responses take turns, as in HTTP/2. With the client's priorities, one could wait behind a long download until it times out.
+        // The handler orders the bodies. nghttp3 serves strictly by urgency, so a long download would starve the other responses.
         var priority = new Priority { Urgency = 3, IsIncremental = 1 };
         Check(nghttp3_conn_set_server_stream_priority_versioned(_http, stream, Priority.Version, &priority));
         void* reader = (delegate* unmanaged<nint, long, NativeBytes*, nint, BodyEnd*, nint, nint, nint>)&OnReadBody;
@@ -90,6 +94,44 @@ internal sealed unsafe partial class QuicConnection
         return FromHttp(result != 0 ? result : nghttp3_conn_bind_qpack_streams(_http, encoder, decoder));
     }
 
+    /// <summary>Gets the next stream data to send. Returns the number of parts, or an error of nghttp3.</summary>
+    private nint TakeStreamData(long* stream, int* isEnd, NativeBytes* parts, int maxParts)
+    {
+        while (true)
+        {
+            _wasBodyEmpty = false;
+            var count = nghttp3_conn_writev_stream(_http, stream, isEnd, parts, maxParts);
+            if (count < 0 || *stream >= 0)
+                return count;
+            // The library tries only one stream per call.
+            if (_wasBodyEmpty)
+                continue;
+            if (_handler.StartNextTurn() is not { } next)
+                return 0;
+            ResumeBody(next);
+        }
+    }
+
+    /// <summary>Passes a unidirectional stream's data to nghttp3. Returns the bytes consumed, or an error of nghttp3.</summary>
+    private nint ReadControlStream(long stream, ReadOnlySpan<byte> data, bool isEnd)
+    {
+        var reader = _controlReaders[stream / 4] ??= new ControlStreamReader();
+        for (var rest = data; !rest.IsEmpty;)
+        {
+            var part = reader.Read(ref rest);
+            fixed (byte* bytes = part.Bytes)
+            {
+                if (!part.Bytes.IsEmpty && nghttp3_conn_read_stream(_http, stream, bytes, part.Bytes.Length, 0) is < 0 and var error)
+                    return error;
+            }
+
+            if (part.UpdatedStream is { } updated)
+                _handler.OnPriorityUpdate(updated, part.Priority);
+        }
+
+        return isEnd && nghttp3_conn_read_stream(_http, stream, null, 0, 1) is < 0 and var result ? result : data.Length;
+    }
+
     [UnmanagedCallersOnly]
     private static int OnField(nint http, long stream, int token, nint name, nint value, byte flags, nint self, nint unused) => Guard(
         self,
@@ -127,7 +169,9 @@ internal sealed unsafe partial class QuicConnection
     {
         try
         {
-            var part = Resolve(self)._handler.TakeBody(stream, out *end);
+            var connection = Resolve(self);
+            var part = connection._handler.TakeBody(stream, out *end);
+            connection._wasBodyEmpty = part.IsEmpty;
             if (part.IsEmpty)
                 return *end == BodyEnd.More ? WouldBlock : 0;
             fixed (byte* start = part)

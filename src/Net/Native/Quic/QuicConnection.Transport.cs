@@ -87,8 +87,20 @@ internal sealed unsafe partial class QuicConnection
     {
         const uint fin = 1;     // NGTCP2_STREAM_DATA_FLAG_FIN
         var connection = Resolve(self);
-        // The result counts all but the body, whose window the handler releases.
-        var consumed = nghttp3_conn_read_stream(connection._http, stream, data, length, (int)(flags & fin));
+        nint consumed;
+        try
+        {
+            // The result counts all but the body, whose window the handler releases.
+            consumed = IsRequest(stream)
+                ? nghttp3_conn_read_stream(connection._http, stream, data, length, (int)(flags & fin))
+                : connection.ReadControlStream(stream, new(data, (int)length), isEnd: (flags & fin) != 0);
+        }
+        catch (Exception error)
+        {
+            Defer(self, error);
+            return Ngtcp2.CallbackFailed;
+        }
+
         if (consumed <= 0)
             return connection.FromHttp(consumed);
         ngtcp2_conn_extend_max_offset(quic, consumed);

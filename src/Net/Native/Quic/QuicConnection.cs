@@ -163,6 +163,7 @@ internal sealed unsafe partial class QuicConnection(IQuicHandler handler, IPacke
         State = QuicState.Dropped;
         _quic = _http = 0;
         _memory = null;
+        Array.Clear(_controlReaders);
         _failure = null;
         _fault = null;
     }
@@ -198,7 +199,7 @@ internal sealed unsafe partial class QuicConnection(IQuicHandler handler, IPacke
             var isEnd = 0;
             nint count = 0, taken = -1, result;
             if (IsEstablished && ngtcp2_conn_get_max_data_left(_quic) > 0)
-                count = nghttp3_conn_writev_stream(_http, &stream, &isEnd, parts, maxParts);
+                count = TakeStreamData(&stream, &isEnd, parts, maxParts);
             if (count < 0)
                 return FromHttp(count);
             var flags = isEnd == 0 ? more : more | fin;

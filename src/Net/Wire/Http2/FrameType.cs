@@ -13,6 +13,9 @@ public enum FrameType : byte
     GoAway = 7,
     WindowUpdate = 8,
     Continuation = 9,
+
+    /// <summary>RFC 9218 section 7.1.</summary>
+    PriorityUpdate = 16,
 }
 
 /// <summary>HTTP/2 frame flags. The meaning of a bit depends on the frame type.</summary>
@@ -65,4 +68,7 @@ public enum Http2Setting : ushort
     MaxFrameSize = 5,
     MaxHeaderListSize = 6,
     EnableConnectProtocol = 8,
+
+    /// <summary>RFC 9218 section 2.1.</summary>
+    NoRfc7540Priorities = 9,
 }

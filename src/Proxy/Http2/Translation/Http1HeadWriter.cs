@@ -2,6 +2,7 @@ using System.Buffers;
 using HaActors.Net.Wire.Hpack;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Http2.FlowControl;
+using HaActors.Proxy.Scheduling;
 
 namespace HaActors.Proxy.Http2.Translation;
 
@@ -20,6 +21,7 @@ internal abstract class Http1HeadWriter(StreamMemory memory, int maxLength) : IF
 
     private int _cookieEnd;
     private bool _hasFields;
+    private PriorityField _priority;
 
     /// <summary>Bytes written to <see cref="StreamMemory.Text"/>.</summary>
     public int Length { get; private set; }
@@ -32,6 +34,9 @@ internal abstract class Http1HeadWriter(StreamMemory memory, int maxLength) : IF
 
     /// <summary>True if the output did not fit.</summary>
     public bool IsTooLong { get; private set; }
+
+    /// <summary>Null without a valid Priority header.</summary>
+    public Priority? Priority => _priority.Value;
 
     protected Span<byte> Output => memory.Text;
 
@@ -48,6 +53,7 @@ internal abstract class Http1HeadWriter(StreamMemory memory, int maxLength) : IF
     {
         (Length, _cookieEnd, ContentLength) = (0, 0, -1);
         _hasFields = IsMalformed = IsTooLong = false;
+        _priority = default;
     }
 
     /// <summary>Processes a pseudo-header. Returns false if it is malformed.</summary>
@@ -111,6 +117,9 @@ internal abstract class Http1HeadWriter(StreamMemory memory, int maxLength) : IF
                 if (ContentLength >= 0)
                     return;
                 ContentLength = length;
+                break;
+            case FieldName.Other when name.SequenceEqual("priority"u8):
+                _priority.AddLine(value);
                 break;
             case FieldName.Cookie when _cookieEnd > 0:
                 JoinCookie(value);
