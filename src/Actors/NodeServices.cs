@@ -177,7 +177,7 @@ public sealed record NodeServices(
     /// <summary>The part of these services that status is computed from.</summary>
     public LocalStatus LocalStatus => new(Problems, Wire, Catalog, Membership, Routes, Requests, HealthStates);
 
-    private RequestMonitor Requests { get; } = new();
+    private RequestMonitor Requests { get; } = new(Probes, Time);
 
     private CatalogHistory Catalog { get; } = new(Time);
 

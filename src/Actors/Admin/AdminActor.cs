@@ -156,7 +156,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         var counters = _counters = read.Counters;
         if (read.IsExtra)
             return;
-        foreach (var change in SuspectServers.Update(_settings, counters, _status.Problems))
+        foreach (var change in _status.Requests.Suspects.Update(_settings, counters, _backends, _status.Problems))
         {
             // The event that the server is down must stay its newest.
             if (!change.IsSuspect && IsDown(change.Address))
@@ -168,8 +168,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             Context.Parent.Tell(change);
         }
 
-        var unreadable = _status.Problems.UnreadableFolders.ToHashSet();
-        _status.Requests.Update(_settings, counters, backend => HasNoServer(backend) || unreadable.Contains(backend), _status.Problems);
+        _status.Requests.Update(_settings, counters, _backends, _status.Problems);
     }
 
     private AdminMessages.ServerTable BuildServerTable() =>

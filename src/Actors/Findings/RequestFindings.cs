@@ -21,10 +21,12 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
         var shares = failures.Select(failure => failure.Share).OfType<FailureShare>().ToList();
         var statuses = shares.Select(share => share.Status).Where(status => status > 0).Order().Select(status => $"{status}").ToList();
         var result = statuses.Count == 0 ? "failed" : $"got status {NameList.Format(statuses, Finding.MaxNames)}";
+        var probe = shares.Select(share => share.Probe).FirstOrDefault(text => text is not null);
         return failures[0].Verdict switch
         {
+            RequestVerdict.Unconfirmed when probe is not null => $"no probe has passed since one failed on {nodes}",
             RequestVerdict.Unconfirmed => $"the last ones {result} on {nodes}. Send a request to confirm the recovery",
-            RequestVerdict.Doubtful => $"all recent ones {result} on {nodes}",
+            _ when probe is not null => $"{probe.TrimEnd('.')}, also for a probe, on {nodes}",
             _ when shares.Count == 0 => $"many recent ones failed on {nodes}",
             _ => $"{shares.Max(share => share.Percent)}% {result} on {nodes}",
         };
@@ -65,14 +67,20 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
         if (backends.TrueForAll(backend => _guarded.Contains(backend.Name)))
             target += " or its login service";
 
-        var impact = failures[0].Verdict == RequestVerdict.Failing ? Impact.Unavailable : Impact.Unknown;
+        var impact = failures[0].Verdict switch
+        {
+            RequestVerdict.Failing => Impact.Unavailable,
+            RequestVerdict.Doubtful => Impact.Degraded,
+            _ => Impact.Unknown,
+        };
         return Describe(key, target, failures) with
         {
             About = addresses.Count == 0 ? SubjectKind.Backend : SubjectKind.Server,
             Subjects = addresses.Count == 0 ? [backends[0].Name] : [.. servers.Select(server => server.Key)],
             Titles = [.. addresses.DefaultIfEmpty(backends[0].Title)],
             Effects = effects.Describe(backends.OrderBy(each => each.Title, StringComparer.Ordinal).Select(backend => (backend, impact))),
-            NeedsRequest = failures.Exists(failure => failure.Frontend.Length == 0) || backends.Exists(backend => !backend.IsChecked),
+            NeedsRequest = !failures.TrueForAll(failure => failure.Share is { IsBrief: true })
+                && (failures.Exists(failure => failure.Frontend.Length == 0) || backends.Exists(backend => !backend.IsChecked)),
         };
     }
 

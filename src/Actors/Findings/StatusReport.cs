@@ -20,17 +20,23 @@ public sealed record StatusReport(Observations Observations, ImmutableArray<Find
         from finding in Findings
         where finding is { Level: >= StatusLevel.Warning, Timing: not AlertTiming.Never, IsCount: false, IsUnconfirmed: false }
         group finding by finding.Key into same
-        select same.First() with { Effects = [.. same.SelectMany(each => each.Effects)] };
+        // The row about the cluster port explains why a node is unreachable.
+        let best = same.FirstOrDefault(each => each.Kind == "cluster-port" && each.Level == same.First().Level) ?? same.First()
+        select best with { Effects = [.. same.SelectMany(each => each.Effects)] };
 
     /// <summary>A pure function.</summary>
     public static StatusReport Evaluate(Observations observations)
     {
         var seen = observations with { Service = AddCertificates(observations.Service, observations.Certificates) };
         var backends = new BackendEffects(seen.Service);
+        var cluster = ClusterFindings.Find(seen).ToLookup(finding => finding is { About: SubjectKind.Node, Level: StatusLevel.Warning });
+
+        // A lost node precedes the servers on it.
         var findings = ServedCounts.Find(seen)
+            .Concat(cluster[true])
             .Concat(new ServerFindings(seen, backends).Find())
             .Concat(new RequestFindings(seen.Service, backends).Find())
-            .Concat(ClusterFindings.Find(seen))
+            .Concat(cluster[false])
             .Concat(new ProblemFindings(seen, backends).Find());
         return new StatusReport(seen, [.. findings.OrderByDescending(finding => finding.Level).ThenByDescending(LeadsItsLevel)]);
 

@@ -68,4 +68,8 @@ public sealed record ServerView(string Name, string Address, HealthState Health,
 }
 
 /// <summary>The check by which one node has found a server down.</summary>
-public sealed record FailedCheck(string Node, string Detail, DateTimeOffset Since);
+public sealed record FailedCheck(string Node, string Detail, DateTimeOffset Since)
+{
+    /// <summary>The detail while the server has passed fewer checks than <c>rise</c>.</summary>
+    public const string Returning = "it responds again, and must pass more checks";
+}

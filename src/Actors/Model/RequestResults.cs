@@ -22,7 +22,7 @@ public enum RequestVerdict
     /// <summary>They failed, but the node that saw it has had no further requests, has restarted, or has lost the VIP.</summary>
     Unconfirmed,
 
-    /// <summary>All of them failed, but a scanner or one broken URL could be the cause.</summary>
+    /// <summary>Many of them failed, but a scanner or one broken URL could be the cause.</summary>
     Doubtful,
     Failing,
 }

@@ -35,7 +35,7 @@ public enum TrafficCount
     /// <summary>Malformed client requests.</summary>
     BadRequests,
 
-    /// <summary>Failed connections to servers. For a backend, also the sessions that found no server.</summary>
+    /// <summary>Failed connections to servers. For a backend also, and for a frontend only, the sessions without a server.</summary>
     ConnectErrors,
 
     /// <summary>Truncated or invalid responses.</summary>

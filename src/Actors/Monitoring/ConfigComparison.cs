@@ -106,7 +106,7 @@ internal sealed class ConfigComparison
             return "See haactors config history, then run haactors config resolve.";
         return kinds.Contains(ServiceProblems.OutdatedRevision)
             ? "Not all nodes run the same revision; see haactors config history."
-            : "Copy the same files to all nodes and reload.";
+            : "That is expected while a change is being applied. If it lasts, give all nodes the same files and reload.";
     }
 
     /// <summary>Groups the nodes whose configuration differs from this node's by their configuration hash.</summary>

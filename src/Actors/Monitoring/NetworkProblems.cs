@@ -20,6 +20,9 @@ internal static class NetworkProblems
     /// <summary>After an outage, TCP may wait about as long again before it retransmits.</summary>
     private static readonly TimeSpan ReconnectTime = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long an upgraded node may take to join before the cluster port is suspected.</summary>
+    private static readonly TimeSpan RejoinTime = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan ReportInterval = new NodeTimings().ReportInterval;
 
     /// <param name="timeOutside">See <see cref="MembershipClock.TimeOutside"/>.</param>
@@ -57,12 +60,20 @@ internal static class NetworkProblems
             .OfType<string>();
         return from node in alive.Distinct().Order(StringComparer.Ordinal)
                where view.Nodes.ContainsKey(node) ? !observation.Snapshot.HasCurrentReport(node) : view.SelfIsUp || timeOutside >= JoinTime
-               select BuildRow("cluster-port", node, DescribeBlockedPort(node, observation));
+               select BuildRow("cluster-port", node, DescribeBlockedPort(node, observation, timeOutside));
     }
 
-    private static string DescribeBlockedPort(string node, ClusterObservation observation)
+    private static string DescribeBlockedPort(string node, ClusterObservation observation, TimeSpan timeOutside)
     {
         var snapshot = observation.Snapshot;
+        if (snapshot.Absent.Entries.GetValueOrDefault(node) is { IsExpected: true } absence
+            && observation.Time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(absence.UnixMs) < ReconnectTime)
+        {
+            return $"{node} is restarting or being upgraded, and has yet to rejoin the cluster.";
+        }
+
+        if (!snapshot.View.SelfIsUp && timeOutside < RejoinTime)
+            return $"{node} is running, and {observation.Self} has yet to join its cluster.";
         var heardSince = observation.PeersOf(node).Max(peer => peer.Since);
         var wasAbsent = snapshot.ReceivedAt.TryGetValue(node, out var receivedAt)
             ? receivedAt < heardSince

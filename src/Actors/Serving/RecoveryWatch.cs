@@ -8,8 +8,8 @@ namespace HaActors.Actors.Serving;
 public readonly record struct BackendResults(string Node, string Backend, long Succeeded, long Failed);
 
 /// <summary>
-/// Remembers the backends whose requests have failed on any node, until a request succeeds on any node. A node stops reporting failures
-/// when it gets no more requests, which proves no recovery. One per process. Only the admin actor uses it.
+/// Remembers the backends whose requests have failed on any node, until a request succeeds on any node or a probe that had failed passes.
+/// A node stops reporting failures when it gets no more requests, which proves no recovery. One per process. Only the admin actor uses it.
 /// </summary>
 public sealed class RecoveryWatch
 {
@@ -26,6 +26,19 @@ public sealed class RecoveryWatch
 
     /// <summary>The backends that this process has seen succeed, after their last reported failure.</summary>
     public IReadOnlySet<string> Working => _working;
+
+    /// <summary>The unconfirmed backends whose probe has failed, so that a probe from this node can show their recovery.</summary>
+    public HashSet<string> ListAwaitingProbe() =>
+        [.. Unconfirmed.Where(failure => failure.Share?.Probe is not null).Select(failure => failure.Backend)];
+
+    public void OnProbePassed(string backend) => _working.Add(backend);
+
+    /// <summary>Continues an outage that an earlier process has seen, and in which the probe had failed.</summary>
+    public void Resume(RequestFailure failure)
+    {
+        if (!_working.Contains(failure.Backend))
+            _failures.TryAdd(failure.Backend, failure);
+    }
 
     public void OnSnapshot(NodeConfiguration settings, ClusterSnapshot snapshot)
     {
@@ -63,8 +76,9 @@ public sealed class RecoveryWatch
         _previous = current;
     }
 
-    /// <summary>False in mode tcp if a check shows whether connections reach the servers.</summary>
+    /// <summary>False for brief failures, and in mode tcp if a check shows whether connections reach the servers.</summary>
     internal static bool NeedsRequest(RequestFailure failure, ServiceMap map) => map.FindBackend(failure.Backend) is { } backend
+        && failure.Share is not { IsBrief: true }
         && (failure.Frontend.Length == 0 || !backend.Servers.All(backend.IsChecked));
 
     private static bool FailsChecks(string backend, ServiceMap map, ClusterSnapshot snapshot) => snapshot.Reports.Values.Any(report =>
@@ -73,9 +87,11 @@ public sealed class RecoveryWatch
 
     private void Remember(RequestFailure failure)
     {
-        if (_failures.GetValueOrDefault(failure.Backend)?.Verdict >= failure.Verdict)
+        var known = _failures.GetValueOrDefault(failure.Backend);
+        if (known?.Verdict > failure.Verdict)
             return;
         _failures[failure.Backend] = failure;
-        _working.Remove(failure.Backend);
+        if (known?.Verdict != failure.Verdict)
+            _working.Remove(failure.Backend);
     }
 }

@@ -23,7 +23,7 @@ internal static class RequestProblems
     private static RequestFailure? Read(string node, StatusMessages.ReportedProblem problem, ServiceMap map)
     {
         var verdict = problem.Kind == ServiceProblems.FailedRequests ? RequestVerdict.Failing : RequestVerdict.Doubtful;
-        var since = DateTimeOffset.FromUnixTimeMilliseconds(problem.SinceUnixMs);
+        var since = DateTimeOffset.FromUnixTimeMilliseconds(problem.SinceUnixMs).AddSeconds(-(problem.Share?.LeadSeconds ?? 0));
         var failure = new RequestFailure(node, "", verdict, since) { Share = problem.Share };
         if (NameAfter(BackendPrefix) is { } backend)
             return failure with { Backend = backend };

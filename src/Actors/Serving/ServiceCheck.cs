@@ -122,7 +122,10 @@ internal sealed class ServiceCheck(NodeConfiguration settings, ClusterSnapshot s
     private ServiceFault Interpret(RequestFailure failure)
     {
         var target = failure.Frontend.Length > 0 ? $"frontend {failure.Frontend}" : RequestMonitor.Describe(_map, failure.Backend);
-        var fault = new ServiceFault(FaultKind.Requests, failure.Node, $"fails requests to {target}", []);
+        var fault = new ServiceFault(FaultKind.Requests, failure.Node, $"fails requests to {target}", [])
+        {
+            FailsAllRequests = failure.Share?.Percent == 100,
+        };
         return failure.Frontend.Length > 0
             ? ForFrontends(fault, each => each.Name == failure.Frontend)
             : ForBackend(fault, failure.Backend);

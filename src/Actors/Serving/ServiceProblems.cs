@@ -38,7 +38,7 @@ public static class ServiceProblems
     /// <summary>Subject: <c>frontend NAME</c> or <c>backend NAME</c>.</summary>
     public const string FailedRequests = "failed-requests";
 
-    /// <summary>All recent requests failed, but that proves no outage. Subject: <c>backend NAME</c>. The node still serves.</summary>
+    /// <summary>Many recent requests failed, but that proves no outage. Subject: <c>backend NAME</c>. The node still serves.</summary>
     public const string OnlyErrors = "only-errors";
 
     /// <summary>Subject: as for <see cref="Certificate"/>. The node still serves.</summary>

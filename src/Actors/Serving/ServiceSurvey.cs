@@ -98,10 +98,11 @@ internal sealed class ServiceSurvey
                        where node != Self && !_snapshot.IsStopping(node)
                        let health = _snapshot.Health.Find(node, backend, server.Server)
                        where health is not null && (health.Address ?? server.Address) == server.Address
-                       where IsDown(DisplayText.ParseHealthState(health.State))
-                       select new FailedCheck(node, Describe(health.Check, health.Detail), FromUnixTime(health.SinceUnixMs));
+                       let state = DisplayText.ParseHealthState(health.State)
+                       where IsDown(state)
+                       select new FailedCheck(node, Describe(state, health.Check, health.Detail), FromUnixTime(health.SinceUnixMs));
         if (IsDown(server.State))
-            failures = failures.Prepend(new(Self, Describe($"{server.Last.Code}", server.Last.Detail), server.Since));
+            failures = failures.Prepend(new(Self, Describe(server.State, $"{server.Last.Code}", server.Last.Detail), server.Since));
         return new ServerView(server.Server, server.Address, server.State, server.Condition, server.Since)
         {
             Node = _map.FindServer(backend, server.Server)?.Node,
@@ -111,7 +112,13 @@ internal sealed class ServiceSurvey
 
         static bool IsDown(HealthState? state) => state is HealthState.Down or HealthState.GoingUp;
 
-        static string Describe(string code, string? detail) => string.IsNullOrEmpty(detail) ? code : detail;
+        static string Describe(HealthState? state, string code, string? detail)
+        {
+            if (state == HealthState.GoingUp)
+                return FailedCheck.Returning;
+            return string.IsNullOrEmpty(detail) ? code : detail;
+        }
+
 
         static DateTimeOffset FromUnixTime(long milliseconds) => DateTimeOffset.FromUnixTimeMilliseconds(milliseconds);
     }
@@ -138,7 +145,7 @@ internal sealed class ServiceSurvey
     {
         if (!entry.Frontends.IsEmpty && !entry.Frontends.Any(_check.IsOpen))
             return EntryState.Closed;
-        if (nodes.TrueForAll(node => FailsAsAWhole(node, entry)))
+        if (nodes.TrueForAll(node => FailsAsAWhole(node, entry) || FailsAllRequests(node, entry)))
             return EntryState.Down;
         if (nodes.Exists(node => FailsAnyPart(node, entry) || FailsRequests(node, entry)))
             return EntryState.Partial;
@@ -155,6 +162,10 @@ internal sealed class ServiceSurvey
 
     private bool FailsRequests(string node, Entry entry) => HasFault(node, entry, FaultKind.Requests)
         || entry.Backends.Any(backend => _faultsOf[(node, backend)].Any(fault => fault.Kind == FaultKind.Requests));
+
+    private bool FailsAllRequests(string node, Entry entry) =>
+        (entry.Backends is [.., var own] && _faultsOf[(node, own)].Any(fault => fault.FailsAllRequests))
+        || _faultsOf[(node, "")].Any(fault => fault.FailsAllRequests && fault.Frontends.Contains(entry.Name));
 
     private bool HasFault(string node, Entry entry, FaultKind kind) =>
         _faultsOf[(node, "")].Any(fault => fault.Kind == kind && entry.Frontends.Any(frontend => fault.Frontends.Contains(frontend.Name)));

@@ -1,5 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using HaActors.Net.Traffic;
@@ -9,23 +10,37 @@ namespace HaActors.Actors.Serving;
 
 /// <summary>
 /// Shows operators the failing servers that <c>server-failover</c> hides from clients. There is one problem per address, however many
-/// sites use it. The problems are the only state, so a reload repeats no event.
+/// sites use it. The worker's suspicion lapses without requests, but the problem ends only on evidence. One per process.
 /// </summary>
-public static class SuspectServers
+public sealed class SuspectServers(IProbeFactory probes, TimeProvider time)
 {
     private const int MaxNames = 3;
+    private const int MaxProbesPerReading = 5;
+
+    // Most suspicions end sooner, with a restart of the server.
+    private const int SecondsBeforeProbe = 10;
+
+    private readonly long _started = time.GetTimestamp();
+    private Dictionary<(string Backend, string Server), Suspect> _suspects = [];
 
     /// <summary>Raises and clears the problems, and returns an event for each address that has become or ceased to be a suspect.</summary>
-    public static List<EventMessages.SuspicionChanged> Update(NodeConfiguration settings, DataPlaneCounters counters, NodeProblems problems)
+    /// <param name="health">This node's backends, by name.</param>
+    public List<EventMessages.SuspicionChanged> Update(
+        NodeConfiguration settings,
+        DataPlaneCounters counters,
+        IReadOnlyDictionary<string, HealthMessages.BackendChanged> health,
+        NodeProblems problems)
     {
-        var before = ReadProblems(problems);
-        var suspected = counters.Servers.Where(server => server.Suspicion is not null).ToList();
-        if (suspected.Count == 0 && before.Count == 0)
+        if (_suspects.Count == 0 && counters.Servers.All(server => server.Suspicion is null))
             return [];
-
+        var before = ReadProblems(problems);
         var map = ServiceMap.Of(settings);
-        var suspects = suspected.Select(read => (Read: read, map.FindServer(read.Backend, read.Server)?.Address))
-            .Where(each => each.Address is not null).ToLookup(each => each.Address!, each => each.Read);
+        var now = (long)time.GetElapsedTime(_started).TotalSeconds;
+        _suspects = counters.Servers.Select(read => Follow(read, map, now)).OfType<Suspect>()
+            .Where(suspect => suspect.Read.Suspicion is not null || (!suspect.HasRecovered && IsUsable(suspect.Read, health)))
+            .ToDictionary(suspect => (suspect.Read.Backend, suspect.Read.Server));
+        Probe(map, now);
+        var suspects = _suspects.Values.ToLookup(suspect => suspect.Server.Address);
         problems.Clear(ServiceProblems.SuspectServer, address => !suspects.Contains(address));
         foreach (var suspect in suspects)
             problems.Raise(ServiceProblems.SuspectServer, suspect.Key, Describe(suspect.Key, [.. suspect], map));
@@ -40,23 +55,52 @@ public static class SuspectServers
         ];
     }
 
+    private static bool IsUsable(ServerCounters read, IReadOnlyDictionary<string, HealthMessages.BackendChanged> health) =>
+        health.TryGetValue(read.Backend, out var backend)
+        && backend.Servers.Any(server => server.Server == read.Server && server.Condition == ServerCondition.Usable);
+
+    private Suspect? Follow(ServerCounters read, ServiceMap map, long now)
+    {
+        var suspect = _suspects.GetValueOrDefault((read.Backend, read.Server));
+        if ((suspect is null && read.Suspicion is null) || map.FindServer(read.Backend, read.Server) is not { } server)
+            return null;
+        if (suspect?.Server.Address != server.Address)
+            suspect = new Suspect(server, read, now);
+        suspect.Add(read, now);
+        return suspect;
+    }
+
+    private void Probe(ServiceMap map, long now)
+    {
+        var due = _suspects.Values.Where(suspect => now - suspect.Since >= SecondsBeforeProbe && suspect.WantsProbe(now))
+            .Where(suspect => map.FrontendsOf(suspect.Read.Backend).Any(frontend => frontend.Http is not null));
+        foreach (var suspect in due.OrderBy(each => each.Probes.EndedAt).Take(MaxProbesPerReading))
+        {
+            var backend = map.FindBackend(suspect.Read.Backend)!;
+            suspect.Probes.Start([probes.Create(backend.Name, PageChecks.Create(map, backend, suspect.Server), suspect.Server)], now);
+        }
+    }
+
     private static Dictionary<string, string> ReadProblems(NodeProblems problems) => problems.Current
         .Where(problem => problem.Kind == ServiceProblems.SuspectServer).ToDictionary(problem => problem.Subject, problem => problem.Text);
 
-    private static string Describe(string address, List<ServerCounters> uses, ServiceMap map)
+    private static string Describe(string address, List<Suspect> suspects, ServiceMap map)
     {
+        var uses = suspects.ConvertAll(suspect => suspect.Read);
         var names = uses.Select(use => map.IsKnownByAddress(new(use.Backend, use.Server))
             ? map.TitleOf(use.Backend)
             : $"{use.Backend}/{use.Server}").Distinct().ToList();
         var more = names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "";
-        var evidence = uses[0].Suspicion switch
+        var evidence = suspects[0].Fault switch
         {
-            ServerFault.Unreachable => "refuses connections or does not complete them in time",
+            ServerFault.Unreachable when suspects[0].Probes.Failure is { } failure => $"cannot be reached ({failure})",
+            ServerFault.Unreachable => "does not complete connections or their TLS handshakes",
             ServerFault.Unresponsive => "responds neither to requests nor to probes",
             ServerFault.Errors => "fails requests that other servers handle",
             _ => "is late with requests that other servers handle in time",
         };
-        return $"Server {address} ({string.Join(", ", names.Take(MaxNames))}{more}) is a suspect and is chosen last: it {evidence}. "
+        var treatment = uses.Exists(use => use.Suspicion is not null) ? "is chosen last" : "has not succeeded since";
+        return $"Server {address} ({string.Join(", ", names.Take(MaxNames))}{more}) is a suspect and {treatment}: it {evidence}. "
             + $"Requests saved so far: {uses.Sum(use => use.Saved)}. Check the server.";
     }
 

@@ -1,126 +1,106 @@
+using HaActors.Actors.Model;
 using HaActors.Net.Status;
 using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Serving;
 
-/// <summary>What the last requests say about a backend.</summary>
-internal enum VisitVerdict
+/// <summary>Judges a backend by its last requests and by the probes that they have caused. Times are in seconds.</summary>
+/// <param name="resemblesVisit">See <see cref="PageChecks.ResemblesVisit"/>.</param>
+internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
 {
-    Working,
-
-    /// <summary>All of them failed, but a scanner or one broken URL could be the cause, or the cache hid the failures.</summary>
-    Doubtful,
-    Failing,
-}
-
-/// <summary>Judges a backend by its last requests, however few it gets. Its counters are read once a second.</summary>
-internal sealed class VisitHistory(ExchangeCounters first)
-{
-    private const int MinSeconds = 2;
-    private const int MinRequests = 10;
-    private const int MinFailures = 5;
-    private const int SuccessesToRecover = 3;
-
-    // The gap between the two thresholds keeps the status from flapping.
-    private const int FailingPercent = 25;
-    private const int RecoveredPercent = 10;
-
     // Longer than the five minutes between the requests of a typical uptime monitor.
     private const int MaxIdleSeconds = 360;
 
     // A site that has visitors and still fails shows it within this time.
     private const int ShortIdleSeconds = 10;
 
-    // A scanner's burst is usually over by then.
-    private const int DoubtSeconds = 30;
+    // For how long a failure counts as current. Both are well below the delay of an alert.
+    private const int MinCurrentSeconds = 2, MaxCurrentSeconds = 5;
 
-    // One entry for each of the last seconds that had such requests.
-    private readonly List<(long Good, long Failed)> _seconds = [];
+    private readonly FailureQuota _quota = new();
+    private readonly LastingErrors _errors = new();
     private ExchangeCounters _previous = first;
-    private long _now;
     private long _lastFailureAt;
+    private long _otherPageAt = -ShortIdleSeconds;
     private int _idleLimit = MaxIdleSeconds;
-    private long _successesInARow;
-    private (long Count, long Since) _failuresInARow;
+    private int _leadSeconds;
+    private bool _isBrief;
 
-    public VisitVerdict Verdict { get; private set; }
+    public ProbeJudge Judge { get; } = new(first, resemblesVisit);
+
+    /// <summary>Null while the backend works.</summary>
+    public RequestVerdict? Verdict { get; private set; }
 
     /// <summary>True if the last reading has ended the failures with successes.</summary>
     public bool HasJustRecovered { get; private set; }
 
-    public FailureShare Share => new(Verdict == VisitVerdict.Doubtful ? 100 : (int)FailedPercent, (int)_previous.FailedStatus);
+    public FailureShare Share => Verdict == RequestVerdict.Doubtful
+        ? new(_errors.Percent, (int)_previous.FailedStatus)
+        : new(Judge.IsDown ? 100 : _quota.Percent, (int)_previous.FailedStatus)
+        {
+            Probe = Judge.Failure,
+            IsBrief = _isBrief,
+            LeadSeconds = _leadSeconds,
+        };
 
-    private long FailedPercent => 100 * _seconds.Sum(each => each.Failed) / Math.Max(1, _seconds.Sum(each => each.Good + each.Failed));
+    /// <summary>False if the counters have started again, because a reload has recreated the backend.</summary>
+    public bool IsContinuedBy(ExchangeCounters reading) => reading.Visits >= _previous.Visits;
 
     /// <summary>Another site of the same servers has recovered, so only new failures prove that this one has not.</summary>
     public void ExpectRecovery() => _idleLimit = ShortIdleSeconds;
 
-    public void Add(ExchangeCounters reading)
+    /// <param name="delay">The delay of alerts.</param>
+    public void Add(ExchangeCounters reading, long now, long delay)
     {
-        var visits = reading.Visits - _previous.Visits;
-        var good = reading.GoodVisits - _previous.GoodVisits;
-        var stale = reading.StaleVisits - _previous.StaleVisits;
-        var failed = reading.FailedVisits - _previous.FailedVisits;
-        var outages = reading.OutageVisits - _previous.OutageVisits;
+        var visits = new VisitCounts(_previous, reading);
+        var wasDown = Judge.IsDown;
         _previous = reading;
-        _now++;
-        HasJustRecovered = false;
-        if (failed + stale > 0)
-            _idleLimit = MaxIdleSeconds;
-
-        // The counters start again if a reload has recreated the backend.
-        if (visits < 0 || (_lastFailureAt > 0 && _now - _lastFailureAt > _idleLimit))
+        Judge.Add(visits, now);
+        Count(visits, now);
+        if (Judge.Probes.HasJustRecovered || now - _lastFailureAt > _idleLimit)
             Clear();
-        if (visits <= 0)
-            return;
-
-        AddSecond(good + stale, outages);
-        if (failed + stale > 0)
-            _lastFailureAt = _now;
-        if (_failuresInARow.Count == 0)
-            _failuresInARow.Since = _now;
-
-        // A 4xx response shows that something responds, but not that the failures have ended.
-        var responds = good > 0 || (Verdict == VisitVerdict.Working && visits > failed + stale);
-        _failuresInARow.Count = responds ? 0 : _failuresInARow.Count + failed + stale;
-        Judge();
+        else if (HasJustRecovered || (wasDown && !Judge.IsDown))
+            _errors.Clear();
+        UpdateVerdict(now, delay);
     }
 
-    private void AddSecond(long good, long failed)
+    private void Count(VisitCounts visits, long now)
     {
-        if (good + failed == 0)
-            return;
+        if (visits.Failed + visits.Stale > 0)
+        {
+            _lastFailureAt = now;
+            _idleLimit = MaxIdleSeconds;
+        }
 
-        _successesInARow = failed > 0 ? 0 : _successesInARow + good;
-        _seconds.Add((good, failed));
-        while (_seconds.Count > MinSeconds && _seconds.Skip(1).Sum(each => each.Good + each.Failed) >= MinRequests)
-            _seconds.RemoveAt(0);
+        // Beside other pages that work, the home page is only one URL.
+        if (visits.Pages > visits.HomeResponses)
+            _otherPageAt = now;
+        var outages = now - _otherPageAt < ShortIdleSeconds ? visits.Outages - visits.HomeFailures : visits.Outages;
+        var wasExceeded = _quota.IsExceeded;
+        _quota.Add(visits.Good + visits.Stale, outages, now);
+        HasJustRecovered = wasExceeded && !_quota.IsExceeded;
+        _errors.Add(visits, probePasses: Judge.Probes is { Failure: null, EndedAt: >= 0 }, now);
     }
 
-    private void Judge()
+    private void UpdateVerdict(long now, long delay)
     {
-        if (Verdict == VisitVerdict.Failing)
+        _isBrief = Judge.Failure is null && _quota.LastFailureAt - _quota.FirstFailureAt < delay;
+        var isCurrent = now - _quota.LastFailureAt < Math.Clamp(delay / 6, MinCurrentSeconds, MaxCurrentSeconds);
+        var isFailing = Judge.IsDown || (_quota.IsExceeded && (isCurrent || !_isBrief));
+        if (!isFailing)
         {
-            HasJustRecovered = _successesInARow >= SuccessesToRecover || FailedPercent < RecoveredPercent;
-            if (HasJustRecovered)
-                Clear();
+            Verdict = _errors.IsFound ? RequestVerdict.Doubtful : null;
+            return;
         }
-        else if (_successesInARow == 0 && _seconds.Sum(each => each.Failed) >= MinFailures && FailedPercent >= FailingPercent)
-        {
-            Verdict = VisitVerdict.Failing;
-        }
-        else
-        {
-            var isDoubtful = _failuresInARow.Count >= MinFailures && _now - _failuresInARow.Since >= DoubtSeconds;
-            Verdict = isDoubtful ? VisitVerdict.Doubtful : VisitVerdict.Working;
-        }
+
+        if (Verdict != RequestVerdict.Failing)
+            _leadSeconds = (int)(now - (Judge.IsDown ? Judge.TroubledSince ?? now : _quota.FirstFailureAt));
+        Verdict = RequestVerdict.Failing;
     }
 
     private void Clear()
     {
-        _seconds.Clear();
-        _failuresInARow = default;
-        _lastFailureAt = 0;
-        Verdict = VisitVerdict.Working;
+        _quota.Clear();
+        _errors.Clear();
     }
 }

@@ -52,7 +52,7 @@ internal static partial class PhpReader
         };
 
         CheckSettings? Adapt(CheckSettings? check) => check is { Probe: HttpProbeSettings http, Port: 0 }
-            ? check with { Probe = http with { PhpVariables = [.. SelectScript(http.Uri, php, folder), .. php.Variables] } }
+            ? check with { Probe = http with { PhpVariables = [.. PhpCheckScript.Select(http.Uri, php, folder), .. php.Variables] } }
             : check;
     }
 
@@ -71,21 +71,6 @@ internal static partial class PhpReader
 
         static string ToPattern(string path) =>
             $"^/{string.Join("[^/]*", path.Split('*').Select(Regex.Escape))}{(IsScript(path) ? @"\z" : "/")}";
-    }
-
-    private static PhpVariable[] SelectScript(string uri, PhpSettings php, StaticFolder folder)
-    {
-        var path = Uri.UnescapeDataString(uri.Split('?')[0]);
-        var root = (php.Root.Length > 0 ? php.Root : folder.Root).TrimEnd('/');
-        var end = $"{path}/".IndexOf(".php/", StringComparison.Ordinal);
-        var unnamed = folder.Fallback.Length > 0 ? Path.Join("/", folder.Fallback.TrimStart('/')) : Path.Join(path, folder.Index);
-        var script = end < 0 ? unnamed : path[..(end + ".php".Length)];
-        return
-        [
-            new("DOCUMENT_ROOT", root), new("SCRIPT_FILENAME", root + script), new("PATH_INFO", end < 0 ? "" : path[script.Length..]),
-            // PHP-FPM compares its ping.path with this name.
-            new("SCRIPT_NAME", path == "/ping" ? path : script),
-        ];
     }
 
     [GeneratedRegex(@"^(/\P{Cc}{0,4095})?\z")]

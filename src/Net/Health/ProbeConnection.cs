@@ -63,6 +63,8 @@ internal sealed class ProbeConnection : IDisposable
 
     public bool IsUnixSocket => _socket.AddressFamily == AddressFamily.Unix;
 
+    public Stream Stream => _stream;
+
     public ProbeProgress Progress => _progress;
 
     /// <summary>

@@ -26,4 +26,14 @@ public sealed record Problem(string Kind, string Subject, ProblemSeverity Severi
 
 /// <summary>How the recent requests to a backend have failed.</summary>
 /// <param name="Status">The HTTP status of the last failure; 0 if there was none.</param>
-public sealed record FailureShare(int Percent, int Status);
+public sealed record FailureShare(int Percent, int Status)
+{
+    /// <summary>How the probe of the servers has failed, such as "status 500". Null unless the probe confirms the failures.</summary>
+    public string? Probe { get; init; }
+
+    /// <summary>True while neither a probe nor their duration confirms the failures. Their end then needs no proof.</summary>
+    public bool IsBrief { get; init; }
+
+    /// <summary>For how long clients had been failing when the problem was raised.</summary>
+    public int LeadSeconds { get; init; }
+}

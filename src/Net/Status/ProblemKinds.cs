@@ -30,7 +30,7 @@ public enum AlertTiming
     /// <summary>Planned work can cause it for a moment.</summary>
     Normal,
 
-    /// <summary>Even a short appearance is a fault, and counts towards flapping.</summary>
+    /// <summary>Even a short appearance is a fault, and its time is added up.</summary>
     Strict,
 
     /// <summary>Planned work can cause it for minutes.</summary>

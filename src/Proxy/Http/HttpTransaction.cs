@@ -398,6 +398,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         if (_reuse.IsFirst && !Request.Body.IsAllRead)
             Client.QuickAck();
         Exchange.CountBytes(Request.TakeByteCount(), 0);
+        Accounting.OnForwarded();
         AcquireServer(isRepeatable: Context.Head.IsIdempotent && Request.Body.IsDrained);
     }
 

@@ -19,13 +19,16 @@ namespace HaActors.Proxy.Http;
 /// </summary>
 internal sealed class RequestAccounting(Session session, Exchange exchange)
 {
+    // A client that leaves sooner has changed its mind.
+    private const int MinAbandonedMilliseconds = 1000;
+
     // The request's text for the log, held from its arrival until the end of the response. Null if the request will not be logged.
     private RequestLogText? _logText;
     private HttpRecord _record;
     private RequestExcerpt _excerpt;
     private TopKey _path;
-    private int _url;
-    private bool _isHomePage;
+    private VisitTarget _target;
+    private CounterCell? _waitingAt;    // the counters of the route, until its server responds
     private bool _isOpen;
     private byte _versionCounter;
     private long _headAt;
@@ -67,9 +70,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _excerpt.Set(head.RequestLine(bytes));
         head.TryGetValue(bytes, "host"u8, out var host);
         _path.SetPath(host, head.Path(bytes));
-        _url = UrlHistory.Hash(session.IsTls, host, head.RequestLine(bytes));
-        _isHomePage = head.Method is RequestMethod.Get or RequestMethod.Head && head.Path(bytes) is [(byte)'/']
-            && head.Query(bytes).IsEmpty;
+        var path = head.Path(bytes);
+        var isHomePage = head.Method is RequestMethod.Get or RequestMethod.Head && path is [(byte)'/'] && head.Query(bytes).IsEmpty;
+        _target = new(UrlHistory.Hash(session.IsTls, host, head.RequestLine(bytes)), isHomePage, VisitTarget.IsAssetPath(path));
         if (!session.Frontend.IsLogging)
             return;
         _logText = Loop.Messages.LogTexts.Rent();
@@ -80,9 +83,17 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
             _logText.AddRequest(Http.RequestCaptures, head, bytes);
     }
 
+    /// <summary>Records that the request now waits for a server of its <see cref="Route"/>.</summary>
+    public void OnForwarded()
+    {
+        _waitingAt = Route?.Counters;
+        _waitingAt?.Add(ExchangeCounter.WaitingVisits, 1);
+    }
+
     /// <summary>Records the server's response head.</summary>
     public void OnResponse(ResponseHead head, ReadOnlySpan<byte> bytes)
     {
+        EndWait();
         _responseAt = Loop.Now;
         _record.Status = head.Status;
         if (_logText is not null && !Http.ResponseCaptures.IsEmpty)
@@ -186,11 +197,18 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     /// <summary>Ends the request without counting or logging it.</summary>
     public void Discard()
     {
+        EndWait();
         _isOpen = false;
         Route = null;
         if (_logText is not null)
             Loop.Messages.LogTexts.Return(_logText);
         _logText = null;
+    }
+
+    private void EndWait()
+    {
+        _waitingAt?.Add(ExchangeCounter.WaitingVisits, -1);
+        _waitingAt = null;
     }
 
     private void Begin()
@@ -249,8 +267,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var urls = Loop.Messages.Urls;
         var isSuccess = _record.Status is >= 100 and < 400;
         if (isSuccess)
-            urls.OnSuccess(_url);
-        else if (!LimitDecision.Blocks && urls.HasWorked(_url))
+            urls.OnSuccess(_target.Url);
+        else if (!LimitDecision.Blocks && urls.HasWorked(_target.Url))
             session.Frontend.Counters.Add(FrontendCounter.Regressions, 1);
 
         // A frontend's own login rule runs before a backend is selected.
@@ -263,12 +281,16 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
             route.Counters.Add(ExchangeCounter.FailedVisits, 1);
             var status = _record.Status >= 500 ? _record.Status : 0;
             route.Counters.Set(ExchangeCounter.LastFailure, (Loop.Now * ExchangeCounter.StatusRange) + status);
-            if (!isSuccess && (urls.OnFailure(_url, route.Name) || _isHomePage || IsIndependentOfUrl(outcome)))
-                route.Counters.Add(ExchangeCounter.OutageVisits, 1);
+            if (!isSuccess)
+                _target.CountError(route.Counters, urls, route.Name, hasReachedServer: !IsIndependentOfUrl(outcome));
         }
         else if (isSuccess)
         {
-            route.Counters.Add(_replacedStatus >= 500 ? ExchangeCounter.StaleVisits : ExchangeCounter.GoodVisits, 1);
+            _target.CountSuccess(route.Counters, _record.Status, isStale: _replacedStatus >= 500);
+        }
+        else if (_waitingAt is not null && _record.Status < 0 && Loop.Now - _headAt >= MinAbandonedMilliseconds)
+        {
+            route.Counters.Add(ExchangeCounter.AbandonedVisits, 1);
         }
     }
 

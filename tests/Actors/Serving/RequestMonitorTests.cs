@@ -1,3 +1,4 @@
+using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Serving;
 using HaActors.Net.Status;
@@ -10,11 +11,16 @@ namespace HaActors.Actors.Tests.Serving;
 public sealed class RequestMonitorTests
 {
     private readonly NodeProblems _problems = new(new ManualClock());
-    private readonly RequestMonitor _monitor = new();
+    private readonly ManualClock _clock = new();
+    private readonly RequestMonitor _monitor;
     private ExchangeCounters _counts = new();
     private long _refused;
 
-    public RequestMonitorTests() => Run(30, ok: 100);
+    public RequestMonitorTests()
+    {
+        _monitor = new(new FakeProbes(), _clock);
+        Run(30, ok: 100);
+    }
 
     [Theory]
     [InlineData(1, 0, 0, 100, true)]
@@ -35,7 +41,7 @@ public sealed class RequestMonitorTests
     [InlineData(361, 0)]
     public void Problem_ends_when_requests_succeed_or_stop(int seconds, int ok)
     {
-        Run(5, failed: 100);
+        Run(40, failed: 100);
         Run(seconds, ok);
 
         Assert.Empty(_problems.Current);
@@ -82,12 +88,13 @@ public sealed class RequestMonitorTests
     public void Recovery_of_one_site_ends_the_wait_for_the_quiet_sites_of_its_server(int failuresOfB, string subjects)
     {
         Dictionary<string, ExchangeCounters> counts = new() { ["a"] = new(), ["b"] = new() };
-        for (var second = 0; second < 20; second++)
+        for (var second = 0; second < 55; second++)
         {
-            counts["a"] = second < 5 ? Add(counts["a"], 0, 5) : Add(counts["a"], 5, 0);
-            counts["b"] = Add(counts["b"], 0, second < 5 ? 5 : failuresOfB);
+            _clock.AdvanceSeconds(1);
+            counts["a"] = second < 40 ? Add(counts["a"], 0, 5) : Add(counts["a"], 5, 0);
+            counts["b"] = Add(counts["b"], 0, second < 40 ? 5 : failuresOfB);
             DataPlaneCounters read = new([], [.. counts.Select(each => new BackendCounters(each.Key, 0) { Exchanges = each.Value })]);
-            _monitor.Update(SampleSites.Settings, read, _ => false, _problems);
+            _monitor.Update(SampleSites.Settings, read, Health(isEmpty: false), _problems);
         }
 
         Assert.Equal(subjects, string.Join(' ', _problems.Current.Select(problem => problem.Subject)));
@@ -124,6 +131,8 @@ public sealed class RequestMonitorTests
         Assert.Equal(expected, window.Trend);
     }
 
+    private static Dictionary<string, HealthMessages.BackendChanged> Health(bool isEmpty) => new() { ["app"] = new("app", isEmpty, []) };
+
     private void Run(int seconds, int ok = 0, int rejected = 0, int failed = 0, bool isEmpty = false, int scanned = 0)
     {
         for (var second = 0; second < seconds; second++)
@@ -136,7 +145,9 @@ public sealed class RequestMonitorTests
                 OutageVisits = _counts.OutageVisits + failed,
             };
             var backend = new BackendCounters("app", 0) { Exchanges = _counts };
-            _monitor.Update(Samples.Settings("h1", []), new([new("www", 0, _refused, _refused, 0, 0)], [backend]), _ => isEmpty, _problems);
+            DataPlaneCounters read = new([new("www", 0, _refused, _refused, 0, 0)], [backend]);
+            _clock.AdvanceSeconds(1);
+            _monitor.Update(Samples.Settings("h1", []), read, Health(isEmpty), _problems);
         }
     }
 }

@@ -19,13 +19,14 @@ public sealed class SuspectServersTests
     };
 
     private readonly NodeProblems _problems = new(TimeProvider.System);
+    private readonly SuspectServers _suspects = new(new FakeProbes(), new ManualClock());
 
     [Fact]
     public void Address_that_two_backends_suspect_is_one_problem_with_one_event_at_each_end()
     {
-        var begun = Assert.Single(SuspectServers.Update(Settings, Read(ServerFault.Errors, saved: 2), _problems));
+        var begun = Assert.Single(Update(Read(ServerFault.Errors, saved: 2)));
         Assert.Equal(("10.0.0.21:80", true), (begun.Address, begun.IsSuspect));
-        Assert.Empty(SuspectServers.Update(Settings, Read(ServerFault.Unresponsive, saved: 3), _problems));
+        Assert.Empty(Update(Read(ServerFault.Unresponsive, saved: 3)));
         var problem = Assert.Single(_problems.Current);
         Assert.Equal(("suspect-server", ProblemSeverity.Warning), (problem.Kind, problem.Severity));
         Assert.Equal(
@@ -33,7 +34,7 @@ public sealed class SuspectServersTests
             + "Requests saved so far: 6. Check the server.",
             problem.Text);
 
-        var ended = Assert.Single(SuspectServers.Update(Settings, Read(null, saved: 4), _problems));
+        var ended = Assert.Single(Update(Read(null, saved: 4)));
         Assert.False(ended.IsSuspect);
         Assert.EndsWith("so far: 8.", ended.Text);
         Assert.Empty(_problems.Current);
@@ -47,6 +48,9 @@ public sealed class SuspectServersTests
 
         Assert.Equal([("slow", 1, 5), ("", 0, 0)], table.Rows.Select(each => (each.Suspect, each.Suspicions, each.Saved)));
     }
+
+    private List<EventMessages.SuspicionChanged> Update(DataPlaneCounters counters) =>
+        _suspects.Update(Settings, counters, new Dictionary<string, HealthMessages.BackendChanged>(), _problems);
 
     private static DataPlaneCounters Read(ServerFault? fault, long saved) => new(
         [],

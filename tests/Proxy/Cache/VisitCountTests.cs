@@ -26,6 +26,17 @@ public sealed class VisitCountTests
     }
 
     [Fact]
+    public void Assets_and_redirects_are_no_pages()
+    {
+        using var site = new CacheFixture();
+
+        foreach (var (target, status) in new[] { ("/", 302), ("/a.css?v=1", 200), ("/a.woff2", 200), ("/a.json", 200), ("/a.", 200) })
+            Visit(site, target, status);
+
+        Assert.True(Read(site, requests: 5) is { GoodVisits: 5, GoodPages: 2, HomeResponses: 1, WaitingVisits: 0 });
+    }
+
+    [Fact]
     public void Only_a_url_that_has_worked_counts_against_a_change()
     {
         using var site = new CacheFixture();

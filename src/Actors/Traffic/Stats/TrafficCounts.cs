@@ -26,6 +26,7 @@ public static class TrafficCounts
         .. read.Answers,
         read.Denied,
         read.BadRequests + read.GetOutcomeCount(SessionOutcome.BadHeader),
+        read.Refused,
     ]);
 
     public static ImmutableArray<long> From(ServerCounters read) => TrimTrailingZeros(

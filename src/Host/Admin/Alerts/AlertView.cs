@@ -1,4 +1,5 @@
 using HaActors.Actors.Findings;
+using HaActors.Actors.Model;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Alerts;
@@ -15,6 +16,9 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
 
     /// <summary>The sites, services and frontends that are not known to be served.</summary>
     public HashSet<string> Unserved { get; init; } = [];
+
+    /// <summary>The failed requests or connections of each site, service and frontend so far.</summary>
+    public Dictionary<string, long> Errors { get; init; } = [];
 
     /// <summary>If this node has lost its own network, the members that it misses. They may be running and serving.</summary>
     public IReadOnlyList<string> CutOffFrom { get; init; } = [];
@@ -34,6 +38,7 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
         return new AlertView([.. causes], senders, status.OutcomeOf)
         {
             Unserved = [.. status.Entries.Where(entry => !entry.IsServed || entry.IsUnconfirmed).Select(entry => entry.Name)],
+            Errors = CountErrors(status),
             CutOffFrom = isCutOff ? [.. seen.Nodes.Select(row => row.Name).Where(name => name != node)] : [],
         };
     }
@@ -50,4 +55,14 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
     }
 
     public static string KeyOfNode(string node) => $"node {node}";
+
+    private static Dictionary<string, long> CountErrors(StatusReport status)
+    {
+        // Until a backend has had a request, its errors are the connection attempts of those that are held.
+        var errors = status.Observations.Traffic.Where(row => row.Errors > 0 && (row.Backend.Length == 0 || row.ClientRequests > 0))
+            .ToLookup(row => (row.Backend, row.Name), row => row.Errors);
+        return status.Entries.DistinctBy(entry => entry.Name).ToDictionary(entry => entry.Name, entry => entry.Kind == EntryKind.Site
+            ? entry.Backends.Sum(backend => errors[(backend.Name, backend.Name)].Sum())
+            : errors[("", entry.Name)].Sum());
+    }
 }

@@ -7,17 +7,16 @@ namespace HaActors.Host.Admin.Alerts;
 /// <summary>When this node has seen one cause. Times count from the start of the <see cref="IncidentTracker"/>.</summary>
 internal sealed class CauseHistory(TimeSpan created)
 {
-    public const int FlappingCount = 3;
-
-    /// <summary>Appearances belong to one series while they are less than this many delays apart.</summary>
-    public const int SeriesDelays = 20;
+    /// <summary>From this many alerts or notices in a series on, messages are spaced out.</summary>
+    public const int SeriesLength = 3;
 
     /// <summary>How many delays a slow cause must last.</summary>
     public const int SlowDelays = 10;
 
-    private TimeSpan _lastAppearance;
+    private static readonly TimeSpan MinWindow = TimeSpan.FromMinutes(10);
+
+    private TimeSpan _updatedAt = created;
     private long _entryStamp;
-    private bool _isCounted;
     private bool _hasEnded = true;
 
     /// <summary>The cause as it was last seen.</summary>
@@ -43,18 +42,44 @@ internal sealed class CauseHistory(TimeSpan created)
     /// <summary>What the cause has made unavailable during this incident.</summary>
     public HashSet<string> Unavailable { get; } = [];
 
-    public int Appearances { get; private set; }
+    /// <summary>When the cause was last absent without evidence of its end.</summary>
+    public TimeSpan LastUnconfirmed { get; set; }
 
-    public bool IsFlapping => Appearances >= FlappingCount;
+    /// <summary>The time in which clients have failed, and that no alert has covered.</summary>
+    public RecentTime Failed { get; } = new();
+
+    /// <summary>The time in which a strict cause has been present at any level, and that no alert has covered.</summary>
+    public RecentTime Present { get; } = new();
+
+    /// <summary>How many alerts the cause has opened since it was last absent for a whole window.</summary>
+    public int AlertCount { get; private set; }
+
+    /// <summary>The period over which the times are added up.</summary>
+    public static TimeSpan WindowOf(TimeSpan delay) => 4 * delay > MinWindow ? 4 * delay : MinWindow;
 
     public static TimeSpan WaitOf(Finding cause, TimeSpan delay) => cause.Timing == AlertTiming.Slow ? SlowDelays * delay : delay;
 
     /// <param name="cause">Null if it is absent.</param>
     /// <param name="open">Its open alert, or null.</param>
-    public void Update(Finding? cause, AlertEntry? open, TimeSpan now, TimeSpan delay)
+    public void Update(Finding? cause, AlertEntry? open, ClientFailures failures, TimeSpan now, TimeSpan delay)
     {
-        if (now - _lastAppearance > SeriesDelays * delay)
-            Appearances = 0;
+        Observe(cause, open, now, delay);
+
+        // A poll that comes late says nothing about the time before it.
+        var step = now - _updatedAt < delay / 5 ? now - _updatedAt : delay / 5;
+        _updatedAt = now;
+        Failed.Add(cause is not null && failures.AreCausedBy(cause, now - LevelSince) ? step : TimeSpan.Zero, now, WindowOf(delay));
+        Present.Add(cause?.Timing == AlertTiming.Strict ? step : TimeSpan.Zero, now, WindowOf(delay));
+        if (open is not null)
+            Present.Clear();
+        if (open is { IsBad: true })
+            Failed.Clear();
+    }
+
+    private void Observe(Finding? cause, AlertEntry? open, TimeSpan now, TimeSpan delay)
+    {
+        if (open is not null && _entryStamp == 0)
+            AlertCount++;
         if ((open?.Stamp ?? 0) != _entryStamp)
             (_entryStamp, EntrySince, HasLapsed) = (open?.Stamp ?? 0, now, false);
         if (open is not { IsBad: true })
@@ -71,7 +96,7 @@ internal sealed class CauseHistory(TimeSpan created)
         if (_hasEnded || (Latest?.Timing == AlertTiming.Slow && cause.Timing != AlertTiming.Slow))
         {
             Since = LevelSince = now;
-            _hasEnded = _isCounted = false;
+            _hasEnded = false;
         }
 
         if (cause.Level != Latest?.Level)
@@ -79,12 +104,6 @@ internal sealed class CauseHistory(TimeSpan created)
         LastSeen = now;
         Latest = cause;
         Unavailable.UnionWith(cause.Unavailable);
-        if (!_isCounted && (cause.Timing == AlertTiming.Strict || now - Since >= WaitOf(cause, delay)))
-        {
-            _isCounted = true;
-            _lastAppearance = now;
-            Appearances++;
-        }
     }
 
     // Release 0.5 lists fewer sites, and does not count the others.

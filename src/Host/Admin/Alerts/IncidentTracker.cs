@@ -14,6 +14,7 @@ namespace HaActors.Host.Admin.Alerts;
 internal sealed class IncidentTracker(string node, AlertTable table, TimeProvider time)
 {
     private const int MaxTextLength = 1000;
+    private const string Repeatedly = "repeatedly: ";
 
     // The table must never drop an open entry, which would be sent again.
     private const int MaxOpen = AlertTable.MaxEntries / 2;
@@ -23,6 +24,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
 
     private readonly long _started = time.GetTimestamp();
     private readonly Dictionary<string, CauseHistory> _histories = [];
+    private readonly ClientFailures _failures = new();
     private Dictionary<string, AlertEntry> _entries = [];
     private AlertSettings _settings = AlertSettings.None;
     private AlertView _view = null!;
@@ -34,6 +36,8 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     public bool IsRejoining { get; private set; }
 
     private TimeSpan Delay => _settings.Delay;
+
+    private TimeSpan Window => CauseHistory.WindowOf(Delay);
 
     private IEnumerable<AlertEntry> Open => _entries.Values.Where(entry => entry.State == AlertState.Open);
 
@@ -89,6 +93,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
 
     private void UpdateHistories()
     {
+        _failures.Update(_view, _now);
         var causes = _view.Causes.ToDictionary(cause => cause.Key);
         var current = causes.Keys.Concat(Open.Select(entry => entry.Key)).ToHashSet();
         foreach (var key in current)
@@ -96,8 +101,8 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         foreach (var (key, history) in _histories)
         {
             var open = OpenEntryOf(key);
-            history.Update(causes.GetValueOrDefault(key) ?? FindRenamedCause(open), open, _now, Delay);
-            if (!current.Contains(key) && _now - history.LastSeen > CauseHistory.SeriesDelays * Delay)
+            history.Update(causes.GetValueOrDefault(key) ?? FindRenamedCause(open), open, _failures, _now, Delay);
+            if (!current.Contains(key) && _now - history.LastSeen > Window)
                 _histories.Remove(key);
         }
     }
@@ -134,7 +139,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     // The age is read from the entry, because a node that keeps crashing never runs for a whole delay.
     private bool IsDue(AlertEntry notice)
     {
-        var isRepeated = notice.Count - Math.Max(1, notice.Unreported) + 1 >= CauseHistory.FlappingCount;
+        var isRepeated = notice.Count - Math.Max(1, notice.Unreported) + 1 >= CauseHistory.SeriesLength;
         var age = AgeOf(notice.Since > 0 ? notice.Since : notice.Stamp);
         return age >= (isRepeated ? CauseHistory.SlowDelays * Delay : Delay) + _stagger;
     }
@@ -147,9 +152,11 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         var isBad = cause.Level == StatusLevel.Bad;
         var levelAge = _now - history.LevelSince;
         if (OpenEntryOf(cause.Key) is not { } open)
-            return FindBeginning(cause, history, wait);
+            return FindRepeatedOutage(cause, history, wait) ?? FindBeginning(cause, history, wait);
+        if (!open.IsBad && !isBad)
+            return null;
         if (!open.IsBad)
-            return isBad ? new(Describe(cause, StartOf(history.LevelSince)), levelAge, wait) : null;
+            return FindRepeatedOutage(cause, history, wait) ?? new(Describe(cause, StartOf(history.LevelSince)), levelAge, wait);
         if (!isBad)
             return HasEased(cause, open) ? new(Describe(cause, open.Since) with { Reason = AlertReason.Eased }, levelAge, Delay) : null;
         if (history.HasLapsed)
@@ -163,17 +170,28 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         return null;
     }
 
+    /// <summary>Returns the alert for outages that are each shorter than the delay, once their sum has reached it.</summary>
+    private Change? FindRepeatedOutage(Finding cause, CauseHistory history, TimeSpan wait)
+    {
+        var failed = history.Failed;
+        if (cause.Level != StatusLevel.Bad || failed.Total < wait || failed.First >= history.LevelSince)
+            return null;
+        var entry = Describe(cause, StartOf(failed.First));
+        var age = new[] { failed.Total, _now - history.LevelSince }.Max();
+        return new(entry with { Text = Repeatedly + entry.Text }, age, wait);
+    }
+
     private Change? FindBeginning(Finding cause, CauseHistory history, TimeSpan wait)
     {
         var entry = Describe(cause, StartOf(history.Since));
         if (_settings.MinLevel == AlertLevel.Bad)
             return entry.IsBad ? new(entry, _now - history.LevelSince, wait) : null;
-        if (!history.IsFlapping || (entry.IsBad && _now - history.LevelSince >= Delay))
+        var present = history.Present;
+        if (present.Total < Window / 4 || present.First >= history.Since || _now - history.Since >= wait)
             return new(entry, _now - history.Since, wait);
 
-        // Flapping is sent immediately. It is only a warning, so that an outage which lasts is still sent.
-        var text = $"flapping, {history.Appearances} times so far: {entry.Text}";
-        return new(entry with { IsBad = false, Text = text }, Age: wait + _stagger, wait);
+        // No series of deployments keeps a server away for this long, even if no client has failed.
+        return new(entry with { IsBad = false, Text = Repeatedly + entry.Text, Since = StartOf(present.First) }, present.Total, Window / 4);
     }
 
     private bool HasEased(Finding cause, AlertEntry open) =>
@@ -181,14 +199,16 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
 
     private List<AlertEntry> FindEnds()
     {
-        // A warning about flapping stays open until the series has ended.
+        // A warning that keeps returning stays open until the series has ended.
         var absent = Open.Where(entry => MayEnd(entry) && AbsenceOf(entry) >= Delay / 3)
-            .Where(entry => entry.IsBad || !_histories[entry.Key].IsFlapping);
+            .Where(entry => entry.IsBad || _histories[entry.Key].AlertCount < CauseHistory.SeriesLength || AbsenceOf(entry) >= Window);
         List<AlertEntry> ended = [];
         foreach (var entry in absent)
         {
             var history = _histories[entry.Key];
             var outcome = _view.OutcomeOf(history.Latest?.Key ?? entry.Key, entry.Nodes, ListAwaited(entry), NeedsRequest(entry));
+            if (outcome == Outcome.Unconfirmed)
+                history.LastUnconfirmed = _now;
             if (outcome is Outcome.Recovered or Outcome.Withdrawn or Outcome.Removed)
                 ended.Add(DescribeEnd(entry, outcome));
             else if (outcome == Outcome.Unconfirmed && AbsenceOf(entry) >= Delay && _now - history.EntrySince >= Delay)
@@ -238,6 +258,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
 
     private AlertEntry DescribeEnd(AlertEntry open, Outcome outcome)
     {
+        var history = _histories[open.Key];
         var served = open.ListSites().Union(UnavailableOf(open)).Where(site => !_view.Unserved.Contains(site));
         return open.WithSites(served) with
         {
@@ -248,7 +269,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
                 Outcome.Withdrawn => AlertReason.Withdrawn,
                 _ => AlertReason.Recovered,
             },
-            Until = StartOf(_histories[open.Key].LastSeen),
+            Until = StartOf(new[] { history.LastSeen, history.LastUnconfirmed }.Max()),
             Command = null,
         };
     }

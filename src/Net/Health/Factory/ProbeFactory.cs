@@ -45,6 +45,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     {
         HttpProbeSettings { DetectsTls: true, Tls: null } http => new TlsDetectingProbe(check, http, target, _time),
         HttpProbeSettings http => new HttpProbe(check, http, target, _time),
+        PageProbeSettings page => new PageProbe(check, page, target, _time),
         GrpcProbeSettings grpc => new GrpcProbe(check, grpc, target, _time),
         TlsProbeSettings tls => new TlsProbe(check, tls, target, _time),
         MailProbeSettings { Protocol: MailProtocol.Pop3 } mail => new Pop3Probe(check, mail, target, _time),

@@ -1,3 +1,4 @@
+using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Wire.Http1;
 
@@ -29,6 +30,9 @@ internal readonly record struct HttpHead(HttpHeadState State, int Status, string
     /// <summary>The reason why the proxy would reject this complete head, if there is one.</summary>
     public HeadError Error { get; private init; }
 
+    /// <summary>The target of a redirect, or null.</summary>
+    public string? Location { get; private init; }
+
     /// <summary>
     /// Finds the final head and parses it with the proxy's parser. Interim heads are skipped. A head with malformed fields still counts as
     /// complete, because a check can be configured to accept it.
@@ -48,10 +52,25 @@ internal readonly record struct HttpHead(HttpHeadState State, int Status, string
             if (end < 0)
                 return new HttpHead(HttpHeadState.Partial, 0, line);
             if (!parser.IsInterim)
-                return new HttpHead(HttpHeadState.Complete, parser.Status, line, start, start + end) { Error = error };
+            {
+                var location = error == HeadError.None ? ReadLocation(parser, bytes) : null;
+                return new HttpHead(HttpHeadState.Complete, parser.Status, line, start, start + end) { Error = error, Location = location };
+            }
+
             bytes = bytes[end..];
             start += end;
         }
+    }
+
+    private static string? ReadLocation(ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        foreach (ref var field in head.Fields)
+        {
+            if (head.Status is >= 300 and < 400 && MessageHead.IsNamed(bytes, field, "location"u8))
+                return Encoding.UTF8.GetString(head.GetValue(bytes, field));
+        }
+
+        return null;
     }
 
     /// <summary>The offset after the empty line; -1 if there is none yet.</summary>

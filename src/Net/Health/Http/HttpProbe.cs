@@ -44,6 +44,9 @@ internal sealed class HttpProbe : Probe
     /// <summary>The status of the latest response; 0 before the first.</summary>
     public int LastStatus { get; private set; }
 
+    /// <summary>The Location header of the latest redirect, or null.</summary>
+    public string? LastLocation { get; private set; }
+
     private bool UsesFastCgi => !_http.PhpVariables.IsEmpty;
 
     private bool ChecksBody =>
@@ -77,6 +80,7 @@ internal sealed class HttpProbe : Probe
             // The request has "Connection: close".
             connection.QuitMessage = [];
             LastStatus = parsed.Status;
+            LastLocation = parsed.Location;
             if (!_http.AcceptsInvalidResponse && parsed.Error != HeadError.None)
                 return (ProbeCode.L7RSP, $"invalid response: {parsed.Error.DescribeResponse()}");
             if (_http.DrainsOn404 && parsed.Status == NotFound)

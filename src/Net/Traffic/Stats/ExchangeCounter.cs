@@ -49,7 +49,13 @@ internal static class ExchangeCounter
 
     /// <summary>The loop's time of the last failed visit, times <see cref="StatusRange"/>, plus its status.</summary>
     public const int LastFailure = Visits + 5;
-    public const int Count = Visits + 6;
+    public const int GoodPages = Visits + 6;
+    public const int HomeResponses = Visits + 7;
+    public const int HomeFailures = Visits + 8;
+    public const int RepeatedFailures = Visits + 9;
+    public const int AbandonedVisits = Visits + 10;
+    public const int WaitingVisits = Visits + 11;
+    public const int Count = Visits + 12;
 
     public const int StatusRange = 1000;
 

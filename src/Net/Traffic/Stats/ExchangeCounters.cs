@@ -63,6 +63,30 @@ public sealed record ExchangeCounters
     [Counter(CounterKind.Total, Cell = ExchangeCounter.OutageVisits)]
     public long OutageVisits { get; init; }
 
+    /// <summary>The good and stale visits, except redirects and assets such as images.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.GoodPages)]
+    public long GoodPages { get; init; }
+
+    /// <summary>Visits of the home page with a status below 400.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.HomeResponses)]
+    public long HomeResponses { get; init; }
+
+    /// <summary>Those of <see cref="OutageVisits"/> that count only because they were for the home page.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.HomeFailures)]
+    public long HomeFailures { get; init; }
+
+    /// <summary>The further failures of a single URL that has worked before.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.RepeatedFailures)]
+    public long RepeatedFailures { get; init; }
+
+    /// <summary>Visits whose client waited for a server, and left without a response.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.AbandonedVisits)]
+    public long AbandonedVisits { get; init; }
+
+    /// <summary>Visits that wait for the response of a server.</summary>
+    [Counter(CounterKind.Gauge, Cell = ExchangeCounter.WaitingVisits)]
+    public long WaitingVisits { get; init; }
+
     /// <summary>The status of the last failed visit; 0 if that was not a 5xx response.</summary>
     [Counter(CounterKind.Setting)]
     public long FailedStatus { get; init; }

@@ -89,7 +89,7 @@ public sealed class IncidentTrackerTests : AlertScenario
     [Theory]
     [InlineData(9, 2)]
     [InlineData(60, 6)]
-    public void Flapping_is_summarized(int seconds, int messages)
+    public void Warning_that_keeps_returning_is_summarized(int seconds, int messages)
     {
         for (var i = 0; i < 100; i++)
         {
@@ -100,23 +100,51 @@ public sealed class IncidentTrackerTests : AlertScenario
         Run(700);
 
         Assert.Equal(messages, Sent.Count());
-        Assert.Contains("WARNING: flapping", Sent.ElementAt(^2));
+        Assert.Contains("WARNING: ", Sent.ElementAt(^2));
         Assert.Equal(AlertEvent.Recovery, Last.Event);
     }
 
     [Fact]
-    public void Short_restarts_are_a_warning_that_hides_neither_the_next_outage_nor_its_end()
+    public void Short_restarts_are_silent_and_hide_neither_the_next_outage_nor_its_end()
     {
         for (var i = 0; i < 3; i++)
         {
-            Run(6, Outage);
+            Run(6, Outage with { About = SubjectKind.Server });
             Run(12);
         }
 
         Run(60, Outage);
         Run(60);
 
-        Assert.Equal(["h2 WARNING: flapping, 3 times so far: a is down", "h1 CRITICAL: a is down", "h1 RESOLVED: a is down"], Sent);
+        Assert.Equal(["h1 CRITICAL: a is down", "h1 RESOLVED: a is down"], Sent);
+    }
+
+    [Theory]
+    [InlineData(60, 1)]
+    [InlineData(600, 0)]
+    public void Time_in_which_clients_fail_is_added_up_over_ten_minutes(int pause, int alerts)
+    {
+        var errors = 0;
+        Adjust = (_, view) => view with { Errors = new() { ["shop"] = errors += view.Causes.Count } };
+        for (var i = 0; i < 6; i++)
+        {
+            Run(pause);
+            Run(6, Outage);
+        }
+
+        Assert.Equal(alerts, Sent.Count(title => title == "h1 CRITICAL: repeatedly: a is down"));
+    }
+
+    [Fact]
+    public void Duration_includes_the_time_without_evidence()
+    {
+        Evidence = Outcome.Unconfirmed;
+        Run(63, Outage);
+        Run(120);
+        Evidence = Outcome.Recovered;
+        Run(60);
+
+        Assert.Contains("Recovered after 3m 0s", Last.Message);
     }
 
     [Fact]

@@ -1,0 +1,53 @@
+using HaActors.Actors.Model;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
+
+namespace HaActors.Actors.Serving;
+
+/// <summary>Derives from a backend's settings the request with which status probes its servers. Pure.</summary>
+internal static class PageChecks
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>False if a visitor's request gets a host name or headers that the probe lacks, so that only the probe may fail.</summary>
+    public static bool ResemblesVisit(BackendSettings backend) =>
+        backend is { Site: { } site, Http: { Route: { Login: null, Users: null }, Rules.IsEmpty: true } } && !site.Contains('*');
+
+    public static CheckSettings Create(ServiceMap map, BackendSettings backend, ServerSettings server)
+    {
+        var site = map.SiteOf(backend.Name);
+        var check = backend.CheckOf(server) ?? backend.Check;
+        var health = check is { Port: 0, Host: null, Probe: HttpProbeSettings { Method: "GET" or "HEAD" } http } ? http : null;
+        var isSecure = site?.UsesTls ?? map.FrontendsOf(backend.Name).Any(frontend => frontend.Tls is not null);
+        var headers = ListHeaders(backend, health, isSecure);
+        var host = headers.Remove("Host", out var configured) ? configured : health?.Host ?? HostOf(site);
+        var tls = backend.Tls is { } used && !server.SkipsTls ? new TlsSettings(used.Sni, used.Verify, used.CaFile, TimeSpan.Zero) : null;
+        var request = new HttpProbeSettings("GET", health?.Uri ?? "/", host, [new(100, 499)], tls)
+        {
+            Headers = [.. headers.Where(header => header.Value.Length > 0).Select(header => $"{header.Key}: {header.Value}")],
+        };
+        var page = new PageProbeSettings(request, backend.Http) { Aliases = site?.Hosts ?? [], IsSecure = isSecure };
+        return new CheckSettings(page, Timeout, Timeout, Timeout, Timeout, 1, 1) { ClientCertificate = check?.ClientCertificate };
+    }
+
+    private static string? HostOf(SiteSettings? site) =>
+        site is null || site.HostNames.First() == SiteSettings.AnyHost ? null : site.Name.Replace("*", "www");
+
+    private static Dictionary<string, string> ListHeaders(BackendSettings backend, HttpProbeSettings? health, bool isSecure)
+    {
+        var scheme = isSecure ? "https" : "http";
+        var headers = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase)
+        {
+            ["User-Agent"] = "haactors-status",
+            ["X-Forwarded-For"] = "127.0.0.1",
+            ["X-Forwarded-Proto"] = scheme,
+            ["X-Forwarded-Prefix"] = backend.Http.Route?.StrippedPrefix ?? "",
+            ["Forwarded"] = backend.Http.Forwarded ? $"proto={scheme};for=127.0.0.1" : "",
+        };
+        foreach (var (name, value) in backend.Http.Route?.RequestHeaders ?? [])
+            headers[name] = value;
+        foreach (var field in (health?.Headers ?? []).Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries)))
+            headers[field[0]] = field[1];
+        return headers;
+    }
+}

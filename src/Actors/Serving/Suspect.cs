@@ -1,0 +1,42 @@
+using HaActors.Net.Model;
+using HaActors.Net.Traffic.Stats;
+
+namespace HaActors.Actors.Serving;
+
+/// <summary>A server of one backend that the worker suspects or has suspected. Times are in seconds.</summary>
+internal sealed class Suspect(ServerSettings server, ServerCounters first, long since)
+{
+    private bool _hasSucceeded;
+
+    public ServerSettings Server => server;
+
+    public long Since => since;
+
+    public ServerCounters Read { get; private set; } = first;
+
+    /// <summary>The worker's last suspicion.</summary>
+    public ServerFault Fault { get; private set; }
+
+    public ProbeSeries Probes { get; } = new();
+
+    /// <summary>The health check sees refused connections, so only errors and a failed probe need a proof of their end.</summary>
+    public bool HasRecovered => _hasSucceeded || (Fault != ServerFault.Errors && Probes.Failure is null);
+
+    /// <summary>A probe that has passed beside the failures cannot show their end.</summary>
+    public bool WantsProbe(long now) => Probes.MayStart(now) && (Probes.Failure is not null || Probes.EndedAt < 0);
+
+    public void Add(ServerCounters read, long now)
+    {
+        Probes.Collect(now);
+        if (Probes.HasJustRecovered || CountSuccesses(read) > CountSuccesses(Read))
+            _hasSucceeded = true;
+        else if (CountFailures(read) > CountFailures(Read))
+            _hasSucceeded = false;
+        Fault = read.Suspicion ?? Fault;
+        Read = read;
+    }
+
+    private static long CountSuccesses(ServerCounters read) => read.Exchanges.Answers[1] + read.Exchanges.Answers[2];
+
+    private static long CountFailures(ServerCounters read) => read.Exchanges.Answers[4] + read.ConnectErrors + read.Saved;
+}

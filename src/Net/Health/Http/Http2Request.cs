@@ -1,0 +1,41 @@
+using System.Net;
+using System.Net.Security;
+using HaActors.Net.Model.Checks;
+
+namespace HaActors.Net.Health.Http;
+
+/// <summary>Sends one request of a <see cref="PageProbe"/> to a server that speaks only HTTP/2. Any response passes.</summary>
+internal sealed class Http2Request(CheckSettings check, HttpProbeSettings http, ProbeTarget server, TimeProvider time)
+    : Probe(check, server, time)
+{
+    private readonly TlsClient? _tls = http.Tls is null ? null : new TlsClient(http.Tls, check, server, time, SslApplicationProtocol.Http2);
+
+    /// <inheritdoc cref="HttpProbe.LastStatus"/>
+    public int LastStatus { get; private set; }
+
+    /// <inheritdoc cref="HttpProbe.LastLocation"/>
+    public string? LastLocation { get; private set; }
+
+    protected override async Task<(ProbeCode Code, string Detail)> CheckAsync(ProbeConnection connection, CancellationToken cancel)
+    {
+        if (_tls is not null)
+            await connection.StartTlsAsync(_tls, cancel).ConfigureAwait(false);
+        using var client = new HttpMessageInvoker(new SocketsHttpHandler
+        {
+            ConnectCallback = (_, _) => ValueTask.FromResult(connection.Stream),
+            AllowAutoRedirect = false,
+            UseProxy = false,
+        });
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"{(_tls is null ? "http" : "https")}://{http.Host}{http.Uri}")
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
+        foreach (var field in http.Headers.Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries)))
+            request.Headers.TryAddWithoutValidation(field[0], field[1]);
+        using var response = await client.SendAsync(request, cancel).ConfigureAwait(false);
+        LastStatus = (int)response.StatusCode;
+        LastLocation = LastStatus is >= 300 and < 400 ? response.Headers.Location?.OriginalString : null;
+        return (ProbeCode.L7OK, "");
+    }
+}

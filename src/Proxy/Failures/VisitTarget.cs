@@ -1,0 +1,53 @@
+using HaActors.Net.Traffic.Stats;
+
+namespace HaActors.Proxy.Failures;
+
+/// <summary>What a request has asked for, which decides how much its result says about the site.</summary>
+/// <param name="Url">See <see cref="UrlHistory.Hash"/>.</param>
+/// <param name="IsAsset">True for a file that often still works while the application fails.</param>
+internal readonly record struct VisitTarget(int Url, bool IsHomePage, bool IsAsset)
+{
+    private const int NotModified = 304;
+    private const int MaxExtensionLength = 6;
+
+    private static ReadOnlySpan<byte> AssetExtensions => ".css.js.mjs.map.png.jpg.jpeg.gif.svg.ico.webp.avif.woff.woff2.ttf.txt."u8;
+
+    public static bool IsAssetPath(ReadOnlySpan<byte> path)
+    {
+        var end = path[Math.Max(0, path.Length - MaxExtensionLength)..];
+        var dot = end.LastIndexOf((byte)'.');
+        if (dot < 0)
+            return false;
+        var extension = end[dot..];
+        var at = AssetExtensions.IndexOf(extension);
+        return at >= 0 && AssetExtensions[at + extension.Length] == '.';
+    }
+
+    /// <param name="isStale">True if the cache has replaced a failure.</param>
+    public void CountSuccess(CounterCell counters, int status, bool isStale)
+    {
+        counters.Add(isStale ? ExchangeCounter.StaleVisits : ExchangeCounter.GoodVisits, 1);
+        if (!IsAsset && status is (>= 200 and < 300) or NotModified)
+            counters.Add(ExchangeCounter.GoodPages, 1);
+        if (IsHomePage)
+            counters.Add(ExchangeCounter.HomeResponses, 1);
+    }
+
+    /// <summary>Counts what a 5xx response proves.</summary>
+    public void CountError(CounterCell counters, UrlHistory urls, string backend, bool hasReachedServer)
+    {
+        if (urls.OnFailure(Url, backend) || !hasReachedServer)
+        {
+            counters.Add(ExchangeCounter.OutageVisits, 1);
+        }
+        else if (IsHomePage)
+        {
+            counters.Add(ExchangeCounter.OutageVisits, 1);
+            counters.Add(ExchangeCounter.HomeFailures, 1);
+        }
+        else if (urls.HasWorked(Url))
+        {
+            counters.Add(ExchangeCounter.RepeatedFailures, 1);
+        }
+    }
+}
