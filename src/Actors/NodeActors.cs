@@ -259,7 +259,15 @@ internal static class NodeActors
         yield return new ChildSpec("tracks", _ => TrackActor.Props(services.Tracks))
             .Receives<SettingsChanged>();
 
-        yield return new ChildSpec("alerts", settings => AlertActor.Props(Replication(settings), services.Alerts, active))
+        yield return new ChildSpec("incidents", settings => IncidentActor.Props(Replication(settings), services.Incidents))
+            .Handles<IncidentMessages.GetHistory>()
+            .Receives<ClusterSnapshot>()
+            .Receives<EventMessages.CommandExecuted>()
+            .Receives<SettingsChanged>();
+
+        yield return new ChildSpec(
+                "alerts", settings => AlertActor.Props(Replication(settings), services.Alerts, services.Incidents, active))
+            .Handles<IncidentMessages.GetSilences>()
             .Receives<ClusterSnapshot>()
             .Receives<VipMessages.VipStateChanged>();
 

@@ -135,6 +135,9 @@ public sealed record NodeServices(
     /// <summary>The alerts that the cluster has sent.</summary>
     public AlertTable Alerts { get; } = new(Time);
 
+    /// <summary>The history of the cluster.</summary>
+    public IncidentTable Incidents { get; } = new(Time);
+
     /// <summary>The active bans.</summary>
     public BanRegistry Bans { get; } = new();
 

@@ -21,6 +21,7 @@ internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
 
     private readonly string _node;
     private readonly AlertTable _table;
+    private readonly IncidentTable _incidents;
     private readonly ActiveSettings _settings;
     private readonly Action<AlertEntry[]> _onChanged;
 
@@ -30,21 +31,24 @@ internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
     private readonly List<(string From, VipMessages.VipStateChanged Change)> _takeovers = [];
     private ClusterSnapshot _snapshot = ClusterSnapshot.Empty(Context.Self.Path.Address);
 
-    public AlertActor(ReplicationContext context, AlertTable table, ActiveSettings settings)
+    public AlertActor(ReplicationContext context, AlertTable table, IncidentTable incidents, ActiveSettings settings)
         : base("alerts", context)
     {
         var self = Self;
         _node = context.Node;
         _table = table;
+        _incidents = incidents;
         _settings = settings;
         _onChanged = entries => self.Tell(new TableChanged(entries));
         Receive<TableChanged>(changed => Publish(changed.Entries));
         Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
         Receive<ReviewTakeovers>(_ => OnReviewTakeovers());
+        Receive<IncidentMessages.GetSilences>(_ => Sender.Tell(new IncidentMessages.SilenceList(
+            [.. table.Read().Values.Where(entry => entry.Reason == AlertReason.Silence && entry.Until > table.Now)])));
     }
 
-    public static Props Props(ReplicationContext context, AlertTable table, ActiveSettings settings) =>
-        Akka.Actor.Props.Create(() => new AlertActor(context, table, settings));
+    public static Props Props(ReplicationContext context, AlertTable table, IncidentTable incidents, ActiveSettings settings) =>
+        Akka.Actor.Props.Create(() => new AlertActor(context, table, incidents, settings));
 
     protected override void PreStart() => _table.Changed += _onChanged;
 
@@ -83,8 +87,7 @@ internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
     private void OnReviewTakeovers()
     {
         var settings = _settings.Effective;
-        var unplanned = _takeovers.Where(_ => settings.Alerts.HasTargets)
-            .Select(each => (each.From, each.Change.Vip, Fault: FindFault(each.From, each.Change)))
+        var unplanned = _takeovers.Select(each => (each.From, each.Change.Vip, Fault: FindFault(each.From, each.Change)))
             .Where(each => each.Fault is not null).ToList();
         _takeovers.Clear();
         if (unplanned.Count == 0)
@@ -95,13 +98,19 @@ internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
         var sites = settings.Sites.Where(site => map.FrontendsOf(site.Id).SelectMany(map.VipsOf).Any(vip => vips.Contains(vip.Name)));
         var causes = NameList.Format(unplanned.Select(each => $"{each.From} {each.Fault}"), 3);
         var action = vips.Overlaps(_owned) ? "took over" : "briefly took over";
-        var text = $"failover: {_node} {action} {NameList.Format(vips)}, because {causes}";
-        var notice = new AlertEntry($"failover {_node}", AlertState.Unsent, _node, IsBad: false, text, "")
+        var text = $"{_node} {action} {NameList.Format(vips)}, because {causes}";
+        var notice = new AlertEntry($"failover {_node}", AlertState.Unsent, _node, IsBad: false, $"failover: {text}", "")
         {
             Nodes = [.. unplanned.Select(each => each.From).Distinct()],
             Command = "haactors events",
         };
-        _table.AddNotice(notice.WithSites(sites.Select(site => site.Name)));
+        if (settings.Alerts.HasTargets)
+            _table.AddNotice(notice.WithSites(sites.Select(site => site.Name)));
+
+        var moved = map.Entries.Where(entry => entry.Frontends.SelectMany(map.VipsOf).Any(vip => vips.Contains(vip.Name)));
+        var time = _incidents.Now - (long)ReportDelay.TotalMilliseconds;
+        var failover = Incident.At(IncidentKind.Failover, $"vip {vips.First()}", _node, time, text, moved.Select(entry => entry.Name));
+        _incidents.Write(failover with { Nodes = notice.Nodes.Add(_node) });
     }
 
     /// <summary>Returns what was wrong with the previous owner, or null if the move was planned.</summary>

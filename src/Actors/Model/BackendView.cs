@@ -72,4 +72,8 @@ public sealed record FailedCheck(string Node, string Detail, DateTimeOffset Sinc
 {
     /// <summary>The detail while the server has passed fewer checks than <c>rise</c>.</summary>
     public const string Returning = "it responds again, and must pass more checks";
+
+    public ProbeCode Code { get; init; }
+
+    public bool HasNoResponse => Code is ProbeCode.L4CON or ProbeCode.L4TOUT or ProbeCode.L6TOUT or ProbeCode.L7TOUT;
 }

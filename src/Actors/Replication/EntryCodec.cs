@@ -53,6 +53,7 @@ internal static class EntryCodec<TEntry>
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     MaxDepth = 8)]
 [JsonSerializable(typeof(AlertEntry))]
+[JsonSerializable(typeof(Incident))]
 [JsonSerializable(typeof(Ban))]
 [JsonSerializable(typeof(ConnectionBucket))]
 [JsonSerializable(typeof(FailureGroup))]

@@ -1,5 +1,6 @@
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Net.Model;
 
 namespace HaActors.Actors.Serving;
@@ -33,11 +34,15 @@ public sealed class RecoveryWatch
 
     public void OnProbePassed(string backend) => _working.Add(backend);
 
-    /// <summary>Continues an outage that an earlier process has seen, and in which the probe had failed.</summary>
-    public void Resume(RequestFailure failure)
+    /// <summary>Continues the open outages of an earlier process in which a probe had failed. Call it before the actors start.</summary>
+    public void Resume(IEnumerable<Incident> stored)
     {
-        if (!_working.Contains(failure.Backend))
-            _failures.TryAdd(failure.Backend, failure);
+        foreach (var incident in stored.Where(incident => incident.IsOpen))
+        {
+            var since = DateTimeOffset.FromUnixTimeMilliseconds(incident.Start);
+            foreach (var backend in incident.Probed)
+                _failures[backend] = new(incident.Node, backend, RequestVerdict.Failing, since) { Share = new(100, 0) { Probe = "" } };
+        }
     }
 
     public void OnSnapshot(NodeConfiguration settings, ClusterSnapshot snapshot)

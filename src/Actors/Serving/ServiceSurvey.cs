@@ -100,9 +100,16 @@ internal sealed class ServiceSurvey
                        where health is not null && (health.Address ?? server.Address) == server.Address
                        let state = DisplayText.ParseHealthState(health.State)
                        where IsDown(state)
-                       select new FailedCheck(node, Describe(state, health.Check, health.Detail), FromUnixTime(health.SinceUnixMs));
+                       select new FailedCheck(node, Describe(state, health.Check, health.Detail), FromUnixTime(health.SinceUnixMs))
+                       {
+                           Code = Enum.TryParse<ProbeCode>(health.Check, out var parsed) ? parsed : ProbeCode.Unknown,
+                       };
         if (IsDown(server.State))
-            failures = failures.Prepend(new(Self, Describe(server.State, $"{server.Last.Code}", server.Last.Detail), server.Since));
+        {
+            var detail = Describe(server.State, $"{server.Last.Code}", server.Last.Detail);
+            failures = failures.Prepend(new(Self, detail, server.Since) { Code = server.Last.Code });
+        }
+
         return new ServerView(server.Server, server.Address, server.State, server.Condition, server.Since)
         {
             Node = _map.FindServer(backend, server.Server)?.Node,

@@ -19,5 +19,8 @@ internal sealed record NodeEnvironment(
 
     public Func<HostPort, Task<(bool Listens, bool Refuses)>> ProbePortAsync { get; init; } = ClusterDiscovery.ProbePortAsync;
 
+    /// <summary>Registers work that precedes the last write of the state, at a stop and at an upgrade.</summary>
+    public Action<Action> AddFlush { get; init; } = _ => { };
+
     public Task DelayAsync(TimeSpan delay) => Task.Delay(delay, Time);
 }

@@ -132,6 +132,8 @@ internal static partial class NodeProcess
             };
             state.Attach(services.HealthStates);
             state.Attach(services.Alerts);
+            state.Attach(services.Incidents);
+            services.LocalStatus.Requests.Recoveries.Resume(services.Incidents.Read());
             var parts = new NodeParts(reloader, services, proxy, forwarding, bans, tracks, state, names);
             if (inherited is not null)
                 parts.Restore(inherited);
@@ -147,7 +149,10 @@ internal static partial class NodeProcess
             jobs.Start(signals.StopRequested, ListMachineJobs(reloader, problems, proxy, logs));
             var progress = new ProgressWait(() => Environment.CpuUsage.TotalTime, () => proxy.OpenSteps, TimeProvider.System);
             var environment =
-                new NodeEnvironment(TimeProvider.System, stateFolder, signals, SystemdNotifier.FromEnvironment(logger), progress, jobs);
+                new NodeEnvironment(TimeProvider.System, stateFolder, signals, SystemdNotifier.FromEnvironment(logger), progress, jobs)
+                {
+                    AddFlush = state.AddFlush,
+                };
             Task.WaitAny(firstLookups, signals.StopRequested);
             var running = new NodeRunner(reloader, services, environment, new UpgradeSteps(parts, arrival, logger))
                 .RunAsync(arrival is null ? AwaitWorker : null, errors);

@@ -176,6 +176,7 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     private BackgroundJob[] ListJobs(MemberMonitor members)
     {
         var alerts = new AlertService(Settings.Services.Node.Name, () => _incarnation!.Managed.Console, services, _marker);
+        environment.AddFlush(alerts.Runs.End);
         var address = new NodeAddressMonitor(Settings.Services, environment.ReadInterfaces, OnAddressLost, _logger);
         return
         [

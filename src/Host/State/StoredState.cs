@@ -20,10 +20,10 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
 {
     private const string IntentFile = "intent.json", BanFile = "bans", DiscoveryFile = "discovery.json", TemplateFile = "templates";
     private const string MemberFile = Enrollment.FileName, PrimaryFile = "primaries.json", AlertFile = "alerts.json";
-    private const string RootFile = "root-fingerprint", VipFile = "vips.json";
+    private const string RootFile = "root-fingerprint", VipFile = "vips.json", IncidentFile = "incidents.json";
 
     public static readonly string[] FileNames =
-        [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile, RootFile, VipFile];
+        [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile, RootFile, VipFile, IncidentFile];
 
     // Combines the frequent changes of discovery and name resolution into one write.
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
@@ -38,6 +38,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     {
         TryDecode(Path.Combine(folder, IntentFile), new IntentFormat(cluster)),
         TryDecode(Path.Combine(folder, AlertFile), new AlertFormat()),
+        TryDecode(Path.Combine(folder, IncidentFile), new IncidentFormat()),
         TryDecode(Path.Combine(folder, BanFile), new BanFormat()),
         TryDecode(Path.Combine(folder, DiscoveryFile), new DiscoveryFormat()),
         TryDecode(Path.Combine(folder, TemplateFile), new TemplateFormat()),
@@ -133,6 +134,14 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         alerts.Merge(file.Load() ?? []);
         var save = CreateDelayedSave(file, () => [.. alerts.Read().Values]);
         alerts.Changed += _ => save();
+    }
+
+    public void Attach(IncidentTable incidents)
+    {
+        if (Open(IncidentFile, new IncidentFormat()) is not { } file)
+            return;
+        incidents.Merge(file.Load() ?? []);
+        incidents.SaveDue += CreateDelayedSave(file, () => [.. incidents.Read()]);
     }
 
     /// <summary>Includes a store that has its own files in <see cref="Flush"/>.</summary>

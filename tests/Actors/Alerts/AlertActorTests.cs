@@ -38,7 +38,7 @@ public sealed class AlertActorTests : VirtualTimeTest
     private string? TakeOver(ClusterSnapshot snapshot, TransitionCause cause)
     {
         var settings = SampleSites.Settings with { Alerts = new() { Program = ["/bin/true"] } };
-        var actor = Start(AlertActor.Props(Replication, Services.Alerts, new(settings)));
+        var actor = Start(AlertActor.Props(Replication, Services.Alerts, Services.Incidents, new(settings)));
         actor.Tell(snapshot);
         actor.Tell(new VipMessages.VipStateChanged("v1", VipState.Master, 254, default, "") { Trigger = cause });
         Advance(TimeSpan.FromSeconds(3));

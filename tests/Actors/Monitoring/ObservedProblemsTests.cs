@@ -198,7 +198,7 @@ public sealed class ObservedProblemsTests
     }
 
     [Theory]
-    [InlineData("disk", "Copy the same files to all nodes and reload.")]
+    [InlineData("disk", "If it lasts, give all nodes the same files and reload.")]
     [InlineData("revision-fork", "run haactors config resolve.")]
     [InlineData("revision-outdated", "see haactors config history.")]
     public void Advice_for_a_configuration_mismatch_depends_on_its_cause(string kind, string advice)

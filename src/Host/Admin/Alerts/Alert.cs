@@ -121,7 +121,7 @@ internal sealed record Alert(AlertEvent Event, string Node, DateTimeOffset Time,
         _ => "",
     };
 
-    private static string FormatDuration(long milliseconds) => TimeSpan.FromMilliseconds(Math.Max(0, milliseconds)) switch
+    public static string FormatDuration(long milliseconds) => TimeSpan.FromMilliseconds(Math.Max(0, milliseconds)) switch
     {
         { Days: > 0 } time => $"{time.Days}d {time.Hours}h",
         { Hours: > 0 } time => $"{time.Hours}h {time.Minutes}m",

@@ -1,4 +1,5 @@
 using HaActors.Actors;
+using HaActors.Actors.Findings;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.State;
@@ -7,7 +8,7 @@ using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Alerts;
 
-/// <summary>Polls the status and sends the messages of <c>ha.alerts</c>. One per process, so that it outlives the actors.</summary>
+/// <summary>Polls the status, records the incidents and sends the alerts. One per process, so that it outlives the actors.</summary>
 /// <param name="getConsole">Returns the console of the current actor system.</param>
 internal sealed class AlertService(string node, Func<NodeConsole> getConsole, NodeServices services, RunMarker marker)
 {
@@ -15,6 +16,13 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
 
     private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(3);
 
+    // While an outage begins or ends.
+    private static readonly TimeSpan OutageInterval = TimeSpan.FromSeconds(1);
+
+    // Without a target, an unchanged cluster is looked at only for findings that come with time, such as an overdue reboot.
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(1);
+
+    private readonly IncidentRecorder _recorder = new(node, services.Incidents);
     private readonly AlertSender _sender =
         new(node, services.Alerts, services.Problems, services.Time, services.Logs.CreateLogger("alerts"));
 
@@ -22,6 +30,10 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
     private DateTimeOffset? _workerEndedAt;
     private Task _ping = Task.CompletedTask;
     private long? _pingedAt;
+    private AlertView? _view;
+    private long _viewedAt;
+
+    public RunRecorder Runs { get; } = new(node, services.Incidents, services.IsUpgraded);
 
     /// <summary>Polls once, and waits until the next poll is due.</summary>
     public async Task PollAsync()
@@ -31,23 +43,44 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
             _ping = PingIfDueAsync(settings);
         AddNotices(settings);
         marker.SetWanted(settings.HasTargets);
+        var hasChanged = services.Incidents.TakeClusterChange();
+        var isDue = settings.HasTargets || hasChanged || _recorder.IsWaiting || services.Time.GetElapsedTime(_viewedAt) >= IdleInterval;
+        var view = isDue || _view is null ? await ObserveAsync(settings) : _view;
+        RecordRun(view);
         if (settings.HasTargets)
-            _sender.Poll(await ReadViewAsync(), settings, [.. AlertTarget.ListAll(settings)]);
+            _sender.Poll(view, settings, [.. AlertTarget.ListAll(settings)]);
         else
             _sender.Suspend();
-        await Task.Delay(new[] { settings.Delay / 10, settings.PingInterval, MaxInterval }.Min(), services.Time);
+        var interval = hasChanged && view.Unserved.Count > 0 ? OutageInterval : MaxInterval;
+        await Task.Delay(new[] { settings.Delay / 10, settings.PingInterval, interval }.Min(), services.Time);
     }
 
-    private async Task<AlertView> ReadViewAsync()
+    // A member that returns must learn that this node has run in its absence.
+    private void RecordRun(AlertView view)
     {
+        if (view.CutOffFrom.Count > 0)
+            Runs.Interrupt();
+        else
+            Runs.Continue(mustSave: view.Senders.Count != _view?.Senders.Count);
+        _view = view;
+    }
+
+    private async Task<AlertView> ObserveAsync(AlertSettings settings)
+    {
+        StatusReport status;
+        _viewedAt = services.Time.GetTimestamp();
         try
         {
-            return AlertView.From(await getConsole().GetStatusAsync());
+            status = await getConsole().GetStatusAsync();
         }
         catch (Exception e)
         {
             return AlertView.OfOwnFault(node, $"{node} has no status: {e.Message}", AlertTiming.Slow);
         }
+
+        var view = AlertView.From(status);
+        _recorder.Update(status, view, settings.Delay);
+        return view;
     }
 
     private void AddNotices(AlertSettings settings)
@@ -55,8 +88,15 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
         var workerEnded = services.Problems.Current.FirstOrDefault(problem => problem.Kind == AlertView.WorkerEnded);
         if (settings.HasTargets && _mustReportCrash)
             AddNotice("crash", $"{node} has started after a crash or a power cut, and its connections were lost");
-        if (settings.HasTargets && workerEnded is not null && workerEnded.Since != _workerEndedAt)
-            AddNotice("worker", $"{node}: {workerEnded.Text}");
+        if (workerEnded is not null && workerEnded.Since != _workerEndedAt)
+        {
+            var text = $"{node}: {workerEnded.Text}";
+            var time = workerEnded.Since.ToUnixTimeMilliseconds();
+            services.Incidents.Write(Incident.At(IncidentKind.Crash, $"worker {node}", node, time, text, []));
+            if (settings.HasTargets)
+                AddNotice("worker", text);
+        }
+
         _mustReportCrash = false;
         _workerEndedAt = workerEnded?.Since;
     }

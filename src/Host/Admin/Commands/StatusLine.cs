@@ -22,6 +22,9 @@ internal sealed record StatusLine(StatusLevel Level, string Kind, string Text, s
     /// <summary>What to run next; empty if nothing is wrong.</summary>
     public string Command { get; init; } = "";
 
+    /// <summary>For the page's headline: the lines that it sums up.</summary>
+    public string Details { get; init; } = "";
+
     public bool IsCount { get; init; }
 
     /// <summary>Its position, worst first.</summary>

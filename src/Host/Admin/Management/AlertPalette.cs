@@ -5,7 +5,7 @@ using static HaActors.Host.Admin.Management.Argument;
 
 namespace HaActors.Host.Admin.Management;
 
-/// <summary>The commands for the alerts.</summary>
+/// <summary>The commands for the alerts and the incidents.</summary>
 internal static class AlertPalette
 {
     private const string Names = "A site, service, frontend, backend, server address or host, VIP, node, or an id from alerts show.";
@@ -28,6 +28,14 @@ internal static class AlertPalette
         new("alerts", "test", PbmLevel.Admin, "Sends a test message from this node to each target of ha.alerts.",
             [],
             run => AlertCommands.TestAsync(run.Console.Settings)),
+        new("incidents", "show", PbmLevel.User, "Shows what was down in the last 90 days, with the failovers and edits in between.",
+            [
+                Optional("name", "Only this site, service, frontend, server address or host, VIP or node.") with { IsPositional = true },
+                Optional("since", "Only what has lasted beyond this time: a duration such as 12h, or UTC such as 2026-03-01T22:00."),
+                Output,
+            ],
+            run => new IncidentCommands(run.Console).ShowAsync(run["name"], run["since"], run.Output))
+        { RowType = typeof(IncidentRow), PageName = "incidents" },
     ];
 
     private static AlertCommands CommandsOf(Invocation run) => new(run.Console, run.Node.Alerts);

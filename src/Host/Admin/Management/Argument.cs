@@ -38,6 +38,7 @@ internal sealed record Argument(string Name, string Description, params string[]
         "lose" or "drain" or "join" => "NODE",
         "host" or "client" => "ADDRESS",
         "content" or "comment" or "reason" => "TEXT",
+        "since" => "TIME",
         "about" => "NAME",
         "into" => "PATH",
         _ => Values.Length > 1 ? string.Join('|', Values) : Name.ToUpperInvariant(),

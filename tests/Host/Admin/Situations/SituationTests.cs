@@ -90,6 +90,27 @@ public sealed class SituationTests
         Assert.InRange(node.App.ProbeCount, 0, node.App.Now / 5);
     });
 
+    [Theory]
+    [InlineData("every request gets 500", "outage", 39)]
+    [InlineData("frozen server, clients wait 15 s", "outage", 177)]
+    [InlineData("failing site is reloaded, and repaired without a visitor", "outage", 180)]
+    [InlineData("dead server is drained", "outage", 180)]
+    [InlineData("nightly restart", "outage", 20)]
+    [InlineData("crash loop with returns of 10 s", "outage outage outage", 690)]
+    [InlineData("one of two hosts loses power", "warning", 120)]
+    [InlineData("ten restarts whose requests are held", "", 0)]
+    [InlineData("three rolling deployments", "", 0)]
+    public Task Situation_is_on_record_with_its_duration(string name, string kinds, int seconds) => Task.Run(() =>
+    {
+        var situation = Table[name];
+
+        var incidents = new VirtualNode(situation.Servers).Run(6, situation.Known).Do(situation.Play).Run(90).Incidents;
+
+        Assert.Equal(kinds, string.Join(' ', incidents.Select(row => row.Kind)));
+        Assert.InRange(incidents.Sum(row => row.Seconds), seconds - 7, seconds + 7);
+        Assert.All(incidents, row => Assert.Equal((Site, true), (row.Affected, row.End.Length > 0)));
+    });
+
     private static Func<string, int> Failing(string prefix) => path => path.StartsWith(prefix, StringComparison.Ordinal) ? 500 : 200;
 
     private static Action<VirtualNode> Restart(int down, int up) => node => node.Stop().Run(down, "/").Start().Run(up, "/");

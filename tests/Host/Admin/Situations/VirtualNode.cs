@@ -2,6 +2,7 @@ using HaActors.Actors.Alerts;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Actors.Monitoring;
 using HaActors.Actors.Serving;
 using HaActors.Actors.Tests;
@@ -29,6 +30,8 @@ internal sealed class VirtualNode
     private readonly NodeProblems _problems;
     private readonly RequestMonitor _monitor;
     private readonly AlertSender _sender;
+    private readonly IncidentTable _incidents;
+    private readonly IncidentRecorder _recorder;
 
     public VirtualNode(int servers)
     {
@@ -49,6 +52,8 @@ internal sealed class VirtualNode
         _problems = new NodeProblems(_clock);
         _monitor = new RequestMonitor(App, _clock);
         _sender = new AlertSender("h1", new AlertTable(_clock), _problems, _clock, NullLogger.Instance);
+        _incidents = new IncidentTable(_clock);
+        _recorder = new IncidentRecorder("h1", _incidents);
     }
 
     public VirtualApplication App { get; }
@@ -64,6 +69,8 @@ internal sealed class VirtualNode
     public List<StatusLevel> Levels { get; } = [];
 
     public List<Alert> Messages { get; } = [];
+
+    public List<IncidentRow> Incidents => IncidentCommands.ListRows(new(new(_incidents.Read(), _incidents.Now)), Site, 0);
 
     /// <summary>Lets the application respond in this way from now on.</summary>
     public VirtualNode Respond(Func<string, int> status) => Do(_ => App.Respond = status);
@@ -114,6 +121,7 @@ internal sealed class VirtualNode
             return Task.CompletedTask;
         });
         _sender.Poll(AlertView.From(Status), _settings.Alerts, [target]);
+        _recorder.Update(Status, AlertView.From(Status), _settings.Alerts.Delay);
     }
 
     private StatusReport Evaluate(ExchangeCounters visits)

@@ -43,7 +43,7 @@ internal sealed record LiveState(
             var service = status.Observations.Service;
             ImmutableArray<ILiveTable> tables =
             [
-                new LiveTable<StatusLine>("verdict", StatusLine.From(status.Findings), line => line.Text),
+                new LiveTable<StatusLine>("verdict", new Headline(status).ListLines(), line => line.Text),
                 new LiveTable<SiteRow>("sites", SiteTable.Build(sites, service, traffic, certificates), row => row.Site),
                 new LiveTable<ServiceRow>("services", ServiceTable.Build(console.Settings, service, traffic), row => row.Service),
                 new LiveTable<LiveBackend>("backends", LiveBackend.From(service), row => row.Name),

@@ -35,6 +35,9 @@ internal sealed record LiveTraffic(
     /// <inheritdoc cref="TrafficSeries.HasRecentFailures"/>
     public bool IsFailing { get; init; }
 
+    /// <inheritdoc cref="TrafficSeries.FailureText"/>
+    public string Failures { get; init; } = "";
+
     /// <summary>Sums the rows per frontend, backend and site, in configuration order. Has no side effects.</summary>
     public static IEnumerable<LiveTraffic> FromRows(
         IEnumerable<AdminMessages.TrafficRow> rows,
@@ -70,6 +73,7 @@ internal sealed record LiveTraffic(
             line.Step * TrafficHistory.Interval.TotalSeconds)
         {
             IsFailing = line.HasRecentFailures(failed),
+            Failures = line.FailureText,
         };
     }
 }

@@ -27,7 +27,11 @@ internal sealed class PageCommands(Func<NodeConsole?> console, CsrfGuard guard, 
 
         // Unlike lb errors, it is open to read-only users, who get no paths.
         app.MapGet("/errors.json", ServeErrorsAsync);
+        app.MapGet("/history.json", ServeHistoryAsync);
     }
+
+    private Task ServeHistoryAsync(HttpContext context) => RespondAsync(
+        context, node => node.ExecuteAsync(() => PageHistory.ReadAsync(node, coversMonth: GetQueryValue(context, "period") == "month")));
 
     private Task ServeErrorsAsync(HttpContext context) => RespondAsync(context, node =>
         new ErrorConsole(node, showsPaths: context.User.IsInRole(PageAuthentication.Operator)).ShowAsync(

@@ -38,6 +38,11 @@ internal sealed record TrafficSeries(ImmutableArray<long> Counts, ImmutableArray
     /// <inheritdoc cref="CountText"/>
     public string LatencyText { get; } = string.Join(' ', Latencies);
 
+    /// <summary>The failures of each point, separated by spaces. Empty if there are none.</summary>
+    public string FailureText => Failed.All(count => count == Failed[0])
+        ? ""
+        : string.Join(' ', Failed.Skip(1).Select((count, i) => Math.Max(count - Failed[i], 0)));
+
     /// <summary>Adds a sample. A counter that decreased was reset by a restart and adds nothing.</summary>
     /// <param name="total">Cumulative sessions or requests.</param>
     /// <param name="failed">Cumulative failures.</param>

@@ -1,5 +1,6 @@
 // The details dialog for one site, VIP, node, address, server or backend: its state and the actions that are available for it.
 import { errorContent, frontendConfiguration, loadErrors, routeContent } from './diagnosis.js';
+import { incidentContent, loadIncidents } from './history.js';
 import { facts, html, showRows, subject } from './html.js';
 import { backendTitle, serverTitle, titleOfKey } from './names.js';
 import { mayAct, order, table } from './orders.js';
@@ -46,6 +47,7 @@ export function refreshDetails() {
 
 const questions = {
   errors: loadErrors,
+  incidents: loadIncidents,
   site: loadRankings,
   rankings: () => loadRankings(),
   route: url => table('route.json', { url }),
@@ -59,6 +61,12 @@ const actions = (...buttons) => mayAct() ? html`<p class="actions">${buttons}</p
 
 const contents = {
   errors: errorContent,
+  incidents: incidentContent,
+  headline() {
+    const line = Object.values(state.tables.verdict ?? {}).find(each => each.kind === 'headline');
+    if (!line) return [html`<p>It has ended.</p>`];
+    return [html`<h3>${line.text}</h3><ul class="why">${line.details.split('\n').map(text => html`<li>${text}</li>`)}</ul>`];
+  },
   route: routeContent,
   site: (name, rankings) => siteContent(state.tables.sites?.[name], siteBackends(name), rankings),
   rankings: (_, rankings) => rankingContent(rankings),

@@ -1,5 +1,6 @@
 // The entry point of the live page. Renders the updates from the node, and stores the user's view choices in the URL so that they can be
 // bookmarked.
+import { incidentRows, loadHistory, past, silenceFindings } from './history.js';
 import { html, showRows, subject } from './html.js';
 import { follow, silentFor, state } from './stream.js';
 import { exact, since, spoken, tick } from './time.js';
@@ -25,7 +26,7 @@ function render() {
 
 function showAll() {
   const { tables } = state;
-  showVerdict(byRank(tables.verdict));
+  showVerdict([...byRank(tables.verdict), ...silenceFindings()]);
   const wanted = filter.value.trim().toLowerCase();
   const fits = row => (!isOn(problems) || row.problem) && matches(row, wanted);
   alignGraphs(tables);
@@ -38,6 +39,8 @@ function showAll() {
   showTable('#servers', serverHead(tables), servers, row => row.heads ? backends.has(row.heads) : fits(row));
   showTable('#sources', sourceHead(), sourceRows(tables), fits);
   showTable('#certificates', certificateHead(), certificateRows(tables), fits);
+  $('#incidents').hidden = past.incidents.length === 0;
+  showRows($('#incidents ul'), incidentRows().filter(row => matches(row, wanted)));
   const events = eventRows(state.events, tables);
   $('#events').hidden = events.length === 0;
   showRows($('#events ol'), events.filter(row => matches(row, wanted)).slice(0, 100));
@@ -73,6 +76,7 @@ function showVerdict(findings) {
   const beginsWithCause = level >= 2 && causes[0]?.level === level;
   if (counts.length) items.splice(beginsWithCause ? 1 : 0, 0, html`<span class="counts">${counts.map(findingPart)}</span>`);
   showRows($('#verdict'), items.map((item, i) => ({ key: i, tag: 'span', cells: [{ tag: 'span', content: item }] })));
+  $('#verdict').classList.toggle('summed', causes[0]?.kind === 'headline');
   showOtherCauses(causes.slice(headerCauses));
   // Announce the findings to screen readers, but only when the text changes rather than on every update.
   const words = findings.map(finding => finding.text).join(', ');
@@ -92,6 +96,7 @@ function showOtherCauses(causes) {
 // shows only problems.
 function findingText({ kind, subjects = '', titles = '', text: words, since: time }) {
   const text = html`${words}${time ? html` (${since(time)})` : ''}`;
+  if (kind === 'headline') return subject(kind, 'Findings', text);
   if (kind === 'address') subjects = titles;
   if (kind === 'sites') kind = 'site';
   if (kind === 'services' || kind === 'frontends') kind = 'frontend';
@@ -116,10 +121,23 @@ function keep() {
   const chosen = new URLSearchParams();
   if (filter.value) chosen.set('filter', filter.value);
   if (isOn(problems)) chosen.set('only', 'problems');
+  if (past.period === 'month') chosen.set('period', 'month');
   history.replaceState(null, '', chosen.size ? `#${chosen}` : location.pathname);
   showAll();
   showSource();
   tick();
+}
+
+async function refreshHistory() {
+  if (document.hidden || isOn(pause)) return;
+  await loadHistory();
+  render();
+}
+
+function setPeriod(period) {
+  past.period = period;
+  $('#month').ariaPressed = String(period === 'month');
+  loadHistory().then(keep);
 }
 
 const keys = { '/': () => filter.focus(), o: () => toggle(problems), p: () => toggle(pause), '?': showKeys };
@@ -148,10 +166,13 @@ problems.addEventListener('click', () => toggle(problems));
 pause.addEventListener('click', () => toggle(pause));
 $('#rankings').addEventListener('click', () => showDetails('rankings', 'Paths and clients'));
 $('#more').addEventListener('click', () => scrollTo(0, 0));
+$('#month').addEventListener('click', () => setPeriod(past.period === 'day' ? 'month' : 'day'));
 $('#help').addEventListener('click', showKeys);
 
 const chosen = new URLSearchParams(location.hash.slice(1));
 filter.value = chosen.get('filter') ?? '';
 problems.ariaPressed = String(chosen.get('only') === 'problems');
 follow(render);
+setPeriod(chosen.get('period') === 'month' ? 'month' : 'day');
+setInterval(refreshHistory, 5000);
 setInterval(tick, 1000);

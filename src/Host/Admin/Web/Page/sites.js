@@ -1,5 +1,6 @@
 // The tables of sites and services, in the format of showRows, and the details of a site.
 import { certificateState, date } from './certificates.js';
+import { silenceTag, stripCell, stripHead } from './history.js';
 import { facts, html, subject } from './html.js';
 import { rankingContent } from './rankings.js';
 import { hitRate, short, trafficCells, trafficHead } from './traffic.js';
@@ -16,7 +17,7 @@ export const hostsByBackend = tables =>
   new Map(Object.values(tables.sites ?? {}).flatMap(site => words(site.backends).map(backend => [backend, namesOf(site)])));
 
 export const siteHead = () =>
-  [{ key: 'head', cells: ['Site', ...['State', 'Certificate'].map(content => ({ tag: 'th', content })), ...trafficHead] }];
+  [{ key: 'head', cells: ['Site', ...['State', 'Certificate'].map(content => ({ tag: 'th', content })), stripHead(), ...trafficHead] }];
 
 // Sites that are down come first, then those with another problem.
 export function siteRows(tables) {
@@ -30,9 +31,10 @@ export function siteRows(tables) {
       hosts: namesOf(site),
       text: `${site.state} ${site.certificate ?? ''}`,
       cells: [
-        html`${subject('site', site.site)} <small>${site.aliases}</small> ${hitRate(tables, `site ${site.site}`)}`,
+        html`${subject('site', site.site)}${silenceTag(site.site)} <small>${site.aliases}</small> ${hitRate(tables, `site ${site.site}`)}`,
         stateCell(site),
         html`${certificate(site)} <small class="detail">${site.expires ? `until ${site.expires.slice(0, 10)}` : ''}</small>`,
+        stripCell(site.site),
         ...trafficCells(traffic),
       ],
     };
@@ -40,16 +42,17 @@ export function siteRows(tables) {
 }
 
 export const serviceHead = () =>
-  [{ key: 'head', cells: ['Service', { tag: 'th', content: 'State' }, { tag: 'th', look: 'number', content: 'Sessions' }, ...trafficHead] }];
+  [{ key: 'head', cells: ['Service', { tag: 'th', content: 'State' }, { tag: 'th', look: 'number', content: 'Sessions' }, stripHead(), ...trafficHead] }];
 
 export const serviceRows = tables => Object.values(tables.services ?? {}).map(service => ({
   key: service.service,
   problem: service.state !== 'up' || Boolean(service.failsOn),
   text: `${service.service} ${service.protocol} ${service.state} ${service.listen}`,
   cells: [
-    html`${subject('frontend', service.service)} <small title="${service.listen}">${service.protocol}</small>`,
+    html`${subject('frontend', service.service)}${silenceTag(service.service)} <small title="${service.listen}">${service.protocol}</small>`,
     stateCell(service),
     { look: 'number', content: short(service.sessions) },
+    stripCell(service.service),
     ...trafficCells(tables.traffic?.[`frontend ${service.service}`] ?? {}),
   ],
 })).sort((a, b) => b.problem - a.problem || a.key.localeCompare(b.key));

@@ -1,4 +1,5 @@
 // Shows the traffic of sites, frontends and backends: the current values and the last hour.
+import { stripCell, stripHead } from './history.js';
 import { html, subject } from './html.js';
 import { frontendTitle } from './names.js';
 import { spoken } from './time.js';
@@ -25,16 +26,19 @@ export function alignGraphs(tables) {
 }
 
 // Draws a sparkline of up to an hour. `text` holds the values, separated by spaces. The newest value is drawn on the right.
-function line(row, text, most) {
+// The `failures` of each point are a red area, in which even one is visible.
+function line(row, text, most, failures = '') {
   const points = pointsOf(text);
   if (points.length < 3) return '';
   const highest = Math.max(...points);
-  const path = points.map((point, i) => `${(i + 1 - points.length) * row.pointSeconds},${(19 - 17 * point / (highest || 1)).toFixed(1)}`).join(' ');
-  return html`<span class="graph"><svg class="line" viewBox="${-graphSeconds} 0 ${graphSeconds} 20" preserveAspectRatio="none" role="img"><title>${lately(row)}: at most ${most(highest)}</title><polyline points="${path}"/></svg>
+  const pathOf = (values, least) => values.map((value, i) =>
+    `${(i + 1 - values.length) * row.pointSeconds},${(19 - (value && Math.min(17, Math.max(least, 17 * value / (highest || 1))))).toFixed(1)}`).join(' ');
+  const failed = failures && html`<polygon class="failed" points="${(1 - points.length) * row.pointSeconds},19 ${pathOf(pointsOf(failures), 3)} 0,19"/>`;
+  return html`<span class="graph"><svg class="line" viewBox="${-graphSeconds} 0 ${graphSeconds} 20" preserveAspectRatio="none" role="img"><title>${lately(row)}: at most ${most(highest)}</title>${failed}<polyline points="${pathOf(points, 0)}"/></svg>
     <small>0 to ${most(highest)}, last ${spoken(1000 * graphSeconds)}</small></span>`;
 }
 
-const rates = row => line(row, row.counts, most => `${(most / row.pointSeconds).toFixed(most < 10 * row.pointSeconds ? 1 : 0)}/s`);
+const rates = row => line(row, row.counts, most => `${(most / row.pointSeconds).toFixed(most < 10 * row.pointSeconds ? 1 : 0)}/s`, row.failures);
 const latencies = row => line(row, row.latencies, most => `${most} ms`);
 const failures = row => row.failedLately ? html`<span class="${row.isFailing ? 'bad' : 'quiet'}" title="${lately(row)}; red for two minutes after an error">${subject('errors', `${row.type} ${row.name}`, count(row.failedLately, 'error'))}</span>` : '';
 
@@ -56,7 +60,7 @@ export const trafficCells = row => [
 ];
 
 export const frontendHead = () =>
-  [{ key: 'head', cells: ['Frontend', { tag: 'th', content: 'State' }, { tag: 'th', look: 'number', content: 'Sessions' }, ...trafficHead] }];
+  [{ key: 'head', cells: ['Frontend', { tag: 'th', content: 'State' }, { tag: 'th', look: 'number', content: 'Sessions' }, stripHead(), ...trafficHead] }];
 
 export function frontendRows(tables) {
   return Object.values(tables.traffic ?? {}).filter(row => row.type === 'frontend' && !tables.services?.[row.name]).map(row => {
@@ -69,6 +73,7 @@ export function frontendRows(tables) {
         subject('frontend', row.name, frontendTitle(row.name)),
         row.closed ? html`<span class="state ${everywhere ? 'down' : 'drain'}">${everywhere ? 'closed' : `closed on ${row.closed}`}</span>` : html`<span class="state up">open</span>`,
         { look: 'number', content: short(row.sessions) },
+        stripCell(row.name),
         ...trafficCells(row),
       ],
     };

@@ -1,0 +1,22 @@
+using System.Collections.Immutable;
+using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
+
+namespace HaActors.Actors.Messages;
+
+/// <summary>The queries for the history of incidents, and for the alerts.</summary>
+public static class IncidentMessages
+{
+    /// <summary>Asks for <see cref="History"/>.</summary>
+    public sealed record GetHistory : INodeQuery;
+
+    /// <summary>The whole table of incidents.</summary>
+    /// <param name="Now">Unix milliseconds.</param>
+    public sealed record History(ImmutableArray<Incident> Entries, long Now) : INodeMessage;
+
+    /// <summary>Asks for <see cref="SilenceList"/>.</summary>
+    public sealed record GetSilences : INodeQuery;
+
+    /// <summary>The silences that are active.</summary>
+    public sealed record SilenceList(ImmutableArray<AlertEntry> Entries) : INodeMessage;
+}

@@ -1,0 +1,77 @@
+using HaActors.Actors.Alerts;
+using HaActors.Actors.Model.Alerts;
+
+namespace HaActors.Host.Admin.Alerts;
+
+/// <summary>Records when this node runs, so that the history can tell a quiet night from a power cut. Thread-safe.</summary>
+/// <param name="isUpgraded">True if an upgrade started this program. The old worker has served meanwhile.</param>
+internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgraded)
+{
+    /// <summary>How often an idle node stores its run.</summary>
+    public const long SaveMilliseconds = 600_000;
+
+    /// <summary>After a longer pause between two calls, the machine was suspended or its clock was set.</summary>
+    public const long MaxPauseMilliseconds = 30_000;
+
+    private readonly Lock _lock = new();
+    private Incident? _run;
+    private long _savedAt;
+    private bool _hasStarted;
+
+    /// <param name="mustSave">True to store and replicate the run now.</param>
+    public void Continue(bool mustSave)
+    {
+        lock (_lock)
+        {
+            var now = table.Now;
+            if (!_hasStarted)
+                ReviewLastRun(now);
+            if (_run is not null && Math.Abs(now - _run.End) > MaxPauseMilliseconds)
+                Interrupt();
+            var run = _run ?? new Incident(IncidentKind.Run, "", node, now, "");
+            _run = run with { End = Math.Max(run.End, now), IsOpen = true };
+            if (mustSave || !run.IsOpen || now - _savedAt >= SaveMilliseconds)
+                Save(_run);
+            else
+                table.Extend(_run);
+        }
+    }
+
+    /// <summary>Marks a planned end. If the node runs on, as after a failed upgrade, so does the run.</summary>
+    public void End()
+    {
+        lock (_lock)
+        {
+            if (_run is { IsOpen: true })
+                Save(_run with { IsOpen = false });
+        }
+    }
+
+    /// <summary>Ends the run, because this node no longer sees the clients.</summary>
+    public void Interrupt()
+    {
+        lock (_lock)
+        {
+            End();
+            _run = null;
+        }
+    }
+
+    private void ReviewLastRun(long now)
+    {
+        _hasStarted = true;
+        if (table.Read().Where(entry => entry.Kind == IncidentKind.Run && entry.Node == node).MaxBy(run => run.End) is not { } last)
+            return;
+        if (isUpgraded && now - last.End < SaveMilliseconds)
+            _run = last with { End = now, IsOpen = false };
+        else if (last.IsOpen)
+            table.Write(Incident.At(IncidentKind.Crash, $"node {node}", node, now, $"{node} started after a crash or a power cut", []));
+    }
+
+    private void Save(Incident run)
+    {
+        table.Write(run);
+        _run = run with { Version = run.Version + 1 };
+        _savedAt = run.End;
+    }
+}

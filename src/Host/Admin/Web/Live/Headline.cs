@@ -1,0 +1,98 @@
+using HaActors.Actors.Common;
+using HaActors.Actors.Findings;
+using HaActors.Actors.Model;
+using HaActors.Actors.Serving;
+using HaActors.Host.Admin.Alerts;
+using HaActors.Host.Admin.Commands;
+using HaActors.Net.Status;
+
+namespace HaActors.Host.Admin.Web.Live;
+
+/// <summary>Sums up the worst findings for the page's header: first what clients notice, then each host once. Pure.</summary>
+internal sealed class Headline(StatusReport status)
+{
+    private const int MaxCauses = 2;
+
+    // Longer causes are left to the details.
+    private const int MaxCauseLength = 80;
+
+    /// <summary>Returns the status lines, of which the headline replaces those that it sums up.</summary>
+    public List<StatusLine> ListLines()
+    {
+        var level = status.Findings.FirstOrDefault()?.Level ?? StatusLevel.Good;
+        var worst = status.Findings.Where(finding => finding.Level == level && ListNames(finding).Any()).ToList();
+        if (worst.Count == 0)
+            return StatusLine.From(status.Findings);
+
+        var hosts = worst.Where(IsDeadServer).Select(HostOf).ToHashSet();
+        var lost = hosts.Select(FindLostNode).OfType<string>().Select(AlertView.KeyOfNode).ToHashSet();
+        var covered = status.Findings.Where(finding => lost.Contains(finding.Key)).Union(worst)
+            .Union(status.Findings.Where(finding => IsDeadServer(finding) && hosts.Contains(HostOf(finding)))).ToList();
+        var since = worst.Select(finding => finding.Since).Where(time => time.Length > 0).Min(StringComparer.Ordinal) ?? "";
+        var text = $"{DescribeEffect(worst, level)}: {NameList.Format(ListCauses(worst), MaxCauses)}";
+        var headline = new StatusLine(level, "headline", text, since, "")
+        {
+            Details = string.Join('\n', StatusLine.From(covered).Select(line => line.Text)),
+        };
+        return [headline, .. StatusLine.From([.. status.Findings.Except(covered)]).Select(line => line with { Rank = line.Rank + 1 })];
+    }
+
+    private static bool IsDeadServer(Finding finding) => finding.Kind == FindingKinds.ServerDown;
+
+    private static string HostOf(Finding server) => HostOf(server.Address);
+
+    // The address of a Unix socket has no host.
+    private static string HostOf(string address) =>
+        address.LastIndexOf(':') is > 0 and var colon && !address.Contains('/') ? address[..colon] : address;
+
+    private static IEnumerable<string> ListNames(Finding finding) =>
+        finding.Level == StatusLevel.Warning && IsDeadServer(finding) ? finding.Affected : finding.Unavailable;
+
+    private static string Shorten(Finding finding)
+    {
+        var text = finding.Cause.Split(". ")[0].TrimEnd('.');
+        return text.Length > MaxCauseLength ? $"{text[..MaxCauseLength]}…" : text;
+    }
+
+    private string DescribeEffect(List<Finding> findings, StatusLevel level)
+    {
+        var entries = status.Entries.IntersectBy(findings.SelectMany(ListNames), entry => entry.Name).ToList();
+        var state = entries.Exists(entry => entry.State == EntryState.Partial) ? "failing" : "down";
+        if (level != StatusLevel.Bad)
+            state = "degraded";
+        if (entries is [var only])
+            return $"{only.Name} is {state}";
+        var counts = entries.CountBy(entry => entry.Kind.ToString().ToLowerInvariant())
+            .Select(kind => ServedCounts.Format(kind.Value, kind.Key, $"{kind.Key}s")).ToList();
+        return $"{(counts.Count > 2 ? $"{counts[0]}, {counts[1]} and {counts[2]}" : string.Join(" and ", counts))} are {state}";
+    }
+
+    private IEnumerable<string> ListCauses(List<Finding> findings)
+    {
+        foreach (var host in findings.Where(IsDeadServer).GroupBy(HostOf).OrderBy(host => FindLostNode(host.Key) is null))
+            yield return DescribeHost(host.Key, [.. host]);
+
+        var requests = findings.FindAll(each => each is { Kind: ServiceProblems.FailedRequests, About: SubjectKind.Server, Titles: [_] });
+        foreach (var host in requests.GroupBy(finding => HostOf(finding.Titles[0])))
+            yield return host.Count() == 1 ? Shorten(host.First()) : $"requests to {host.Key} fail";
+        foreach (var other in findings.Except(requests).Where(finding => !IsDeadServer(finding)))
+            yield return Shorten(other);
+    }
+
+    private string DescribeHost(string host, List<Finding> dead)
+    {
+        if (FindLostNode(host) is { } node)
+            return $"node {node} does not respond";
+        var servers = status.Observations.Service.Backends.SelectMany(backend => backend.Servers)
+            .Where(server => HostOf(server.Address) == host).ToList();
+        var isSilent = servers.SelectMany(server => server.FailedChecks).All(check => check.HasNoResponse);
+        if (dead is [var only])
+            return isSilent ? $"{only.Address} does not respond" : $"{only.Address} fails its check";
+        return isSilent && servers.TrueForAll(server => server.IsDead)
+            ? $"{host} does not respond"
+            : $"{dead.Count} servers on {host} fail their checks";
+    }
+
+    private string? FindLostNode(string host) => status.Observations.Nodes
+        .FirstOrDefault(node => node.Status is "down" or "unreachable" or "silent" && HostOf(node.Address) == host)?.Name;
+}

@@ -1,0 +1,31 @@
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model.Alerts;
+using HaActors.Host.Admin.Alerts;
+using HaActors.Host.Admin.Commands;
+
+namespace HaActors.Host.Admin.Web.Live;
+
+/// <summary>What the live page shows of the past, and the silences. Times are Unix milliseconds.</summary>
+/// <param name="Start">The start of the first bar of each strip.</param>
+/// <param name="Step">The length of a bar.</param>
+/// <param name="Incidents">The latest ones.</param>
+/// <param name="Silences">The end of each silence, by name.</param>
+internal sealed record PageHistory(
+    long Start, long Step, Dictionary<string, AvailabilityStrip> Strips, List<IncidentRow> Incidents, Dictionary<string, long> Silences)
+{
+    private const int MaxIncidents = 50;
+
+    public static async Task<CommandResult> ReadAsync(NodeConsole console, bool coversMonth)
+    {
+        var history = await IncidentCommands.ReadAsync(console);
+        var silences = await console.Ask<IncidentMessages.SilenceList>(new IncidentMessages.GetSilences());
+        var strips = coversMonth ? new AvailabilityStrips(history, TimeSpan.FromDays(1), 30) : new(history, TimeSpan.FromHours(0.5), 48);
+        var page = new PageHistory(
+            strips.Start,
+            strips.Step,
+            console.Names.Entries.Select(entry => entry.Name).Distinct().ToDictionary(name => name, strips.Build),
+            [.. IncidentCommands.ListRows(history, "", strips.Start).TakeLast(MaxIncidents)],
+            silences.Entries.ToDictionary(entry => entry.Text, entry => entry.Until));
+        return new CommandResult(true, Rows.ToJson([page]));
+    }
+}

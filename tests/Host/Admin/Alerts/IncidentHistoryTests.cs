@@ -1,0 +1,172 @@
+using HaActors.Actors.Alerts;
+using HaActors.Actors.Model.Alerts;
+using HaActors.Host.Admin.Alerts;
+using HaActors.Host.Admin.Web.Live;
+using HaActors.Host.State;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Host.Tests.Admin.Alerts;
+
+public sealed class IncidentHistoryTests
+{
+    private const long Minute = 60_000;
+
+    private readonly ManualClock _clock = new() { Start = DateTimeOffset.UnixEpoch.AddYears(56) };
+    private IncidentTable _table = null!;
+    private RunRecorder _runs = null!;
+    private byte[] _file = new IncidentFormat().Encode([]);
+    private int _writes;
+
+    public IncidentHistoryTests() => Start();
+
+    private IncidentHistory History => new(new(_table.Read(), _table.Now));
+
+    [Fact]
+    public void Idle_member_writes_once_in_ten_minutes()
+    {
+        var other = new IncidentTable(_clock);
+        other.Changed += _table.Merge;
+        _writes = 0;
+
+        Run(60, new RunRecorder("h2", other, isUpgraded: false));
+
+        Assert.Equal(6, _writes);
+    }
+
+    [Theory]
+    [InlineData(true, "offline 1h 0m", 49.57)]
+    [InlineData(false, "offline 1h 5m, crash ", 45.37)]
+    public void Time_without_a_node_is_listed_and_not_up(bool stopsCleanly, string rows, double percent)
+    {
+        Run(35);
+        if (stopsCleanly)
+            _runs.End();
+        _clock.Advance(TimeSpan.FromHours(1));
+        Start();
+        Run(24);
+
+        Assert.Equal(rows, List("shop"));
+        Assert.Equal(new AvailabilityStrip("--uooo", percent), BuildStrip("shop"));
+    }
+
+    [Theory]
+    [InlineData(true, false, "")]
+    [InlineData(false, true, "")]
+    [InlineData(false, false, "offline 1m 0s")]
+    public void Restart_leaves_no_gap_if_the_old_worker_or_a_peer_has_served(bool isUpgraded, bool hasPeer, string rows)
+    {
+        Run(1);
+        _runs.End();
+        _clock.AdvanceSeconds(60);
+        Start(isUpgraded);
+        if (hasPeer)
+            _table.Merge([new(IncidentKind.Run, "", "h2", _table.Now - (2 * Minute), "") { End = _table.Now, IsOpen = true }]);
+
+        Assert.Equal(rows, List(""));
+    }
+
+    [Fact]
+    public void Outage_that_two_nodes_record_counts_once_and_only_for_its_sites()
+    {
+        Run(100);
+        _table.Write(Outage("h1", 30, 21), Outage("h2", 29, 20), Edit("h1", 31), Edit("h2", 31));
+
+        Assert.Equal(("edit , outage 10m 0s", "outage 10m 0s", ""), (List("shop"), List("10.0.0.21"), List("blog")));
+        Assert.Equal([new("--uudu", 90), new("--uuuu", 100)], new[] { BuildStrip("shop"), BuildStrip("blog") });
+    }
+
+    [Fact]
+    public void Site_has_no_past_before_it_was_added()
+    {
+        Run(100);
+        _table.Write(new Incident(IncidentKind.Catalog, "", "h1", 0, "") { IsOpen = true, Spans = [new("shop", _table.Now - Minute, 0)] });
+
+        Assert.Equal("-----u", BuildStrip("shop").Bars);
+    }
+
+    [Fact]
+    public void Earliest_end_wins_in_any_order()
+    {
+        Incident[] copies = [Outage("h1", 30, 0) with { IsOpen = true, End = 0, Version = 9 }, Outage("h1", 30, 20), Outage("h1", 30, 5)];
+        var other = new IncidentTable(_clock);
+
+        _table.Merge(copies);
+        other.Merge(Enumerable.Reverse(copies));
+
+        Assert.All([_table, other], table => Assert.Contains(copies[1], table.Read()));
+    }
+
+    [Fact]
+    public void File_stays_below_2_MB_and_dropped_outages_do_not_count_as_up()
+    {
+        _table.Write(new Incident(IncidentKind.Run, "", "h2", _table.Now - (20_000 * Minute), "") { End = _table.Now });
+
+        _table.Write(Enumerable.Range(1, 8000).SelectMany(i => new[] { Outage("h1", 2 * i, (2 * i) - 1), Edit("h1", i) }));
+
+        Assert.InRange(_file.Length, 1_900_000, 2_000_000);
+        Assert.InRange(new AvailabilityStrips(History, TimeSpan.FromDays(1), 30).Build("shop").Percent!.Value, 49.9, 50.1);
+    }
+
+    [Fact]
+    public void Incident_is_dropped_90_days_after_its_end()
+    {
+        const int Day = 24 * 60;
+
+        _table.Write(Outage("h1", 92 * Day, 91 * Day), Outage("h1", 91 * Day, 89 * Day));
+
+        Assert.Equal("outage 2d 0h", List(""));
+        Assert.Single(_table.Read(), entry => entry.Kind == IncidentKind.Outage);
+    }
+
+    [Fact]
+    public void File_with_an_impossible_time_is_rejected() => Assert.Throws<InvalidDataException>(
+        () => new IncidentFormat().Decode(new IncidentFormat().Encode([Edit("h1", 0) with { End = long.MaxValue }])));
+
+    [Theory]
+    [InlineData("12h", 720L)]
+    [InlineData("2025-12-31", 1440L)]
+    [InlineData("2025-12-31 22:00", 120L)]
+    [InlineData("2025-12-31T22:00:00.000Z", 120L)]
+    [InlineData("2025-12-31T22:00:00+01:00", 180L)]
+    [InlineData("12", null)]
+    [InlineData("last night", null)]
+    public void Since_is_a_duration_or_a_time(string text, long? minutesAgo) =>
+        Assert.Equal(minutesAgo, (_table.Now - IncidentCommands.ParseSince(text, _table.Now)) / Minute);
+
+    private Incident Outage(string node, int fromMinutesAgo, int toMinutesAgo)
+    {
+        var span = new IncidentSpan("shop", _table.Now - (fromMinutesAgo * Minute), _table.Now - (toMinutesAgo * Minute));
+        return new(IncidentKind.Outage, "server 10.0.0.21:80", node, span.Start, "down") { End = span.End, Spans = [span] };
+    }
+
+    private Incident Edit(string node, int minutesAgo) =>
+        Incident.At(IncidentKind.Edit, "hash", node, _table.Now - (minutesAgo * Minute), "changed", ["shop"]);
+
+    private string List(string name) =>
+        string.Join(", ", IncidentCommands.ListRows(History, name, 0).Select(row => $"{row.Kind} {row.Duration}"));
+
+    private AvailabilityStrip BuildStrip(string name) => new AvailabilityStrips(History, TimeSpan.FromMinutes(30), 6).Build(name);
+
+    private void Start(bool isUpgraded = false)
+    {
+        _table = new IncidentTable(_clock);
+        _table.Merge(new IncidentFormat().Decode(_file));
+        _table.SaveDue += () =>
+        {
+            _file = new IncidentFormat().Encode([.. _table.Read()]);
+            _writes++;
+        };
+        _runs = new RunRecorder("h1", _table, isUpgraded);
+        _runs.Continue(mustSave: false);
+    }
+
+    private void Run(int minutes, RunRecorder? peer = null)
+    {
+        for (var i = 0; i < 20 * minutes; i++)
+        {
+            _clock.AdvanceSeconds(3);
+            _runs.Continue(mustSave: false);
+            peer?.Continue(mustSave: false);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using HaActors.Actors.Findings;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Host.Admin.Web.Live;
+using HaActors.Net.Health;
+
+namespace HaActors.Host.Tests.Admin.Web.Live;
+
+/// <summary>One host has the servers of four sites and two services.</summary>
+public sealed class HeadlineTests
+{
+    [Theory]
+    [InlineData(0, ProbeCode.L4OK, "up", "4 of 4 sites served")]
+    [InlineData(6, ProbeCode.L4TOUT, "up", "4 sites and 2 services are down: 10.0.0.24 does not respond")]
+    [InlineData(6, ProbeCode.L4TOUT, "unreachable", "4 sites and 2 services are down: node lb2 does not respond")]
+    [InlineData(2, ProbeCode.L4CON, "up", "2 sites are down: 2 servers on 10.0.0.24 fail their checks")]
+    [InlineData(1, ProbeCode.L7STS, "up", "app0 is down: 10.0.0.24:3000 fails its check")]
+    public void Header_begins_with_the_effect_and_names_the_host_once(int dead, ProbeCode code, string node, string text)
+    {
+        var entries = Enumerable.Range(0, 6).Select(i => CreateEntry(i, i < dead, code)).ToList();
+        var service = new StatusMessages.ServiceReport([], [])
+        {
+            Node = "lb1",
+            Entries = [.. entries],
+            Backends = [.. entries.SelectMany(entry => entry.Backends)],
+        };
+        var seen = new Observations(service) { Nodes = [new("lb2", "10.0.0.24:4053", node, 100, 0, false, 0, 0, 0, 0, 0, 0, "")] };
+
+        var lines = new Headline(StatusReport.Evaluate(seen)).ListLines();
+
+        Assert.Equal(text, lines[0].Text);
+        Assert.All(lines.Skip(1), line => Assert.True(line.IsCount));
+        Assert.Equal(dead > 0, lines[0].Details.Contains("haactors health show", StringComparison.Ordinal));
+        Assert.Equal(node != "up", lines[0].Details.StartsWith("lb2 unreachable", StringComparison.Ordinal));
+    }
+
+    private static EntryView CreateEntry(int number, bool isDead, ProbeCode code)
+    {
+        var name = $"app{number}";
+        var server = new ServerView("s", $"10.0.0.24:{3000 + number}", HealthState.Up, ServerCondition.Usable, default);
+        if (isDead)
+            server = server with { Condition = ServerCondition.Down, FailedChecks = [new("lb1", "failed", default) { Code = code }] };
+        var backend = new BackendView(name, name, [server]) { Entries = [name], ServesClients = !isDead };
+        return new(name, isDead ? EntryState.Down : EntryState.Up, [backend], [])
+        {
+            Kind = number < 4 ? EntryKind.Site : EntryKind.Service,
+        };
+    }
+}
