@@ -5,12 +5,13 @@ tests:
   - interval: 10s
     input_series:
       - { series: 'haactors_finding{instance="a",cause="server app:80",kind="server-down",level="bad"}', values: '1x60' }
+      - { series: 'haactors_finding{instance="a",cause="server app:25",kind="server-down",level="bad"}', values: '1x60' }
       - { series: 'haactors_finding{instance="b",cause="server app:80",kind="failed-requests",level="bad"}', values: '1x60' }
       - { series: 'haactors_finding{instance="a",cause="disk h2",kind="disk",level="warning"}', values: '1x60' }
     alert_rule_test:
       - eval_time: 30s
         alertname: HaActorsStatusBad
-        exp_alerts: [{ exp_labels: { cause: "server app:80", severity: "critical" }, exp_annotations: { summary: "Clients are affected by server app:80; see haactors status" } }]
+        exp_alerts: [{ exp_labels: { cause: "server app", severity: "critical" }, exp_annotations: { summary: "Clients are affected by server app; see haactors status" } }]
       - { eval_time: 4m, alertname: HaActorsStatusWarning }
       - eval_time: 9m
         alertname: HaActorsStatusWarning
@@ -48,15 +49,12 @@ tests:
         exp_alerts: [{ exp_labels: { node: "h3", severity: "critical" }, exp_annotations: { summary: "h3 is down, silent or cannot be reached" } }]
   - interval: 10s
     input_series:
-      - { series: 'haactors_entry_served{instance="a",kind="site",name="a.test"}', values: '0x60' }
-      - { series: 'haactors_entry_served{instance="b",kind="site",name="a.test"}', values: '0x60' }
-      - { series: 'haactors_entry_served{instance="a",kind="site",name="b.test"}', values: '0x60' }
-      - { series: 'haactors_entry_served{instance="a",kind="service",name="db"}', values: '1x60' }
+      - { series: 'up{job="haactors",instance="b"}', values: '0x60' }
+      - { series: 'haactors_node_up{instance="a",node="h2"}', values: '0x60' }
+      - { series: 'haactors_node_drained{instance="a",node="h2"}', values: '1x60' }
     alert_rule_test:
-      - { eval_time: 20s, alertname: HaActorsNotServed }
-      - eval_time: 1m
-        alertname: HaActorsNotServed
-        exp_alerts: [{ exp_labels: { kind: "site", severity: "critical" }, exp_annotations: { summary: "sites not served: 2; see haactors status" } }]
+      - { eval_time: 5m, alertname: HaActorsNodeDoesNotAnswer }
+      - { eval_time: 5m, alertname: HaActorsNodeDown }
   - interval: 10s
     input_series:
       - { series: 'haactors_finding{instance="a",cause="server app:80",kind="server-down",level="warning"}', values: '1x60' }
@@ -156,7 +154,6 @@ tests:
       - { eval_time: 50m, alertname: HaActorsStatusWarning }
       - { eval_time: 50m, alertname: HaActorsNodeDoesNotAnswer }
       - { eval_time: 50m, alertname: HaActorsNodeDown }
-      - { eval_time: 50m, alertname: HaActorsNotServed }
       - { eval_time: 50m, alertname: HaActorsServerDown }
       - { eval_time: 50m, alertname: HaActorsFrontendClosed }
       - { eval_time: 50m, alertname: HaActorsServerErrors }

@@ -13,25 +13,22 @@ groups:
         labels: { severity: critical }
         annotations: { summary: "{{ $value }} nodes own {{ $labels.vip }}: they do not hear each other's adverts" }
       - alert: HaActorsStatusBad
-        expr: max by (cause) (haactors_finding{level="bad",kind!="no-owner"}) == 1
+        # The servers of one host are one alert.
+        expr: max by (cause) (label_replace(label_replace(haactors_finding{level="bad",kind!="no-owner"}, "id", "$1", "cause", "(.*)"), "cause", "$1", "cause", "(server .+):[0-9]+")) == 1
         for: 10s
         labels: { severity: critical }
         annotations: { summary: "Clients are affected by {{ $labels.cause }}; see haactors status" }
       - alert: HaActorsNodeDoesNotAnswer
-        expr: up{job="haactors"} == 0
+        # Silent while another node reports a drained or cleanly stopped member.
+        expr: up{job="haactors"} == 0 unless on () (max(haactors_node_drained) == 1 or max(haactors_problem{kind="stopped-member",level="wanted"}) == 1)
         for: 1m
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.instance }} does not answer" }
       - alert: HaActorsNodeDown
-        expr: min by (node) (haactors_node_up) == 0
+        expr: min by (node) (haactors_node_up) == 0 unless on (node) haactors_node_drained == 1
         for: 1m
         labels: { severity: critical }
         annotations: { summary: "{{ $labels.node }} is down, silent or cannot be reached" }
-      - alert: HaActorsNotServed
-        expr: count by (kind) (min by (kind, name) (haactors_entry_served) == 0)
-        for: 30s
-        labels: { severity: critical }
-        annotations: { summary: "{{ $labels.kind }}s not served: {{ $value }}; see haactors status" }
   - name: haactors-morning
     rules:
       - alert: HaActorsStatusWarning

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -14,6 +15,7 @@ internal sealed class EntryClient : IDisposable
 
     private readonly CancellationTokenSource _stop = new();
     private readonly NamespaceThread _thread;
+    private readonly ConcurrentQueue<Period> _outages = [];
     private volatile string? _failure;
     private int _failures;
     private int _attempts;
@@ -24,14 +26,22 @@ internal sealed class EntryClient : IDisposable
         Name = name;
         _thread = NamespaceThread.Start(LabSite.Client, () =>
         {
+            DateTimeOffset? failingSince = null;
             do
             {
+                var sentAt = DateTimeOffset.UtcNow;
                 var response = Send(target, request);
                 _failure = response.StartsWith(expected, StringComparison.Ordinal) ? null : response;
                 if (_failure is not null)
                 {
+                    failingSince ??= sentAt;
                     LastError = _failure;
                     Interlocked.Increment(ref _failures);
+                }
+                else if (failingSince is { } start)
+                {
+                    _outages.Enqueue(new(start, DateTimeOffset.UtcNow));
+                    failingSince = null;
                 }
 
                 Interlocked.Increment(ref _attempts);
@@ -46,6 +56,9 @@ internal sealed class EntryClient : IDisposable
     public bool IsFailing => _failure is not null;
 
     public string LastError { get; private set; } = "";
+
+    /// <summary>The series of failures that have ended.</summary>
+    public IEnumerable<Period> Outages => _outages;
 
     public int Attempts => Volatile.Read(ref _attempts);
 

@@ -6,8 +6,11 @@ namespace HaActors.Lab.Operations;
 /// <summary>Compares both nodes' status and the webhook's messages with what the clients experience.</summary>
 internal sealed class OperationsJudge(ScenarioReporter reporter, LabSite site, AlertInbox inbox, List<EntryClient> clients) : IDisposable
 {
+    private const int MaxLineLength = 200;
+
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
+    private readonly IncidentComparison _incidents = new(clients);
     private Dictionary<EntryClient, int> _failuresBefore = [];
     private int _messagesBefore;
     private int _messagesShown;
@@ -53,6 +56,17 @@ internal sealed class OperationsJudge(ScenarioReporter reporter, LabSite site, A
         Settle();
         CheckNoFailure();
         reporter.Check(!NewMessages.Any(message => message.IsCritical), "no message was critical");
+    }
+
+    public void CheckIncidents()
+    {
+        foreach (var line in OperationsPair.Command(site.Nodes[0], "incidents", "show").TrimEnd().Split('\n'))
+            reporter.Log(line.Length > MaxLineLength ? line[..MaxLineLength] : line);
+        foreach (var node in site.Nodes)
+        {
+            var differences = string.Concat(_incidents.FindDifferences(node).Take(5).Select(text => $"; but {text}"));
+            reporter.Check(differences.Length == 0, $"the incidents of {node.Name} match the outages of the clients{differences}");
+        }
     }
 
     public void CheckNoFailure()

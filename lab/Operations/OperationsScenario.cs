@@ -47,6 +47,7 @@ internal sealed class OperationsScenario : IDisposable
         scenario.RestartNodes();
         scenario.Upgrade();
         scenario.RestartSwitch();
+        scenario.ReviewIncidents();
     }
 
     /// <summary>One incident and one piece of planned work.</summary>
@@ -55,6 +56,7 @@ internal sealed class OperationsScenario : IDisposable
         using var scenario = new OperationsScenario(reporter, site);
         scenario.FailRequests();
         scenario.DrainPrimaryNode();
+        scenario.ReviewIncidents();
     }
 
     public void Dispose()
@@ -231,6 +233,12 @@ internal sealed class OperationsScenario : IDisposable
         _judge.Settle();
         var working = sessions.CountWorking();
         _reporter.Check(working == DatabaseSessions.Count, $"{working} of those sessions work after twice the drain-timeout");
+    }
+
+    private void ReviewIncidents()
+    {
+        _judge.Step("A colleague asks what has happened");
+        _judge.CheckIncidents();
     }
 
     private void CheckOneFinding(string server) => _reporter.Check(

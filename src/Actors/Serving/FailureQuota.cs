@@ -8,6 +8,7 @@ internal sealed class FailureQuota
     public const int RecoveredPercent = 10;
 
     private const int MinSeconds = 2;
+    private const int MaxGapSeconds = 15;
     private const int MinRequests = 10;
     private const int MinFailures = 5;
     private const int SuccessesToRecover = 3;
@@ -53,12 +54,14 @@ internal sealed class FailureQuota
         IsExceeded = false;
     }
 
-    // Only the failures that the rule needs count, so that an old one does not make a burst look long.
+    // Beyond the failures that the rule needs, only a close series counts, so that an old one does not make a burst look long.
     private long FindFirstFailure()
     {
         var index = _seconds.Count;
         for (long failures = 0; failures < MinFailures;)
             failures += _seconds[--index].Failed;
+        while (index > 0 && _seconds[index - 1].Failed > 0 && _seconds[index].Time - _seconds[index - 1].Time <= MaxGapSeconds)
+            index--;
         return _seconds[index].Time;
     }
 }

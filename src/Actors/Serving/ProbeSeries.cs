@@ -11,6 +11,9 @@ internal sealed class ProbeSeries
     private const int PauseAfterFailure = 4;
     private const int PauseAfterPass = 10;
 
+    // The first repetitions come sooner, so that a few bad seconds do not look longer.
+    private const int FirstPause = 1, FirstSeconds = 5;
+
     private Task? _running;
     private ProbeResult[] _results = [];
     private long _startedAt;
@@ -30,7 +33,11 @@ internal sealed class ProbeSeries
     /// <summary>Like <see cref="HasJustPassed"/>, if the probe before it had failed.</summary>
     public bool HasJustRecovered { get; private set; }
 
-    public bool MayStart(long now) => _running is null && now - EndedAt >= (Failure is null ? PauseAfterPass : PauseAfterFailure);
+    public bool MayStart(long now)
+    {
+        var afterFailure = EndedAt - FailingSince < FirstSeconds ? FirstPause : PauseAfterFailure;
+        return _running is null && now - EndedAt >= (Failure is null ? PauseAfterPass : afterFailure);
+    }
 
     public void Start(IEnumerable<IProbe> servers, long now)
     {

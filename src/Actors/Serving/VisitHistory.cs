@@ -72,8 +72,10 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
             _idleLimit = MaxIdleSeconds;
         }
 
-        // Beside other pages that work, the home page is only one URL.
-        if (visits.Pages > visits.HomeResponses)
+        // While other pages continue to work, the home page is only one URL.
+        if (visits.HomeResponses > 0)
+            _otherPageAt = -ShortIdleSeconds;
+        else if (visits.Pages > 0)
             _otherPageAt = now;
         var outages = now - _otherPageAt < ShortIdleSeconds ? visits.Outages - visits.HomeFailures : visits.Outages;
         var wasExceeded = _quota.IsExceeded;

@@ -58,7 +58,7 @@ internal sealed class CommandCatalog(TextWriter output, TextWriter errors, strin
             "Monitor",
             Shortcut("status", "status", "show", "status: Shows what is served and lists problems"),
             Shortcut("errors", "lb", "errors", "errors [SITE]: Shows recent failed requests and their causes"),
-            Shortcut("incidents", "incidents", "show", "incidents [NAME]: Shows what was down, when, and for how long"),
+            new("incidents", () => _node.CreateShortcut("incidents", "incidents", "show")),
             new("top", () => _node.CreateTop(), "top: Shows servers, VIPs and nodes live"),
             Group("site", "site show [SITE]: Shows all sites, or one with its servers"),
             Group("service"),

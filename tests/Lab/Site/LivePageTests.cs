@@ -41,9 +41,9 @@ public sealed class LivePageTests
 
         LabNetwork.SetCable("h2", plugged: false);
         site.Lab.GetNode("h2").Kill();
-        await alice.WaitForTextAsync("#verdict", "h2 missing");
+        await alice.WaitForTextAsync("#addresses", "h2 missing");
         await alice.WaitForTextAsync("#verdict", "6 of 6 addresses served");
-        await alice.WaitForTextAsync("#verdict", "10.77.0.12:8081, 10.77.0.12:8082 down (app degraded)");
+        await alice.WaitForTextAsync("#verdict", "degraded: node h2 does not respond");
         site.Await("the others have its addresses", () => site.Lab.HoldAllVips(site.Nodes("h1", "h3")));
         await alice.SaveScreenshotsAsync();
         crowd.Stop();

@@ -74,11 +74,15 @@ internal sealed class SitesOnPage : IDisposable
     public async Task CheckDeadServerAsync(BrowserSession alice)
     {
         _server.Kill();
-        await alice.WaitForTextAsync(
-            "#verdict > :first-child", $"{SharedServer} down (blog.example.com unavailable; wiki.example.com degraded)");
+        await alice.WaitForTextAsync("#verdict > :first-child", $"blog.example.com is down: {SharedServer} does not respond");
+        await alice.OpenAsync("headline", "Findings");
+        await alice.WaitForTextAsync("#details li", $"{SharedServer} down (blog.example.com unavailable; wiki.example.com degraded)");
+        await alice.Page.Keyboard.PressAsync("Escape");
+        await alice.Page.SetViewportSizeAsync(1400, 860); wiki.example.com degraded)");
         await alice.WaitForTextAsync("#verdict > :nth-child(2)", "2 of 3 sites served");
         Assert.Equal(3, await alice.Page.Locator("#verdict > *").CountAsync());
-        await alice.WaitForTextAsync("#findings", "h2 missing");
+        await alice.WaitForTextAsync("#verdict", "h2 missing");
+        await alice.WaitForTextAsync("#findings", "10.77.0.12:8081, 10.77.0.12:8082 down (app degraded)");
         await alice.WaitForTextAsync("#events li", "(blog.example.com, wiki.example.com)");
         Assert.DoesNotContain("site-", await alice.Page.TextContentAsync("body"));
         await alice.WaitForTextAsync("#sites tbody tr:first-child", "blog.example.com down");
@@ -90,6 +94,11 @@ internal sealed class SitesOnPage : IDisposable
         Request("h1", $"{Blog}/post");
         await alice.OpenAsync("errors", "site blog.example.com");
         await alice.WaitForTextAsync(".requests li", "GET /post The backend has no usable server");
+        await alice.Page.Keyboard.PressAsync("Escape");
+        await alice.WaitForTextAsync("#incidents li", $"{SharedServer} down");
+        Assert.Equal(1, await alice.Page.Locator("#sites .strip:has(.bar-d)").CountAsync());
+        await alice.OpenAsync("incidents", "blog.example.com");
+        await alice.WaitForTextAsync("#details .incidents li", "so far");
         await alice.Page.Keyboard.PressAsync("Escape");
         await alice.SaveScreenshotsAsync("dead-server");
         await alice.Page.SetViewportSizeAsync(400, 860);

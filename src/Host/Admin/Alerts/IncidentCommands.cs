@@ -29,12 +29,12 @@ internal sealed class IncidentCommands(NodeConsole console)
     }
 
     /// <param name="name">Empty for all incidents.</param>
-    public static List<IncidentRow> ListRows(IncidentHistory history, string name, long since) =>
-    [
-        .. from incident in history.Incidents
-           where history.EndOf(incident) >= since && (name.Length == 0 || Names(incident, name) || ConcernsAll(incident))
-           select ToRow(incident, history.EndOf(incident) - incident.Start),
-    ];
+    public static List<IncidentRow> ListRows(IncidentHistory history, string name, long since)
+    {
+        var selected = history.Incidents.Where(incident => history.EndOf(incident) >= since)
+            .Where(incident => name.Length == 0 || Names(incident, name) || ConcernsAll(incident));
+        return [.. HostIncidents.Combine(selected).Select(incident => ToRow(incident, history.EndOf(incident) - incident.Start))];
+    }
 
     public Task<CommandResult> ShowAsync(string name, string since, string output) => console.ExecuteAsync(output, async format =>
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using HaActors.Net.Common;
 using HaActors.Net.Model.Checks;
 
 namespace HaActors.Net.Health.Http;
@@ -25,6 +26,7 @@ internal sealed class Http2Request(CheckSettings check, HttpProbeSettings http, 
             ConnectCallback = (_, _) => ValueTask.FromResult(connection.Stream),
             AllowAutoRedirect = false,
             UseProxy = false,
+            SslOptions = { CertificateChainPolicy = ChainPolicy.Create() },
         });
         using var request = new HttpRequestMessage(HttpMethod.Get, $"{(_tls is null ? "http" : "https")}://{http.Host}{http.Uri}")
         {

@@ -75,6 +75,17 @@ public sealed class IncidentHistoryTests
         Assert.Equal([new("--uudu", 90), new("--uuuu", 100)], new[] { BuildStrip("shop"), BuildStrip("blog") });
     }
 
+    [Theory]
+    [InlineData("10.0.0.21:25", 20, "2 servers on 10.0.0.21 failed (affects shop): down")]
+    [InlineData("10.0.0.21:25", 10, "down (affects shop)")]
+    [InlineData("10.0.0.22:80", 20, "down (affects shop)")]
+    public void Servers_of_a_host_that_fail_and_return_together_are_one_row(string other, int endMinutesAgo, string cause)
+    {
+        _table.Write(Outage("h1", 30, 20), Outage("h1", 30, endMinutesAgo) with { Key = $"server {other}" });
+
+        Assert.Equal([cause], IncidentCommands.ListRows(History, "", 0).Select(row => row.Cause).Distinct());
+    }
+
     [Fact]
     public void Site_has_no_past_before_it_was_added()
     {
