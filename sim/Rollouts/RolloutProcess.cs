@@ -90,6 +90,8 @@ internal sealed class RolloutProcess : IRolloutNetwork, IRolloutNode
 
     public IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next) => [];
 
+    public Task<IEnumerable<string>> FindVipConflictsAsync() => Task.FromResult<IEnumerable<string>>([]);
+
     public void RecordEvent(string text) => _site.Simulation.Record(Name, text.Replace(_site.Folder, ""));
 
     private bool Reaches(RolloutMachine other) =>

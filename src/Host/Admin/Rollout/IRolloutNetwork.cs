@@ -27,6 +27,9 @@ internal interface IRolloutNode
     /// <summary>Describes each operator command that would lose its effect under the new settings.</summary>
     IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next);
 
+    /// <summary>Describes the other hosts that use an address or the id of a VIP.</summary>
+    Task<IEnumerable<string>> FindVipConflictsAsync();
+
     /// <summary>Adds an event to the cluster's log.</summary>
     void RecordEvent(string text);
 }

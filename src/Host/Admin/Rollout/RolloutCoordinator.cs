@@ -354,12 +354,13 @@ internal sealed class RolloutCoordinator(
         var changes = ConfigChanges.Between(reloader.Loaded.Written, read.Written);
         var watch = options.Watches ? GetWatchDuration(settings, read, changes) : (TimeSpan?)null;
         await run.ActivateAsync(watch, toleratesRejection: changes.ChangesAccess && !options.IsInteractive);
+        var conflicts = watch is null ? [] : await node.FindVipConflictsAsync();
         var result = await CommitAsync(run, self, quorum, change, settings.History);
         return result with
         {
             Warning = options.AllowsRemoval
-                ? DescribeLosses([], null, run.Rejection)
-                : DescribeLosses(removed.Noted, undone, run.Rejection),
+                ? DescribeLosses([], null, run.Rejection, conflicts)
+                : DescribeLosses(removed.Noted, undone, run.Rejection, conflicts),
         };
     }
 
@@ -380,9 +381,9 @@ internal sealed class RolloutCoordinator(
     private static CommandResult WithQuestion(CommandResult refusal, string question, string name, string value, Change change) =>
         refusal with { Confirmation = new Confirmation(question, [name, value, "-if-revision", $"{change.Base.Head.Number}"]) };
 
-    private static string? DescribeLosses(IReadOnlyList<string> removed, string? undone, string? rejection)
+    private static string? DescribeLosses(IReadOnlyList<string> removed, string? undone, string? rejection, IEnumerable<string> conflicts)
     {
-        List<string> losses = [];
+        List<string> losses = [.. conflicts];
         if (removed.Count > 0)
             losses.Add($"The change removed {NameList.Format(removed, MaxListed)}.");
         if (undone is not null)

@@ -4,6 +4,7 @@ using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Revisions;
 using HaActors.Net.Model;
+using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Rollout;
 
@@ -39,6 +40,11 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
 
     public IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next) =>
         OrphanedCommands.Predict(current, next, services.Intent.Current);
+
+    public async Task<IEnumerable<string>> FindVipConflictsAsync() =>
+        from problem in (await guardian.AskAsync<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance, Timeout)).Rows
+        where problem.Kind is IdClashProblems.Kind or IdClashProblems.AddressKind or "several-owners"
+        select problem.Text;
 
     public void RecordEvent(string text) => guardian.Tell(new EventMessages.CommandExecuted("config", text));
 

@@ -92,6 +92,8 @@ internal sealed class RolloutCluster : IDisposable
 
         public bool IsUp { get; set; } = true;
 
+        public List<string> VipConflicts { get; } = [];
+
         public bool IsDiskFull { get; set; }
 
         /// <summary>The names of the seeds for <see cref="WriteOwnFile"/>.</summary>
@@ -181,6 +183,8 @@ internal sealed class RolloutCluster : IDisposable
         public Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next) => Task.FromResult(Enumerable.Empty<string>());
 
         public IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next) => [];
+
+        public Task<IEnumerable<string>> FindVipConflictsAsync() => Task.FromResult<IEnumerable<string>>(VipConflicts);
 
         public void RecordEvent(string text) => Events.Add(text);
 

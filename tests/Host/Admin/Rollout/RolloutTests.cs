@@ -86,6 +86,17 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
+    public async Task Address_that_another_host_has_is_a_warning()
+    {
+        _cluster.Nodes[0].VipConflicts.Add("the host 02:00:00:00:00:ee has 10.0.0.101");
+
+        var result = await _cluster.ApplyAsync(2);
+
+        Assert.True(result.Ok);
+        Assert.Contains("has 10.0.0.101", result.Warning);
+    }
+
+    [Fact]
     public async Task Rollout_waits_for_a_health_check_with_a_long_interval_and_rolls_back_if_it_fails()
     {
         _cluster.StateOf = _ => _cluster.Clock.Elapsed > TimeSpan.FromSeconds(19) ? ServiceState.Down : ServiceState.Served;
