@@ -54,6 +54,8 @@ internal sealed class ScheduleRun
         foreach (var step in round.Steps)
             _faults.Begin(step);
         AwaitRecovery(_site.Now + TimeSpan.FromSeconds(round.Steps.Select(step => step.Start + step.Duration).DefaultIfEmpty().Max()));
+        if (FirstViolation is null)
+            _invariants.ForEach(invariant => invariant.OnRecovered());
     }
 
     private void AwaitRecovery(TimeSpan lastStepEnd)

@@ -24,6 +24,7 @@ internal abstract class Invariant(string name, Site site)
         new FastFailover(site, faults),
         new TruthfulStatus(site, faults),
         new CommandsPersist(site, faults),
+        new ReturnDecidedOnce(site, faults),
     ];
 
     /// <summary>Called every 50 ms. Calls <see cref="Fail"/> on a violation.</summary>
@@ -34,6 +35,11 @@ internal abstract class Invariant(string name, Site site)
     /// <summary>Called after the faults of a round have ended, until it returns null or the time for the recovery is over.</summary>
     /// <returns>A description of what has not recovered yet.</returns>
     public virtual string? FindUnsettled() => null;
+
+    /// <summary>Called when the site has been stable for a while after a round.</summary>
+    public virtual void OnRecovered()
+    {
+    }
 
     public void Fail(string evidence) => Violation ??= new Violation(name, site.Now, evidence);
 }

@@ -120,6 +120,7 @@ internal sealed class Clients(Site site)
         if (connection is null)
             Connections.Add(connection = new OpenConnection(vip, slot, process));
         connection.OpenedAt = site.Now;
+        connection.Count++;
         return null;
     }
 }

@@ -11,6 +11,9 @@ internal sealed class OpenConnection(SiteVip vip, int slot, NodeProcess process)
 
     public TimeSpan OpenedAt { get; set; }
 
+    /// <summary>How many connections this one stands for.</summary>
+    public int Count { get; set; }
+
     public SegmentFate LastFate { get; set; }
 
     public override string ToString() => $"a connection to {vip.Name} on {process.Machine.Name}, opened at {OpenedAt.TotalSeconds:0.00} s";

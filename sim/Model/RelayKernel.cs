@@ -99,7 +99,10 @@ internal sealed class RelayKernel(Machine machine, EventScope scope) : IHandover
         };
     });
 
-    public Task<int> CountConnectionsAsync(VipSettings vip) => Call(() => FindConnections(vip).Count);
+    // All clients use the proxy.
+    public Task<int> CountOtherConnectionsAsync(VipSettings vip, IReadOnlySet<int> ports) => Call(() => 0);
+
+    public Task<int> CountConnectionsAsync(VipSettings vip) => Call(() => FindConnections(vip).Sum(each => each.Count));
 
     public Task AbortConnectionsAsync(VipSettings vip) => Call(() =>
     {

@@ -20,12 +20,14 @@ internal sealed class Site
     private int _lastId;
 
     /// <param name="settings">Further lines of the configuration.</param>
-    public Site(Simulation simulation, int nodes, bool hasSpread, string settings = "", int maxVips = int.MaxValue)
+    /// <param name="vips">The number of VIPs. The settings must define those that the explorer's site lacks.</param>
+    public Site(Simulation simulation, int nodes, bool hasSpread, string settings = "", int? vips = null)
     {
         _extra = $"ha.vips.v1.spread = {(hasSpread ? "clients" : "none")}\n{settings}";
         Simulation = simulation;
         Lan = new Lan(this);
-        Vips = [.. SiteLayout.VipAddresses(nodes).Take(maxVips).Select((address, index) => new SiteVip(index, IPAddress.Parse(address)))];
+        var addresses = SiteLayout.VipAddresses(vips - 1 ?? nodes);
+        Vips = [.. addresses.Select((address, index) => new SiteVip(index, IPAddress.Parse(address)))];
         Vips[0].IsSpread = hasSpread;
         Machines = [.. SiteLayout.NodeNames(nodes).Select((name, index) => new Machine(this, name, index))];
         Clients = new Clients(this);

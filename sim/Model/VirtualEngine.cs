@@ -80,6 +80,8 @@ internal sealed class VirtualEngine : IRedundancyEngine, IBackgroundWork
 
     public void SetTrack(string track, TrackEffect effect, string detail) => _loop.Post(() => _loop.Vips.SetTrack(track, effect, detail));
 
+    public void Rename(string vip, string name) => _loop.Post(() => _loop.Vips.Rename(vip, name));
+
     public void Close(string vip, string cause) => _loop.Post(() => _loop.Vips.Close(vip, cause));
 
     public IDisposable Subscribe(Action<VipTransition> observer, Action? onSnapshotComplete = null)

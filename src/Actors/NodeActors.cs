@@ -114,6 +114,7 @@ internal static class NodeActors
             .Receives<Membership>()
             .Receives<GossipMessages.NodeRemoved>()
             .Receives<GossipMessages.NodeStopping>()
+            .Receives<GossipMessages.FlappingChanged>()
             .Receives<GossipMessages.PlanMade>()
             .Receives<VipMessages.VipStateChanged>()
             .Receives<SpreadMessages.SpreadMembersChanged>()
@@ -126,6 +127,9 @@ internal static class NodeActors
         yield return new ChildSpec("planner", settings => PlannerActor.Props(settings, timings, services.Time, services.Outside))
             .AsCritical()
             .Handles<IPlannerQuery>()
+            .Receives<GossipMessages.UnchangedSnapshot>()
+            .Receives<HealthMessages.IsolationChanged>()
+            .Receives<VipMessages.VipStateChanged>()
             .Receives<ClusterSnapshot>()
             .Receives<SpreadMessages.SlotsAssigned>()
             .Receives<SettingsChanged>();

@@ -155,7 +155,7 @@ public sealed class TakeoverTests
 
     private void Start(string settings = "", int nodes = 2)
     {
-        _site = new Site(_simulation, nodes, hasSpread: false, $"ha.vips.v1 {{ home = h1\n{settings}\n}}", maxVips: 1);
+        _site = new Site(_simulation, nodes, hasSpread: false, $"ha.vips.v1 {{ home = h1\n{settings}\n}}", vips: 1);
         _site.Lan.FiltersSources = settings == Filter;
         _site.Lan.Sent += (sender, frame) =>
         {

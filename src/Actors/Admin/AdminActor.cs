@@ -196,6 +196,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         };
         return survey.Build() with
         {
+            Kept = FormerOwnerProblems.ListKept(snapshot),
             CutOff = CutOff,
             Trends = _status.Requests.Trends,
         };
@@ -234,6 +235,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         [
             .. _conflicts.FindProblems(seen),
             .. OwnerProblems.Find(seen),
+            .. FormerOwnerProblems.Find(seen),
             .. StoppedMembers.Find(seen),
             .. ClockSkew.Find(seen),
             .. IntentProblems.Find(_settings, _snapshot.Intent),

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using HaActors.Actors.Model;
 
 namespace HaActors.Actors.Cluster;
@@ -7,6 +8,9 @@ public static class GossipMessages
 {
     /// <summary>This node's planner has made a plan, which all nodes should adopt.</summary>
     public sealed record PlanMade(Plan Plan) : INodeMessage;
+
+    /// <summary>The nodes that this node has seen fail too often, sorted.</summary>
+    public sealed record FlappingChanged(ImmutableArray<string> Nodes) : INodeMessage;
 
     /// <summary>A member was removed from the cluster.</summary>
     /// <param name="Address">Host and port.</param>

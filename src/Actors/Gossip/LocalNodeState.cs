@@ -30,6 +30,9 @@ public sealed record LocalNodeState(
     /// <summary>The last reading of the frontends' counters.</summary>
     public TrafficMessages.NodeTraffic Traffic { get; init; } = new(0, 0, 0);
 
+    /// <summary>The nodes that this node has seen fail too often, sorted.</summary>
+    public ImmutableArray<string> Flapping { get; init; } = [];
+
     /// <summary>The state of a node that has just started.</summary>
     public static LocalNodeState Initial(NodeConfiguration settings) => new(
         settings,
@@ -55,7 +58,10 @@ public sealed record LocalNodeState(
                 .Select(backend => backend.Backend),
         ],
         [.. Vips.Values.Where(vip => vip.State == VipState.Master)
-            .Select(vip => new ClusterMessages.OwnedVip(vip.Vip, vip.Since.ToUnixTimeMilliseconds(), vip.Cause))],
+            .Select(vip => new ClusterMessages.OwnedVip(vip.Vip, vip.Since.ToUnixTimeMilliseconds(), vip.Cause)
+            {
+                HasPreempted = vip.Trigger == TransitionCause.Preempted,
+            })],
         new ClusterMessages.NodeLoad(
             Traffic.Sessions,
             Traffic.BytesIn,
@@ -65,6 +71,7 @@ public sealed record LocalNodeState(
         [.. Tracks.Values.Where(track => track.Effect.IsFault && !track.IsPending).Select(track => track.Name)],
         new ClusterMessages.NodeWire(wire.LateWakeUps, Math.Round(wire.LargestLateness.TotalMilliseconds, 1)))
         {
+            Flapping = Flapping,
             PlanOrigin = plan.Origin,
             PlanMadeAt = plan.MadeAt,
             EmptyBackends = [.. Backends.Values.Where(backend => backend.Failed).Select(backend => backend.Backend)],

@@ -29,6 +29,8 @@ internal static class ReportComparer
         && AreSame(now.PausedPeers, before.PausedPeers)
         && AreSame(now.Seats, before.Seats)
         && AreSame(now.Relay, before.Relay)
+        && AreSame(now.Flapping, before.Flapping)
+        && (now.Connections ?? []).Select(each => each.Vip).SequenceEqual((before.Connections ?? []).Select(each => each.Vip))
         && AreSame(now.Kept, before.Kept);
 
     public static bool IsEquivalentTo(this ClusterMessages.HealthReport now, ClusterMessages.HealthReport before) =>
@@ -58,6 +60,8 @@ internal static class ReportComparer
         StalePrimaries = null,
         Foreign = null,
         Kept = null,
+        Connections = null,
+        Flapping = null,
         Relay = null,
         Reclaims = null,
         PausedPeers = null,

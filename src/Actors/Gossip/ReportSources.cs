@@ -43,6 +43,8 @@ public sealed class ReportSources(
             Foreign = facts.ExternalMasters(outside.VacantSeeds),
             Seats = spread.Members is { IsEmpty: false } seats ? seats : null,
             Kept = moves.Kept,
+            Connections = moves.Relay.Connections,
+            ResetConnections = moves.Relay.ResetConnections,
             Relay = moves.Relay.Endpoints,
             Drained = facts.Drained || moves.IsPaused,
             IsPaused = moves.IsPaused && !facts.Drained,

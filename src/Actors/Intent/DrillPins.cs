@@ -18,6 +18,13 @@ internal static class DrillPins
             ? marker.Node
             : null;
 
+    /// <summary>Returns the pins as they are without the drills, by VIP name.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> ListOperatorPins(OperatorIntent intent) =>
+        from pin in intent.Pins
+        let node = HolderOf(intent, pin.Key) is null ? pin.Value : intent.ValueOf(MarkerKey(pin.Key))
+        where node != Unpinned
+        select KeyValuePair.Create(pin.Key, node);
+
     /// <summary>Returns a pin together with its marker.</summary>
     public static IEnumerable<IntentValue> Mark(OperatorIntent intent, IntentValue pin)
     {

@@ -88,6 +88,18 @@ public static class ClusterMessages
         /// </summary>
         public ImmutableArray<string>? Kept { get; init; }
 
+        /// <summary>See <see cref="ConnectionRelay.Connections"/>. Null from release 0.6.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public ImmutableArray<VipConnections>? Connections { get; init; }
+
+        /// <summary>See <see cref="ConnectionRelay.ResetConnections"/>.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public long ResetConnections { get; init; }
+
+        /// <summary>The nodes that the sender has seen fail too often, which may include itself. Null from release 0.6.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public ImmutableArray<string>? Flapping { get; init; }
+
         /// <summary>Where the node receives TCP segments that a peer does not recognize.</summary>
         public ImmutableArray<RelayEndpoint>? Relay { get; init; }
 
@@ -149,8 +161,13 @@ public static class ClusterMessages
         long Sessions, long BytesIn, long BytesOut, ImmutableArray<string> Unreachable, ImmutableArray<string> Idle);
 
     /// <summary>A VIP in the report of its owner.</summary>
-    /// <param name="SinceUnixMs">When the node became Master, milliseconds since 1970 by the node's own clock; for display only.</param>
-    public sealed record OwnedVip(string Vip, long SinceUnixMs, string Cause);
+    /// <param name="SinceUnixMs">When the node became Master, milliseconds since 1970 by the node's own clock.</param>
+    public sealed record OwnedVip(string Vip, long SinceUnixMs, string Cause)
+    {
+        /// <summary>True if the node took the VIP from an owner that was still advertising.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool HasPreempted { get; init; }
+    }
 
     /// <summary>Describes how the owner of a spread VIP forwards packets to a node.</summary>
     /// <param name="Mac">The MAC address of the node's interface for the VIP, as a number.</param>

@@ -115,6 +115,9 @@ public static class StatusMessages
         /// <summary>The owners among the reachable nodes, by VIP name.</summary>
         public ImmutableDictionary<string, string> Owners { get; init; } = [];
 
+        /// <summary>By reachable node.</summary>
+        public ImmutableDictionary<string, KeptConnections> Kept { get; init; } = [];
+
         /// <summary>The nodes that are running, but whose reports do not arrive.</summary>
         public ImmutableArray<string> CutOff { get; init; } = [];
 

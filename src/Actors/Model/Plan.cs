@@ -30,6 +30,9 @@ public sealed record Plan(
     /// </summary>
     public long? MadeAt { get; init; }
 
+    /// <summary>False if a node of release 0.6 has made or forwarded the plan, which then lacks <see cref="VipRanking.Ends"/>.</summary>
+    public bool HasTerms { get; init; }
+
     /// <summary>The key that orders plans.</summary>
     public PlanStamp Stamp => new(Origin, Epoch, Leader, MadeAt);
 
@@ -51,6 +54,7 @@ public sealed record Plan(
         Pins.SequenceEqual(other.Pins)
         && Drains.SetEquals(other.Drains)
         && (Rankings.IsEmpty || (Members ?? []).SetEquals(other.Members ?? []))
+        && (Rankings.IsEmpty || HasTerms == other.HasTerms)
         && Rankings.Count == other.Rankings.Count
         && Rankings.All(pair => other.Rankings.TryGetValue(pair.Key, out var ranking)
             && pair.Value.HasSamePlacement(ranking));
@@ -73,7 +77,18 @@ public sealed record VipRanking(ImmutableArray<string> Nodes, string Reason)
     /// </summary>
     public bool IsSpared { get; init; }
 
+    /// <summary>The only ownership that the first node may end by a planned move. Any later one needs a new plan.</summary>
+    public OwnerTerm? Ends { get; init; }
+
+    /// <summary>The node that has lost the VIP by an outage, until a plan has decided on its return.</summary>
+    public string? Awaited { get; init; }
+
     /// <summary>Whether both rankings have the same effect on every node, ignoring reasons.</summary>
     public bool HasSamePlacement(VipRanking other) =>
-        IsRelief == other.IsRelief && IsSpared == other.IsSpared && Nodes.SequenceEqual(other.Nodes);
+        IsRelief == other.IsRelief && IsSpared == other.IsSpared && Ends == other.Ends && Awaited == other.Awaited
+        && Nodes.SequenceEqual(other.Nodes);
 }
+
+/// <summary>One uninterrupted ownership of a VIP.</summary>
+/// <param name="SinceUnixMs">By the owner's clock. It is only compared for equality.</param>
+public sealed record OwnerTerm(string Node, long SinceUnixMs);

@@ -7,7 +7,7 @@ namespace HaActors.Actors.Placement;
 /// <summary>
 /// Detects flapping nodes and VIPs, following RFC 2439. Each unplanned change adds 1 to a score that decays with the half-life. A node or
 /// VIP counts as flapping from when its score is close to the threshold until the score drops below half of the threshold. Every node keeps
-/// its own scores, so a new leader does not start from zero. Owned by the planner actor.
+/// its own scores and reports the result; see <see cref="FlapVotes"/>. Owned by the planner actor.
 /// </summary>
 internal sealed class FlapScores(PlacementSettings settings, TimeProvider time)
 {
@@ -20,6 +20,8 @@ internal sealed class FlapScores(PlacementSettings settings, TimeProvider time)
 
     private readonly Dictionary<string, Score> _nodes = [];
     private readonly Dictionary<string, Score> _vips = [];
+
+    public OutageDetector Outages { get; } = new(time);
 
     /// <summary>The nodes that are currently flapping.</summary>
     public ImmutableHashSet<string> Nodes => FindFlapping(_nodes);
@@ -45,10 +47,11 @@ internal sealed class FlapScores(PlacementSettings settings, TimeProvider time)
         if (settings.FlapThreshold == 0)
             return;
 
+        Outages.FindFailedPeers(before, after).ForEach(RecordOutage);
         foreach (var (name, node) in before.View.Nodes)
         {
-            if (node.IsUp && node.Reachable && !before.IsPaused(name) && HasNewFailure(name, node, before, after))
-                RecordFlap(_nodes, name);
+            if (node.IsUp && node.Reachable && !after.IsStopping(name) && HasNewFailedBackend(name, before, after))
+                RecordFailure(name);
         }
 
         if (ReferenceEquals(before.Reports, after.Reports))
@@ -57,34 +60,31 @@ internal sealed class FlapScores(PlacementSettings settings, TimeProvider time)
         var owners = after.Owners();
         foreach (var (vip, owner) in before.Owners())
         {
-            // A takeover is not a flap if the active plan requested it or the previous owner is stopping.
+            // A takeover is not a flap if the active plan requested it or the previous owner is stopping. The outage of a node counts
+            // against that node alone.
             if (owners.TryGetValue(vip, out var now) && now != owner && after.RankOf(vip, now) != 0
-                && !before.IsStopping(owner) && !after.IsStopping(owner))
+                && !before.IsStopping(owner) && !after.IsStopping(owner) && !Outages.IsAnyRecent)
             {
                 RecordFlap(_vips, vip);
             }
         }
     }
 
-    /// <summary>Scores a failure that snapshots alone do not show.</summary>
+    /// <summary>Scores a failed backend or site, unless an outage explains it.</summary>
     public void RecordFailure(string node)
+    {
+        if (!Outages.IsAnyRecent)
+            RecordOutage(node);
+    }
+
+    public void RecordOutage(string node)
     {
         if (settings.FlapThreshold > 0)
             RecordFlap(_nodes, node);
     }
 
-    // A graceful leave is not a failure, nor is a restart by an operator.
-    private static bool HasNewFailure(string name, NodeMember node, ClusterSnapshot before, ClusterSnapshot after)
-    {
-        if (!after.View.Nodes.TryGetValue(name, out var now))
-            return true;
-
-        var failed = FailedBackendsOf(before, name);
-        return !now.IsLeaving
-            && (now.Incarnation != node.Incarnation
-                || !now.Reachable
-                || FailedBackendsOf(after, name).Any(backend => !failed.Contains(backend)));
-    }
+    private static bool HasNewFailedBackend(string name, ClusterSnapshot before, ClusterSnapshot after) =>
+        FailedBackendsOf(after, name).Except(FailedBackendsOf(before, name)).Any();
 
     private static ImmutableArray<string> FailedBackendsOf(ClusterSnapshot snapshot, string node) =>
         snapshot.Reports.TryGetValue(node, out var report) ? report.FailedBackends : [];

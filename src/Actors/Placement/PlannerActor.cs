@@ -7,6 +7,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Net.Model;
+using HaActors.Net.Redundancy;
 
 namespace HaActors.Actors.Placement;
 
@@ -22,6 +23,8 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
 
     private const string NoSnapshotError = "this node has not joined a cluster yet";
 
+    private static readonly TimeSpan ReturnPollInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly NodeTimings _timings;
     private readonly TimeProvider _time;
@@ -30,6 +33,9 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     private readonly MoveBudget _budget;
     private readonly SiteLosses _losses;
     private readonly Dictionary<string, ImmutableArray<SpreadMessages.SlotShare>> _slots = [];
+    private readonly HashSet<string> _unreached = [];       // the VIPs that have not arrived where this node's plans have sent them
+    private ImmutableHashSet<string> _flapping = [];        // as last published
+    private long? _awaitingReturnSince;
     private NodeConfiguration _settings;
     private ClusterSnapshot? _snapshot;
     private Plan _result = Plan.None;
@@ -49,6 +55,10 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         _unsettledSince = time.GetTimestamp();
 
         Receive<ClusterSnapshot>(OnSnapshot);
+        Receive<GossipMessages.UnchangedSnapshot>(_ => _flaps.Outages.OnRunning());
+        Receive<HealthMessages.IsolationChanged>(changed => RecordOwnOutage(_flaps.Outages.SetIsolated(changed.IsIsolated)));
+        Receive<VipMessages.VipStateChanged>(changed =>
+            RecordOwnOutage(_flaps.Outages.SetLinkDown(changed.Vip, changed.Trigger == TransitionCause.LinkDown)));
         Receive<SpreadMessages.SlotsAssigned>(dealt => _slots[dealt.Vip] = dealt.Shares);
         Receive<SettingsChanged>(OnSettingsChanged);
         Receive<LossDue>(_ => OnSnapshot(_snapshot!));
@@ -76,6 +86,24 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         _flaps.Configure(_settings.Placement);
         _budget.Configure(_settings.Placement);
         _slots.Retain(changed.NextSpreadVips);
+        foreach (var vip in changed.Vips.Removed)
+            _flaps.Outages.SetLinkDown(vip.Name, isDown: false);
+    }
+
+    private void RecordOwnOutage(bool hasBegun)
+    {
+        if (!hasBegun)
+            return;
+        _flaps.RecordOutage(_settings.Node.Name);
+        PublishFlapping();
+    }
+
+    private void PublishFlapping()
+    {
+        var flapping = _flaps.Nodes;
+        if (!flapping.SetEquals(_flapping))
+            Context.Parent.Tell(new GossipMessages.FlappingChanged([.. flapping.Order(StringComparer.Ordinal)]));
+        _flapping = flapping;
     }
 
     private void OnSnapshot(ClusterSnapshot snapshot)
@@ -83,6 +111,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         if (_snapshot is null || PlanningPolicy.IsInSync(_snapshot) || !_snapshot.View.Nodes.Keys.SequenceEqual(snapshot.View.Nodes.Keys))
             _unsettledSince = _time.GetTimestamp();
 
+        _flaps.Outages.OnRunning();
         if (_snapshot is not null)
         {
             // Keep the newer plan: the snapshot from the gossip actor may not contain the plan that this actor has just made.
@@ -95,6 +124,8 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
 
         _snapshot = snapshot;
         _losses.Observe(_settings, snapshot).ForEach(_flaps.RecordFailure);
+        PublishFlapping();
+        _unreached.RemoveWhere(vip => snapshot.Owners().TryGetValue(vip, out var owner) && snapshot.RankOf(vip, owner) == 0);
         if (_losses.NextDue is { } due)
             Timers.StartSingleTimer(nameof(LossDue), new LossDue(), due);
         if (!PlanningPolicy.MayPlan(snapshot, SyncTimedOut))
@@ -102,6 +133,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
             // Reset the planning state, so that this node always makes a plan when it next becomes leader. The previous leader may have
             // failed before it could make a plan that was due.
             (_plannedTrigger, _pendingTrigger, _upAtLastPlan) = (null, null, []);
+            _awaitingReturnSince = null;
             Timers.Cancel(nameof(PlanNow));
             Timers.Cancel(nameof(MoveInterval));
             return;
@@ -111,12 +143,13 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         if (snapshot.Plan.Epoch > 0 && !PlanConstraints.From(snapshot.Intent).AreFollowedBy(snapshot.Plan))
         {
             // The plan does not yet reflect a drain or pin. An operator is waiting for it, so the hold-down is skipped.
-            MakePlan();
+            MakePlan(snapshot);
         }
         else if (trigger == _plannedTrigger && _result.Stamp == snapshot.Plan.Stamp)
         {
             // Nothing has changed, and no other leader's plan has replaced the last one made here.
             _pendingTrigger = null;
+            _awaitingReturnSince = null;
             Timers.Cancel(nameof(PlanNow));
         }
         else if (!_upAtLastPlan.IsSupersetOf(UpNodes(snapshot)) && PlanningPolicy.HaveAllNodesReported(snapshot, _settings))
@@ -152,15 +185,20 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
 
     private void MakePlan()
     {
-        if (_snapshot is { } snapshot && PlanningPolicy.MayPlan(snapshot, SyncTimedOut))
-        {
-            Timers.Cancel(nameof(PlanNow));
+        if (_snapshot is not { } snapshot || !PlanningPolicy.MayPlan(snapshot, SyncTimedOut))
+            return;
+
+        _awaitingReturnSince ??= _time.GetTimestamp();
+        if (_time.GetElapsedTime(_awaitingReturnSince.Value) < _timings.ReportTimeout && PlanningPolicy.AwaitsReturn(InputFrom(snapshot)))
+            Timers.StartSingleTimer(nameof(PlanNow), PlanNow.Instance, ReturnPollInterval);
+        else
             MakePlan(snapshot);
-        }
     }
 
     private void MakePlan(ClusterSnapshot snapshot)
     {
+        Timers.Cancel(nameof(PlanNow));
+        _awaitingReturnSince = null;
         var input = InputFrom(snapshot) with { MaxMoves = _budget.Remaining };
         var decision = PlacementPlanner.Decide(input);
         var plan = decision.Plan;
@@ -191,8 +229,11 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         {
             if (!last.Rankings.TryGetValue(vip, out var before) || before != ranking)
                 LogRanking(plan.Epoch, vip, ranking);
+            if (ranking.Nodes is [var first, ..] && first != before?.Nodes.FirstOrDefault())
+                _unreached.Add(vip);
         }
 
+        _unreached.IntersectWith(plan.Rankings.Keys);
         _snapshot = snapshot.With(plan);
         _planSince = _time.GetTimestamp();
         Context.Parent.Tell(new GossipMessages.PlanMade(plan));
@@ -214,7 +255,8 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     private PlannerInput InputFrom(ClusterSnapshot snapshot)
     {
         var isMoving = _time.GetElapsedTime(_planSince) < _timings.HandoverTimeout;
-        return PlanningPolicy.InputFrom(snapshot, _settings, PlanConstraints.From(snapshot.Intent), _flaps, isMoving, _losses) with
+        var constraints = PlanConstraints.From(snapshot.Intent);
+        return PlanningPolicy.InputFrom(snapshot, _settings, constraints, _flaps, isMoving, _losses, _unreached) with
         {
             Now = _time.GetUtcNow(),
         };
@@ -234,9 +276,14 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         return table with { Rows = table.Rows.AddRange(takeovers) };
     }
 
-    private AdminMessages.WhatIfTable Simulate(AdminMessages.WhatIf query) => _snapshot is { } snapshot
-        ? WhatIfSimulator.Simulate(query.Change, query.Node, WhatIfSimulator.WithSettings(InputFrom(snapshot), query.Settings))
-        : new AdminMessages.WhatIfTable([], NoSnapshotError);
+    private AdminMessages.WhatIfTable Simulate(AdminMessages.WhatIf query)
+    {
+        if (_snapshot is null)
+            return new AdminMessages.WhatIfTable([], NoSnapshotError);
+
+        var input = InputFrom(WhatIfSimulator.MarkReplacedOwners(_snapshot, _settings.Node.Name));
+        return WhatIfSimulator.Simulate(query.Change, query.Node, WhatIfSimulator.WithSettings(input, query.Settings));
+    }
 
     private sealed record LossDue : INodeMessage;
 

@@ -61,15 +61,18 @@ internal static class PlanningPolicy
     /// plan would undo them.
     /// </param>
     /// <param name="losses">Null if no loss has settled.</param>
+    /// <param name="unreached">The VIPs that have not arrived at the plan's first node yet, so that it cannot have lost them.</param>
     public static PlannerInput InputFrom(
         ClusterSnapshot snapshot, NodeConfiguration settings, PlanConstraints constraints, FlapScores flaps, bool moving,
-        SiteLosses? losses = null)
+        SiteLosses? losses = null, IReadOnlySet<string>? unreached = null)
     {
-        var flapping = flaps.Nodes;
         var members = MembersOf(snapshot, settings, constraints.Drains)
-            .Select(node => node with { IsFlapping = flapping.Contains(node.Name) });
+            .Select(node => node with { IsFlapping = snapshot.IsFlapping(node.Name) });
         ImmutableArray<PlannerNode> ranked = [.. members, .. snapshot.View.IsAlone ? FormerMembers(snapshot, constraints.Drains) : []];
-        var owners = moving ? OwnersAfterMoves(snapshot, ranked) : snapshot.Owners();
+        var returns = new ReturnPolicy(snapshot, settings);
+        var inTransit = snapshot.Plan.Rankings.Keys.Where(vip => moving && IsInTransit(snapshot, vip, unreached?.Contains(vip) == true))
+            .Concat(settings.Vips.Where(returns.IsMovedByWeight).Select(vip => vip.Name));
+        var owners = OwnersAfterMoves(snapshot, ranked, [.. inTransit]);
         return new PlannerInput(
             SiteHandicaps.Add(ranked, settings, snapshot, owners, losses?.Settled ?? NoLosses),
             VipsOf(snapshot, settings),
@@ -82,6 +85,8 @@ internal static class PlanningPolicy
             Reclaims = snapshot.Reports.Values
                 .SelectMany(report => report.Reclaims ?? [], (report, vip) => KeyValuePair.Create(vip, report.Node))
                 .DistinctBy(each => each.Key).ToImmutableSortedDictionary(StringComparer.Ordinal),
+            Terms = snapshot.Owners().Keys.ToImmutableDictionary(vip => vip, vip => snapshot.TermOf(vip)!),
+            Returns = returns.FindReturns(),
             FlappingVips = flaps.Vips,
             CatalogHashes = string.Join(
                 ' ',
@@ -147,22 +152,26 @@ internal static class PlanningPolicy
         where !snapshot.View.Nodes.TryGetValue(name, out var node) || !node.IsFullMember
         select new PlannerNode(name, 0, drains.Contains(name), false, []);
 
-    private static ImmutableDictionary<string, string> OwnersAfterMoves(ClusterSnapshot snapshot, ImmutableArray<PlannerNode> nodes)
+    // A backup may win the election before the first node has received the plan.
+    private static bool IsInTransit(ClusterSnapshot snapshot, string vip, bool isUnreached) =>
+        !snapshot.HasUnplannedOwner(vip) || (isUnreached && snapshot.RankOf(vip, snapshot.Owners()[vip]) > 0);
+
+    private static ImmutableDictionary<string, string> OwnersAfterMoves(
+        ClusterSnapshot snapshot, ImmutableArray<PlannerNode> nodes, HashSet<string> inTransit)
     {
         // Do not count a stopping node as the owner of the VIPs planned for it. Those VIPs pass to the next nodes in their rankings
         // immediately, so the reported owners are more accurate than the plan.
         var present = nodes.Where(node => node.Reachable && !node.Stopping).Select(node => node.Name).ToHashSet();
         var planned = snapshot.Plan.Rankings
             .Where(pair => pair.Value.Nodes is [var first, ..] && present.Contains(first))
-            // A plan does not move a VIP away from an owner that was not a member when the plan was made.
-            .Where(pair => !snapshot.Owners().TryGetValue(pair.Key, out var owner) || snapshot.Plan.Includes(owner))
+            .Where(pair => inTransit.Contains(pair.Key))
             .Select(pair => KeyValuePair.Create(pair.Key, pair.Value.Nodes[0]));
         return snapshot.Owners().SetItems(planned);
     }
 
     /// <summary>
     /// Returns a key that changes when a new plan is needed. Owners and reachability are left out on purpose: a VRRP takeover follows the
-    /// existing plan, and an unreachable node may return shortly.
+    /// existing plan, and an unreachable node may return shortly. Its return changes the key.
     /// </summary>
     /// <param name="missed">
     /// The nodes that were unreachable when the last plan was made, so that the plan left their VIPs unchanged. The key changes when one of
@@ -179,10 +188,31 @@ internal static class PlanningPolicy
         + $"|{input.CatalogHashes}|{string.Join(';', input.Nodes.Select(node =>
             string.Join('+', node.MissingVips.Union(node.Gaps.Keys).Order(StringComparer.Ordinal))))}"
         + $"|{string.Join(',', input.Drains)}|{string.Join(',', input.Pins)}|{string.Join(',', input.Reclaims)}"
+        + $"|{string.Join(',', FindUndecided(input).Order(StringComparer.Ordinal))}"
         // Without preemption a VIP stays with its current owner, so a change of owner requires a new plan.
         + $"|{string.Join(',', input.Vips.Where(vip => !vip.Preempt).Select(vip => input.Owners.GetValueOrDefault(vip.Name)))}"
         // A node that is alone plans only the VIPs that it owns.
         + (input.IsAlone ? $"|{string.Join(',', input.Owners.Keys.Concat(input.ExternalMasters.Keys).Order(StringComparer.Ordinal))}" : "");
+
+    /// <summary>True if a plan would decide on a return with incomplete facts, and no VIP has to leave its owner.</summary>
+    public static bool AwaitsReturn(PlannerInput input)
+    {
+        return input.Returns.Values.Any(each => each.Phase is ReturnPhase.Recovering or ReturnPhase.Reporting) && !input.Vips.Any(IsUrgent);
+
+        bool IsUrgent(VipSettings vip) =>
+            input.Nodes.Any(node => node.Name == input.Terms.GetValueOrDefault(vip.Name)?.Node && node.FitnessFor(vip) >= Fitness.Doubtful);
+    }
+
+    /// <summary>The VIPs with a return that is due, or whose first node waits for a plan that knows the owner.</summary>
+    private static IEnumerable<string> FindUndecided(PlannerInput input)
+    {
+        var waiting = from term in input.Terms
+                      let ranking = input.Last.Rankings.GetValueOrDefault(term.Key)
+                      where ranking is { Nodes.IsEmpty: false } && ranking.Nodes[0] != term.Value.Node && ranking.Ends != term.Value
+                      where input.Nodes.Any(node => node.Name == ranking.Nodes[0] && node.Reachable)
+                      select $"{term.Key} {term.Value.Node}";
+        return waiting.Concat(input.Returns.Where(each => each.Value.IsDue).Select(each => each.Key));
+    }
 
     /// <summary>Returns the reason why the node cannot be drained or undrained, or null if it can.</summary>
     public static string? ValidateDrain(ClusterSnapshot snapshot, string node, bool drain) =>

@@ -37,8 +37,8 @@ internal static class RankPriority
     /// </summary>
     public const byte Spared = RedundancyMachine.MinPriority;
 
-    /// <summary>The priority of a planned owner that receives no packets. It outranks only other nodes that cannot serve the VIP.</summary>
-    public const byte DeafOwner = Spared + 1;
+    /// <inheritdoc cref="OwnerPriority.Deaf"/>
+    public const byte DeafOwner = OwnerPriority.Deaf;
 
     /// <summary>The priority for a rank when there is no plan. It starts at 100 for the first rank and is never below 2.</summary>
     public static byte ForFallbackRank(int rank, int nodes) => MapRankToRange(rank, nodes, HighestFallback, RedundancyMachine.MinPriority);

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Vips;
 
 namespace HaActors.Actors.Placement;
 
@@ -18,6 +20,10 @@ internal static class WhatIfSimulator
         // former members.
         if (input.IsAlone && change.Length > 0)
             input = input with { Nodes = [.. input.Nodes.Where(candidate => candidate.Reachable)], IsAlone = false };
+
+        // A drain or a further loss removes the unreachable members early.
+        if (change is "lose" or "drain")
+            input = input with { Nodes = input.Nodes.RemoveAll(candidate => !candidate.Reachable && candidate.Name != node) };
 
         var known = input.Nodes.FirstOrDefault(candidate => candidate.Name == node);
         var failure = (change, known) switch
@@ -46,7 +52,7 @@ internal static class WhatIfSimulator
                    let now = before.GetValueOrDefault(vip.Name, "")
                    let wire = afterFailover.GetValueOrDefault(vip.Name, "")
                    let then = plan.Rankings.GetValueOrDefault(vip.Name)?.Nodes.FirstOrDefault() ?? ""
-                   where now != then
+                   where now != then && !input.Nodes.Any(candidate => candidate.Name == then && !candidate.Reachable)
                    select now != wire && wire == then
                        ? new AdminMessages.WhatIfRow(vip.Name, now, then, "wire", $"runner-up of {now}")
                        : new AdminMessages.WhatIfRow(vip.Name, now, then, "plan", plan.Rankings[vip.Name].Reason);
@@ -59,9 +65,29 @@ internal static class WhatIfSimulator
     public static PlannerInput WithSettings(PlannerInput input, NodeConfiguration? next) => next is null ? input : input with
     {
         Vips = next.Vips,
+        Owners = input.Owners.SetItems(
+            from renamed in VipRenames.Find(input.Vips, next.Vips)
+            where input.Owners.ContainsKey(renamed.Key)
+            select KeyValuePair.Create(renamed.Value.Name, input.Owners[renamed.Key])),
         ReturnHome = next.Placement.ReturnHome,
         Nodes = [.. input.Nodes.Select(node => node with { MissingVips = [], Gaps = [] })],
     };
+
+    /// <summary>
+    /// Marks a member as unreachable if its heartbeats have stopped and another node has one of its VIPs. The cluster's failure detector
+    /// needs seconds longer.
+    /// </summary>
+    public static ClusterSnapshot MarkReplacedOwners(ClusterSnapshot snapshot, string self)
+    {
+        var silent = snapshot.Reports.GetValueOrDefault(self)?.Observed?.Silent ?? [];
+        var claims = snapshot.Reports.Values.SelectMany(report => report.Owned).ToLookup(owned => owned.Vip);
+        var lost = from member in snapshot.View.Nodes.Values
+                   let report = snapshot.Reports.GetValueOrDefault(member.Name)
+                   where report?.Observed?.Addresses.Any(silent.Contains) == true
+                   where report.Owned.Any(owned => claims[owned.Vip].Count() > 1)
+                   select KeyValuePair.Create(member.Name, member with { Reachable = false });
+        return snapshot with { View = snapshot.View with { Nodes = snapshot.View.Nodes.SetItems(lost) } };
+    }
 
     private static ImmutableDictionary<string, string> OwnersOf(PlannerInput input) => input.Vips
         .Select(vip =>

@@ -198,6 +198,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         && report.Catalog?.IsValid != false
         && (report.Routes is not { } routes || HasNoNulls(routes))
         && (report.Relay is not { } relay || HasNoNulls(relay))
+        && HasNoNulls(report.Connections ?? [])
+        && HasNoNulls(report.Flapping ?? [])
         && (report.Kept is not { } kept || HasNoNulls(kept))
         && (report.StalePrimaries is not { } stale || (HasNoNulls(stale) && stale.All(entry => entry.IsValid())))
         && (report.Absent is not { } absent || (HasNoNulls(absent) && absent.All(entry => entry.IsValid)));

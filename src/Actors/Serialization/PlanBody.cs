@@ -26,6 +26,10 @@ internal sealed record PlanBody(
     /// <summary>See <see cref="Plan.MadeAt"/>.</summary>
     public long? MadeAt { get; init; }
 
+    /// <summary>See <see cref="Plan.HasTerms"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasTerms { get; init; }
+
     public static PlanBody From(Plan plan)
     {
         var nodes = plan.Rankings.Values.SelectMany(ranking => ranking.Nodes).Distinct().Order(StringComparer.Ordinal).ToArray();
@@ -44,7 +48,11 @@ internal sealed record PlanBody(
                         [.. pair.Value.Nodes.Select(name => index[name])],
                         pair.Value.Reason,
                         pair.Value.IsRelief,
-                        pair.Value.IsSpared)),
+                        pair.Value.IsSpared)
+                    {
+                        Ends = pair.Value.Ends,
+                        Awaited = pair.Value.Awaited,
+                    }),
             ],
             plan.Pins.ToDictionary(),
             [.. plan.Drains],
@@ -52,6 +60,7 @@ internal sealed record PlanBody(
         {
             Members = plan.Members?.ToArray(),
             MadeAt = plan.MadeAt,
+            HasTerms = plan.HasTerms,
         };
     }
 
@@ -80,6 +89,8 @@ internal sealed record PlanBody(
                 {
                     IsRelief = vip.IsRelief,
                     IsSpared = vip.IsSpared,
+                    Ends = vip.Ends,
+                    Awaited = vip.Awaited,
                 },
                 StringComparer.Ordinal),
             Pins.ToImmutableSortedDictionary(StringComparer.Ordinal))
@@ -88,10 +99,18 @@ internal sealed record PlanBody(
             Members = Members?.ToImmutableSortedSet(StringComparer.Ordinal),
             Origin = Origin,
             MadeAt = MadeAt,
+            HasTerms = HasTerms,
         };
     }
 
     /// <summary>One VIP of the plan.</summary>
     /// <param name="IsRelief">Always false from a node of an earlier version. The same applies to <paramref name="IsSpared"/>.</param>
-    internal sealed record Ranking(string Name, byte[] Ranks, string Reason, bool IsRelief = false, bool IsSpared = false);
+    internal sealed record Ranking(string Name, byte[] Ranks, string Reason, bool IsRelief = false, bool IsSpared = false)
+    {
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public OwnerTerm? Ends { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? Awaited { get; init; }
+    }
 }

@@ -19,7 +19,8 @@ internal sealed class ServiceCheck(NodeConfiguration settings, ClusterSnapshot s
     /// <summary>Returns the faults that affect clients now, each with only the VIPs that its node owns.</summary>
     public IEnumerable<ServiceFault> FindUnserved()
     {
-        var owned = Nodes.SelectMany(node => snapshot.Reports[node].Owned, (node, vip) => (Node: node, vip.Vip)).ToHashSet();
+        var owned = Nodes.SelectMany(node => snapshot.Reports[node].Owned, (node, vip) => (Node: node, Vip: LocalNameOf(vip.Vip)))
+            .ToHashSet();
         var foreign = snapshot.ExternalMasters().Keys;
         foreach (var vip in settings.Vips.Select(vip => vip.Name).Except(owned.Select(each => each.Vip)).Except(foreign))
             yield return new ServiceFault(FaultKind.NoOwner, "", "has no owner", [vip]);
@@ -52,6 +53,15 @@ internal sealed class ServiceCheck(NodeConfiguration settings, ClusterSnapshot s
 
     /// <summary>False for a frontend that an operator has drained. It is not expected to serve.</summary>
     public bool IsOpen(FrontendSettings frontend) => snapshot.Intent.Overrides.StateOf("", frontend.Name) == AdminState.Ready;
+
+    /// <summary>While a rename is rolled out, the owner has another name for the same addresses.</summary>
+    private string LocalNameOf(string vip)
+    {
+        var reported = CatalogComparison.From(snapshot).Vips.FirstOrDefault(each => each.Name == vip);
+        if (reported is null || settings.Vips.Any(own => own.Name == vip))
+            return vip;
+        return settings.Vips.FirstOrDefault(own => own.Addresses.Any(prefix => reported.Addresses.Contains($"{prefix}")))?.Name ?? vip;
+    }
 
     private IEnumerable<ServiceFault> FindRouteFaults(ClusterMessages.NodeReport report)
     {

@@ -7,6 +7,7 @@ using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
+using HaActors.Net.Status;
 
 namespace HaActors.Actors.Serving;
 
@@ -206,9 +207,17 @@ internal sealed class ServiceSurvey
             return known;
 
         var inService = _nodes.FindAll(node => !_snapshot.IsDrainedOrStopping(node));
-        var nodes = _map.VipsOf(frontend).SelectMany(vip => vip.Spread == VipSpread.None ? [OwnerOf(vip)] : inService.Append(OwnerOf(vip)));
-        return _entryNodes[frontend.Name] = _map.VipsOf(frontend).Any() ? [.. nodes.Distinct()] : inService;
+        var vips = _map.VipsOf(frontend).ToList();
+        if (!vips.TrueForAll(HasNeverServed))
+            vips.RemoveAll(HasNeverServed);
+        var nodes = vips.SelectMany(vip => vip.Spread == VipSpread.None ? [OwnerOf(vip)] : inService.Append(OwnerOf(vip)));
+        return _entryNodes[frontend.Name] = vips.Count > 0 ? [.. nodes.Distinct()] : inService;
     }
+
+    // A new VIP that waits for its address or id has no clients that could fail.
+    private bool HasNeverServed(VipSettings vip) => !_owners.ContainsKey(vip.Name)
+        && (_snapshot.Reports.GetValueOrDefault(Self)?.Problems ?? []).Any(
+            each => each is { Kind: IdClashProblems.Kind or IdClashProblems.AddressKind, IsBad: true } && each.Subject == vip.Name);
 
     // An owner that sends no reports, or that this node has not heard of yet, is assumed to reach the same servers as this node.
     private string OwnerOf(VipSettings vip)

@@ -22,6 +22,13 @@ public sealed class VipNotifier
     /// <summary>The last notified state of each VIP. An upgrade passes it on, so that it runs no program for an unchanged state.</summary>
     public IDictionary<string, string> LastNotified => _lastNotified;
 
+    /// <summary>A rename changes no state, so it runs no program.</summary>
+    public void Rename(string former, string name)
+    {
+        if (_lastNotified.TryRemove(former, out var state))
+            _lastNotified[name] = state;
+    }
+
     /// <summary>Runs the programs for a transition. A fault also keeps the rest of the VIP's group from starting.</summary>
     public void OnStateChanged(NotifyQueues queues, NodeConfiguration settings, VipSettings vip, VipMessages.VipStateChanged changed)
     {

@@ -140,6 +140,9 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
 
     private void OnSettingsChanged(SettingsChanged changed)
     {
+        var renamed = VipRenames.Find(_settings.Vips, changed.Next.Vips);
+        foreach (var (former, vip) in renamed)
+            _services.VipPrograms.Rename(former, vip.Name);
         _latest.Value = _settings = changed.Next;
         _configuredRankings = FallbackRanking.Compute(_settings);
         _handover.Tell(changed);
@@ -159,6 +162,13 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         StartVips(_settings.Vips.RemoveAll(vip => _vips.ContainsKey(vip.Name)));
         foreach (var vip in changed.Vips.Changed)
             _vips[vip.Name].Tell(new VipMessages.ConfigureVip(_vipSettings[vip.Name] = vip));
+
+        // The actor of a renamed VIP must know the state before its first assignment, or an owner would request a backup's priority.
+        foreach (var (former, vip) in renamed)
+        {
+            if (_view.Vips.TryGetValue(former, out var last))
+                OnTransition(new VipMessages.VipTransitioned(last with { Vip = vip.Name, From = last.To }));
+        }
 
         // A track that has already failed keeps a new VIP from starting.
         _tracks.Retain(changed.NextTracks);

@@ -23,6 +23,9 @@ public sealed class DeferredHandoverNetwork(Func<HandoverNetwork> start) : IHand
 
     public Task AbortConnectionsAsync(VipSettings vip) => _network.Value.AbortConnectionsAsync(vip);
 
+    public Task<int> CountOtherConnectionsAsync(VipSettings vip, IReadOnlySet<int> ports) =>
+        _network.Value.CountOtherConnectionsAsync(vip, ports);
+
     public Task<int> CountConnectionsAsync(VipSettings vip) => _network.Value.CountConnectionsAsync(vip);
 
     public Task<string?> SpreadAsync(VipSettings vip, SlotRouting routing) => _network.Value.SpreadAsync(vip, routing);

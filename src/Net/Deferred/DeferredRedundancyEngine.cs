@@ -43,6 +43,8 @@ public sealed class DeferredRedundancyEngine(Func<IRedundancyEngine> start) : IR
 
     public void SuspectNode(IPAddress address) => _engine?.SuspectNode(address);
 
+    public void Rename(string vip, string name) => _engine?.Rename(vip, name);
+
     public void Close(string vip, string cause) => _engine?.Close(vip, cause);
 
     public void ExpectNodes(int others, bool mayReturn = false) =>

@@ -35,6 +35,8 @@ public sealed class ProviderRoutes(IRedundancyEngine engine, SegmentMonitor wire
         {
             _accounts = routed.Select(vip => vip.Provider!).Distinct()
                 .ToDictionary(provider => provider, provider => _accounts.GetValueOrDefault(provider) ?? CreateAccount(node, provider));
+            // No transition ends the ownership under the former name of a renamed VIP.
+            _owned.IntersectWith(vips.Select(vip => vip.Name));
             (obsolete, _routes) = (_routes, []);
             foreach (var (vip, address) in routed.SelectMany(vip => vip.Addresses, (vip, prefix) => (vip, prefix.Address)))
             {

@@ -17,6 +17,9 @@ public interface IRedundancyEngine : IRedundancyCounters, IDisposable
     /// <param name="priority">This node's priority for the VIP, 2-254.</param>
     void Open(VipSettings vip, byte priority);
 
+    /// <summary>Renames an open VIP without a transition, and reports its state under the new name. Unknown names are ignored.</summary>
+    void Rename(string vip, string name);
+
     /// <summary>Changes the priority of an open VIP. Unknown names are ignored.</summary>
     /// <param name="cause">The reason, reported with the resulting transitions.</param>
     void SetPriority(string vip, byte priority, string cause);

@@ -45,6 +45,9 @@ public static class OwnerPriority
     /// <summary>Upper bound for all other backups.</summary>
     public const byte MaxBackup = 248;
 
+    /// <summary>The priority of a planned owner that receives no packets. It outranks only other nodes that cannot serve the VIP.</summary>
+    public const byte Deaf = RedundancyMachine.MinPriority + 1;
+
     /// <summary>The largest priority difference between consecutive ranks of a placement plan.</summary>
     public const int MaxRankStep = 40;
 

@@ -102,12 +102,15 @@ public sealed partial class ConnectionRelay(
             _grace = grace;
             _quic.Configure(quic, Now + _vips.Select(vip => vip.DrainTimeout).DefaultIfEmpty().Max());
             _sole.Doubt(Now);
+            foreach (var (former, vip) in VipRenames.Find(_vips, vips))
+                Rename(former, vip);
             var spread = _vips.Where(vip => vip.Spread != VipSpread.None).Select(vip => vip.Name).Except(_owned).ToHashSet();
             _expectedPeers = expectedPeers;
             _vips = [.. vips.Where(vip => vip.IsRelayed)];
             foreach (var vip in _vips.Where(vip => spread.Contains(vip.Name) && NeedsHolding(vip)))
                 _drains.Begin(vip, Now);
             _links = [.. _vips.Where(vip => vip.RelayInterface is not null).GroupBy(Link.KeyOf).Select(group => CreateLink([.. group]))];
+            _drains.Configure(vips);
             _drains.Abort(
                 old => !vips.Any(vip => vip.Name == old.Name && vip.Addresses.Intersect(old.Addresses).Any()),
                 "the addresses were removed from the configuration");
@@ -140,12 +143,13 @@ public sealed partial class ConnectionRelay(
         {
             var before = ObserveAll();
             var facts = (_peers.IsEmpty, _peers.DoAllMembersRelay);
+            var comparesOthers = !cluster.Compared.SetEquals(_cluster.Compared);
             _cluster = cluster;
             _drains.SetCluster(cluster, _owned, Now);
             _peers.Update(_pauses.Extend(cluster.Members, Now));
             _sole.Update(_peers.Members);
             if (facts != (_peers.IsEmpty, _peers.DoAllMembersRelay) || !before.SequenceEqual(ObserveAll())
-                || !_soleVips.SetEquals(FindSoleVips()) || _links.Any(link => AbortUselessDrains(link, Observe(link))))
+                || !_soleVips.SetEquals(FindSoleVips()) || _links.Any(link => AbortUselessDrains(link, Observe(link))) || comparesOthers)
             {
                 Apply();
             }
@@ -200,6 +204,14 @@ public sealed partial class ConnectionRelay(
             _progress = Progress.Disposed;
             _timer?.Dispose();
         }
+    }
+
+    private void Rename(string former, VipSettings vip)
+    {
+        if (_owned.Remove(former))
+            _owned.Add(vip.Name);
+        _unfit.Remove(former);
+        _drains.Rename(former, vip.Name);
     }
 
     private Link CreateLink(ImmutableArray<VipSettings> vips) =>
@@ -299,19 +311,8 @@ public sealed partial class ConnectionRelay(
         _nextCount = Now + (CountInterval / 2);
         _drains.AbortExpired(Now);
         _drains.Abort(vip => _result.Unheld.Contains(vip.Name), "the address could not be kept");
-        foreach (var vip in _drains.Vips)
-            Continue(network.CountConnectionsAsync(vip), count => OnCounted(vip.Name, count));
+        CountConnections();
     });
-
-    private void OnCounted(string vip, int connections)
-    {
-        // A foreign router relays nothing, so local clients would wait in vain for the drain to end.
-        if (_cluster.Foreign.Contains(vip))
-            _drains.Cancel(vip);
-        else if (!_drains.OnCounted(vip, connections, _cluster.Switching.Contains(vip)))
-            return;
-        Apply();
-    }
 
     private void Update(Action change)
     {
@@ -453,6 +454,7 @@ public sealed partial class ConnectionRelay(
         ReportBlockedPaths();
         PublishProofs();
         Publish();
+        PublishCounts();
         Array.ForEach(callbacks, callback => callback());
         ScheduleTimer();
 
@@ -526,7 +528,8 @@ public sealed partial class ConnectionRelay(
         // The timer fires at multiples of the interval, so that frequent plans do not postpone it.
         var now = Now;
         var isAnySilent = _links.Any(link => link.Nodes.NextDeadline is not null);
-        var interval = Draining.IsEmpty && _result.Error is null && !isAnySilent && !_paths.IsTesting ? RefreshInterval : CountInterval;
+        var isCounting = !Draining.IsEmpty || ComparedVips.Any();
+        var interval = !isCounting && _result.Error is null && !isAnySilent && !_paths.IsTesting ? RefreshInterval : CountInterval;
         var deadlines = _links.SelectMany(link => new[] { link.Nodes.NextDeadline, link.Departures.NextAfter(now) });
         var due = deadlines.Append(interval * (Math.Floor(now / interval) + 1)).Min()!.Value;
         if (now < UnheardUntil && UnheardUntil < due)

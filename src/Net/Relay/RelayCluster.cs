@@ -13,7 +13,10 @@ public sealed record RelayCluster(ImmutableArray<RelayMember> Members, Immutable
 
     public DrainLimit DrainLimit { get; init; }
 
-    /// <summary>The node that each VIP is pinned to, unless that is this node.</summary>
+    /// <summary>The VIPs whose connections the leader is about to compare with those of a returning node.</summary>
+    public ImmutableHashSet<string> Compared { get; init; } = [];
+
+    /// <summary>The node that an operator has pinned each VIP to, unless that is this node.</summary>
     public ImmutableDictionary<string, string> Pins { get; init; } = [];
 }
 

@@ -8,18 +8,62 @@ namespace HaActors.Net.Relay;
 /// <summary>The VIPs that have left this node while it may still have connections to them. Not thread-safe.</summary>
 internal sealed partial class VipDrains(IHandoverNetwork network, ILogger logger)
 {
+    // Telling the programs apart takes a list of all connections, which costs more than a count.
+    private static readonly TimeSpan OverdueInterval = TimeSpan.FromSeconds(5);
+
     private readonly SortedDictionary<string, Drain> _drains = new(StringComparer.Ordinal);
     private readonly HashSet<string> _ordered = [];     // the VIPs whose ordered move has not happened yet
     private RelayCluster _cluster = RelayCluster.Empty;
 
     public ImmutableArray<VipSettings> Vips => [.. _drains.Values.Select(drain => drain.Vip)];
 
+    public IEnumerable<VipConnections> Counts =>
+        from drain in _drains.Values
+        where drain.Remaining is not null
+        select new VipConnections(drain.Vip.Name, drain.Remaining!.Value, Math.Min(drain.Overdue, drain.Remaining.Value));
+
+    /// <summary>The connections that aborted drains had at their last count.</summary>
+    public long Resets { get; private set; }
+
     public bool Contains(string vip) => _drains.ContainsKey(vip);
 
     public void Begin(VipSettings vip, TimeSpan now)
     {
-        _drains[vip.Name] = new Drain(vip, Deadline: null);
+        _drains[vip.Name] = new Drain(vip, Since: now);
         UpdateDeadlines(now);
+    }
+
+    public void Rename(string former, string name)
+    {
+        if (_drains.Remove(former, out var drain))
+            _drains[name] = drain with { Vip = drain.Vip with { Name = name } };
+    }
+
+    /// <summary>Applies changed timeouts. A deadline that is already set stays, unless the VIP keeps no connections any more.</summary>
+    public void Configure(ImmutableArray<VipSettings> vips)
+    {
+        foreach (var vip in vips)
+        {
+            if (_drains.TryGetValue(vip.Name, out var drain) && drain.Vip.DrainTimeout != vip.DrainTimeout)
+                _drains[vip.Name] = drain with { Vip = drain.Vip with { DrainTimeout = vip.DrainTimeout }, Overdue = 0 };
+        }
+
+        Abort(vip => vip.DrainTimeout == TimeSpan.Zero, "drain-timeout was set to 0s");
+    }
+
+    /// <summary>Returns the drains that have outlasted their timeout and are due for <see cref="SetOverdue"/>.</summary>
+    public List<VipSettings> TakeOverdue(TimeSpan now)
+    {
+        var due = _drains.Values.Where(drain => now >= drain.Since + drain.Vip.DrainTimeout && now >= drain.NextOverdueCount).ToList();
+        foreach (var drain in due)
+            _drains[drain.Vip.Name] = drain with { NextOverdueCount = now + OverdueInterval };
+        return due.ConvertAll(drain => drain.Vip);
+    }
+
+    public void SetOverdue(string vip, int connections)
+    {
+        if (_drains.TryGetValue(vip, out var drain))
+            _drains[vip] = drain with { Overdue = connections };
     }
 
     /// <summary>Only a new pin is an order. The return of a pinned VIP after a failover is not.</summary>
@@ -42,6 +86,7 @@ internal sealed partial class VipDrains(IHandoverNetwork network, ILogger logger
         {
             _drains.Remove(vip.Name, out var drain);
             LogAborted(logger, vip.Name, reason, drain!.Remaining ?? 0);
+            Resets += drain.Remaining ?? 0;
             _ = network.AbortConnectionsAsync(vip);
         }
     }
@@ -80,7 +125,12 @@ internal sealed partial class VipDrains(IHandoverNetwork network, ILogger logger
     }
 
     /// <param name="Remaining">The connections at the last count; null before the first.</param>
-    private sealed record Drain(VipSettings Vip, TimeSpan? Deadline, int? Remaining = null);
+    private sealed record Drain(VipSettings Vip, TimeSpan Since, TimeSpan? Deadline = null, int? Remaining = null)
+    {
+        public int Overdue { get; init; }
+
+        public TimeSpan NextOverdueCount { get; init; }
+    }
 
     [LoggerMessage(LogLevel.Information, "{Vip}: {Connections} connections stay here until they end; the address has left this node")]
     private static partial void LogDraining(ILogger logger, string vip, int connections);

@@ -105,6 +105,11 @@ public sealed partial class HandoverNetwork : IHandoverNetwork
         return Quic is { MayExist: true } ? count + await Quic.CountAsync(AddressesOf(vip)).ConfigureAwait(false) : count;
     }
 
+    public Task<int> CountOtherConnectionsAsync(VipSettings vip, IReadOnlySet<int> ports) => InvokeAsync(
+        () => vip.RelayedAddresses().SelectMany(prefix => TcpSockets.ListConnectionsTo(prefix.Address))
+            .Count(flow => !ports.Contains(flow.LocalPort)),
+        0);
+
     public Task<string?> SpreadAsync(VipSettings vip, SlotRouting routing) => InvokeAsync(() => Spread(vip, routing),
         "the kernel rejected the change");
 

@@ -17,6 +17,9 @@ public interface IHandoverNetwork : IDisposable
     /// <summary>Counts this node's open TCP and QUIC connections to a VIP's addresses.</summary>
     Task<int> CountConnectionsAsync(VipSettings vip);
 
+    /// <summary>Counts this node's open TCP connections to a VIP's addresses, except those to the given ports.</summary>
+    Task<int> CountOtherConnectionsAsync(VipSettings vip, IReadOnlySet<int> ports);
+
     /// <summary>Resets this node's TCP and QUIC connections to a VIP's addresses.</summary>
     Task AbortConnectionsAsync(VipSettings vip);
 

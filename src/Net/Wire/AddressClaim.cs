@@ -10,6 +10,9 @@ public readonly record struct AddressClaim(WireAddress Address, MacAddress Mac, 
     /// <summary>True for a neighbour advertisement without the override flag, as a proxy sends it (RFC 4861 section 7.2.8).</summary>
     public bool IsTentative { get; private init; }
 
+    /// <summary>True for an ARP reply to a gratuitous request. It looks like an announcement, but is sent to one host.</summary>
+    public bool AnswersAnnouncement { get; private init; }
+
     /// <summary>Whether the frame's type can carry a claim, regardless of its content.</summary>
     public static bool IsCandidate(ReadOnlySpan<byte> frame) =>
         EthernetHeader.TryRead(frame, out var ethernet) && (ethernet.EtherType == EthernetHeader.Arp
@@ -24,7 +27,10 @@ public readonly record struct AddressClaim(WireAddress Address, MacAddress Mac, 
         if (ArpFrame.TryRead(frame, out var arp))
         {
             claim = new(
-                arp.SenderIp, arp.SenderMac, arp.Operation == ArpFrame.Reply && !arp.IsGratuitous ? arp.TargetIp : default(WireAddress));
+                arp.SenderIp, arp.SenderMac, arp.Operation == ArpFrame.Reply && !arp.IsGratuitous ? arp.TargetIp : default(WireAddress))
+            {
+                AnswersAnnouncement = arp is { Operation: ArpFrame.Reply, IsGratuitous: true } && (frame[0] & GroupBit) == 0,
+            };
             return arp.SenderIp != 0;
         }
 
@@ -36,6 +42,9 @@ public readonly record struct AddressClaim(WireAddress Address, MacAddress Mac, 
         };
         return true;
     }
+
+    // Set in the first byte of a broadcast or multicast MAC address.
+    private const int GroupBit = 1;
 
     // RFC 8200 section 3: byte 6 of the IPv6 header.
     private const int NextHeaderOffset = EthernetHeader.Size + 6;

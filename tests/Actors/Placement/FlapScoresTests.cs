@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Cluster;
 using HaActors.Actors.Model;
 using HaActors.Actors.Placement;
@@ -107,6 +108,33 @@ public sealed class FlapScoresTests
         Assert.Empty(flaps.Nodes);
     }
 
-    private static void Lose(FlapScores flaps) =>
-        flaps.Observe(Snapshots.Of(3), Snapshots.Of(3).With("h2", node => node with { Reachable = false }));
+    [Fact]
+    public void Peer_whose_reports_arrive_is_not_blamed_for_the_view_of_a_returning_node()
+    {
+        var flaps = new FlapScores(new PlacementSettings { FlapThreshold = 1 }, _clock);
+
+        Lose(flaps, heard: ["h2", "h3"]);
+
+        Assert.Empty(flaps.Nodes);
+    }
+
+    [Fact]
+    public void Node_that_hears_no_majority_blames_no_peer()
+    {
+        var flaps = new FlapScores(new PlacementSettings { FlapThreshold = 1 }, _clock);
+
+        Lose(flaps, heard: []);
+
+        Assert.Empty(flaps.Nodes);
+    }
+
+    private void Lose(FlapScores flaps) => Lose(flaps, heard: ["h3"]);
+
+    private void Lose(FlapScores flaps, string[] heard)
+    {
+        var whole = Snapshots.Of(3) with { ReceivedAt = heard.ToImmutableDictionary(node => node, _ => _clock.GetTimestamp()) };
+        var split = whole.With("h2", node => node with { Reachable = false });
+        flaps.Observe(whole, split);
+        flaps.Observe(split, whole);
+    }
 }

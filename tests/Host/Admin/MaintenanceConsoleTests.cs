@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
@@ -56,6 +57,12 @@ public sealed class MaintenanceConsoleTests : IAsyncLifetime
         Assert.Empty(_drained);
     }
 
+    [Theory]
+    [InlineData("", "standby")]
+    [InlineData("standby", "")]
+    public async Task Plan_names_the_connections_of_a_node_without_the_vip(string lose, string drain) => Assert.StartsWith(
+        "standby still serves 10 connections to v1.", (await Create(isInteractive: true).PlanAsync(lose, drain, "", "json")).Warning);
+
     private MaintenanceConsole Create(bool isInteractive)
     {
         var drained = _drained;
@@ -84,7 +91,12 @@ public sealed class MaintenanceConsoleTests : IAsyncLifetime
         {
             var server = new ServerView("s1", "a:1", HealthState.Up, ServerCondition.Usable, default) { Node = "host" };
             var backend = new BackendView("db", "db", [server]);
-            return new([], []) { Backends = [backend], Entries = [new("db", state, [backend], []) { Kind = EntryKind.Service }] };
+            return new([], [])
+            {
+                Backends = [backend],
+                Entries = [new("db", state, [backend], []) { Kind = EntryKind.Service }],
+                Kept = ImmutableDictionary<string, KeptConnections>.Empty.Add("standby", new([new("v1", 10)], Resets: 0)),
+            };
         }
     }
 }

@@ -44,6 +44,10 @@ public sealed class FakeHandover : IHandoverNetwork
 
     public Task AbortConnectionsAsync(VipSettings vip) => RecordCall($"abort {vip.Name}");
 
+    /// <summary>All connections go to port 80.</summary>
+    public Task<int> CountOtherConnectionsAsync(VipSettings vip, IReadOnlySet<int> ports) =>
+        Task.FromResult(ports.Contains(80) ? 0 : Connections);
+
     public Task<int> CountConnectionsAsync(VipSettings vip)
     {
         Interlocked.Increment(ref _counts);

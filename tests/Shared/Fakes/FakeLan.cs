@@ -164,6 +164,16 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
     public void RaiseWarning(string vip, string text) => lan.Change(
         this, () => _observers.ForEach(observer => observer(_machines[vip] with { From = _machines[vip].To, Remark = text })), "");
 
+    public void Rename(string vip, string name) => lan.Change(
+        this,
+        () =>
+        {
+            _machines.Remove(vip);
+            if (Priorities.Remove(vip, out var priority))
+                Priorities[name] = priority;
+        },
+        "renamed");
+
     public void Close(string vip, string cause) => lan.Change(this, () => Remove(vip, cause), cause);
 
     public IDisposable Subscribe(Action<VipTransition> observer, Action? present = null)

@@ -35,7 +35,7 @@ internal sealed class FitnessTable(ImmutableArray<PlannerNode> nodes)
     private Fitness[] ComputeRow(VipSettings vip)
     {
         Fitness[] row = [.. nodes.Select(node => IsEligible(node) ? node.FitnessFor(vip) : None)];
-        var able = nodes.Where((node, i) => row[i] is <= Fitness.ZeroWeight or Fitness.Drained && node.Reachable && !node.Stopping).Count();
+        var able = nodes.Where((node, i) => row[i] is <= Fitness.Flapping or Fitness.Drained && node.Reachable && !node.Stopping).Count();
         return able < 2 ? row : [.. row.Select(fitness => fitness == Fitness.Incomplete ? None : fitness)];
 
         bool IsEligible(PlannerNode node) =>

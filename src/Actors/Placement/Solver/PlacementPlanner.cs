@@ -30,8 +30,9 @@ public static class PlacementPlanner
 
         var rankings = SyncGroupPlanning.Expand(
             board.Vips.ToImmutableSortedDictionary(placement => placement.Vip.Name, board.RankingOf, StringComparer.Ordinal), input.Vips);
-        var plan = new Plan(input.Last.Epoch + 1, input.Leader, rankings, input.Pins)
+        var plan = new Plan(input.Last.Epoch + 1, input.Leader, AddTerms(rankings, input), input.Pins)
         {
+            HasTerms = true,
             Drains = input.Drains,
             Members = input.Nodes.Select(node => node.Name).ToImmutableSortedSet(StringComparer.Ordinal),
             Origin = input.Last == Plan.None ? input.Now.ToUnixTimeSeconds() : input.Last.Origin,
@@ -40,12 +41,32 @@ public static class PlacementPlanner
         return new PlanDecision(plan.HasSamePlacement(input.Last) ? input.Last : KeepReasons(plan, input.Last), moves, deferred);
     }
 
-    // A VIP whose ranking has not changed keeps the reason from the earlier plan.
+    private static ImmutableSortedDictionary<string, VipRanking> AddTerms(
+        ImmutableSortedDictionary<string, VipRanking> rankings, PlannerInput input)
+    {
+        var reachable = input.Nodes.Where(node => node.Reachable).Select(node => node.Name).ToHashSet();
+        return rankings.ToImmutableSortedDictionary(
+            pair => pair.Key,
+            pair => pair.Value with { Ends = FindEndedTerm(pair.Key, pair.Value.Nodes.FirstOrDefault("")) },
+            StringComparer.Ordinal);
+
+        OwnerTerm? FindEndedTerm(string vip, string first)
+        {
+            if (input.Terms.TryGetValue(vip, out var term) && term.Node != first)
+                return reachable.Contains(first) ? term : null;
+
+            // A completed move needs no further plan, because its term cannot recur.
+            return input.Last.Rankings.GetValueOrDefault(vip)?.Ends;
+        }
+    }
+
+    // A VIP whose ranking and pin have not changed keeps the reason from the earlier plan.
     private static Plan KeepReasons(Plan plan, Plan last) => plan with
     {
         Rankings = plan.Rankings.ToImmutableSortedDictionary(
             pair => pair.Key,
             pair => last.Rankings.TryGetValue(pair.Key, out var before) && before.HasSamePlacement(pair.Value)
+                && last.Pins.GetValueOrDefault(pair.Key) == plan.Pins.GetValueOrDefault(pair.Key)
                 ? before
                 : pair.Value,
             StringComparer.Ordinal),

@@ -33,6 +33,8 @@ internal static class PlanReason
         {
             Fitness.ZeroWeight or Fitness.Doubtful or >= Fitness.Unhealthy => $"{holder.Name} {holder.FaultFor(vip)}",
             _ when input.Reclaims.GetValueOrDefault(vip.Name) == owner.Name => "back after its upgrade",
+            _ when input.Returns.GetValueOrDefault(vip.Name) is { GoesBack: true } back && back.Node == owner.Name =>
+                "it still has most of the connections",
             _ when vip.Home == owner.Name => "home",
             _ => "balance",
         };

@@ -40,6 +40,12 @@ public sealed record PlannerInput(
     /// <summary>The node that takes a VIP back after its upgrade, by VIP name. It acts as a pin unless the VIP has one.</summary>
     public ImmutableSortedDictionary<string, string> Reclaims { get; init; } = Plan.None.Pins;
 
+    /// <summary>The reported owners, by VIP name. Unlike <see cref="Owners"/>, they never anticipate a move.</summary>
+    public ImmutableDictionary<string, OwnerTerm> Terms { get; init; } = [];
+
+    /// <summary>The returns on which no plan has decided, by VIP name.</summary>
+    public ImmutableDictionary<string, VipReturn> Returns { get; init; } = [];
+
     /// <summary>Changes when the configuration of any node changes in a way that may matter to the plan.</summary>
     public string CatalogHashes { get; init; } = "";
 
@@ -115,8 +121,8 @@ public sealed record PlannerNode(
         (true, false) => Fitness.DrainedUnhealthy,
         (false, false) => Fitness.Unhealthy,
         _ when !Reachable => Fitness.Unreachable,
-        _ when Weight == 0 => Fitness.ZeroWeight,
         _ when IsFlapping => Fitness.Flapping,
+        _ when Weight == 0 => Fitness.ZeroWeight,
         _ => Fitness.Good,
     };
 
@@ -166,11 +172,11 @@ public enum Fitness
     /// <summary>Healthy, reachable and not drained.</summary>
     Good,
 
-    /// <summary>Flapping: the node has failed too often recently.</summary>
-    Flapping,
-
     /// <summary>Weight 0.</summary>
     ZeroWeight,
+
+    /// <summary>Flapping: the node has failed too often recently.</summary>
+    Flapping,
 
     /// <summary>
     /// The node may be unable to claim the provider's route, or serves fewer sites than another. The worst fitness at which a pin applies.

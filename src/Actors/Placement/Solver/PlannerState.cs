@@ -85,8 +85,12 @@ internal sealed class PlannerState
         {
             IsRelief = IsForcedMove(placement),
             IsSpared = IsSoleNodeUnfit(placement),
+            Awaited = FindAwaited(placement),
         };
     }
+
+    private string? FindAwaited(VipPlacement placement) =>
+        _input.Returns.TryGetValue(placement.Vip.Name, out var open) && (placement.Frozen || !open.IsDue) ? open.Node : null;
 
     // True if this node is the only member and is unfit to own the VIP. Always false if there is a second member, because then either that
     // member is the better owner or no better owner exists.
@@ -134,7 +138,7 @@ internal sealed class PlannerState
         {
             // A flapping node keeps the VIPs that it already serves. It is only prevented from getting more.
             fitness = [.. fitness];
-            fitness[holder] = Fitness.Good;
+            fitness[holder] = Nodes[holder].Weight == 0 ? Fitness.ZeroWeight : Fitness.Good;
         }
 
         // If the planned owner is unreachable, the planner cannot know whether it is dead or still serving; only VRRP or CARP adverts show
@@ -144,17 +148,19 @@ internal sealed class PlannerState
             && !Nodes[lastFirst].Reachable
             && fitness[lastFirst] != FitnessTable.None
             && !(_input.IsAlone && holder != lastFirst);
+        var returned = _input.Returns.GetValueOrDefault(vip.Name) is { GoesBack: true } back ? IndexOf(back.Node) : -1;
+        var goesBack = returned >= 0 && FitnessTable.FindFittestNodes(fitness).Contains(returned);
         return new VipPlacement(vip, index, fitness)
         {
             Holder = holder,
-            Successor = SuccessorOf(holder, fitness, last),
+            Successor = goesBack ? returned : SuccessorOf(holder, fitness, last),
             Home = IndexOf(vip.Home),
             Pin = IndexOf(vip.AddressOwner ? vip.Home : PinOf(vip.Name)),
             LastOwner = lastFirst,
             LastRunnerUp = IndexOf(last.ElementAtOrDefault(1)),
             Group = vip.Apart is { } group ? _groupByName[group] : -1,
             Frozen = frozen,
-            IsFlapping = _input.FlappingVips.Contains(vip.Name),
+            IsFlapping = _input.FlappingVips.Contains(vip.Name) && !goesBack,
         };
     }
 

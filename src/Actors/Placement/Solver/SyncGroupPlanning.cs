@@ -67,6 +67,7 @@ internal static class SyncGroupPlanning
             SplitGroups = owners > 1 ? input.SplitGroups.Add(first.Name) : input.SplitGroups,
             Vips = [.. input.Vips.Where(vip => !names.Contains(vip.Name)), first with { Weight = weight, IsSlowToMove = isSlow }],
             Owners = CollapseEntries(input.Owners),
+            Returns = CollapseEntries(input.Returns),
             ExternalMasters = CollapseEntries(input.ExternalMasters),
             FlappingVips = input.FlappingVips.Overlaps(names) ? input.FlappingVips.Add(first.Name) : input.FlappingVips,
             Nodes = [.. input.Nodes.Select(node => MergeGroupGaps(node, first.Name, names))

@@ -22,7 +22,7 @@ internal sealed class VipPlacement(VipSettings vip, int index, Fitness[] fitness
     /// <summary>
     /// The node that would own the VIP without a new plan. This is the current owner, unless that node is gone or must release the VIP. In
     /// that case it is the first node of the last plan that can take over. VRRP moves the VIP there automatically, so choosing any other
-    /// node costs an extra move.
+    /// node costs an extra move. A node to which the VIP <see cref="VipReturn.GoesBack"/> takes this place.
     /// </summary>
     public int Successor { get; init; }
 

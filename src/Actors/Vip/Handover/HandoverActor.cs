@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
@@ -67,6 +68,7 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     private void Configure(NodeConfiguration settings)
     {
         _settings = settings;
+        _relay.AddFrontendPorts(settings.Frontends.SelectMany(frontend => frontend.Binds, (_, bind) => bind.Port));
         _relay.Configure(_settings.Vips, _settings.Node.SilenceGrace, expectedPeers: _settings.Seeds.Length - 1, QuicRouting.Of(_settings));
         _services.DataPlane.SetDrainingAddresses(_relay.DrainingAddresses);
     }
@@ -89,12 +91,17 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
             [.. snapshot.ExternalMasters().Keys])
         {
             DrainLimit = SelectDrainLimit(snapshot),
-            Pins = snapshot.Pins.Where(pin => pin.Value != NodeName).ToImmutableDictionary(),
+            Pins = DrillPins.ListOperatorPins(snapshot.Intent).Where(pin => pin.Value != NodeName).ToImmutableDictionary(),
+            Compared = [.. _settings.Vips.Select(vip => vip.Name).Where(vip => IsCompared(vip, snapshot))],
         });
         foreach (var vip in _awaitingOwner.ToArray())
             PrepareTakeover(vip, awaitOwner: true);
         ReplyIfDrained();
     }
+
+    private static bool IsCompared(string vip, ClusterSnapshot snapshot) =>
+        snapshot.FindFormerOwner(vip) is { } node && snapshot.HasCurrentReport(node)
+        && snapshot.Reports.GetValueOrDefault(node)?.Kept is [_, ..];
 
     private RelayMember Describe(NodeMember node, ClusterSnapshot snapshot) => new(
         node.Name,
@@ -133,10 +140,11 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
         _awaitingOwner.Remove(vip);
         var parent = Context.Parent;
         var owner = _snapshot?.Owners().GetValueOrDefault(vip);
-        if (!_settings.Vips.Any(each => each.Name == vip && each.MovesConnections) || _snapshot?.ExternalMasters().ContainsKey(vip) == true)
-            parent.Tell(new HandoverMessages.TakeoverPrepared(vip));
-        else if ((owner is null || owner == NodeName) && awaitOwner)
+        var isForeign = _snapshot?.ExternalMasters().ContainsKey(vip) == true;
+        if ((owner is null || owner == NodeName) && awaitOwner && !isForeign)
             _awaitingOwner.Add(vip);
+        else if (isForeign || !_settings.Vips.Any(each => each.Name == vip && each.MovesConnections))
+            parent.Tell(new HandoverMessages.TakeoverPrepared(vip));
         else if (owner is null || owner == NodeName)
             parent.Tell(new HandoverMessages.TakeoverPrepared(vip, IsAgreed: false));
         else

@@ -137,6 +137,8 @@ internal sealed partial class NetworkActor : ReceiveActor, IWithTimers
 
     private void OnSettingsChanged(SettingsChanged changed)
     {
+        foreach (var (former, vip) in VipRenames.Find(_settings.Vips, changed.Next.Vips))
+            _engine.Rename(former, vip.Name);
         _settings = changed.Next;
         _vips = _settings.Vips.ToDictionary(vip => vip.Name);
         foreach (var vip in changed.Vips.Removed)

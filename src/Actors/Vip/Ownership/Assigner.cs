@@ -100,7 +100,14 @@ internal sealed class Assigner(
         if (TakeoverReadiness.FindUnreadyBackend(vip, settings, snapshot) is { } backend)
             return Wait($"waits to take over until a health check of backend {backend} passes on this node");
 
-        return snapshot.Plan.Includes(owner) ? first with { Owner = owner } : Wait($"waits for a plan that includes the owner {owner}");
+        if (!snapshot.Plan.Includes(owner))
+            return Wait($"waits for a plan that includes the owner {owner}");
+
+        // An owner that must give the VIP up is relieved even where no majority can plan.
+        var mustRelease = snapshot.IsDrainedOrStopping(owner) || vip.Requires.Any(snapshot.Reports[owner].FailedBackends.Contains);
+        if (snapshot.HasUnplannedOwner(vip.Name) && !mustRelease)
+            return Wait($"waits for a new plan, because {owner} has taken over");
+        return first with { Owner = owner };
 
         Assignment Wait(string reason) => first with { Role = VipRole.Waiting, Cause = $"{first.Cause}; {reason}" };
     }

@@ -266,9 +266,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
             return Failure($"-wait {wait}: must be yes or no");
         if (!Durations.TryParse(timeout, out var maxWait) || maxWait <= TimeSpan.Zero)
             return Failure($"-timeout {timeout}: must be a duration with a unit, such as 5m");
-        return wait == "no"
-            ? await ApplyChangeAsync(node, new AdminMessages.DrainNode(node, true))
-            : await ExecuteAsync(() => new NodeDrain(this, node, progress).RunAsync(maxWait, stop));
+        return await ExecuteAsync(() => new NodeDrain(this, node, progress).RunAsync(wait == "yes" ? maxWait : null, stop));
     }
 
     /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>

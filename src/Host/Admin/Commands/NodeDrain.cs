@@ -7,7 +7,7 @@ using HaActors.Net.Model.Vips;
 
 namespace HaActors.Host.Admin.Commands;
 
-/// <summary>Runs <c>node drain -wait yes</c>, which succeeds only when the node can be stopped without harming clients.</summary>
+/// <summary>Runs <c>node drain</c>. Its wait succeeds only when the node can be stopped without harming clients.</summary>
 /// <param name="progress">Receives a line on every change.</param>
 internal sealed class NodeDrain(NodeConsole console, string node, Action<string> progress)
 {
@@ -39,17 +39,39 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
             : $"{node} is still needed as the primary or last usable server of {NameList.Format(titles)}";
     }
 
-    public async Task<CommandResult> RunAsync(TimeSpan maxWait, CancellationToken stop)
+    /// <summary>Says when a drain resets the connections to these VIPs. Empty if it never does.</summary>
+    public static string DescribeDeadline(IEnumerable<VipSettings> vips) => string.Concat(
+        from vip in vips
+        where vip is { Spread: VipSpread.None, AddressOwner: false }
+        orderby vip.DrainTimeout
+        group vip.Name by vip.DrainTimeout into same
+        let end = same.Key == TimeSpan.Zero ? "at the move" : $"after {Durations.Format(same.Key)}"
+        select $"; its connections to {NameList.Format(same)} are reset {end} (drain-timeout)");
+
+    /// <param name="maxWait">Null to return as soon as the drain is ordered.</param>
+    public async Task<CommandResult> RunAsync(TimeSpan? maxWait, CancellationToken stop)
     {
-        var moved = (await console.GetServiceAsync()).Owners.Where(vip => vip.Value == node).Select(vip => vip.Key).ToHashSet();
+        var service = await console.GetServiceAsync();
+        var moved = service.Owners.Where(vip => vip.Value == node).Select(vip => vip.Key).ToHashSet();
         var drained = await console.ApplyChangeAsync(node, new AdminMessages.DrainNode(node, true));
         if (!drained.Ok)
             return drained;
 
+        var served = moved.Union(KeptIn(service).Vips.Select(each => each.Vip)).ToHashSet();
+        var lines = drained.Text.Split('\n');
+        lines[0] += DescribeDeadline(console.Settings.Vips.Where(vip => served.Contains(vip.Name)));
+        drained = drained with { Text = string.Join('\n', lines) };
+        if (maxWait is null)
+            return drained;
+
         progress(drained.Text);
-        var waited = await WaitAsync(moved, maxWait, stop);
+        var waited = await WaitAsync(moved, KeptIn(service).Resets, maxWait.Value, stop);
         return waited with { Changed = waited.Ok ? drained.Changed : null, Unreached = drained.Unreached };
     }
+
+    private static string DescribeResets(long count) => count > 0 ? $"; the drain has reset {KeptConnections.FormatCount(count)}" : "";
+
+    private KeptConnections KeptIn(StatusMessages.ServiceReport service) => service.Kept.GetValueOrDefault(node, KeptConnections.None);
 
     private static bool IsSame(ServiceFault first, ServiceFault second) =>
         first.Kind == second.Kind && first.Backend == second.Backend && first.Frontends.SequenceEqual(second.Frontends);
@@ -67,7 +89,7 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
         return sessions == 0 ? null : $"{node}: {sessions} connections to its servers left";
     }
 
-    private async Task<CommandResult> WaitAsync(HashSet<string> moved, TimeSpan maxWait, CancellationToken stop)
+    private async Task<CommandResult> WaitAsync(HashSet<string> moved, long earlierResets, TimeSpan maxWait, CancellationToken stop)
     {
         var elapsed = Stopwatch.StartNew();
         var watch = new IdleWatch(() => console.SettleAsync(), TimeProvider.System)
@@ -96,16 +118,19 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
                 return new CommandResult(false, $"{node} is no longer drained: a later command has undone the drain");
             wasDrained |= row?.Drained == true;
 
-            var isBusy = row is { Vips: > 0 } or { Sessions: > 0 };
-            var left = needed ?? (isBusy || obstacle is null ? $"{node}: {row!.Vips} VIPs, {row.Sessions} connections left" : obstacle);
+            // The node's sessions are only those of the proxy.
+            var connections = Math.Max(row?.Sessions ?? 0, KeptIn(service).Count);
+            var isBusy = row is not null && (row.Vips > 0 || connections > 0 || KeptIn(service).IsIncomplete);
+            var left = needed ?? (isBusy || obstacle is null ? $"{node}: {row!.Vips} VIPs, {connections} connections left" : obstacle);
             if (left != last)
                 progress(left);
             last = left;
             var isEmpty = !isBusy && obstacle is null;
+            var resets = DescribeResets(KeptIn(service).Resets - earlierResets);
             if (watch.Confirm(isEmpty))
-                return new CommandResult(true, $"{node} is empty");
+                return new CommandResult(true, $"{node} is empty{resets}");
             if (!isEmpty && elapsed.Elapsed >= maxWait)
-                return new CommandResult(false, $"{left} after {Durations.Format(maxWait)}; the node stays drained");
+                return new CommandResult(false, $"{left} after {Durations.Format(maxWait)}; the node stays drained{resets}");
             await watch.WaitAsync(stop);
         }
     }

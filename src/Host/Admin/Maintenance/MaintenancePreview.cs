@@ -11,7 +11,10 @@ namespace HaActors.Host.Admin.Maintenance;
 /// <summary>What a planned command would do to the clients.</summary>
 /// <param name="Text">One statement a line; empty if there is nothing to report.</param>
 /// <param name="IsOutage">True if clients that are served now would fail.</param>
-internal sealed record Impact(string Text, bool IsOutage);
+internal sealed record Impact(string Text, bool IsOutage)
+{
+    public Impact With(string statement) => this with { Text = $"{Text}\n{statement}".Trim() };
+}
 
 /// <summary>Compares the findings of the present state with those after a planned command.</summary>
 internal sealed class MaintenancePreview(NodeConsole console)
@@ -30,12 +33,22 @@ internal sealed class MaintenancePreview(NodeConsole console)
         var moved = await CompareAsync(Unchanged with { Moves = await FindMovesAsync("drain", node) });
         var withoutServers = await CompareAsync(Unchanged with { Servers = await ListServersAsync(node) }, (names, _) =>
             $"The server on {node} stays in service, as the primary or last usable server of {names}. Do not stop that machine yet.");
-        return moved with { Text = $"{moved.Text}\n{withoutServers.Text}".Trim() };
+        return moved.With(withoutServers.Text).With(await DescribeKeptAsync(node, "A drain resets them after drain-timeout."));
     }
 
     /// <summary>For a machine that leaves or fails, together with its servers.</summary>
-    public async Task<Impact> OfNodeLossAsync(string node) =>
-        await CompareAsync(new StatusMessages.Maintenance(await ListServersAsync(node), await FindMovesAsync("lose", node)));
+    public async Task<Impact> OfNodeLossAsync(string node)
+    {
+        var lost = await CompareAsync(new StatusMessages.Maintenance(await ListServersAsync(node), await FindMovesAsync("lose", node)));
+        return lost.With(await DescribeKeptAsync(node, "They end with that node."));
+    }
+
+    private async Task<string> DescribeKeptAsync(string node, string consequence)
+    {
+        var kept = (await console.GetServiceAsync()).Kept.GetValueOrDefault(node, KeptConnections.None);
+        var vips = NameList.Format(kept.Vips.Select(each => each.Vip));
+        return kept.Count == 0 ? "" : $"{node} still serves {KeptConnections.FormatCount(kept.Count)} to {vips}. {consequence}";
+    }
 
     private static string DescribeOutage(string names, IEnumerable<Finding> causes) => string.Join(
         '\n', causes.Take(MaxCauses).Select(cause => $"  afterwards: {cause.Text}").Prepend($"This takes down {names} for new clients."));

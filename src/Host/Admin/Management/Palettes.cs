@@ -67,7 +67,8 @@ internal static class Palettes
 
         Table.Of(GetNodes.Instance, (NodeTable reply) => reply.Rows).ByName(row => row.Name)
             .Show("node", "Shows the nodes of the cluster."),
-        new("node", "drain", PbmLevel.Admin, "Moves every VIP off a node and keeps it empty until undrain; existing connections continue.",
+        new("node", "drain", PbmLevel.Admin,
+            "Moves every VIP off a node and keeps it empty until undrain. Its connections are reset after drain-timeout.",
             [
                 Node,
                 new("wait", "yes: wait until the node has no VIPs or connections.", "-wait", "--wait") { Values = ["no", "yes"] },

@@ -227,6 +227,7 @@ internal sealed class RedundancyLoop
             if (timer == RedundancyTimer.MasterDown
                 && (_newVips.TryDeferTakeover(machine, now)
                     || _syncGroups.TryDeferTakeover(machine, now)
+                    || ReturningOwner.TryDeferPreemption(_vips, machine, now)
                     || Announcer.TryDeferPreemption(machine, now)))
             {
                 continue;

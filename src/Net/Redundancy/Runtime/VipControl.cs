@@ -31,7 +31,7 @@ internal sealed class VipControl(
 
         if (machine is null)
         {
-            // A VIP that was renamed may be opened before the old name is closed.
+            // The VIP that had this id may still be closing.
             if (link.FindMachine(vip.Id, vip.IsV6) is { } former)
                 Close(former, $"vrid {vip.Id} now belongs to {vip.Name}", immediately: true);
             Start(vip, priority, link);
@@ -51,6 +51,18 @@ internal sealed class VipControl(
         machine.PlannedPriority = priority;
         machine.WasStalled &= machine.State.State == VipState.Master;
         _tracks.Apply(machine, isPlanned: true);
+    }
+
+    public void Rename(string vip, string name)
+    {
+        if (vips.Find(vip) is not { } machine)
+            return;
+
+        // A VIP that had the name in an earlier configuration may still be closing.
+        if (vips.Find(name) is { } closing)
+            Close(closing, $"its name now belongs to {vip}", immediately: true);
+        vips.Rename(machine, name);
+        notifier.Post(Notification.ForTransition(machine, machine.State.State, machine.Since));
     }
 
     public void SetPriority(string vip, byte priority, string cause)
@@ -151,6 +163,7 @@ internal sealed class VipControl(
     private void Reconfigure(VipMachine machine, VipSettings vip)
     {
         var old = machine.Floating;
+        var gainsAddress = vip.Addresses.Except(machine.Vip.Addresses).Any();
         machine.ApplySettings(vip);
         vips.Refresh();
         addresses.RemoveObsolete(old, machine);
@@ -165,6 +178,10 @@ internal sealed class VipControl(
             }
 
             announcer.Announce(machine);
+
+            // The suspicion starts probes for another holder. A provider's router answers for the addresses that it routes.
+            if (gainsAddress && vip is { ListensFirst: true, Provider: null })
+                machine.ConflictSuspectedAt = vips.Now;
         }
 
         stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.ParametersChanged));

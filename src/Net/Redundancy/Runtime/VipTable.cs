@@ -93,6 +93,13 @@ internal sealed class VipTable(TimeProvider time)
         return machine;
     }
 
+    public void Rename(VipMachine machine, string name)
+    {
+        _byName.Remove(machine.Vip.Name);
+        machine.Vip = machine.Vip with { Name = name };
+        _byName.Add(name, machine);
+    }
+
     public void Remove(VipMachine machine)
     {
         _byName.Remove(machine.Vip.Name);

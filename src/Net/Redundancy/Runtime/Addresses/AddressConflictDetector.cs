@@ -75,6 +75,13 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
                 continue;
             }
 
+            // Proxy ARP answers announcements too. Probes tell it from a host that has the address.
+            if (claim.AnswersAnnouncement)
+            {
+                machine.ConflictSuspectedAt = now;
+                continue;
+            }
+
             // A reply to this node's own probe reaches no other host, so record the conflict without announcing the address again.
             if (AddressProbe.IsReply(claim, link))
             {

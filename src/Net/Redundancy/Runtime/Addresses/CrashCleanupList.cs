@@ -55,6 +55,17 @@ internal sealed class CrashCleanupList(Notifier notifier, Nft nft)
         ScheduleGuardUpdate();
     }
 
+    public void Rename(string vip, string name)
+    {
+        lock (_gate)
+        {
+            if (_open.Remove(vip, out var settings))
+                _open[name] = settings with { Name = name };
+            if (_links.Remove(vip, out var items))
+                _links[name] = items;
+        }
+    }
+
     public void Remove(string vip)
     {
         lock (_gate)

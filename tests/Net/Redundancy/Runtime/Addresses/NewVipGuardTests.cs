@@ -157,6 +157,50 @@ public sealed class NewVipGuardTests : IDisposable
         return frame;
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Reply_to_an_announcement_is_a_conflict_unless_a_proxy_sent_it(bool isProxy)
+    {
+        Open(Chosen);
+        Answer(seconds: 8, _ => false);
+        var reply = BuildReply(Address, to: Address);
+        reply[0] = 0x02;
+
+        _test.Link.EnqueueFrame(reply);
+        Answer(seconds: 2, probe => isProxy ? probe.SenderIp != 0 : probe.TargetIp == Address);
+
+        Assert.Equal(isProxy, _test.Wire.Current.Rivals.IsEmpty);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Added_address_is_a_conflict_if_another_host_has_it(bool isTaken)
+    {
+        Open(Chosen);
+        Answer(seconds: 8, _ => false);
+
+        Open(Chosen with { Addresses = Chosen.Addresses.Add(new(System.Net.IPAddress.Parse("10.77.0.102"), 24)) });
+        Answer(seconds: 8, probe => isTaken && probe.TargetIp == Address + 1);
+
+        Assert.Equal(isTaken ? [$"{Host}"] : [], _test.Wire.Current.Rivals.Values);
+        Assert.Equal(VipState.Master, _test.StateOf(51));
+    }
+
+    [Fact]
+    public void Renamed_vip_stays_with_its_owner()
+    {
+        Open(Chosen);
+        _test.RunFor(8000);
+
+        _test.Vips.Rename(Chosen.Name, "other");
+        _test.Vips.Close(Chosen.Name, "removed");
+        Open(Chosen with { Name = "other" });
+
+        Assert.Equal(["other"], _test.Vips.RenewOwned().Keys);
+    }
+
     private static byte[] BuildReply(uint address, uint to)
     {
         var frame = new byte[ArpFrame.FrameSize];
