@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
+using HaActors.Actors.Model;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
@@ -33,7 +34,7 @@ internal sealed class ReturnPolicy(ClusterSnapshot snapshot, NodeConfiguration s
             return new VipReturn(node, ReturnPhase.Away);
 
         // The checks of a node that was cut off need a moment to pass again.
-        if (vip.Requires.Any(snapshot.Reports[node].FailedBackends.Contains))
+        if (LacksServers(node, vip))
         {
             var hasWaited = snapshot.Plan.Rankings.GetValueOrDefault(vip.Name)?.Awaited == node;
             return new VipReturn(node, hasWaited ? ReturnPhase.Away : ReturnPhase.Recovering);
@@ -49,6 +50,15 @@ internal sealed class ReturnPolicy(ClusterSnapshot snapshot, NodeConfiguration s
         snapshot.View.Nodes.GetValueOrDefault(node) is { IsUp: true, Reachable: true } member
         && snapshot.HasReported(member)
         && snapshot.Reports[node].Load?.Idle.Contains(vip.Name) != true;
+
+    private bool LacksServers(string node, VipSettings vip)
+    {
+        var report = snapshot.Reports[node];
+        var owner = snapshot.Reports[snapshot.Owners().GetValueOrDefault(vip.Name, node)];
+        var map = ServiceMap.Of(settings);
+        var affected = (report.EmptyBackends ?? []).Except(owner.EmptyBackends ?? []).SelectMany(map.FrontendsOf).SelectMany(map.VipsOf);
+        return vip.Requires.Any(report.FailedBackends.Contains) || affected.Any(each => each.Name == vip.Name);
+    }
 
     private bool FailsTrack(string node, VipSettings vip) =>
         snapshot.Reports.GetValueOrDefault(node)?.FailedTracks?.Any(vip.Track.Contains) == true;

@@ -33,6 +33,17 @@ public sealed class ReturnPolicyTests
     }
 
     [Fact]
+    public void Return_stays_open_until_the_checks_of_the_node_pass()
+    {
+        var recovering = Returned.Reporting("h1", report => report with { EmptyBackends = ["app"] });
+        var meanwhile = PlanFor(recovering);
+
+        Assert.True(PlanningPolicy.AwaitsReturn(InputFrom(recovering)));
+        Assert.False(PlanningPolicy.AwaitsReturn(InputFrom(recovering.With(meanwhile))));
+        Assert.Equal(("h2", "h1"), (meanwhile.Owner("v1"), PlanFor(Returned.With(meanwhile)).Owner("v1")));
+    }
+
+    [Fact]
     public void Later_counts_do_not_revise_the_decision()
     {
         var decided = PlanFor(Returned.Reporting("h2", report => report with { Connections = [new("v1", 20)] }));

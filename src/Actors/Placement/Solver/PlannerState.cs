@@ -89,8 +89,13 @@ internal sealed class PlannerState
         };
     }
 
-    private string? FindAwaited(VipPlacement placement) =>
-        _input.Returns.TryGetValue(placement.Vip.Name, out var open) && (placement.Frozen || !open.IsDue) ? open.Node : null;
+    private string? FindAwaited(VipPlacement placement)
+    {
+        // The return of the first node needs no record.
+        if (!_input.Returns.TryGetValue(placement.Vip.Name, out var open) || IndexOf(open.Node) == placement.Owner)
+            return null;
+        return placement.Frozen || !open.IsDue ? open.Node : null;
+    }
 
     // True if this node is the only member and is unfit to own the VIP. Always false if there is a second member, because then either that
     // member is the better owner or no better owner exists.
