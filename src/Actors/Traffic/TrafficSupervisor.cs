@@ -318,7 +318,8 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
     {
         _snapshot = snapshot;
         var self = _settings.Node.Name;
-        SetStopping(snapshot.Drains.Contains(self) || (snapshot.IsStopping(self) && !snapshot.IsPaused(self)));
+        // The plan may arrive after the command has replied.
+        SetStopping(snapshot.Intent.Drains.Contains(self) || (snapshot.IsStopping(self) && !snapshot.IsPaused(self)));
         foreach (var backend in _withPrimary)
             _children.Backends[backend].Tell(snapshot);
     }

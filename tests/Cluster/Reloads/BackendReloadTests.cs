@@ -119,6 +119,7 @@ public sealed class BackendReloadTests
         await using var cluster = new TestCluster { AwaitsAllNodes = true };
         await cluster.StartAsync(1);
         var node = cluster["h1"];
+        await TestCluster.UntilAsync(async () => await ServersAsync(node) == "s1 up, s2 up", "both servers are checked");
 
         var command = node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Maint, null));
         await ReloadAsync(node, 2, Samples.Backend, Other);
