@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using HaActors.Lab.Network;
 using HaActors.Lab.Tests.Site;
+using HaActors.Tests.Shared;
 using Microsoft.Playwright;
 
 namespace HaActors.Lab.Tests.Manual;
@@ -30,7 +31,7 @@ public sealed class ManualSiteTests
         using var server = Shell.Start(
             $"{LabNetwork.StateFolder}/site.log",
             "ip", "netns", "exec", LabNetwork.NamespaceOf("reader"), "python3", "-m", "http.server", "-d", Folder, "8080");
-        LabFixture.Until(() => Programs.RunIn("reader", "ss", "-ltn").Output.Contains(":8080"), TimeSpan.FromMinutes(1), "it is served");
+        Poll.Until(() => Programs.RunIn("reader", "ss", "-ltn").Output.Contains(":8080"), TimeSpan.FromMinutes(1), "it is served");
         await using var browser = await BrowserSession.StartAsync(
             "reader", new() { BaseURL = Origin, ViewportSize = new() { Width = width, Height = 860 } });
         var page = browser.Page;
