@@ -31,8 +31,8 @@ internal sealed class FileComparison
     /// <summary>Whether a user has the same hash in both files. Hashes are salted, so the files then have a common origin.</summary>
     public bool SharesEntry => _local.Intersect(_cluster).Any();
 
-    // A new password is no decision to admit a user whom another node has deleted.
-    private IEnumerable<string> Restored =>
+    /// <summary>Includes a user with a new password, which is no decision to admit a user whom another node has deleted.</summary>
+    public IEnumerable<string> Restored =>
         _local.Keys.Where(entry => !_cluster.ContainsKey(entry) && _bases.Exists(earlier => earlier.ContainsKey(entry)));
 
     private IEnumerable<string> Dropped =>
@@ -57,6 +57,14 @@ internal sealed class FileComparison
         var text = FileText.Decode(_content);
         var merged = string.Join('\n', text.Split('\n').Select(MergeUser));
         return merged == text ? _content : Encoding.UTF8.GetBytes(merged);
+    }
+
+    /// <summary>A password file without its <see cref="Restored"/> users.</summary>
+    public byte[] RemoveRestored()
+    {
+        var users = Restored.ToHashSet();
+        var lines = FileText.Decode(_content).Split('\n').Where(line => !users.Contains(line.Trim().Split(':')[0]));
+        return Encoding.UTF8.GetBytes(string.Join('\n', lines));
     }
 
     private static string Format(IEnumerable<string> entries) =>

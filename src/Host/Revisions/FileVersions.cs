@@ -37,6 +37,12 @@ internal sealed class FileVersions(RevisionStore store)
         return null;
     }
 
+    /// <summary>The content of a file in the last revision that names it, or null.</summary>
+    public byte[]? FindLatest(string path) =>
+        store.History.Revisions.Reverse().Select(revision => FindDigest(revision, path)).OfType<string>().FirstOrDefault() is { } digest
+            ? FindContent(path, digest)
+            : null;
+
     /// <summary>Compares a changed file with the cluster's version. Returns null if its earlier content is unknown.</summary>
     public FileComparison? Compare(OriginalFile file, byte[] local, byte[] cluster)
     {

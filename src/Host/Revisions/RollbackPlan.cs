@@ -1,3 +1,5 @@
+using HaActors.Actors.Common;
+
 namespace HaActors.Host.Revisions;
 
 /// <summary>What a rollback does with the files that the configuration names.</summary>
@@ -6,6 +8,9 @@ namespace HaActors.Host.Revisions;
 /// <param name="Kept">The files that keep a later version than the target's.</param>
 internal sealed record RollbackPlan(ConfigBundle? Bundle, IReadOnlyList<string> Restored, IReadOnlyList<string> Kept)
 {
+    /// <summary>A line for each password file, with the target's users that stay deleted.</summary>
+    public IReadOnlyList<string> DeletedUsers { get; init; } = [];
+
     /// <param name="keepsFilesOf">Selects the later revisions whose changes of files stay in effect. Null to keep none.</param>
     public static RollbackPlan Create(RevisionStore store, RevisionHistory history, Revision target, Func<Revision, bool>? keepsFilesOf)
     {
@@ -16,12 +21,31 @@ internal sealed record RollbackPlan(ConfigBundle? Bundle, IReadOnlyList<string> 
         var kept = (keepsFilesOf is null ? [] : FindKeptFiles(store, history, target, keepsFilesOf))
             .Where(file => Covers(earlier, old, file.Key) && !AreEqual(old.GetValueOrDefault(file.Key), file.Value)).ToDictionary();
         var next = earlier.WithFiles(kept);
+        var head = TryRead(store, history.Head);
+        // A deployment can change the text and delete a user at once. If the text is the same, the operator means the files.
+        var deleted = keepsFilesOf is null || head?.HasSameText(earlier) == true ? [] : FindDeletedUsers(store, next);
+        next = next.WithFiles(deleted.ToDictionary(file => file.Key, byte[]? (file) => file.Value.RemoveRestored()));
         var files = next.ListFiles();
-        var current = TryRead(store, history.Head)?.ListFiles() ?? [];
+        var current = head?.ListFiles() ?? [];
         var restored = files.Keys.Union(current.Keys.Where(next.NamesFolderOf)).Except(kept.Keys)
             .Where(path => !AreEqual(files.GetValueOrDefault(path), current.GetValueOrDefault(path)));
-        return new RollbackPlan(
-            kept.Count > 0 ? next : null, [.. restored.Order(StringComparer.Ordinal)], [.. kept.Keys.Order(StringComparer.Ordinal)]);
+        var bundle = ReferenceEquals(next, earlier) ? null : next;
+        return new RollbackPlan(bundle, [.. restored.Order(StringComparer.Ordinal)], [.. kept.Keys.Order(StringComparer.Ordinal)])
+        {
+            DeletedUsers = [.. deleted.Select(file => $"{file.Key}: {NameList.Format(file.Value.Restored)}")],
+        };
+    }
+
+    /// <summary>Returns the password files of a bundle that would restore a user, by path.</summary>
+    private static Dictionary<string, FileComparison> FindDeletedUsers(RevisionStore store, ConfigBundle bundle)
+    {
+        var kinds = FileKinds.Of(bundle);
+        return (from file in bundle.ListFiles()
+                where kinds.GetValueOrDefault(file.Key) == FileKind.Passwords
+                let latest = store.Versions.FindLatest(file.Key) ?? file.Value
+                let comparison = new FileComparison(FileKind.Passwords, file.Value, latest, [file.Value])
+                where comparison.Restored.Any()
+                select KeyValuePair.Create(file.Key, comparison)).ToDictionary();
     }
 
     /// <summary>Returns the latest content of each kept file, or null for one that was removed from its folder.</summary>

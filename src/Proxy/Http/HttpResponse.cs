@@ -371,8 +371,6 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             return ResponseState.Invalid;
         accounting.OnResponse(head, bytes);
         IsStreaming |= exchange.TunnelTimeout() > 0 && StreamingContent.IsStreamingResponse(head, bytes);
-        if (IsStreaming)
-            exchange.MarkLongLived();
         if (!AdvertisesUpgrade(head))
             head.DropFields(FieldName.Upgrade);
         var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);

@@ -156,6 +156,21 @@ public sealed partial class DivergedFileTests : IDisposable
         Assert.EndsWith($"{Named}{entries}", H3.Events[^1]);
     }
 
+    [Theory]
+    [InlineData(true, false, "al=1")]
+    [InlineData(true, true, "al=1 bob=1")]
+    [InlineData(false, false, "al=1 bob=1")]
+    public async Task Rollback_of_a_deployment_restores_a_user_only_if_files_are_meant(bool changesText, bool withFiles, string expected)
+    {
+        await StartAsync(Users, "al=1 bob=1");
+        await DeployAsync(H1, "al=1 cy=1", isExport: changesText);
+
+        Assert.True((await H1.Coordinator.RollBackAsync(null, _cluster.Options, withFiles)).Ok);
+
+        Assert.Equal(expected, InEffect);
+        Assert.Equal(!expected.Contains("bob"), _cluster.Progress.Any(line => line.EndsWith($"{Named}: bob", StringComparison.Ordinal)));
+    }
+
     [GeneratedRegex(@"=(\d)")]
     private static partial Regex HashNumber();
 
