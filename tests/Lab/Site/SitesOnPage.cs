@@ -78,7 +78,7 @@ internal sealed class SitesOnPage : IDisposable
         await alice.OpenAsync("headline", "Findings");
         await alice.WaitForTextAsync("#details li", $"{SharedServer} down (blog.example.com unavailable; wiki.example.com degraded)");
         await alice.Page.Keyboard.PressAsync("Escape");
-        await alice.Page.SetViewportSizeAsync(1400, 860); wiki.example.com degraded)");
+        await alice.Page.SetViewportSizeAsync(1400, 860);
         await alice.WaitForTextAsync("#verdict > :nth-child(2)", "2 of 3 sites served");
         Assert.Equal(3, await alice.Page.Locator("#verdict > *").CountAsync());
         await alice.WaitForTextAsync("#verdict", "h2 missing");
