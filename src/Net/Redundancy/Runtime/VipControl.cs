@@ -163,7 +163,9 @@ internal sealed class VipControl(
     private void Reconfigure(VipMachine machine, VipSettings vip)
     {
         var old = machine.Floating;
-        var gainsAddress = vip.Addresses.Except(machine.Vip.Addresses).Any();
+
+        // A provider's router answers for the addresses that it routes.
+        machine.HasUnprobedAddress |= vip is { ListensFirst: true, Provider: null } && vip.Addresses.Except(machine.Vip.Addresses).Any();
         machine.ApplySettings(vip);
         vips.Refresh();
         addresses.RemoveObsolete(old, machine);
@@ -178,10 +180,6 @@ internal sealed class VipControl(
             }
 
             announcer.Announce(machine);
-
-            // The suspicion starts probes for another holder. A provider's router answers for the addresses that it routes.
-            if (gainsAddress && vip is { ListensFirst: true, Provider: null })
-                machine.ConflictSuspectedAt = vips.Now;
         }
 
         stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.ParametersChanged));

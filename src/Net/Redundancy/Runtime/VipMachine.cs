@@ -208,6 +208,9 @@ internal sealed class VipMachine
     /// </summary>
     public long ConflictSuspectedAt { get; set; }
 
+    /// <summary>True from a reload that adds an address until this node, as Master, probes for another holder.</summary>
+    public bool HasUnprobedAddress { get; set; }
+
     /// <summary>The last router that advertised other addresses with this VIP's ID, and the stopwatch time until which it counts.</summary>
     public (WireAddress Router, long Until) IdClash { get; set; }
 

@@ -42,6 +42,12 @@ internal sealed class AddressConflictDetector(VipTable vips, VipStepper stepper,
         {
             if (vips.BySlot[slot] is not { State.State: VipState.Master } machine)
                 continue;
+            if (machine.HasUnprobedAddress && now - machine.Since > MoveGrace)
+            {
+                machine.HasUnprobedAddress = false;
+                machine.ConflictSuspectedAt = now;
+            }
+
             var lastSeenAt = Math.Max(machine.ClaimedAt, machine.ConflictSuspectedAt);
             if ((lastSeenAt > machine.Since && now - lastSeenAt < ClaimTimeout) || NewVipGuard.HasOtherHolder(machine, now))
                 announcer.ProbeHolders(machine);

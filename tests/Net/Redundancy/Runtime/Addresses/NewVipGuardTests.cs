@@ -174,12 +174,15 @@ public sealed class NewVipGuardTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Added_address_is_a_conflict_if_another_host_has_it(bool isTaken)
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    public void Added_address_is_a_conflict_if_another_host_has_it(bool isTaken, bool isOwnerAlready)
     {
+        _served.Add(ServedVips.AddressesOf(Chosen));
         Open(Chosen);
-        Answer(seconds: 8, _ => false);
+        if (isOwnerAlready)
+            Answer(seconds: 8, _ => false);
 
         Open(Chosen with { Addresses = Chosen.Addresses.Add(new(System.Net.IPAddress.Parse("10.77.0.102"), 24)) });
         Answer(seconds: 8, probe => isTaken && probe.TargetIp == Address + 1);
