@@ -1,4 +1,5 @@
 using HaActors.Host.Admin.Rollout;
+using HaActors.Net.Status;
 
 namespace HaActors.Sim.Rollouts;
 
@@ -60,7 +61,7 @@ internal sealed class RevisionLedger(RolloutSite site)
             var (before, fineAt) = _observed.GetValueOrDefault(node, ("", now));
             Require(head.Lineage.Contains(before), $"{node.Name} adopted {head.Issuer}, which does not descend from {before}");
             Require(!head.IsForeign || node == site.Newcomer.Process, $"the newcomer's {head.Issuer} displaced the site on {node.Name}");
-            if ((node.Label == head.Label && !node.FailsClients) || !node.Scope.IsRunning || Reports(node, RevisionStatus.OutdatedKind))
+            if ((node.Label == head.Label && !node.FailsClients) || !node.Scope.IsRunning || Reports(node, ProblemKind.RevisionOutdated))
                 fineAt = now;
             Require(
                 now - fineAt < MaxUnreportedTime, $"{node.Name} keeps running {node.Label} with head {head.Label}, and reports nothing");
@@ -76,7 +77,7 @@ internal sealed class RevisionLedger(RolloutSite site)
         {
             var head = _revisions[node.History.Head.Id];
             Require(node.Label == head.Label && !node.FailsClients, $"{node.Name} runs {node.Label} with head {head.Label}");
-            var forks = node.Problems.Current.Where(problem => problem.Kind == RevisionStatus.ForkKind).Select(problem => problem.Subject);
+            var forks = node.Problems.Current.Where(problem => problem.Kind == ProblemKind.RevisionFork).Select(problem => problem.Subject);
             var accounted = forks.Append(head.Id).SelectMany(id => _revisions[id].Lineage).ToHashSet();
             foreach (var change in _acknowledged.Where(change => !change.IsForeign || site.Joined.Contains(site.Newcomer)))
                 Require(accounted.Contains(change.Id), $"the acknowledged change {change.Issuer} is lost on {node.Name}");
@@ -91,7 +92,7 @@ internal sealed class RevisionLedger(RolloutSite site)
             Require(node.Problems.Current.IsEmpty, $"{node.Name} still reports: {node.Problems.Current.FirstOrDefault()?.Text}");
     }
 
-    private static bool Reports(RolloutProcess node, string kind) => node.Problems.Current.Any(problem => problem.Kind == kind);
+    private static bool Reports(RolloutProcess node, ProblemKind kind) => node.Problems.Current.Any(problem => problem.Kind == kind);
 
     private static void Require(bool holds, string violation)
     {

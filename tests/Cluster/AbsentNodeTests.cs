@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 
 namespace HaActors.Cluster.Tests;
 
@@ -57,7 +58,7 @@ public sealed class AbsentNodeTests
         {
             var nodes = cluster.RunningNodes.Where(node => queriedNodes.Length == 0 || queriedNodes.Contains(node.Name));
             var tables = await Task.WhenAll(nodes.Select(RowsAsync));
-            return tables.All(rows => string.Join(", ", rows.Select(row => $"{row.Name} {row.Status}")) == table);
+            return tables.All(rows => string.Join(", ", rows.Select(row => $"{row.Name} {Words.Of(row.Status)}")) == table);
         },
         table);
 }

@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 
 namespace HaActors.Cluster.Tests;
 
@@ -25,7 +26,8 @@ public sealed class DrainTests
         var leader = await cluster.LeaderAsync();
         await cluster.CrashAsync(leader == "h3" ? "h1" : leader);
         await TestCluster.UntilAsync(
-            async () => (await NodesAsync(cluster.RunningNodes.First(node => node.Name != "h3"))).Count(row => row.Status != "down") == 3,
+            async () => (await NodesAsync(cluster.RunningNodes.First(node => node.Name != "h3")))
+                .Count(row => row.Status != NodeStatus.Down) == 3,
             "the lost one is given up");
         await cluster.AgreedVipsAsync();
         Assert.DoesNotContain("h3", cluster.Lan.Owners.Values);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
@@ -264,7 +265,7 @@ public sealed class OperatorTests
                     var nodes = await node.AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance);
                     var health = await node.AskAsync<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance);
                     return nodes.Rows.Select(row => (row.Name, row.Status, row.Vips))
-                        .SequenceEqual([("h1", "up", 2), ("h2", "up", 2), ("h3", "up", 2)])
+                        .SequenceEqual([("h1", NodeStatus.Up, 2), ("h2", NodeStatus.Up, 2), ("h3", NodeStatus.Up, 2)])
                         && health.Rows.Count(row => row.State == "up") == 6;
                 },
                 $"{node.Name} shows three nodes and every viewpoint");

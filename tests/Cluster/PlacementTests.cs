@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Tests.Fakes;
 
@@ -31,7 +32,7 @@ public sealed class PlacementTests
 
         await TestCluster.UntilAsync(
             async () => (await cluster["h1"].AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows.Any(row =>
-                row is { Name: "h3", Status: "down" }),
+                row is { Name: "h3", Status: NodeStatus.Down }),
             "the crashed node is given up");
         await TestCluster.UntilAsync(
             async () => (await cluster.AgreedVipsAsync()).Rows.All(row => !row.Ranking.Contains("h3")),

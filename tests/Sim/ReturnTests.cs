@@ -1,5 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Lab.Explore;
+using HaActors.Net.Status;
 using HaActors.Sim.Invariants;
 using HaActors.Sim.Model;
 using HaActors.Sim.Time;
@@ -159,7 +160,7 @@ public sealed class ReturnTests
     private void Run(double seconds) => _site.Simulation.RunFor(TimeSpan.FromSeconds(seconds));
 
     private IEnumerable<string> ListFlapping(string node) =>
-        ListProblems(node).Where(problem => problem.Kind == "flapping").SelectMany(problem => problem.Nodes);
+        ListProblems(node).Where(problem => problem.Kind == ProblemKind.Flapping).SelectMany(problem => problem.Nodes);
 
     private List<StatusMessages.ProblemRow> ListProblems(string node) =>
         [.. Ask<StatusMessages.ProblemTable>(node, StatusMessages.GetProblems.Instance).Rows];

@@ -19,8 +19,6 @@ namespace HaActors.Actors.Admin;
 /// <summary>Serves operator queries from the state that the guardian forwards to it. One per node, created by the guardian.</summary>
 internal sealed class AdminActor : ReceiveActor, IWithTimers
 {
-    private const string GatewayProblem = "silent-gateway";
-
     // A node that stays outside its cluster for longer reports what it sees.
     private static readonly TimeSpan MaxJoinTime = TimeSpan.FromSeconds(10);
 
@@ -227,7 +225,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         if (_snapshot is null)
         {
             var text = $"{_settings.Node.Name} is starting. Try again shortly.";
-            return [new("starting", ProblemSeverity.Warning, text, "") { Vips = [.. _settings.Vips.Select(vip => vip.Name)] }];
+            return [new(ProblemKind.Starting, ProblemSeverity.Warning, text, "") { Vips = [.. _settings.Vips.Select(vip => vip.Name)] }];
         }
 
         var seen = Observe(_snapshot);
@@ -264,7 +262,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     private void OnVipWarning(VipMessages.VipWarning warning)
     {
         if (warning.IsGatewaySilent && _settings.Vips.FirstOrDefault(vip => vip.Name == warning.Vip) is { } vip)
-            _status.Problems.Raise(GatewayProblem, vip.Name, warning.Text, lifetime: vip.Garp.Delay);
+            _status.Problems.Raise(ProblemKind.SilentGateway, vip.Name, warning.Text, lifetime: vip.Garp.Delay);
     }
 
     private void OnVipStateChanged(VipMessages.VipStateChanged changed)
@@ -280,7 +278,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         if (changed.State != VipState.Master && _vips.GetValueOrDefault(changed.Vip)?.State == VipState.Master)
             _status.Requests.Forget(_settings.Backends.Select(backend => backend.Name));
         if (changed.State != VipState.Master)
-            _status.Problems.Clear(GatewayProblem, changed.Vip);
+            _status.Problems.Clear(ProblemKind.SilentGateway, changed.Vip);
         _vips[changed.Vip] = changed;
     }
 

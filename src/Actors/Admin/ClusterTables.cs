@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Akka.Cluster;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
@@ -70,7 +69,7 @@ internal static class ClusterTables
             time,
             node.Name,
             $"{node.Address.Host}:{node.Address.Port}",
-            !node.Reachable ? "unreachable" : snapshot.Stale.Contains(node.Name) ? "silent" : DisplayText.Format(node.Status),
+            StatusOf(node, snapshot),
             snapshot.Reports.GetValueOrDefault(node.Name)?.Weight ?? 0,
             owned.GetValueOrDefault(node.Name)) is var row && node.IsLeaving ? row with { Drained = true } : row).ToList() ?? [];
         if (rows.All(row => row.Name != settings.Node.Name))
@@ -166,18 +165,25 @@ internal static class ClusterTables
             time,
             settings.Node.Name,
             snapshot is null ? "" : $"{snapshot.View.Self.Host}:{snapshot.View.Self.Port}",
-            "joining",
+            NodeStatus.Joining,
             settings.Node.Weight,
             snapshot?.Reports.GetValueOrDefault(settings.Node.Name)?.Owned.Length ?? 0);
 
     // Builds the row of a node that is down. The row keeps the node's last counter values, so that sums over all nodes do not drop.
+    private static NodeStatus StatusOf(NodeMember node, ClusterSnapshot snapshot)
+    {
+        if (!node.Reachable)
+            return NodeStatus.Unreachable;
+        return snapshot.Stale.Contains(node.Name) ? NodeStatus.Silent : Enum.Parse<NodeStatus>($"{node.Status}");
+    }
+
     private static AdminMessages.NodeRow BuildDownNodeRow(ClusterSnapshot snapshot, Absence lost)
     {
         var last = snapshot.LastReports.GetValueOrDefault(lost.Node);
         return new AdminMessages.NodeRow(
             lost.Node,
             lost.Address,
-            DisplayText.Format(MemberStatus.Down),
+            NodeStatus.Down,
             last?.Weight ?? 0,
             0,
             snapshot.Drains.Contains(lost.Node),
@@ -197,7 +203,7 @@ internal static class ClusterTables
     }
 
     private static AdminMessages.NodeRow BuildNodeRow(
-        ClusterSnapshot? snapshot, TimeProvider time, string name, string address, string status, int weight, int vips)
+        ClusterSnapshot? snapshot, TimeProvider time, string name, string address, NodeStatus status, int weight, int vips)
     {
         var report = snapshot?.Reports.GetValueOrDefault(name);
         return new AdminMessages.NodeRow(

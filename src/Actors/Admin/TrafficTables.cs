@@ -29,11 +29,11 @@ internal static class TrafficTables
     {
         var key = (row.Node, row.Backend, TrafficCounts.VisitsEntry);
         var visits = (entries.Find(key)?.Counts ?? []).Plus(traffic.CountsBefore.GetValueOrDefault(key, []));
-        if (row.Type == "backend" && !visits.IsEmpty)
+        if (row.Type == TrafficType.Backend && !visits.IsEmpty)
             return row with { ClientRequests = visits.Get(TrafficCount.Requests), Errors = visits.Get(TrafficCount.Responses5xx) };
 
         // Mode tcp has no responses, and a server's failed connections cause none of its own.
-        var failedConnections = row.Requests == 0 || row.Type == "server" ? row.ConnectErrors + row.BadAnswers : 0;
+        var failedConnections = row.Requests == 0 || row.Type == TrafficType.Server ? row.ConnectErrors + row.BadAnswers : 0;
         return row with { ClientRequests = row.Requests, Errors = row.Answers5xx + row.BadRequests + failedConnections };
     }
 
@@ -42,12 +42,14 @@ internal static class TrafficTables
     {
         var (isFrontend, key) = (backend.Length == 0, (node, backend, entry.Server));
         var counts = (entry.Counts ?? TrafficCounts.None).Plus(clusterTraffic.CountsBefore.GetValueOrDefault(key, TrafficCounts.None));
+        var type = entry.Server.Length == 0 ? TrafficType.Backend : TrafficType.Server;
+        var state = entry.IsClosed ? FrontendState.Closed : FrontendState.Open;
         return new AdminMessages.TrafficRow(
-            isFrontend ? "frontend" : entry.Server.Length == 0 ? "backend" : "server",
+            isFrontend ? TrafficType.Frontend : type,
             backend,
             entry.Server.Length == 0 ? backend : entry.Server,
             node,
-            !isFrontend ? "" : entry.IsClosed ? "closed" : "open",
+            isFrontend ? state : FrontendState.None,
             entry.Sessions,
             entry.Rate,
             entry.Waiting,

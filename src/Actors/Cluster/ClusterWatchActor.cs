@@ -61,7 +61,7 @@ internal sealed class ClusterWatchActor : ReceiveActor, IWithTimers
     {
         Context.System.EventStream.Unsubscribe(Self);
         _cluster.Unsubscribe(Self);
-        _problems.Clear(Membership.DuplicateProblem, _duplicateNames.ContainsKey);
+        _problems.Clear(ProblemKind.DuplicateNode, _duplicateNames.ContainsKey);
     }
 
     private void RequestClusterState()
@@ -82,7 +82,7 @@ internal sealed class ClusterWatchActor : ReceiveActor, IWithTimers
         var duplicateNames = Membership.FindDuplicateNames(state);
         if (duplicateNames.SequenceEqual(_duplicateNames))
             return;
-        _problems.Clear(Membership.DuplicateProblem, name => _duplicateNames.ContainsKey(name) && !duplicateNames.ContainsKey(name));
+        _problems.Clear(ProblemKind.DuplicateNode, name => _duplicateNames.ContainsKey(name) && !duplicateNames.ContainsKey(name));
         _duplicateNames = duplicateNames;
         Timers.StartSingleTimer(nameof(DuplicateNameTimeout), DuplicateNameTimeout.Instance, _duplicateNameDelay);
     }
@@ -96,7 +96,7 @@ internal sealed class ClusterWatchActor : ReceiveActor, IWithTimers
             if (machines.Split(" and ").Contains($"{_cluster.SelfAddress.Host}:{_cluster.SelfAddress.Port}"))
             {
                 var text = $"{machines} are both called {name}: give each machine its own host name or ha.node.name, and restart it";
-                _problems.Raise(Membership.DuplicateProblem, name, text);
+                _problems.Raise(ProblemKind.DuplicateNode, name, text);
                 Context.Parent.Tell(new EventMessages.WarningRaised(name, text));
             }
         }

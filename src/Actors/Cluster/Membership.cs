@@ -24,9 +24,6 @@ public sealed record Membership(
     /// <summary>The version of the cluster protocol, announced as <c>akka.cluster.app-version</c>.</summary>
     public const string ProtocolVersion = "0.2.0";
 
-    /// <summary>The kind of problem for two machines with one name. Its subject is the name, or the endpoint of a refused copy.</summary>
-    public const string DuplicateProblem = "duplicate-node";
-
     /// <summary>The endpoints of the reachable members that share their name with another.</summary>
     public ImmutableArray<string> Namesakes { get; init; } = [];
 

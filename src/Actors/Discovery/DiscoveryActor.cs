@@ -17,9 +17,6 @@ namespace HaActors.Actors.Discovery;
 /// </summary>
 internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
 {
-    private const string FailedKind = "discovery";
-    private const string EmptyKind = "discovery-empty";
-
     // The interval at which a discovered server list is published and stored again even if it has not changed.
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromMinutes(1);
 
@@ -95,7 +92,7 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
             LookUp(backend.Name);
         }
 
-        _context.Problems.Clear(FailedKind, backend => !_sources.ContainsKey(backend));
+        _context.Problems.Clear(ProblemKind.Discovery, backend => !_sources.ContainsKey(backend));
         ReportEmptyBackends(_settings);
         NotifyIfChanged(_lists.Retain(ShouldKeep));
     }
@@ -139,14 +136,14 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
         var source = $"Discovery for backend {backend.Title} from {backend.Discovery!.Target}";
         if (result.Error.Length == 0)
         {
-            _context.Problems.Clear(FailedKind, backend.Name);
+            _context.Problems.Clear(ProblemKind.Discovery, backend.Name);
             if (isNew)
                 Log.Info("{0} has recovered", source);
             return;
         }
 
         var text = result.Servers is null ? $"{source} failed, so the last list stays in use: {result.Error}" : $"{source} {result.Error}";
-        _context.Problems.Raise(FailedKind, backend.Name, text);
+        _context.Problems.Raise(ProblemKind.Discovery, backend.Name, text);
         if (isNew)
         {
             Log.Warning("{0}", text);
@@ -160,9 +157,12 @@ internal sealed class DiscoveryActor : ReplicatedTableActor<DiscoveredList>
     {
         var empty = settings.Backends.Where(backend => backend is { Discovery: not null, IsDiscoveryPending: false, Servers.IsEmpty: true })
             .Select(backend => backend.Name).ToHashSet();
-        _context.Problems.Clear(EmptyKind, backend => !empty.Contains(backend));
+        _context.Problems.Clear(ProblemKind.DiscoveryEmpty, backend => !empty.Contains(backend));
         foreach (var backend in empty)
-            _context.Problems.Raise(EmptyKind, backend, $"Discovery found no server for backend {backend}.", ProblemSeverity.Bad);
+        {
+            _context.Problems.Raise(
+                ProblemKind.DiscoveryEmpty, backend, $"Discovery found no server for backend {backend}.", ProblemSeverity.Bad);
+        }
     }
 
     private void NotifyIfChanged(bool hasChanged)

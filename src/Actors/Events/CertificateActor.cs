@@ -4,7 +4,6 @@ using Akka.Event;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Actors.Serving;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
@@ -107,8 +106,8 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
     private void OnCheckExpiry(ImmutableArray<CertificateExpiry> certificates, NodeProblems problems, DateTime now)
     {
         var due = certificates.Where(certificate => certificate.WarnsFrom <= now).ToLookup(certificate => certificate.Time <= now);
-        Report(ServiceProblems.Certificate, ProblemSeverity.Bad, [.. due[true]], problems, now);
-        Report(ServiceProblems.ExpiringCertificate, ProblemSeverity.Warning, [.. due[false]], problems, now);
+        Report(ProblemKind.Certificate, ProblemSeverity.Bad, [.. due[true]], problems, now);
+        Report(ProblemKind.CertificateExpiring, ProblemSeverity.Warning, [.. due[false]], problems, now);
         if (certificates.IsEmpty)
             return;
 
@@ -119,7 +118,8 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
         Timers.StartSingleTimer(nameof(CheckExpiry), new CheckExpiry(), delay);
     }
 
-    private void Report(string kind, ProblemSeverity severity, List<CertificateExpiry> certificates, NodeProblems problems, DateTime now)
+    private void Report(
+        ProblemKind kind, ProblemSeverity severity, List<CertificateExpiry> certificates, NodeProblems problems, DateTime now)
     {
         var known = problems.Current.Where(problem => problem.Kind == kind).Select(problem => problem.Subject).ToHashSet();
         var subjects = certificates.Select(SubjectOf).ToHashSet();

@@ -14,8 +14,6 @@ namespace HaActors.Actors.Events;
 /// </summary>
 internal sealed class NotifyActor : ReceiveActor
 {
-    private const string ProblemKind = "notify";
-
     // How long a failed notify program is shown as a problem in the status. The problem must expire by itself, because the program's next
     // run, which could clear it, may be months away.
     private static readonly TimeSpan ProblemLifetime = TimeSpan.FromHours(1);
@@ -49,14 +47,14 @@ internal sealed class NotifyActor : ReceiveActor
         var program = key == "notify" ? $"{subject} {key}" : subject;
         if (end.Ok)
         {
-            _problems.Clear(ProblemKind, program);
+            _problems.Clear(ProblemKind.Notify, program);
             _log.Info("{0}: {1} succeeded after {2} ms", subject, key, (long)end.Duration.TotalMilliseconds);
             return;
         }
 
         _log.Warning("{0}: {1} failed: {2}", subject, key, DisplayText.Format(end));
         _problems.Raise(
-            ProblemKind, program, $"the program {key} of {subject} failed: {DisplayText.Format(end)}", lifetime: ProblemLifetime);
+            ProblemKind.Notify, program, $"the program {key} of {subject} failed: {DisplayText.Format(end)}", lifetime: ProblemLifetime);
         Context.Parent.Tell(new EventMessages.NotifyFailed(subject, $"{key} failed: {DisplayText.Format(end)}"));
     }
 

@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Status;
 
 namespace HaActors.Actors.Findings;
@@ -26,9 +27,9 @@ internal static class ClusterFindings
     {
         var (level, text) = node switch
         {
-            { Status: "down" } => (StatusLevel.Warning, "missing"),
-            { Status: "unreachable" or "silent" } => (StatusLevel.Warning, node.Status),
-            { Status: not "up" } => (StatusLevel.Wanted, node.Status),
+            { Status: NodeStatus.Down } => (StatusLevel.Warning, "missing"),
+            { Status: NodeStatus.Unreachable or NodeStatus.Silent } => (StatusLevel.Warning, Words.Of(node.Status)),
+            { Status: not NodeStatus.Up } => (StatusLevel.Wanted, Words.Of(node.Status)),
             { Unreachable.Length: > 0 } => (StatusLevel.Warning, $"cannot reach {node.Unreachable}"),
             { Drained: true } => (StatusLevel.Wanted, "drained"),
             _ => (StatusLevel.Good, ""),
@@ -37,7 +38,7 @@ internal static class ClusterFindings
             return null;
 
         // The node that cannot be reached has a finding of its own.
-        var isLost = node.Status != "up";
+        var isLost = node.Status != NodeStatus.Up;
         var timing = node.Drained ? AlertTiming.Slow : AlertTiming.Normal;
         var key = new FindingKey(isLost ? FindingKey.Node : FindingKinds.Member, node.Name);
         return new Finding(level, $"{key}", FindingKinds.Member, $"{node.Name} {text}")
@@ -52,7 +53,8 @@ internal static class ClusterFindings
 
     private static IEnumerable<Finding> FindClosedFrontends(Observations seen)
     {
-        var closed = seen.CurrentTraffic.Where(row => row is { Type: "frontend", State: "closed" }).Select(row => row.Name).Distinct();
+        var closed = seen.CurrentTraffic.Where(row => row is { Type: TrafficType.Frontend, State: FrontendState.Closed })
+            .Select(row => row.Name).Distinct();
         if (closed.ToList() is not [_, ..] names)
             yield break;
 

@@ -84,6 +84,9 @@ public sealed record Finding(StatusLevel Level, string Key, string Kind, string 
     /// <summary>True if the last requests have failed, and none has arrived since.</summary>
     public bool IsUnconfirmed => Kind == FindingKinds.Unconfirmed;
 
+    /// <summary>Unknown for one of <see cref="FindingKinds"/>.</summary>
+    public ProblemKind Problem => ProblemKinds.Parse(Kind);
+
     public bool IsCount => Kind is FindingKinds.Sites or FindingKinds.Services or FindingKinds.Frontends or FindingKinds.Addresses;
 
     /// <summary>The names of all affected sites, services and frontends.</summary>

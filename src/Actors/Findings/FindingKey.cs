@@ -1,3 +1,4 @@
+using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Status;
 
@@ -23,13 +24,13 @@ internal readonly record struct FindingKey(string Group, string Subject)
             [var first, ..] => new(Servers, first),
         };
 
-    public static FindingKey OfProblem(ProblemKind kind, string subject, string node) => kind.Subject switch
+    public static FindingKey OfProblem(StatusMessages.ProblemRow row, string subject, string node) => row.Kind.GetTraits().Subject switch
     {
         SubjectKind.Node => new(Node, node),
-        SubjectKind.Machine => new(kind.Name, node),
+        SubjectKind.Machine => new(row.KindName, node),
         SubjectKind.Server => new(Server, subject),
         SubjectKind.Certificate => new("certificate", subject),
-        _ => new(kind.Name, subject),
+        _ => new(row.KindName, subject),
     };
 
     public override string ToString() => $"{Group} {Subject}";

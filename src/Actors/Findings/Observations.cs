@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 
 namespace HaActors.Actors.Findings;
 
@@ -23,8 +24,8 @@ public sealed record Observations(StatusMessages.ServiceReport Service)
     {
         get
         {
-            var members = Nodes.Where(node => node.Status != "down").Select(node => node.Name).ToHashSet();
-            return Traffic.Select(row => row.State.Length == 0 || members.Contains(row.Node) ? row : row with { State = "" });
+            var members = Nodes.Where(node => node.Status != NodeStatus.Down).Select(node => node.Name).ToHashSet();
+            return Traffic.Select(row => members.Contains(row.Node) ? row : row with { State = FrontendState.None });
         }
     }
 

@@ -70,14 +70,14 @@ internal sealed class OutcomeJudge(StatusReport status, FindingKey key)
             return true;
 
         // The last report of a lost node is discarded, and with it the node's problems.
-        var absent = _seen.Nodes.Where(node => node.Status != "up").Select(node => node.Name)
-            .Concat(_seen.Problems.Where(problem => problem.Kind == NodeProblems.StoppedMember).SelectMany(problem => problem.Nodes));
+        var absent = _seen.Nodes.Where(node => node.Status != NodeStatus.Up).Select(node => node.Name)
+            .Concat(_seen.Problems.Where(problem => problem.Kind == ProblemKind.StoppedMember).SelectMany(problem => problem.Nodes));
         if (key.Group != FindingKey.Node && nodes.Overlaps(absent))
             return true;
 
         // A report lists only the worst problems of a kind, and counts the others in one without a subject.
         return _seen.Problems.Any(problem => problem.IsSummary
-            && FindingKey.OfProblem(ProblemKinds.Find(problem.Kind), key.Subject, "") == key);
+            && FindingKey.OfProblem(problem, key.Subject, "") == key);
     }
 
     private bool IsWithdrawn() => Servers.Any()
@@ -88,6 +88,6 @@ internal sealed class OutcomeJudge(StatusReport status, FindingKey key)
         FindingKey.Server or FindingKey.Servers or FindingKey.Backend => Backends.Any(),
         FindingKey.Node => _seen.Nodes.Any(node => node.Name == key.Subject),
         FindingKey.Vip => _seen.Vips.Any(vip => vip.Name == key.Subject),
-        _ => ProblemKinds.Find(key.Group).Subject != SubjectKind.Backend || Backends.Any(),
+        _ => ProblemKinds.Parse(key.Group).GetTraits().Subject != SubjectKind.Backend || Backends.Any(),
     };
 }

@@ -1,7 +1,6 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Actors.Serving;
 using HaActors.Net.Status;
 
 namespace HaActors.Actors.Findings;
@@ -14,9 +13,9 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
 
     // Failed requests and folders are read from lists that are not cut.
     private static bool IsCause(StatusMessages.ProblemRow problem) => !problem.IsConsequence
-        && problem.Kind is not (ServiceProblems.FailedRequests or ServiceProblems.OnlyErrors or ServiceProblems.Folder);
+        && problem.Kind is not (ProblemKind.FailedRequests or ProblemKind.OnlyErrors or ProblemKind.Folder);
 
-    private static Impact ImpactOn(EntryView entry, StatusMessages.ProblemRow problem, ProblemKind kind)
+    private static Impact ImpactOn(EntryView entry, StatusMessages.ProblemRow problem, ProblemTraits kind)
     {
         if (kind.BlocksClients && !entry.Nodes.Any(problem.Nodes.Contains))
             return Impact.UnavailableOnStandby;
@@ -26,13 +25,13 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
 
     private IEnumerable<StatusMessages.ProblemRow> ListFolderProblems()
     {
-        var listed = seen.Problems.Where(problem => problem.Kind == ServiceProblems.Folder).ToLookup(problem => problem.Subject);
+        var listed = seen.Problems.Where(problem => problem.Kind == ProblemKind.Folder).ToLookup(problem => problem.Subject);
         return from fault in seen.Service.Faults
                where fault.Kind == FaultKind.Folder
                group fault by fault.Backend into same
                let nodes = same.Select(fault => fault.Node)
                let text = $"{NameList.Format(nodes)} {same.First().Text}."
-               from problem in listed[same.Key].DefaultIfEmpty(new(ServiceProblems.Folder, ProblemSeverity.Bad, text, "")
+               from problem in listed[same.Key].DefaultIfEmpty(new(ProblemKind.Folder, ProblemSeverity.Bad, text, "")
                {
                    Subject = same.Key,
                    Nodes = [.. nodes],
@@ -42,10 +41,10 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
 
     private Finding Convert(StatusMessages.ProblemRow problem)
     {
-        var kind = ProblemKinds.Find(problem.Kind);
-        var key = FindingKey.OfProblem(kind, problem.Subject, problem.Nodes.FirstOrDefault(""));
+        var kind = problem.Kind.GetTraits();
+        var key = FindingKey.OfProblem(problem, problem.Subject, problem.Nodes.FirstOrDefault(""));
         var effects = FindEntries(problem, kind).Select(entry => new Effect(entry.Name, ImpactOn(entry, problem, kind), [entry.Name]));
-        var finding = new Finding(StatusReport.LevelOf(problem), $"{key}", problem.Kind, problem.Text)
+        var finding = new Finding(StatusReport.LevelOf(problem), $"{key}", problem.KindName, problem.Text)
         {
             About = problem.Vips.IsEmpty ? SubjectKind.Node : SubjectKind.Vip,
             Subjects = problem.Vips.IsEmpty ? problem.Nodes : problem.Vips,
@@ -58,7 +57,7 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
         return kind.BlocksClients ? finding with { Level = LevelOfBlocking(finding, problem, kind) } : finding;
     }
 
-    private StatusLevel LevelOfBlocking(Finding finding, StatusMessages.ProblemRow problem, ProblemKind kind)
+    private StatusLevel LevelOfBlocking(Finding finding, StatusMessages.ProblemRow problem, ProblemTraits kind)
     {
         if (kind.Subject == SubjectKind.Backend && backends.Find(problem.Subject) is { } backend)
             return backend.ServesClients ? StatusLevel.Warning : StatusLevel.Bad;
@@ -71,13 +70,13 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
         return hasClients ? StatusLevel.Bad : StatusLevel.Warning;
     }
 
-    private AlertTiming TimingOf(StatusMessages.ProblemRow problem, ProblemKind kind)
+    private AlertTiming TimingOf(StatusMessages.ProblemRow problem, ProblemTraits kind)
     {
         if (kind.Subject == SubjectKind.Node && problem.Nodes.Any(IsAwayOnPurpose))
             return AlertTiming.Slow;
 
         // The first order of a certificate is retried for minutes. Other problems are slow only while clients are served.
-        var isUrgent = problem.Severity == ProblemSeverity.Bad && problem.Kind != ServiceProblems.Acme;
+        var isUrgent = problem.Severity == ProblemSeverity.Bad && problem.Kind != ProblemKind.Acme;
         return kind.Timing == AlertTiming.Slow && isUrgent ? AlertTiming.Normal : kind.Timing;
     }
 
@@ -85,7 +84,7 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
     private bool IsAwayOnPurpose(string node) => seen.Problems.Any(problem => problem.IsExpected && problem.Nodes.Contains(node))
         || seen.Nodes.Any(row => row.Name == node && row.Drained);
 
-    private IEnumerable<EntryView> FindEntries(StatusMessages.ProblemRow problem, ProblemKind kind)
+    private IEnumerable<EntryView> FindEntries(StatusMessages.ProblemRow problem, ProblemTraits kind)
     {
         var subject = problem.Subject;
         var names = kind.Subject switch
@@ -103,7 +102,7 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
             SubjectKind.Vip => entry.Vips.Contains(subject),
             SubjectKind.Certificate => entry is { Kind: not EntryKind.Site, Certificate: CertificateCondition.Unusable },
             SubjectKind.Other when !problem.Vips.IsEmpty => entry.Vips.Any(problem.Vips.Contains),
-            SubjectKind.Other when problem.Kind == ServiceProblems.Acme => entry.Certificate == CertificateCondition.Unusable,
+            SubjectKind.Other when problem.Kind == ProblemKind.Acme => entry.Certificate == CertificateCondition.Unusable,
             SubjectKind.Other => problem.Severity == ProblemSeverity.Bad && entry.FailsOn.Any(problem.Nodes.Contains),
             _ => false,
         }));

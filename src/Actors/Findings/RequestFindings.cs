@@ -1,7 +1,6 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Actors.Serving;
 using HaActors.Net.Status;
 
 namespace HaActors.Actors.Findings;
@@ -36,8 +35,8 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
     {
         var (level, kind, cause) = failures[0].Verdict switch
         {
-            RequestVerdict.Failing => (StatusLevel.Bad, ServiceProblems.FailedRequests, $"requests to {target} fail"),
-            RequestVerdict.Doubtful => (StatusLevel.Warning, ServiceProblems.OnlyErrors, $"requests to {target} fail"),
+            RequestVerdict.Failing => (StatusLevel.Bad, ProblemKind.FailedRequests.GetName(), $"requests to {target} fail"),
+            RequestVerdict.Doubtful => (StatusLevel.Warning, ProblemKind.OnlyErrors.GetName(), $"requests to {target} fail"),
             _ => (StatusLevel.Warning, FindingKinds.Unconfirmed, $"no requests to {target} since they failed"),
         };
         return new Finding(level, $"{key}", kind, cause)
@@ -45,7 +44,7 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
             Evidence = DescribeEvidence(failures),
             Command = Command,
             Since = DisplayText.Format(failures.Min(failure => failure.Since)),
-            Timing = ProblemKinds.Find(kind).Timing,
+            Timing = ProblemKinds.Parse(kind).GetTraits().Timing,
         };
     }
 

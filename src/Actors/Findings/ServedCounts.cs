@@ -24,7 +24,7 @@ public static class ServedCounts
 
         // A node without VIPs depends on no other node.
         var isKnown = !(seen.Service.IsJoining && seen.Vips.Count > 0)
-            && seen.Problems.All(problem => problem.Kind != NodeProblems.UnconfirmedOwner);
+            && seen.Problems.All(problem => problem.Kind != ProblemKind.UnconfirmedOwner);
         var lacking = entries.Where(entry => !entry.IsServed || entry.IsUnconfirmed).Select(entry => entry.Name).ToList();
         var unconfirmed = entries.Count(entry => entry.IsServed && entry.IsUnconfirmed);
         var text = $"{entries.Count - lacking.Count} of {Format(entries.Count, noun, plural)} {(isKnown ? "served" : "may be served")}";

@@ -89,7 +89,8 @@ internal sealed class ServerFindings
     /// <summary>Finds the backends that have no usable server on a node, although none is down there.</summary>
     private IEnumerable<Finding> FindEmptyBackends()
     {
-        var undiscovered = _seen.Problems.Where(problem => problem.Kind == "discovery-empty").Select(each => each.Subject).ToHashSet();
+        var undiscovered = _seen.Problems.Where(problem => problem.Kind == ProblemKind.DiscoveryEmpty)
+            .Select(each => each.Subject).ToHashSet();
         return from backend in _seen.Service.Backends
                where !undiscovered.Contains(backend.Name) && !(backend.Servers.IsEmpty && backend.ServesClients)
                let explained = backend.Servers.Where(server => server.IsDead).SelectMany(NodesThatSeeItDown)

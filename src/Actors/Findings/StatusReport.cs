@@ -21,7 +21,7 @@ public sealed record StatusReport(Observations Observations, ImmutableArray<Find
         where finding is { Level: >= StatusLevel.Warning, Timing: not AlertTiming.Never, IsCount: false, IsUnconfirmed: false }
         group finding by finding.Key into same
         // The row about the cluster port explains why a node is unreachable.
-        let best = same.FirstOrDefault(each => each.Kind == "cluster-port" && each.Level == same.First().Level) ?? same.First()
+        let best = same.FirstOrDefault(each => each.Problem == ProblemKind.ClusterPort && each.Level == same.First().Level) ?? same.First()
         select best with { Effects = [.. same.SelectMany(each => each.Effects)] };
 
     /// <summary>A pure function.</summary>
@@ -58,7 +58,7 @@ public sealed record StatusReport(Observations Observations, ImmutableArray<Find
     public static StatusLevel LevelOf(StatusMessages.ProblemRow problem) => problem switch
     {
         { Severity: ProblemSeverity.Bad } => StatusLevel.Bad,
-        { Kind: NodeProblems.OldWorkers } or { IsExpected: true } => StatusLevel.Wanted,
+        { Kind: ProblemKind.OldWorkers } or { IsExpected: true } => StatusLevel.Wanted,
         _ => StatusLevel.Warning,
     };
 

@@ -4,7 +4,6 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Actors.Serving;
 using HaActors.Actors.Vip.Handover;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Status;
@@ -101,7 +100,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
     {
         var report = _snapshot?.Reports.GetValueOrDefault(_settings.Current.Node.Name);
         if (_phase == Phase.Released && report is { Owned.IsEmpty: true } && MayHaveSuccessor())
-            _services.Problems.Clear(ServiceProblems.Stopping, "");
+            _services.Problems.Clear(ProblemKind.Stopping, "");
     }
 
     private void SendOutlook(IActorRef? requester)
@@ -138,7 +137,7 @@ internal sealed class ShutdownActor : ReceiveActor, IWithTimers
 
         _log.Info("Stopping without a successor: draining for at most {0}, then releasing addresses", stop.DrainLimit);
         _phase = Phase.KeepingVips;
-        _services.Problems.Raise(ServiceProblems.Stopping, "", "is stopping, and no other node can take over", ProblemSeverity.Bad);
+        _services.Problems.Raise(ProblemKind.Stopping, "", "is stopping, and no other node can take over", ProblemSeverity.Bad);
         DrainSessions();
     }
 

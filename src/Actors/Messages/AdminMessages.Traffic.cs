@@ -127,11 +127,11 @@ public static partial class AdminMessages
     /// <param name="BytesIn">Bytes received from clients.</param>
     [BriefColumns("type backend name node sessions rate errors")]
     public sealed record TrafficRow(
-        string Type,
+        TrafficType Type,
         string Backend,
         string Name,
         string Node,
-        string State,
+        FrontendState State,
         long Sessions,
         long Rate,
         long Waiting,

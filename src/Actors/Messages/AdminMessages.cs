@@ -180,7 +180,7 @@ public static partial class AdminMessages
     public sealed record NodeRow(
         string Name,
         string Address,
-        string Status,
+        NodeStatus Status,
         int Weight,
         int Vips,
         bool Drained,

@@ -13,8 +13,12 @@ public static class StatusMessages
     /// <summary>A <see cref="Problem"/> as the affected node sends it to its peers in its node report.</summary>
     /// <param name="IsBad">Some clients are not served.</param>
     /// <param name="SinceUnixMs">Milliseconds since 1970 by that node's clock; for display only.</param>
-    public sealed record ReportedProblem(string Kind, string Subject, bool IsBad, string Text, long SinceUnixMs)
+    public sealed record ReportedProblem(
+        [property: JsonPropertyName("kind")] string KindName, string Subject, bool IsBad, string Text, long SinceUnixMs)
     {
+        [JsonIgnore]
+        public ProblemKind Kind => ProblemKinds.Parse(KindName);
+
         /// <summary>For the problem that counts omitted ones: their subjects, one per line, if they decide what is served.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? OmittedSubjects { get; init; }
@@ -135,10 +139,12 @@ public static class StatusMessages
     public sealed record ProblemTable(ImmutableArray<ProblemRow> Rows) : INodeMessage;
 
     /// <summary>One problem, on one or more nodes.</summary>
-    /// <param name="Kind">See <see cref="Problem.Kind"/>.</param>
     /// <param name="Since">UTC, ISO 8601 to the millisecond; empty: not known.</param>
-    public sealed record ProblemRow(string Kind, ProblemSeverity Severity, string Text, string Since)
+    public sealed record ProblemRow(ProblemKind Kind, ProblemSeverity Severity, string Text, string Since)
     {
+        /// <summary>As its node has spelled it, even if the kind is unknown here.</summary>
+        public string KindName { get => field ?? Kind.GetName(); init; }
+
         /// <summary>The affected nodes.</summary>
         public ImmutableArray<string> Nodes { get; init; } = [];
 

@@ -25,7 +25,7 @@ internal static class ClockSkew
                let reference = clocks.Where(each => (each.Now - median.Now).Duration() <= MaxSkew).Select(each => each.Node)
                let text = $"the clock of {clock.Node} is {Format(skew.Duration())} {(skew.Ticks > 0 ? "ahead of" : "behind")} that of "
                    + $"{NameList.Format(reference.Order(StringComparer.Ordinal))}. Check their time synchronization."
-               select new StatusMessages.ProblemRow("clock", ProblemSeverity.Warning, text, "") { Nodes = [clock.Node] };
+               select new StatusMessages.ProblemRow(ProblemKind.Clock, ProblemSeverity.Warning, text, "") { Nodes = [clock.Node] };
     }
 
     private static string Format(TimeSpan skew) => skew switch

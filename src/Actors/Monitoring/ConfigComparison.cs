@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
-using HaActors.Actors.Serving;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 
@@ -89,7 +88,7 @@ internal sealed class ConfigComparison
             .Union([observation.Self])
         let keys = _downloads.GetValueOrDefault(same.Key)?.DifferencesFrom(own) ?? []
         select new StatusMessages.ProblemRow(
-            "config-differs",
+            ProblemKind.ConfigDiffers,
             ProblemSeverity.Warning,
             $"the configuration of {NameList.Format(same)} differs from that of "
             + $"{NameList.Format(ours)}{(keys.IsEmpty ? "" : $" in {NameList.Format(keys, 10)}")}. "
@@ -102,9 +101,9 @@ internal sealed class ConfigComparison
     private static string GetAdvice(ClusterObservation observation)
     {
         var kinds = observation.CurrentReports.SelectMany(report => report.Problems ?? []).Select(problem => problem.Kind).ToHashSet();
-        if (kinds.Contains(ServiceProblems.RevisionFork))
+        if (kinds.Contains(ProblemKind.RevisionFork))
             return "See haactors config history, then run haactors config resolve.";
-        return kinds.Contains(ServiceProblems.OutdatedRevision)
+        return kinds.Contains(ProblemKind.RevisionOutdated)
             ? "Not all nodes run the same revision; see haactors config history."
             : "That is expected while a change is being applied. If it lasts, give all nodes the same files and reload.";
     }

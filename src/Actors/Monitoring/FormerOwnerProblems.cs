@@ -36,14 +36,14 @@ internal static class FormerOwnerProblems
                 + $"{NameList.Format(kept.Vips.Select(each => each.Vip))}, which it does not own";
 
             // The row lists no node, because the node of an expected problem counts as away on purpose.
-            yield return new("kept-connections", ProblemSeverity.Warning, text, "") { Subject = node, IsExpected = true };
+            yield return new(ProblemKind.KeptConnections, ProblemSeverity.Warning, text, "") { Subject = node, IsExpected = true };
         }
 
         foreach (var (vip, _, overdue) in kept.Vips.Where(each => each.Overdue > 0))
         {
             var text = $"another program on {node} still has {KeptConnections.FormatCount(overdue)} to {vip}, which left that node more "
                 + $"than drain-timeout ago. If only one machine may serve, as with a database, set ha.vips.{vip}.drain-timeout = 0s.";
-            yield return new("split-connections", ProblemSeverity.Warning, text, "") { Subject = vip, Nodes = [node] };
+            yield return new(ProblemKind.SplitConnections, ProblemSeverity.Warning, text, "") { Subject = vip, Nodes = [node] };
         }
     }
 
@@ -55,6 +55,10 @@ internal static class FormerOwnerProblems
                where isFlapping.Contains(false) && !observation.Settings.Vips.IsEmpty
                let text = $"{node} is flapping: it has failed too often (ha.placement.flap-threshold), so VIPs stay away from it "
                    + "until it is stable. Check its link and its log."
-               select new StatusMessages.ProblemRow("flapping", ProblemSeverity.Warning, text, "") { Subject = node, Nodes = [node] };
+               select new StatusMessages.ProblemRow(ProblemKind.Flapping, ProblemSeverity.Warning, text, "")
+               {
+                   Subject = node,
+                   Nodes = [node],
+               };
     }
 }

@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 
@@ -14,7 +15,7 @@ internal static class IntentProblems
         foreach (var orphans in OrphanedCommands.Find(settings, intent).GroupBy(RemedyFor, OrphanedCommands.Describe))
         {
             yield return Warn(
-                "orphaned-command",
+                ProblemKind.OrphanedCommand,
                 $"commands have no effect on {settings.Node.Name}, because their {orphans.Key.Target} is not configured: "
                 + $"{NameList.Format(orphans)}. Repeat them if it was renamed, and discard them with haactors {orphans.Key.Command}.");
         }
@@ -22,7 +23,7 @@ internal static class IntentProblems
         if (intent.Entries.Count >= OperatorIntent.MaxEntries)
         {
             yield return Warn(
-                "table-full",
+                ProblemKind.TableFull,
                 $"the cluster stores {intent.Entries.Count} settings from operator commands, so no server can be added. Unused settings "
                 + "are pruned once all nodes are reachable and run the same release and configuration.");
         }
@@ -35,5 +36,5 @@ internal static class IntentProblems
         _ => ("backend", "lb remove-server"),
     };
 
-    private static StatusMessages.ProblemRow Warn(string kind, string text) => new(kind, ProblemSeverity.Warning, text, "");
+    private static StatusMessages.ProblemRow Warn(ProblemKind kind, string text) => new(kind, ProblemSeverity.Warning, text, "");
 }

@@ -53,7 +53,7 @@ public sealed record LocalStatus(
         V6RouteProblems.Update(Problems, wire);
         var problems = Problems.Current;
         var catalog = Catalog.Update(
-            settings, [.. problems.Where(problem => problem.Kind == ServiceProblems.Listen).Select(problem => problem.Subject)]);
+            settings, [.. problems.Where(problem => problem.Kind == ProblemKind.Listen).Select(problem => problem.Subject)]);
         var stale = Health.StalePrimaries.Where(each => each.IsObserved).Take(MaxStalePrimaries).ToImmutableArray();
         return report with
         {

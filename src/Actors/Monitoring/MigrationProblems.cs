@@ -38,7 +38,7 @@ internal static class MigrationProblems
     {
         const string Advice = "give the VIP another id and address.";
         var text = $"{owner} owns {NameList.Format(vips)} and is not a node of this cluster.";
-        var row = new StatusMessages.ProblemRow("foreign-owner", ProblemSeverity.Warning, text, "");
+        var row = new StatusMessages.ProblemRow(ProblemKind.ForeignOwner, ProblemSeverity.Warning, text, "");
 
         // A sender of heartbeats is a HaActors node that has not joined, so nothing is migrated, and its VIPs do not count as served.
         if (observation.Wire.Peers.Any(peer => !peer.IsSilent && peer.Addresses.Contains(owner)))
@@ -57,7 +57,7 @@ internal static class MigrationProblems
         where router is not null && observation.FindSendingNode(router) is null
         group vip.Name by router into shared
         let text = $"{shared.Key} had {NameList.Format(shared)} before this node, and is not a node of this cluster. {Unfinished}"
-        select new StatusMessages.ProblemRow("migration", ProblemSeverity.Warning, text, "") { IsExpected = true };
+        select new StatusMessages.ProblemRow(ProblemKind.Migration, ProblemSeverity.Warning, text, "") { IsExpected = true };
 
     private static IEnumerable<StatusMessages.ProblemRow> FindUnknownHomes(ClusterObservation observation)
     {
@@ -75,7 +75,7 @@ internal static class MigrationProblems
                where vip.Home is not null && !members.Contains(vip.Home)
                group vip.Name by vip.Home into vips
                let text = $"the home of {NameList.Format(vips)} is {vips.Key}, which is not a member, so there is no failback. {advice}"
-               select new StatusMessages.ProblemRow("unknown-home", ProblemSeverity.Warning, text, "")
+               select new StatusMessages.ProblemRow(ProblemKind.UnknownHome, ProblemSeverity.Warning, text, "")
                {
                    Subject = vips.Key!,
                    IsExpected = IsAlone(observation),

@@ -34,10 +34,12 @@ internal static class NetworkProblems
         .. FindUnknownMembers(observation),
         .. FindIsolation(observation),
         .. observation.Unanswered.Select(node =>
-            BuildRow("no-reply", node, $"{node} does not reply. It is down or stalled, or this node is disconnected.")),
-        .. BuildHeartbeatRows("no-heartbeats", Reported(observation, wire => wire.Silent).Union(OneWay(observation)), (node, observers) =>
-            $"no heartbeats from {node} arrive at {observers}. That node is down, stalled or disconnected."),
-        .. BuildHeartbeatRows("packet-loss", Reported(observation, wire => wire.Lossy), (node, observers) =>
+            BuildRow(ProblemKind.NoReply, node, $"{node} does not reply. It is down or stalled, or this node is disconnected.")),
+        .. BuildHeartbeatRows(
+            ProblemKind.NoHeartbeats,
+            Reported(observation, wire => wire.Silent).Union(OneWay(observation)),
+            (node, observers) => $"no heartbeats from {node} arrive at {observers}. That node is down, stalled or disconnected."),
+        .. BuildHeartbeatRows(ProblemKind.PacketLoss, Reported(observation, wire => wire.Lossy), (node, observers) =>
             $"heartbeats from {node} to {observers} are being lost. Check the network between them."),
     ];
 
@@ -49,7 +51,7 @@ internal static class NetworkProblems
         let receivedAt = observation.Snapshot.ReceivedAt[report.Node]
         let missed = observation.Time.GetElapsedTime(receivedAt) / ReportInterval
         where observation.PeersOf(report.Node).Any(peer => !peer.IsSilent && missed > (peer.Since > receivedAt ? 1 : MaxMissedReports))
-        select BuildRow("late-report", report.Node, $"the report of {report.Node} is late, so its state is unknown.");
+        select BuildRow(ProblemKind.LateReport, report.Node, $"the report of {report.Node} is late, so its state is unknown.");
 
     private static IEnumerable<StatusMessages.ProblemRow> FindBlockedPorts(ClusterObservation observation, TimeSpan timeOutside)
     {
@@ -60,7 +62,7 @@ internal static class NetworkProblems
             .OfType<string>();
         return from node in alive.Distinct().Order(StringComparer.Ordinal)
                where view.Nodes.ContainsKey(node) ? !observation.Snapshot.HasCurrentReport(node) : view.SelfIsUp || timeOutside >= JoinTime
-               select BuildRow("cluster-port", node, DescribeBlockedPort(node, observation, timeOutside));
+               select BuildRow(ProblemKind.ClusterPort, node, DescribeBlockedPort(node, observation, timeOutside));
     }
 
     private static string DescribeBlockedPort(string node, ClusterObservation observation, TimeSpan timeOutside)
@@ -88,12 +90,13 @@ internal static class NetworkProblems
     // Missing heartbeats do not show this fault if the other nodes have been stopped.
     private static IEnumerable<StatusMessages.ProblemRow> FindIsolation(ClusterObservation observation) =>
         from name in observation.Wire.IsolatedInterfaces
-        select BuildRow("isolated", observation.Self, $"no host on {name} replies to {observation.Self}. Check its network connection.");
+        select BuildRow(
+            ProblemKind.Isolated, observation.Self, $"no host on {name} replies to {observation.Self}. Check its network connection.");
 
     private static IEnumerable<StatusMessages.ProblemRow> FindJoiningOwners(ClusterObservation observation) =>
         from report in observation.CurrentReports
         where report.Node != observation.Self && !report.Owned.IsEmpty && !observation.Snapshot.View.Nodes[report.Node].IsFullMember
-        select BuildRow("not-a-member", report.Node, $"{report.Node} owns addresses, but is not a full member of the cluster.");
+        select BuildRow(ProblemKind.NotAMember, report.Node, $"{report.Node} owns addresses, but is not a full member of the cluster.");
 
     // Reports that this node is not a cluster member. Without heartbeats or cluster peers, it may own VIPs that other nodes own too.
     private static IEnumerable<StatusMessages.ProblemRow> FindNotAMember(ClusterObservation observation, TimeSpan timeOutside)
@@ -104,7 +107,7 @@ internal static class NetworkProblems
             && (timeOutside >= JoinTime || isCutOff || observation.Settings.Seeds.Length > 1))
         {
             yield return BuildRow(
-                "not-a-member",
+                ProblemKind.NotAMember,
                 observation.Self,
                 $"{observation.Self} is not a member of a cluster, so it does not know the state of the other nodes.");
         }
@@ -120,11 +123,11 @@ internal static class NetworkProblems
         if (unknown.Count == 0)
             yield break;
         var names = NameList.Format(unknown.Select(peer => peer.Name));
-        yield return BuildRow("not-a-member", observation.Self, $"{observation.Self} does not know the state of {names} yet.");
+        yield return BuildRow(ProblemKind.NotAMember, observation.Self, $"{observation.Self} does not know the state of {names} yet.");
     }
 
     private static IEnumerable<StatusMessages.ProblemRow> BuildHeartbeatRows(
-        string kind, IEnumerable<(string Sender, string Observer)> faults, Func<string, string, string> text) =>
+        ProblemKind kind, IEnumerable<(string Sender, string Observer)> faults, Func<string, string, string> text) =>
         from fault in faults
         group fault.Observer by fault.Sender into observers
         select BuildRow(kind, observers.Key, text(observers.Key, NameList.Format(observers)));
@@ -152,6 +155,6 @@ internal static class NetworkProblems
         && (observation.Snapshot.Reports.GetValueOrDefault(node)?.Observed?.Addresses.Contains(address)
             ?? observation.Snapshot.Plan.Rankings.Values.Any(ranking => ranking.Nodes.Contains(node)));
 
-    private static StatusMessages.ProblemRow BuildRow(string kind, string node, string text) =>
+    private static StatusMessages.ProblemRow BuildRow(ProblemKind kind, string node, string text) =>
         new(kind, ProblemSeverity.Warning, text, "") { Nodes = [node] };
 }

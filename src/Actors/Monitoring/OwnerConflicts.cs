@@ -49,7 +49,7 @@ internal sealed class OwnerConflicts
                group vip.Key by string.Join(' ', vip.Order(StringComparer.Ordinal)) into same
                let owners = same.Key.Split(' ').ToImmutableArray()
                select new StatusMessages.ProblemRow(
-                   "several-owners",
+                   ProblemKind.SeveralOwners,
                    ProblemSeverity.Bad,
                    $"several owners of {NameList.Format(same)}: {NameList.Format(owners)}. {Advise(owners, same, observation)}",
                    "")

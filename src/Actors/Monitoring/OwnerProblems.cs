@@ -31,7 +31,7 @@ internal static class OwnerProblems
         let text = route.Error.Length > 0
             ? $"cannot use provider {route.Provider}: {route.Error}"
             : $"failed to claim {route.Vip} at provider {route.Provider}. Check its credentials, then test them with haactors vip move."
-        select new StatusMessages.ProblemRow("provider-api", ProblemSeverity.Warning, $"{report.Node} {text}", "")
+        select new StatusMessages.ProblemRow(ProblemKind.ProviderApi, ProblemSeverity.Warning, $"{report.Node} {text}", "")
         {
             Nodes = [report.Node],
         };
@@ -40,7 +40,7 @@ internal static class OwnerProblems
         from report in observation.CurrentReports
         where report.Load is { Idle.IsEmpty: false } && !observation.Snapshot.IsDrainedOrStopping(report.Node)
         select new StatusMessages.ProblemRow(
-            "cannot-own",
+            ProblemKind.CannotOwn,
             ProblemSeverity.Warning,
             $"{report.Node} cannot take {NameList.Format(report.Load!.Idle)}. Run haactors vip show on that node to see the cause.",
             "")
@@ -58,11 +58,11 @@ internal static class OwnerProblems
             : $"{NameList.Format(nodes)} own {NameList.Format(vips)}, but each {faults[0].Text}";
         var (label, text) = kind switch
         {
-            FaultKind.Unrouted or FaultKind.RoutePending => ("provider-route", faults[0].Describe()),
+            FaultKind.Unrouted or FaultKind.RoutePending => (ProblemKind.ProviderRoute, faults[0].Describe()),
             FaultKind.Incomplete or FaultKind.Lagging =>
-                ("incomplete-owner", $"{sentence}, which other nodes have. Give all nodes the same configuration."),
-            FaultKind.Servers => ("owner-without-servers", $"{sentence}. See haactors health show."),
-            _ => ("not-served", $"{sentence}."),
+                (ProblemKind.IncompleteOwner, $"{sentence}, which other nodes have. Give all nodes the same configuration."),
+            FaultKind.Servers => (ProblemKind.OwnerWithoutServers, $"{sentence}. See haactors health show."),
+            _ => (ProblemKind.NotServed, $"{sentence}."),
         };
         var severity = kind is FaultKind.RoutePending or FaultKind.Lagging ? ProblemSeverity.Warning : ProblemSeverity.Bad;
         return new(label, severity, text, "")

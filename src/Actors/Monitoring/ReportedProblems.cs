@@ -29,9 +29,9 @@ internal static class ReportedProblems
 
         IEnumerable<string> ListSubjects(Problem[] omitted) => omitted[0].Kind switch
         {
-            ServiceProblems.Listen or ServiceProblems.Forwarding or ServiceProblems.Folder
-                or ServiceProblems.FailedRequests or ServiceProblems.OnlyErrors => omitted.Select(each => each.Subject),
-            ServiceProblems.Certificate or ServiceProblems.Acme =>
+            ProblemKind.Listen or ProblemKind.Forwarding or ProblemKind.Folder
+                or ProblemKind.FailedRequests or ProblemKind.OnlyErrors => omitted.Select(each => each.Subject),
+            ProblemKind.Certificate or ProblemKind.Acme =>
                 from frontend in frontends
                 where frontend.Tls is not null && omitted.Any(each => certificates.Affects(Convert(each), frontend))
                 select CertificateFaults.SubjectOf(frontend),
@@ -43,16 +43,17 @@ internal static class ReportedProblems
     public static IEnumerable<StatusMessages.ProblemRow> BuildRows(ClusterSnapshot snapshot) =>
         from report in snapshot.Reports.Values
         from problem in report.Problems ?? []
-        let isSummary = problem.Subject.Length == 0 && report.Problems!.Value.Count(each => each.Kind == problem.Kind) == MaxPerKind
+        let isSummary = problem.Subject.Length == 0 && report.Problems!.Value.Count(each => each.KindName == problem.KindName) == MaxPerKind
         group (report.Node, problem.Subject, problem.SinceUnixMs, IsSummary: isSummary)
-            by (problem.Kind, problem.IsBad, problem.Text) into same
+            by (problem.KindName, problem.IsBad, problem.Text) into same
         let nodes = same.Select(each => each.Node).Distinct().ToImmutableArray()
         select new StatusMessages.ProblemRow(
-            same.Key.Kind,
+            ProblemKinds.Parse(same.Key.KindName),
             same.Key.IsBad ? ProblemSeverity.Bad : ProblemSeverity.Warning,
             $"{string.Join(", ", nodes)}: {same.Key.Text}",
             DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(same.Min(each => each.SinceUnixMs))))
         {
+            KindName = same.Key.KindName,
             Nodes = nodes,
             Subject = same.First().Subject,
             IsSummary = same.Any(each => each.IsSummary),
@@ -84,7 +85,12 @@ internal static class ReportedProblems
     }
 
     private static StatusMessages.ReportedProblem Convert(Problem problem) =>
-        new(problem.Kind, problem.Subject, problem.Severity == ProblemSeverity.Bad, problem.Text, problem.Since.ToUnixTimeMilliseconds())
+        new(
+            problem.Kind.GetName(),
+            problem.Subject,
+            problem.Severity == ProblemSeverity.Bad,
+            problem.Text,
+            problem.Since.ToUnixTimeMilliseconds())
         {
             Share = problem.Share,
         };

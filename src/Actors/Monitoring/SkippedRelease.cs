@@ -18,7 +18,7 @@ internal static class SkippedRelease
         where report is not null && IsTooOld(report.Release)
         let text = $"{node} runs a release before {Oldest}, which this release does not support: operator commands, certificates "
             + "and connections may be lost. Stop that node and upgrade it now, or upgrade all nodes one release at a time."
-        select new StatusMessages.ProblemRow("skipped-release", ProblemSeverity.Warning, text, "") { Nodes = [node] };
+        select new StatusMessages.ProblemRow(ProblemKind.SkippedRelease, ProblemSeverity.Warning, text, "") { Nodes = [node] };
 
     // The first releases report no version.
     private static bool IsTooOld(string? release) => release is null || (Version.TryParse(release, out var known) && known < Oldest);

@@ -30,6 +30,6 @@ internal sealed class StallDetector(SegmentMonitor wire, TimeProvider time)
     public IEnumerable<StatusMessages.ProblemRow> FindProblems(string self)
     {
         if (HasStalled)
-            yield return new("stalled", ProblemSeverity.Warning, $"{self} has just stalled, so its status may be outdated.", "");
+            yield return new(ProblemKind.Stalled, ProblemSeverity.Warning, $"{self} has just stalled, so its status may be outdated.", "");
     }
 }

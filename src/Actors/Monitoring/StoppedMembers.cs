@@ -24,7 +24,7 @@ internal static class StoppedMembers
             var text = isOverdue
                 ? $"{name} was stopped and has not returned, so it cannot take over. Start it, or remove it: haactors node forget {name}."
                 : $"{name} stopped";
-            yield return new(NodeProblems.StoppedMember, ProblemSeverity.Warning, text, DisplayText.Format(since))
+            yield return new(ProblemKind.StoppedMember, ProblemSeverity.Warning, text, DisplayText.Format(since))
             {
                 Nodes = [name],
                 IsExpected = !isOverdue,

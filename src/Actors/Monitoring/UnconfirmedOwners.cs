@@ -27,7 +27,7 @@ internal static class UnconfirmedOwners
             yield break;
 
         var text = $"{observation.Self} cannot confirm that clients reach {NameList.Format(names)}. Compare the status of another node.";
-        yield return new(NodeProblems.UnconfirmedOwner, ProblemSeverity.Warning, text, "") { Vips = [.. names] };
+        yield return new(ProblemKind.UnconfirmedOwner, ProblemSeverity.Warning, text, "") { Vips = [.. names] };
 
         bool IsPresent(string node) => node == observation.Self
             ? !IsUnheard(observation.Wire)

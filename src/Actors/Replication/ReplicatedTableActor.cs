@@ -5,6 +5,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Status;
 
 namespace HaActors.Actors.Replication;
 
@@ -21,8 +22,6 @@ namespace HaActors.Actors.Replication;
 internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     where TEntry : class
 {
-    private const string ProblemKind = "table-full";
-
     private static readonly TimeSpan RetransmitTick = TimeSpan.FromMilliseconds(500);
 
     // A "limit reached" problem stays in the status for this long after the limit was last reached, and is logged at most once in this
@@ -52,7 +51,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
         Receive<SettingsChanged>(changed =>
         {
             // The reload may have increased a limit. If it is still reached, the problem is reported again.
-            context.Problems.Clear(ProblemKind, subject => subject.StartsWith($"{table}: ", StringComparison.Ordinal));
+            context.Problems.Clear(ProblemKind.TableFull, subject => subject.StartsWith($"{table}: ", StringComparison.Ordinal));
             _boundLoggedAt.Clear();
             OnSettingsChanged(changed);
         });
@@ -184,7 +183,7 @@ internal abstract class ReplicatedTableActor<TEntry> : ReceiveActor, IWithTimers
     /// <param name="subject">The name of the node, frontend or backend concerned.</param>
     protected void ReportLimitReached(string subject, string text)
     {
-        _context.Problems.Raise(ProblemKind, $"{_table}: {subject}", text, lifetime: BoundLifetime);
+        _context.Problems.Raise(ProblemKind.TableFull, $"{_table}: {subject}", text, lifetime: BoundLifetime);
         if (_boundLoggedAt.TryGetValue(subject, out var loggedAt) && _context.Time.GetElapsedTime(loggedAt) < BoundLifetime)
             return;
 

@@ -1,6 +1,7 @@
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
+using HaActors.Net.Status;
 
 namespace HaActors.Actors.Serving;
 
@@ -26,7 +27,7 @@ internal sealed class CertificateFaults(IEnumerable<StatusMessages.ReportedProbl
         var subject = problem.Subject;
         if (subject == SubjectOf(frontend))
             return true;
-        if (problem.Kind == ServiceProblems.Certificate)
+        if (problem.Kind == ProblemKind.Certificate)
         {
             return subject.StartsWith(KeyPrefixOf(frontend), StringComparison.Ordinal)
                 && !(subject.Contains(".tls.acme-certificates.", StringComparison.Ordinal) && HasUsableCertificate(frontend));
@@ -36,7 +37,7 @@ internal sealed class CertificateFaults(IEnumerable<StatusMessages.ReportedProbl
     }
 
     private static bool IsUnusable(StatusMessages.ReportedProblem problem) =>
-        problem is { Kind: ServiceProblems.Certificate } or { Kind: ServiceProblems.Acme, IsBad: true };
+        problem is { Kind: ProblemKind.Certificate } or { Kind: ProblemKind.Acme, IsBad: true };
 
     private static string KeyPrefixOf(FrontendSettings frontend) => $"ha.frontends.{frontend.Name}.tls.";
 

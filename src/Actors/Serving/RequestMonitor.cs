@@ -65,8 +65,8 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
             }
         }
 
-        Report(ServiceProblems.FailedRequests, ProblemSeverity.Bad, failing, problems);
-        Report(ServiceProblems.OnlyErrors, ProblemSeverity.Warning, ListBackends(RequestVerdict.Doubtful, map), problems);
+        Report(ProblemKind.FailedRequests, ProblemSeverity.Bad, failing, problems);
+        Report(ProblemKind.OnlyErrors, ProblemSeverity.Warning, ListBackends(RequestVerdict.Doubtful, map), problems);
 
         // A missing server or folder is a fault of its own, and its failures must not count once it has ended.
         bool IsEmpty(string backend) => health.GetValueOrDefault(backend)?.Failed == true || unreadable.Contains(backend);
@@ -85,7 +85,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
 
     // The text is for the nodes of release 0.5.
     private static void Report(
-        string kind, ProblemSeverity severity, Dictionary<string, (string Title, FailureShare Share)> failures, NodeProblems problems)
+        ProblemKind kind, ProblemSeverity severity, Dictionary<string, (string Title, FailureShare Share)> failures, NodeProblems problems)
     {
         problems.Clear(kind, subject => !failures.ContainsKey(subject));
         foreach (var (subject, (title, share)) in failures)

@@ -1,5 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Net.Status;
 
 namespace HaActors.Actors.Serving;
 
@@ -14,7 +15,7 @@ internal static class RequestProblems
 
     public static IEnumerable<RequestFailure> Read(ClusterMessages.NodeReport report, ServiceMap map) =>
         from listed in report.Problems ?? []
-        where listed.Kind is ServiceProblems.FailedRequests or ServiceProblems.OnlyErrors
+        where listed.Kind is ProblemKind.FailedRequests or ProblemKind.OnlyErrors
         from problem in listed.Expand()
         let failure = Read(report.Node, problem, map)
         where failure is not null
@@ -22,7 +23,7 @@ internal static class RequestProblems
 
     private static RequestFailure? Read(string node, StatusMessages.ReportedProblem problem, ServiceMap map)
     {
-        var verdict = problem.Kind == ServiceProblems.FailedRequests ? RequestVerdict.Failing : RequestVerdict.Doubtful;
+        var verdict = problem.Kind == ProblemKind.FailedRequests ? RequestVerdict.Failing : RequestVerdict.Doubtful;
         var since = DateTimeOffset.FromUnixTimeMilliseconds(problem.SinceUnixMs).AddSeconds(-(problem.Share?.LeadSeconds ?? 0));
         var failure = new RequestFailure(node, "", verdict, since) { Share = problem.Share };
         if (NameAfter(BackendPrefix) is { } backend)

@@ -2,6 +2,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
+using HaActors.Net.Status;
 
 namespace HaActors.Actors.Serving;
 
@@ -40,7 +41,7 @@ internal sealed class ServiceCheck(NodeConfiguration settings, ClusterSnapshot s
         var report = snapshot.Reports[node];
         var certificates = new CertificateFaults(report.Problems ?? []);
         var problems = (report.Problems ?? []).SelectMany(problem => problem.Expand()).ToList();
-        var folders = problems.Where(problem => problem.Kind == ServiceProblems.Folder).Select(problem => problem.Subject).ToHashSet();
+        var folders = problems.Where(problem => problem.Kind == ProblemKind.Folder).Select(problem => problem.Subject).ToHashSet();
         return FindRouteFaults(report)
             .Concat(FindMissingItems(node))
             .Concat(FindBackendsWithoutServers(report, folders))
@@ -111,17 +112,17 @@ internal sealed class ServiceCheck(NodeConfiguration settings, ClusterSnapshot s
         var subject = problem.Subject;
         return problem.Kind switch
         {
-            ServiceProblems.Listen or ServiceProblems.Forwarding =>
+            ProblemKind.Listen or ProblemKind.Forwarding =>
                 ForFrontends(Fault(FaultKind.Listener, $"cannot accept clients of frontend {subject}"), each => each.Name == subject),
-            ServiceProblems.Stopping => ForFrontends(Fault(FaultKind.Listener, "accepts no new clients"), _ => true),
-            ServiceProblems.NoWorker => ForFrontends(Fault(FaultKind.Listener, "has no worker"), each => each.Kernel is null),
-            ServiceProblems.UnstableWorker =>
+            ProblemKind.Stopping => ForFrontends(Fault(FaultKind.Listener, "accepts no new clients"), _ => true),
+            ProblemKind.NoWorker => ForFrontends(Fault(FaultKind.Listener, "has no worker"), each => each.Kernel is null),
+            ProblemKind.UnstableWorker =>
                 ForFrontends(Fault(FaultKind.UnstableWorker, "has a worker that fails repeatedly"), each => each.Kernel is null),
-            ServiceProblems.Certificate =>
+            ProblemKind.Certificate =>
                 ForFrontends(Fault(FaultKind.Certificate, "has an expired certificate"), each => certificates.Affects(problem, each)),
-            ServiceProblems.Acme when problem.IsBad =>
+            ProblemKind.Acme when problem.IsBad =>
                 ForFrontends(Fault(FaultKind.Certificate, "has no certificate yet"), each => certificates.Affects(problem, each)),
-            ServiceProblems.OutdatedRevision =>
+            ProblemKind.RevisionOutdated =>
                 new(FaultKind.Revision, node, "does not run the cluster's revision", [.. settings.Vips.Select(vip => vip.Name)]),
             _ => null,
         };

@@ -217,7 +217,7 @@ internal sealed class ServiceSurvey
     // A new VIP that waits for its address or id has no clients that could fail.
     private bool HasNeverServed(VipSettings vip) => !_owners.ContainsKey(vip.Name)
         && (_snapshot.Reports.GetValueOrDefault(Self)?.Problems ?? []).Any(
-            each => each is { Kind: IdClashProblems.Kind or IdClashProblems.AddressKind, IsBad: true } && each.Subject == vip.Name);
+            each => each is { Kind: ProblemKind.IdClash or ProblemKind.AddressInUse, IsBad: true } && each.Subject == vip.Name);
 
     // An owner that sends no reports, or that this node has not heard of yet, is assumed to reach the same servers as this node.
     private string OwnerOf(VipSettings vip)

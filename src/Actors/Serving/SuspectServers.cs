@@ -41,9 +41,9 @@ public sealed class SuspectServers(IProbeFactory probes, TimeProvider time)
             .ToDictionary(suspect => (suspect.Read.Backend, suspect.Read.Server));
         Probe(map, now);
         var suspects = _suspects.Values.ToLookup(suspect => suspect.Server.Address);
-        problems.Clear(ServiceProblems.SuspectServer, address => !suspects.Contains(address));
+        problems.Clear(ProblemKind.SuspectServer, address => !suspects.Contains(address));
         foreach (var suspect in suspects)
-            problems.Raise(ServiceProblems.SuspectServer, suspect.Key, Describe(suspect.Key, [.. suspect], map));
+            problems.Raise(ProblemKind.SuspectServer, suspect.Key, Describe(suspect.Key, [.. suspect], map));
 
         var after = ReadProblems(problems);
         return
@@ -82,7 +82,7 @@ public sealed class SuspectServers(IProbeFactory probes, TimeProvider time)
     }
 
     private static Dictionary<string, string> ReadProblems(NodeProblems problems) => problems.Current
-        .Where(problem => problem.Kind == ServiceProblems.SuspectServer).ToDictionary(problem => problem.Subject, problem => problem.Text);
+        .Where(problem => problem.Kind == ProblemKind.SuspectServer).ToDictionary(problem => problem.Subject, problem => problem.Text);
 
     private static string Describe(string address, List<Suspect> suspects, ServiceMap map)
     {

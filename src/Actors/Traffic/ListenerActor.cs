@@ -4,7 +4,6 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Actors.Serving;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using HaActors.Net.Traffic;
@@ -74,7 +73,7 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
             _log.Info("Frontend {0} listens on {1}", _name, _loggedEndpoints = endpoints);
         Timers.Cancel(nameof(TryAgain));
         ReportFailure(null);
-        _problems.Clear(ServiceProblems.Listen, _name);
+        _problems.Clear(ProblemKind.Listen, _name);
     }
 
     private void OnRejected(string failure)
@@ -82,7 +81,7 @@ internal sealed class ListenerActor : ReceiveActor, IWithTimers
         ReportFailure(failure);
         // Each retry raises the problem again. Once the frontend is drained or removed, the retries stop and the problem expires.
         _problems.Raise(
-            ServiceProblems.Listen, _name, $"frontend {_name} cannot listen: {failure}", lifetime: RetryInterval * 5);
+            ProblemKind.Listen, _name, $"frontend {_name} cannot listen: {failure}", lifetime: RetryInterval * 5);
         Timers.StartSingleTimer(nameof(TryAgain), TryAgain.Instance, RetryInterval);
     }
 

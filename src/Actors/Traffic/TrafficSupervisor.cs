@@ -10,6 +10,7 @@ using HaActors.Actors.Model;
 using HaActors.Actors.Traffic.Backends;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
+using HaActors.Net.Status;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 
@@ -27,8 +28,6 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
 
     // Unchanged counters are sent only on every tenth poll. The repeat lets a restarted actor catch up.
     private const int PollsPerResend = 10;
-
-    private const string RejectedProblem = "backend-outdated";
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
@@ -272,7 +271,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         ImmutableArray<string> failures = [.. result.Failures.Values.Order(StringComparer.Ordinal)];
         if (result.Rejection is null)
         {
-            _services.Problems.Clear(RejectedProblem, "");
+            _services.Problems.Clear(ProblemKind.BackendOutdated, "");
             foreach (var name in listening)
                 _children.Listeners[name].Tell(new ListenerActor.Applied(result.Failures.GetValueOrDefault(name)));
         }
@@ -281,7 +280,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
             var text = $"the proxy has not accepted the configuration: {result.Rejection}";
             if (result.Rejection != _rejection)
                 _log.Error("This node: {0}", text);
-            _services.Problems.Raise(RejectedProblem, "", text);
+            _services.Problems.Raise(ProblemKind.BackendOutdated, "", text);
             // The guardian undoes a reload. Otherwise these are the accepted settings, and a disk or the worker has failed.
             Timers.StartSingleTimer(nameof(ApplyAgain), new ApplyAgain(), RetryDelay);
             failures = [text];

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Actors.Serving;
 using HaActors.Net.Status;
 using HaActors.Net.Traffic;
 
@@ -21,8 +20,6 @@ internal sealed class WorkerActor : ReceiveActor, IWithTimers
 
     /// <summary>The delay after a worker could not start. One that has run is replaced at once.</summary>
     public static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-
-    private const string EndedProblem = "worker-ended";
 
     private static readonly TimeSpan EndedLifetime = TimeSpan.FromHours(1);
 
@@ -60,7 +57,7 @@ internal sealed class WorkerActor : ReceiveActor, IWithTimers
         if (_worker.Failure is { } earlier)
             OnFailed(earlier);
         else
-            _problems.Clear(ServiceProblems.NoWorker, "");
+            _problems.Clear(ProblemKind.NoWorker, "");
     }
 
     private void OnChanged(WorkerFailure? failure)
@@ -71,7 +68,7 @@ internal sealed class WorkerActor : ReceiveActor, IWithTimers
             return;
         }
 
-        _problems.Clear(ServiceProblems.NoWorker, "");
+        _problems.Clear(ProblemKind.NoWorker, "");
         Context.Parent.Tell(TrafficMessages.WorkerReplaced.Instance);
     }
 
@@ -82,14 +79,14 @@ internal sealed class WorkerActor : ReceiveActor, IWithTimers
             Restart();
             var text = $"the proxy's {failure.Text}, and its connections were lost";
             // Gives the problem the time of this failure.
-            _problems.Clear(EndedProblem, "");
-            _problems.Raise(EndedProblem, "", text, lifetime: EndedLifetime);
+            _problems.Clear(ProblemKind.WorkerEnded, "");
+            _problems.Raise(ProblemKind.WorkerEnded, "", text, lifetime: EndedLifetime);
             Warn(text);
         }
         else
         {
             Timers.StartSingleTimer(nameof(Retry), Retry.Instance, RetryDelay);
-            _problems.Raise(ServiceProblems.NoWorker, "", $"new clients wait, because {failure.Text}", ProblemSeverity.Bad);
+            _problems.Raise(ProblemKind.NoWorker, "", $"new clients wait, because {failure.Text}", ProblemSeverity.Bad);
             if (failure != _last)
                 Warn(failure.Text);
         }
@@ -110,11 +107,11 @@ internal sealed class WorkerActor : ReceiveActor, IWithTimers
         _failures.Enqueue(_time.GetTimestamp());
         if (_failures.Count > MaxFailures)
             _failures.Dequeue();
-        var isUnfit = _problems.Current.Any(problem => problem.Kind == ServiceProblems.UnstableWorker);
+        var isUnfit = _problems.Current.Any(problem => problem.Kind == ProblemKind.UnstableWorker);
         if (isUnfit || (_failures.Count == MaxFailures && _time.GetElapsedTime(_failures.Peek()) <= Window))
         {
             _problems.Raise(
-                ServiceProblems.UnstableWorker, "", "the proxy's worker fails repeatedly, so VIPs prefer other nodes", lifetime: Window);
+                ProblemKind.UnstableWorker, "", "the proxy's worker fails repeatedly, so VIPs prefer other nodes", lifetime: Window);
         }
     }
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Model;
-using HaActors.Actors.Serving;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
@@ -15,7 +14,6 @@ namespace HaActors.Host.Acme;
 /// </summary>
 internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificates live)
 {
-    private const string ProblemKind = ServiceProblems.Acme;
     private const string RetryAdvice = ". After a correction, run haactors certificate retry";
 
     // A problem's text is limited, and the advice must fit. The table of certificates has the whole error.
@@ -45,7 +43,7 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
 
         var status = configured.Except(covered).ToDictionary(each => each.Id, GetRenewalStatus);
         live.Status = status.Concat(covered.Select(site => KeyValuePair.Create(site.Id, status[site.Wildcard!.Id]))).ToDictionary();
-        context.Problems.Clear(ProblemKind, id => !status.ContainsKey(id));
+        context.Problems.Clear(ProblemKind.Acme, id => !status.ContainsKey(id));
     }
 
     /// <summary>Thread-safe.</summary>
@@ -119,7 +117,7 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
         var error = (due <= now ? context.Table.Peers.ReasonNotToOrder(context.Time) : null) ?? DescribeDelay(wait, renewal);
         var advised = error is not null && due > now && RenewalPolicy.CanRetryEarly(renewal, now) ? AddRetryAdvice(error) : error;
         if (current?.NotAfter > now && error is null)
-            context.Problems.Clear(ProblemKind, wanted.Id);
+            context.Problems.Clear(ProblemKind.Acme, wanted.Id);
         else
             ReportProblem(wanted, current, advised, isDelayed: renewal.Failures > 0 || wait is not null);
 
@@ -151,23 +149,24 @@ internal sealed partial class AcmeInstaller(AcmeContext context, LiveCertificate
         if (covered.Count > 0 && covered.Count < settings.Names.Length)
         {
             // Only a warning, because the frontend serves the other names.
-            context.Problems.Raise(ProblemKind, id, $"No certificate for {string.Join(", ", settings.Names.Except(covered))}: "
+            context.Problems.Raise(ProblemKind.Acme, id, $"No certificate for {string.Join(", ", settings.Names.Except(covered))}: "
                 + $"{error ?? "it is being ordered"}. A valid certificate still serves {string.Join(", ", covered)}.");
         }
         else if (current is null)
         {
             // The certificate of an earlier configuration may still serve all names.
             var severity = isDelayed && covered.Count == 0 ? ProblemSeverity.Bad : ProblemSeverity.Warning;
-            context.Problems.Raise(ProblemKind, id, $"No certificate for {name} yet: {error ?? "it is being ordered"}.", severity);
+            context.Problems.Raise(ProblemKind.Acme, id, $"No certificate for {name} yet: {error ?? "it is being ordered"}.", severity);
         }
         else if (error is not null)
         {
             var text = $"Cannot renew the certificate for {name} (expires {current.NotAfter:u}): {error}.";
-            context.Problems.Raise(ProblemKind, id, text, deadline: current.NotAfter > context.Time.GetUtcNow() ? current.NotAfter : null);
+            context.Problems.Raise(
+                ProblemKind.Acme, id, text, deadline: current.NotAfter > context.Time.GetUtcNow() ? current.NotAfter : null);
         }
         else
         {
-            context.Problems.Clear(ProblemKind, id);
+            context.Problems.Clear(ProblemKind.Acme, id);
         }
     }
 

@@ -18,7 +18,7 @@ internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProble
 {
     public const string Name = "acme.json", FolderName = "acme";
 
-    private const string WriteProblem = "disk", Extension = ".json";
+    private const string Extension = ".json";
 
     // Each record is flushed to disk, so a migration or a peer's whole table is written in parts.
     private const int MaxRecordsPerSave = 50;
@@ -82,7 +82,7 @@ internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProble
                 return false;
 
             _isFailing = false;
-            problems.Clear(WriteProblem, _folder);
+            problems.Clear(ProblemKind.Disk, _folder);
             if (changed.Count == MaxRecordsPerSave)
                 return true;
             _savedVersion = version;
@@ -170,7 +170,7 @@ internal sealed partial class AcmeStore(string path, AcmeTable table, NodeProble
             if (!_isFailing)
                 LogProblem(logger, text);
             _isFailing = true;
-            problems.Raise(WriteProblem, _folder, text);
+            problems.Raise(ProblemKind.Disk, _folder, text);
             return false;
         }
     }

@@ -4,6 +4,7 @@ using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Native;
+using HaActors.Net.Status;
 
 namespace HaActors.Host.Acme;
 
@@ -12,8 +13,6 @@ namespace HaActors.Host.Acme;
 /// </summary>
 internal sealed class CertificateExporter(AcmeContext context)
 {
-    private const string ProblemKind = "acme-export";
-
     // The name of a marker file that is created before a certificate is exported and deleted once the notify program has succeeded. After a
     // crash in between, the marker shows that the program still has to run.
     private const string PendingMarker = ".notify-pending";
@@ -38,13 +37,13 @@ internal sealed class CertificateExporter(AcmeContext context)
                 continue;
 
             if (await ExportAsync(settings, certificate.Pem, cancel) is { } failure)
-                context.Problems.Raise(ProblemKind, folder, $"Cannot export the certificate to {folder}: {failure}.");
+                context.Problems.Raise(ProblemKind.AcmeExport, folder, $"Cannot export the certificate to {folder}: {failure}.");
             else
-                context.Problems.Clear(ProblemKind, folder);
+                context.Problems.Clear(ProblemKind.AcmeExport, folder);
             _checked[folder] = (settings, certificate, context.Time.GetTimestamp());
         }
 
-        context.Problems.Clear(ProblemKind, folder => !_checked.ContainsKey(folder));
+        context.Problems.Clear(ProblemKind.AcmeExport, folder => !_checked.ContainsKey(folder));
     }
 
     private AcmeCertificate? SelectCertificate(IEnumerable<ConfiguredCertificate> candidates) => candidates

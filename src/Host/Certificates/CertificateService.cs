@@ -4,6 +4,7 @@ using HaActors.Config;
 using HaActors.Host.Acme;
 using HaActors.Host.State;
 using HaActors.Net.Model.Tls;
+using HaActors.Net.Status;
 
 namespace HaActors.Host.Certificates;
 
@@ -123,6 +124,9 @@ internal sealed class CertificateService : IDisposable
     private void ReportFailure(Exception error)
     {
         if (!_stop.IsCancellationRequested)
-            _acme.Problems.Raise("certificate-update", "", $"Cannot update the certificates: {error.Message}", lifetime: Interval * 5);
+        {
+            _acme.Problems.Raise(
+                ProblemKind.CertificateUpdate, "", $"Cannot update the certificates: {error.Message}", lifetime: Interval * 5);
+        }
     }
 }

@@ -14,8 +14,6 @@ namespace HaActors.Host.Certificates;
 /// </summary>
 internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProblems problems, TimeProvider time, ILogger logger)
 {
-    private const string ProblemKind = "certificate-file";
-
     private NodeConfiguration? _settings;
     private List<WatchedCertificate> _watched = [];
     private bool _hasChanges;
@@ -31,7 +29,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
             _hasChanges |= _watched.Exists(each => each.Current != each.Configured);
             (_settings, _watched) =
                 (settings, [.. TlsCertificate.ListFileBased(settings).DistinctBy(KeyOf).Select(each => new WatchedCertificate(each))]);
-            problems.Clear(ProblemKind, _ => true);
+            problems.Clear(ProblemKind.CertificateFile, _ => true);
         }
 
         foreach (var each in _watched)
@@ -85,7 +83,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
         // configuration was read.
         if (CertificateFiles.IsCurrent(watched.Current))
         {
-            problems.Clear(ProblemKind, file);
+            problems.Clear(ProblemKind.CertificateFile, file);
             return;
         }
 
@@ -103,7 +101,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
             return;
         }
 
-        problems.Clear(ProblemKind, file);
+        problems.Clear(ProblemKind.CertificateFile, file);
         Replace(watched, loaded);
     }
 
@@ -118,7 +116,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
     private void Report(string file, string text)
     {
         LogFailure(logger, text);
-        problems.Raise(ProblemKind, file, text);
+        problems.Raise(ProblemKind.CertificateFile, file, text);
     }
 
     private readonly record struct FileVersion(DateTime Written, long Length);

@@ -12,7 +12,7 @@ namespace HaActors.Host.Certificates;
 /// <param name="lastRoot">The fingerprint of the root that was used last; null without a state folder.</param>
 internal sealed partial class InternalRenewer(LiveCertificates live, StateFile<string>? lastRoot, NodeProblems problems, ILogger logger)
 {
-    private const string ProblemKind = "internal-root", ReplacedSubject = "replaced";
+    private const string ReplacedSubject = "replaced";
 
     private static readonly TimeSpan ReplacedWarningTime = TimeSpan.FromDays(1);
 
@@ -76,13 +76,13 @@ internal sealed partial class InternalRenewer(LiveCertificates live, StateFile<s
         // A reload lists the root among its changes. A start has no such output.
         if (_fingerprint is not null)
         {
-            problems.Clear(ProblemKind, ReplacedSubject);
+            problems.Clear(ProblemKind.InternalRoot, ReplacedSubject);
             return;
         }
 
         var text = $"The internal root is not the one from before this node's start ({previous}). "
             + "Give the clients the new root, or restore the previous file and reload.";
-        problems.Raise(ProblemKind, ReplacedSubject, text, lifetime: ReplacedWarningTime);
+        problems.Raise(ProblemKind.InternalRoot, ReplacedSubject, text, lifetime: ReplacedWarningTime);
     }
 
     private void Report(string? warning)
@@ -91,9 +91,9 @@ internal sealed partial class InternalRenewer(LiveCertificates live, StateFile<s
             return;
         _warning = warning;
         if (warning is null)
-            problems.Clear(ProblemKind, "");
+            problems.Clear(ProblemKind.InternalRoot, "");
         else
-            problems.Raise(ProblemKind, "", warning);
+            problems.Raise(ProblemKind.InternalRoot, "", warning);
     }
 
     [LoggerMessage(LogLevel.Information, "Using the internal root {Fingerprint}, valid until {Expiry:u}.")]

@@ -66,16 +66,25 @@ internal sealed class DiskMonitor(
         CheckDisks();
         var line = CurrentLogLine();
         if (line is not null && line == _currentLine)
-            problems.Raise("log", "output", "the journal or standard output is not being read, so the node's log lines wait or are lost.");
+        {
+            problems.Raise(
+                ProblemKind.Log, "output", "the journal or standard output is not being read, so the node's log lines wait or are lost.");
+        }
         else
-            problems.Clear("log", "output");
+        {
+            problems.Clear(ProblemKind.Log, "output");
+        }
+
         _currentLine = line;
 
         var lost = lostSessionLines();
         if (lost > _lostSessionLines)
         {
             problems.Raise(
-                "log", "sessions", "lines of the session log were lost. Check the target of ha.log.sessions.to.", lifetime: LossLifetime);
+                ProblemKind.Log,
+                "sessions",
+                "lines of the session log were lost. Check the target of ha.log.sessions.to.",
+                lifetime: LossLifetime);
         }
 
         _lostSessionLines = lost;
@@ -87,7 +96,7 @@ internal sealed class DiskMonitor(
         foreach (var folder in _probes.Keys.Except(current))
         {
             _probes.Remove(folder);
-            problems.Clear("disk", folder);
+            problems.Clear(ProblemKind.Disk, folder);
         }
 
         // A folder has one probe at a time, and only a new one is waited for.
@@ -100,11 +109,19 @@ internal sealed class DiskMonitor(
         foreach (var (folder, probe) in _probes)
         {
             if (!probe.IsCompleted)
-                problems.Raise("disk", folder, $"the disk holding {folder} does not respond, so logs or state cannot be written.");
+            {
+                problems.Raise(
+                    ProblemKind.Disk, folder, $"the disk holding {folder} does not respond, so logs or state cannot be written.");
+            }
             else if (probe.Result < MinFreeBytes)
-                problems.Raise("disk", folder, $"the disk holding {folder} is full, so logs or state cannot be written. Free some space.");
+            {
+                problems.Raise(
+                    ProblemKind.Disk, folder, $"the disk holding {folder} is full, so logs or state cannot be written. Free some space.");
+            }
             else
-                problems.Clear("disk", folder);
+            {
+                problems.Clear(ProblemKind.Disk, folder);
+            }
         }
     }
 }

@@ -25,8 +25,6 @@ internal sealed record BackgroundJob(string Name, TimeSpan Interval, Func<Task> 
 /// <summary>Repeats the background jobs of the process. An exception is reported in the status and the log, and ends no job.</summary>
 internal sealed partial class JobRunner(NodeProblems problems, ILogger logger)
 {
-    public const string ProblemKind = "job";
-
     // The problem outlasts the next runs, so that a job that fails only sometimes is noticed too.
     private static readonly TimeSpan ProblemLifetime = TimeSpan.FromMinutes(5);
 
@@ -63,10 +61,10 @@ internal sealed partial class JobRunner(NodeProblems problems, ILogger logger)
 
     private void Report(BackgroundJob job, Exception error)
     {
-        if (!problems.Current.Any(problem => problem.Kind == ProblemKind && problem.Subject == job.Name))
+        if (!problems.Current.Any(problem => problem.Kind == ProblemKind.Job && problem.Subject == job.Name))
             LogFailed(logger, job.Name, error);
         problems.Raise(
-            ProblemKind,
+            ProblemKind.Job,
             job.Name,
             $"the background job {job.Name} failed with {error.GetType().Name} and runs again. "
                 + "Report the stack trace in this node's log as a bug.",

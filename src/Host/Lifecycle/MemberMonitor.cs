@@ -1,10 +1,10 @@
 using HaActors.Actors;
-using HaActors.Actors.Cluster;
 using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.State;
+using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
@@ -13,9 +13,6 @@ namespace HaActors.Host.Lifecycle;
 internal sealed partial class MemberMonitor
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
-
-    private const string UnusedProblem = "revision-ignored";
-    private const string CopyProblem = Membership.DuplicateProblem;
 
     // A copy stops at once, so its end cannot be observed.
     private static readonly TimeSpan CopyProblemLifetime = TimeSpan.FromMinutes(10);
@@ -55,7 +52,7 @@ internal sealed partial class MemberMonitor
     private void ObserveName()
     {
         var name = _reloader.Current.Services.Node.Name;
-        _hasSharedName |= _services.Problems.Current.Any(problem => problem.Kind == CopyProblem && problem.Subject == name);
+        _hasSharedName |= _services.Problems.Current.Any(problem => problem.Kind == ProblemKind.DuplicateNode && problem.Subject == name);
         if (!_hasSharedName)
             Roster.ConfirmName(ListRunning());
     }
@@ -66,9 +63,9 @@ internal sealed partial class MemberMonitor
     {
         var text = $"the machine at {endpoint} is a copy of node {_reloader.Current.Services.Node.Name} and was kept out of the cluster. "
             + "Disable its service, or make it a node of its own with haactors invite and join.";
-        if (!_services.Problems.Current.Any(problem => problem.Kind == CopyProblem && problem.Subject == endpoint))
+        if (!_services.Problems.Current.Any(problem => problem.Kind == ProblemKind.DuplicateNode && problem.Subject == endpoint))
             LogCopy(_services.Logs.CreateLogger("cluster"), text);
-        _services.Problems.Raise(CopyProblem, endpoint, text, lifetime: CopyProblemLifetime);
+        _services.Problems.Raise(ProblemKind.DuplicateNode, endpoint, text, lifetime: CopyProblemLifetime);
     }
 
     private void ObserveCluster()
@@ -100,9 +97,9 @@ internal sealed partial class MemberMonitor
         _examined = loaded;
         Roster.Enroll(loaded);
         if (_reloader.Loader.FindUnusedRevision(loaded) is { } text)
-            _services.Problems.Raise(UnusedProblem, "", text);
+            _services.Problems.Raise(ProblemKind.RevisionIgnored, "", text);
         else
-            _services.Problems.Clear(UnusedProblem, "");
+            _services.Problems.Clear(ProblemKind.RevisionIgnored, "");
         if (needsIntroduction)
             await Task.WhenAll(_network.Members.Select(member => _network.IntroduceAsync(Roster, member)));
     }

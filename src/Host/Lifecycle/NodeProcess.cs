@@ -145,7 +145,8 @@ internal static partial class NodeProcess
             foreach (var ban in banFile?.Load() ?? [])
                 services.Bans.TryMerge(ban, dataPlane.Guard.Bans, DateTimeOffset.UtcNow);
             logs.LineLost += cause => services.Tally.Increment("log", "lost", cause);
-            logs.LineLost += cause => problems.Raise("log", "process", $"log lines were lost: {cause}", lifetime: DiskMonitor.LossLifetime);
+            logs.LineLost += cause =>
+                problems.Raise(ProblemKind.Log, "process", $"log lines were lost: {cause}", lifetime: DiskMonitor.LossLifetime);
             jobs.Start(signals.StopRequested, ListMachineJobs(reloader, problems, proxy, logs));
             var progress = new ProgressWait(() => Environment.CpuUsage.TotalTime, () => proxy.OpenSteps, TimeProvider.System);
             var environment =
@@ -197,9 +198,9 @@ internal static partial class NodeProcess
     private static void ReportFeature(NodeProblems problems, KernelFeature feature, string? error)
     {
         if (error is null)
-            problems.Clear("kernel", feature.Name);
+            problems.Clear(ProblemKind.Kernel, feature.Name);
         else
-            problems.Raise("kernel", feature.Name, feature.Describe(error));
+            problems.Raise(ProblemKind.Kernel, feature.Name, feature.Describe(error));
     }
 
     private static void OpenLog(WorkerProxy proxy, Reloader reloader, StopSignals signals, ILogger logger)

@@ -48,12 +48,12 @@ internal sealed partial class ProxyMonitor(NodeProblems problems, Func<ProxyHeal
     {
         if (!isSilent)
         {
-            problems.Clear("worker-silent", $"{worker}");
+            problems.Clear(ProblemKind.WorkerSilent, $"{worker}");
             return;
         }
 
         problems.Raise(
-            "worker-silent",
+            ProblemKind.WorkerSilent,
             $"{worker}",
             $"the proxy's worker {worker} does not respond, so its clients wait and the traffic counters are old. "
                 + "It is replaced after 8 s.");
@@ -63,9 +63,14 @@ internal sealed partial class ProxyMonitor(NodeProblems problems, Func<ProxyHeal
     {
         _lateChecks = CountersAge() > MaxAgeSeconds ? _lateChecks + 1 : 0;
         if (_lateChecks < MaxLateChecks)
-            problems.Clear("counters-old", "");
+        {
+            problems.Clear(ProblemKind.CountersOld, "");
+        }
         else
-            problems.Raise("counters-old", "", "the traffic counters are more than 10 s old, because the worker has not sent any.");
+        {
+            problems.Raise(
+                ProblemKind.CountersOld, "", "the traffic counters are more than 10 s old, because the worker has not sent any.");
+        }
     }
 
     private void ReportFault(ProxyFault fault, long total)
@@ -73,7 +78,7 @@ internal sealed partial class ProxyMonitor(NodeProblems problems, Func<ProxyHeal
         if (_knownFaults.Count < MaxKnownFaults && _knownFaults.Add($"{fault.Type} {fault.Place}"))
             LogFault(logger, new WorkerException(fault));
         problems.Raise(
-            "internal-error",
+            ProblemKind.InternalError,
             "proxy",
             $"internal errors in the proxy have ended sessions: {total} so far, the latest is {PrintableText.From(fault.Type)}. "
                 + "Report the stack trace in this node's log as a bug.",
@@ -85,9 +90,9 @@ internal sealed partial class ProxyMonitor(NodeProblems problems, Func<ProxyHeal
         var text = $"the proxy is at its budget: {usage.MemoryUsed >> 20} of {usage.MemoryBudget >> 20} MB of memory and {usage.Sockets} "
             + $"of {usage.MaxSockets} sockets are in use. New clients may wait; {usage.Evictions} stalled sessions were evicted and "
             + $"{usage.RefusedStreams} streams refused so far. Limit the clients, or raise the memory or descriptor limit.";
-        if (!problems.Current.Any(problem => problem.Kind == "budget"))
+        if (!problems.Current.Any(problem => problem.Kind == ProblemKind.Budget))
             LogOverload(logger, text);
-        problems.Raise("budget", "proxy", text, lifetime: OverloadLifetime);
+        problems.Raise(ProblemKind.Budget, "proxy", text, lifetime: OverloadLifetime);
     }
 
     [LoggerMessage(LogLevel.Error, "An internal error ended a session. Other sessions continue, and repetitions are only counted")]

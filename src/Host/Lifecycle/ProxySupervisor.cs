@@ -13,8 +13,6 @@ namespace HaActors.Host.Lifecycle;
 /// <summary>Connects the proxy to the process: it starts the first worker, reports on the budget, and feeds systemd's watchdog.</summary>
 internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
 {
-    private const string Http3Problem = "http3";
-
     private static readonly TimeSpan FeedInterval = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _stop = new();
@@ -83,22 +81,22 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
 
     private static void ReportHttp3(IReadOnlyDictionary<string, string> failures, NodeProblems problems)
     {
-        problems.Clear(Http3Problem, frontend => !failures.ContainsKey(frontend));
+        problems.Clear(ProblemKind.Http3, frontend => !failures.ContainsKey(frontend));
         foreach (var (frontend, text) in failures)
-            problems.Raise(Http3Problem, frontend, text);
+            problems.Raise(ProblemKind.Http3, frontend, text);
     }
 
     private static void ReportOldWorkers(OldWorkers old, NodeProblems problems)
     {
         if (old.Ids.Count == 0)
         {
-            problems.Clear(NodeProblems.OldWorkers, "");
+            problems.Clear(ProblemKind.OldWorkers, "");
             return;
         }
 
         var workers = old.Ids is [var only] ? $"old worker {only} is" : $"{old.Ids.Count} old workers are";
         var connections = old.Sessions == 1 ? "1 connection" : $"{old.Sessions} connections";
-        problems.Raise(NodeProblems.OldWorkers, "", $"{workers} finishing {connections}, with {old.Memory >> 20} MB of the budget");
+        problems.Raise(ProblemKind.OldWorkers, "", $"{workers} finishing {connections}, with {old.Memory >> 20} MB of the budget");
     }
 
     [LoggerMessage(LogLevel.Information, "The budget for traffic is {Megabytes} MB (from {Source}) and {Sockets} sockets")]

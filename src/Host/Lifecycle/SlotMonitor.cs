@@ -13,8 +13,6 @@ internal sealed class SlotMonitor(NodeProblems problems)
     /// <summary>More than one, because two checks may see the same report of the worker.</summary>
     public const int ChecksUntilGood = 3;
 
-    private const string Kind = "no-slots";
-
     private readonly Dictionary<string, Shortage> _shortages = [];
 
     public void Check(DataPlaneCounters counters)
@@ -32,7 +30,7 @@ internal sealed class SlotMonitor(NodeProblems problems)
             if (shortage.QuietChecks != ChecksUntilGood)
                 continue;
             shortage.WaitingChecks = 0;
-            problems.Clear(Kind, name);
+            problems.Clear(ProblemKind.NoSlots, name);
         }
     }
 
@@ -58,7 +56,7 @@ internal sealed class SlotMonitor(NodeProblems problems)
         if (++shortage.WaitingChecks < ChecksUntilBad)
             return;
         var text = $"new clients of frontend {name} wait for a connection slot: {DescribeCause(frontend, counters)}, or limit the clients.";
-        problems.Raise(Kind, name, text, ProblemSeverity.Bad);
+        problems.Raise(ProblemKind.NoSlots, name, text, ProblemSeverity.Bad);
     }
 
     private sealed class Shortage

@@ -10,8 +10,6 @@ namespace HaActors.Host.Preflight;
 /// <param name="files">The files that nftables.service may load.</param>
 internal sealed partial class SavedRuleset(params string[] files)
 {
-    public const string ProblemKind = "firewall";
-
     // Bounds a cycle of includes.
     private const int MaxFiles = 256;
 
@@ -30,8 +28,8 @@ internal sealed partial class SavedRuleset(params string[] files)
     public void Report(NodeProblems problems)
     {
         var found = FindFiles();
-        problems.Clear(ProblemKind, file => !found.Contains(file));
-        found.ForEach(file => problems.Raise(ProblemKind, file, Describe(file)));
+        problems.Clear(ProblemKind.Firewall, file => !found.Contains(file));
+        found.ForEach(file => problems.Raise(ProblemKind.Firewall, file, Describe(file)));
     }
 
     private static string Describe(string file) =>

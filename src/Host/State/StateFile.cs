@@ -13,9 +13,6 @@ namespace HaActors.Host.State;
 internal sealed partial class StateFile<T>(string path, StateFormat<T> format, NodeProblems problems, ILogger logger) : IStateStore<T>
     where T : class
 {
-    private const string ReadProblem = "state";
-    private const string WriteProblem = "disk";
-
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     // Guards the file and all fields except _unsaved, so that SaveAsync never waits for the disk.
@@ -92,7 +89,7 @@ internal sealed partial class StateFile<T>(string path, StateFormat<T> format, N
                 if (value is not null)
                     Write(value);
                 _isFailing = false;
-                problems.Clear(WriteProblem, path);
+                problems.Clear(ProblemKind.Disk, path);
                 return null;
             }
             catch (Exception error) when (IsFileError(error))
@@ -102,7 +99,7 @@ internal sealed partial class StateFile<T>(string path, StateFormat<T> format, N
                 if (!_isFailing)
                     LogProblem(logger, text);
                 _isFailing = true;
-                problems.Raise(WriteProblem, path, text);
+                problems.Raise(ProblemKind.Disk, path, text);
                 ScheduleRetry();
                 return text;
             }
@@ -132,13 +129,13 @@ internal sealed partial class StateFile<T>(string path, StateFormat<T> format, N
         var kept = _mustSetAside ? [path] : RejectedFiles.List(path);
         if (kept.Length == 0)
         {
-            problems.Clear(ReadProblem, path);
+            problems.Clear(ProblemKind.State, path);
             return null;
         }
 
         var names = string.Join(", ", kept.Select(Path.GetFileName).Order(StringComparer.Ordinal));
         var text = $"Cannot load {path}: {_readFailure}. It is kept as {names}. Check the {format.Content}, then remove that file.";
-        problems.Raise(ReadProblem, path, text);
+        problems.Raise(ProblemKind.State, path, text);
         ScheduleRetry();
         return text;
     }

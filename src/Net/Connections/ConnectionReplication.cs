@@ -16,8 +16,6 @@ public sealed class ConnectionReplication : IDisposable
     /// <summary>With <see cref="FastInterval"/>, 1,000 per second. The relay limits the rate of the clients' replies.</summary>
     internal const int MaxTicklesPerRun = 250;
 
-    private const string ProblemKind = "connections";
-
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan FastInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan ProblemLifetime = TimeSpan.FromMinutes(1);
@@ -173,7 +171,7 @@ public sealed class ConnectionReplication : IDisposable
         }
         catch (Exception e) when (e is LinuxException or SocketException or IOException or UnauthorizedAccessException)
         {
-            _problems.Raise(ProblemKind, subject, $"{consequence}: {e.Message}", lifetime: ProblemLifetime);
+            _problems.Raise(ProblemKind.Connections, subject, $"{consequence}: {e.Message}", lifetime: ProblemLifetime);
         }
     }
 }

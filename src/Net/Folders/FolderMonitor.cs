@@ -11,9 +11,6 @@ namespace HaActors.Net.Folders;
 /// <param name="backends">Returns the current backends, which a reload can change.</param>
 public sealed partial class FolderMonitor(NodeProblems problems, Func<IEnumerable<BackendSettings>> backends, ILogger logger)
 {
-    /// <summary>The kind of the problems. Their subject is the name of the backend.</summary>
-    public const string ProblemKind = "folder";
-
     internal const int TicksPerProbe = 2, TicksUntilHung = 3;
 
     // A probe takes a thread. A node with many folders probes each less often.
@@ -73,7 +70,7 @@ public sealed partial class FolderMonitor(NodeProblems problems, Func<IEnumerabl
         problems.UnreadableFolders = [.. faults.Keys.Order(StringComparer.Ordinal)];
         foreach (var backend in _reported.Keys.Except(faults.Keys))
         {
-            problems.Clear(ProblemKind, backend);
+            problems.Clear(ProblemKind.Folder, backend);
             LogRecovered(logger, _reported[backend].Title);
         }
 
@@ -81,7 +78,8 @@ public sealed partial class FolderMonitor(NodeProblems problems, Func<IEnumerabl
         {
             if (_reported.GetValueOrDefault(backend).Fault != fault)
                 LogFault(logger, title, fault);
-            problems.Raise(ProblemKind, backend, $"{(title == backend ? $"backend {backend}" : title)}: {fault}.", ProblemSeverity.Bad);
+            problems.Raise(
+                ProblemKind.Folder, backend, $"{(title == backend ? $"backend {backend}" : title)}: {fault}.", ProblemSeverity.Bad);
         }
 
         _reported = faults;

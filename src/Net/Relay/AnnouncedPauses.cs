@@ -12,8 +12,6 @@ internal sealed class AnnouncedPauses(NodeProblems problems)
     /// <summary>Counted from the peer's last report. It covers the start of the new program and then of the previous one.</summary>
     public static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(3);
 
-    private const string LostProblem = "upgrade-lost";
-
     private static readonly TimeSpan ProblemLifetime = TimeSpan.FromDays(1);
 
     private readonly SortedDictionary<string, RelayMember> _paused = new(StringComparer.Ordinal);
@@ -42,7 +40,7 @@ internal sealed class AnnouncedPauses(NodeProblems problems)
 
         // The node has left the cluster in order, so nothing else reports it as missing.
         _lost[node] = last.ReportedAt;
-        problems.Raise(LostProblem, node, $"{node} has not returned from its upgrade. See its log.", lifetime: ProblemLifetime);
+        problems.Raise(ProblemKind.UpgradeLost, node, $"{node} has not returned from its upgrade. See its log.", lifetime: ProblemLifetime);
     }
 
     private void OnReport(RelayMember member)
@@ -50,7 +48,7 @@ internal sealed class AnnouncedPauses(NodeProblems problems)
         if (_lost.TryGetValue(member.Name, out var lastReport) && member.ReportedAt <= lastReport)
             return;
         if (_lost.Remove(member.Name))
-            problems.Clear(LostProblem, member.Name);
+            problems.Clear(ProblemKind.UpgradeLost, member.Name);
         if (!member.IsPaused)
         {
             _paused.Remove(member.Name);

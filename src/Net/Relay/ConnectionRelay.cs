@@ -20,8 +20,6 @@ public sealed partial class ConnectionRelay(
     /// <summary>The interval between counts of draining connections, attempts after an error, and checks for a pause.</summary>
     public static readonly TimeSpan CountInterval = TimeSpan.FromMilliseconds(500);
 
-    private const string BlockedProblem = "relay-path";
-
     // An unchanged plan is applied again at this interval, because an interface may have been replaced.
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(5);
 
@@ -468,12 +466,12 @@ public sealed partial class ConnectionRelay(
     {
         if (error is null)
         {
-            problems.Clear("relay", "connections");
+            problems.Clear(ProblemKind.Relay, "connections");
             return;
         }
 
         LogFailed(logger, error);
-        problems.Raise("relay", "connections", $"connections may be lost when a VIP moves: {error}");
+        problems.Raise(ProblemKind.Relay, "connections", $"connections may be lost when a VIP moves: {error}");
     }
 
     private void ReportBlockedPaths()
@@ -492,9 +490,9 @@ public sealed partial class ConnectionRelay(
             nodes => $"connections are reset when a VIP moves: {string.Join(", ", nodes.Distinct())} on {nodes.Key} returns no relayed "
                 + "segments. The network probably filters source addresses. Turn that filter off for the nodes, or set "
                 + "handover-interface, or set drain-timeout = 0s.");
-        problems.Clear(BlockedProblem, subject => !texts.ContainsKey(subject));
+        problems.Clear(ProblemKind.RelayPath, subject => !texts.ContainsKey(subject));
         foreach (var (subject, text) in texts)
-            problems.Raise(BlockedProblem, subject, text);
+            problems.Raise(ProblemKind.RelayPath, subject, text);
     }
 
     private void PublishProofs()

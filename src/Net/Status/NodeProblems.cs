@@ -15,17 +15,8 @@ public sealed class NodeProblems(TimeProvider time)
     /// <summary>Longer texts and subjects are truncated.</summary>
     public const int MaxTextLength = 300;
 
-    /// <summary>The kind that reports workers from before an upgrade. It needs no operator, so the status shows it as wanted.</summary>
-    public const string OldWorkers = "old-workers";
-
-    /// <summary>The kind of the problem that a node has no current evidence for the owner of a VIP.</summary>
-    public const string UnconfirmedOwner = "unconfirmed-owner";
-
-    /// <summary>The kind that lists a member which has stopped cleanly.</summary>
-    public const string StoppedMember = "stopped-member";
-
     private readonly Lock _lock = new();
-    private readonly Dictionary<(string Kind, string Subject), Entry> _entries = [];
+    private readonly Dictionary<(ProblemKind Kind, string Subject), Entry> _entries = [];
 
     /// <summary>Raised on the caller's thread when a problem appears, changes its severity or is cleared; not when one expires.</summary>
     public event Action? Changed;
@@ -42,7 +33,8 @@ public sealed class NodeProblems(TimeProvider time)
             {
                 RemoveExpired();
                 return [.. _entries.Values.Select(entry => entry.Problem)
-                    .OrderBy(problem => problem.Kind, StringComparer.Ordinal).ThenBy(problem => problem.Subject, StringComparer.Ordinal)];
+                    .OrderBy(problem => problem.Kind.GetName(), StringComparer.Ordinal)
+                    .ThenBy(problem => problem.Subject, StringComparer.Ordinal)];
             }
         }
     }
@@ -55,7 +47,7 @@ public sealed class NodeProblems(TimeProvider time)
     /// cleared.
     /// </param>
     public void Raise(
-        string kind,
+        ProblemKind kind,
         string subject,
         string text,
         ProblemSeverity severity = ProblemSeverity.Warning,
@@ -80,7 +72,7 @@ public sealed class NodeProblems(TimeProvider time)
     }
 
     /// <summary>Clears a problem. Does nothing if it is not raised.</summary>
-    public void Clear(string kind, string subject)
+    public void Clear(ProblemKind kind, string subject)
     {
         bool removed;
         lock (_lock)
@@ -91,7 +83,7 @@ public sealed class NodeProblems(TimeProvider time)
     }
 
     /// <summary>Clears the problems of a kind whose subject matches.</summary>
-    public void Clear(string kind, Func<string, bool> matches)
+    public void Clear(ProblemKind kind, Func<string, bool> matches)
     {
         var removed = false;
         lock (_lock)
@@ -108,7 +100,7 @@ public sealed class NodeProblems(TimeProvider time)
 
     private bool HasExpired(Entry entry) => time.GetElapsedTime(entry.RaisedAt) >= entry.Lifetime;
 
-    private bool IsFull(string kind)
+    private bool IsFull(ProblemKind kind)
     {
         if (_entries.Count < MaxPerKind)
             return false;

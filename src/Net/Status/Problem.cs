@@ -11,11 +11,10 @@ public enum ProblemSeverity
 }
 
 /// <summary>A condition on this node that needs an operator.</summary>
-/// <param name="Kind">A fixed lower-case word such as <c>disk</c>. It is a label of a metric, so it never changes.</param>
 /// <param name="Subject">Distinguishes problems of one kind, for example a path or a frontend's name. May be empty.</param>
 /// <param name="Text">What happened, the values, and what to do. The status output prefixes it with the node's name.</param>
 /// <param name="Since">When the problem was first raised.</param>
-public sealed record Problem(string Kind, string Subject, ProblemSeverity Severity, string Text, DateTimeOffset Since)
+public sealed record Problem(ProblemKind Kind, string Subject, ProblemSeverity Severity, string Text, DateTimeOffset Since)
 {
     /// <summary>When a warning will turn into an outage, such as the expiry of a certificate; null if that is unknown.</summary>
     public DateTimeOffset? Deadline { get; init; }

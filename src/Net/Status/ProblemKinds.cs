@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Text.Json;
 
 namespace HaActors.Net.Status;
 
@@ -41,9 +42,8 @@ public enum AlertTiming
 }
 
 /// <summary>What all problems of one kind have in common.</summary>
-/// <param name="Name">See <see cref="Problem.Kind"/>.</param>
 /// <param name="Command">The arguments of the <c>haactors</c> command to run next. It must change nothing.</param>
-public sealed record ProblemKind(string Name, string Command = "status", SubjectKind Subject = SubjectKind.Other)
+public sealed record ProblemTraits(ProblemKind Kind, string Command = "status", SubjectKind Subject = SubjectKind.Other)
 {
     public AlertTiming Timing { get; init; }
 
@@ -54,112 +54,120 @@ public sealed record ProblemKind(string Name, string Command = "status", Subject
 /// <summary>The table of problem kinds. docs/operations/problems.md has a row for each.</summary>
 public static class ProblemKinds
 {
-    private static readonly FrozenDictionary<string, ProblemKind> ByName = new ProblemKind[]
+    private static readonly FrozenDictionary<string, ProblemKind> ByName = Enum.GetValues<ProblemKind>().ToFrozenDictionary(GetName);
+
+    private static readonly FrozenDictionary<ProblemKind, ProblemTraits> Traits = new ProblemTraits[]
     {
+        new(ProblemKind.Unknown),
+
         // Sites and servers
-        new("failed-requests", "errors") { Timing = AlertTiming.Strict },
-        new("only-errors", "errors"),
-        new("owner-without-servers", "health show"),
-        new("suspect-server", "lb show", SubjectKind.Server),
-        new("folder", "check", SubjectKind.Backend) { BlocksClients = true },
-        new("discovery-empty", "discovery show", SubjectKind.Backend) { BlocksClients = true },
-        new("discovery", "discovery show", SubjectKind.Backend),
-        new("check-login", "health show", SubjectKind.Backend),
-        new("failover-manager", "health show", SubjectKind.Backend),
-        new("second-primary", "health show", SubjectKind.Backend),
-        new("split-primary", "health show", SubjectKind.Backend),
-        new("listen", "check", SubjectKind.Frontend) { BlocksClients = true },
-        new("http3", "check", SubjectKind.Frontend),
-        new("forwarding", "check", SubjectKind.Frontend) { BlocksClients = true },
+        new(ProblemKind.FailedRequests, "errors") { Timing = AlertTiming.Strict },
+        new(ProblemKind.OnlyErrors, "errors"),
+        new(ProblemKind.OwnerWithoutServers, "health show"),
+        new(ProblemKind.SuspectServer, "lb show", SubjectKind.Server),
+        new(ProblemKind.Folder, "check", SubjectKind.Backend) { BlocksClients = true },
+        new(ProblemKind.DiscoveryEmpty, "discovery show", SubjectKind.Backend) { BlocksClients = true },
+        new(ProblemKind.Discovery, "discovery show", SubjectKind.Backend),
+        new(ProblemKind.CheckLogin, "health show", SubjectKind.Backend),
+        new(ProblemKind.FailoverManager, "health show", SubjectKind.Backend),
+        new(ProblemKind.SecondPrimary, "health show", SubjectKind.Backend),
+        new(ProblemKind.SplitPrimary, "health show", SubjectKind.Backend),
+        new(ProblemKind.Listen, "check", SubjectKind.Frontend) { BlocksClients = true },
+        new(ProblemKind.Http3, "check", SubjectKind.Frontend),
+        new(ProblemKind.Forwarding, "check", SubjectKind.Frontend) { BlocksClients = true },
 
         // Certificates
-        new("certificate-expiring", "certificate show", SubjectKind.Certificate),
-        new("certificate", "certificate show", SubjectKind.Certificate) { BlocksClients = true },
-        new("acme", "certificate show") { Timing = AlertTiming.Slow },
-        new("acme-export", "certificate show"),
-        new("internal-root", "certificate show"),
-        new("certificate-file", "certificate show"),
-        new("certificate-update", "certificate show"),
+        new(ProblemKind.CertificateExpiring, "certificate show", SubjectKind.Certificate),
+        new(ProblemKind.Certificate, "certificate show", SubjectKind.Certificate) { BlocksClients = true },
+        new(ProblemKind.Acme, "certificate show") { Timing = AlertTiming.Slow },
+        new(ProblemKind.AcmeExport, "certificate show"),
+        new(ProblemKind.InternalRoot, "certificate show"),
+        new(ProblemKind.CertificateFile, "certificate show"),
+        new(ProblemKind.CertificateUpdate, "certificate show"),
 
         // Addresses
-        new("several-owners", "vip show"),
-        new("not-served", "vip show"),
-        new("incomplete-owner", "vip show") { Timing = AlertTiming.Slow },
-        new("vip-interface", "vip show", SubjectKind.Vip),
-        new("cannot-own", "vip show") { Timing = AlertTiming.Slow },
-        new("unconfirmed-owner", "vip show") { Timing = AlertTiming.Never },
-        new("foreign-owner", "vip show"),
-        new("migration", "vip show") { Timing = AlertTiming.Never },
-        new("unknown-home", "node show") { Timing = AlertTiming.Slow },
-        new("id-clash", "vip show", SubjectKind.Vip),
-        new("address-in-use", "vip show", SubjectKind.Vip),
-        new("ipv6-route", "vip show", SubjectKind.Vip),
-        new("misdirected", "vip show", SubjectKind.Vip),
-        new("silent-gateway", "vip show", SubjectKind.Vip) { Timing = AlertTiming.Slow },
-        new("provider-route", "vip show"),
-        new("provider-api", "vip show"),
-        new("kept-connections", "node show") { Timing = AlertTiming.Never },
-        new("split-connections", "vip show"),
-        new("flapping", "node show") { Timing = AlertTiming.Slow },
-        new("relay", "check"),
-        new("relay-path"),
-        new("connections", "check"),
+        new(ProblemKind.SeveralOwners, "vip show"),
+        new(ProblemKind.NotServed, "vip show"),
+        new(ProblemKind.IncompleteOwner, "vip show") { Timing = AlertTiming.Slow },
+        new(ProblemKind.VipInterface, "vip show", SubjectKind.Vip),
+        new(ProblemKind.CannotOwn, "vip show") { Timing = AlertTiming.Slow },
+        new(ProblemKind.UnconfirmedOwner, "vip show") { Timing = AlertTiming.Never },
+        new(ProblemKind.ForeignOwner, "vip show"),
+        new(ProblemKind.Migration, "vip show") { Timing = AlertTiming.Never },
+        new(ProblemKind.UnknownHome, "node show") { Timing = AlertTiming.Slow },
+        new(ProblemKind.IdClash, "vip show", SubjectKind.Vip),
+        new(ProblemKind.AddressInUse, "vip show", SubjectKind.Vip),
+        new(ProblemKind.Ipv6Route, "vip show", SubjectKind.Vip),
+        new(ProblemKind.Misdirected, "vip show", SubjectKind.Vip),
+        new(ProblemKind.SilentGateway, "vip show", SubjectKind.Vip) { Timing = AlertTiming.Slow },
+        new(ProblemKind.ProviderRoute, "vip show"),
+        new(ProblemKind.ProviderApi, "vip show"),
+        new(ProblemKind.KeptConnections, "node show") { Timing = AlertTiming.Never },
+        new(ProblemKind.SplitConnections, "vip show"),
+        new(ProblemKind.Flapping, "node show") { Timing = AlertTiming.Slow },
+        new(ProblemKind.Relay, "check"),
+        new(ProblemKind.RelayPath),
+        new(ProblemKind.Connections, "check"),
 
         // Members
-        new("stopping", "node show") { Timing = AlertTiming.Never },
-        new("stopped-member", "node show", SubjectKind.Node),
-        new("not-a-member", "node show") { Timing = AlertTiming.Slow },
-        new("cluster-port", "node show", SubjectKind.Node),
-        new("isolated", "node show"),
-        new("no-heartbeats", "node show", SubjectKind.Node),
-        new("no-reply", "node show", SubjectKind.Node),
-        new("late-report", "node show", SubjectKind.Node),
-        new("packet-loss", "node show", SubjectKind.Node),
-        new("stalled") { Timing = AlertTiming.Never },
-        new("starting") { Timing = AlertTiming.Slow },
-        new("duplicate-node", "node show"),
-        new("clock"),
-        new("table-full"),
-        new("skipped-release", "node show"),
-        new("upgrade-lost", "node show"),
+        new(ProblemKind.Stopping, "node show") { Timing = AlertTiming.Never },
+        new(ProblemKind.StoppedMember, "node show", SubjectKind.Node),
+        new(ProblemKind.NotAMember, "node show") { Timing = AlertTiming.Slow },
+        new(ProblemKind.ClusterPort, "node show", SubjectKind.Node),
+        new(ProblemKind.Isolated, "node show"),
+        new(ProblemKind.NoHeartbeats, "node show", SubjectKind.Node),
+        new(ProblemKind.NoReply, "node show", SubjectKind.Node),
+        new(ProblemKind.LateReport, "node show", SubjectKind.Node),
+        new(ProblemKind.PacketLoss, "node show", SubjectKind.Node),
+        new(ProblemKind.Stalled) { Timing = AlertTiming.Never },
+        new(ProblemKind.Starting) { Timing = AlertTiming.Slow },
+        new(ProblemKind.DuplicateNode, "node show"),
+        new(ProblemKind.Clock),
+        new(ProblemKind.TableFull),
+        new(ProblemKind.SkippedRelease, "node show"),
+        new(ProblemKind.UpgradeLost, "node show"),
 
         // Configuration
-        new("reload", "check") { Timing = AlertTiming.Slow },
-        new("backend-outdated", "check"),
-        new("config-differs") { Timing = AlertTiming.Slow },
-        new("ignored-edit") { Timing = AlertTiming.Slow },
-        new("orphaned-command"),
-        new("revision", "config history"),
-        new("revision-outdated", "config history") { Timing = AlertTiming.Slow },
-        new("revision-fork", "config history"),
-        new("revision-ignored", "config history"),
-        new("revision-rejected", "config history"),
-        new("revision-start", "config history"),
-        new("revision-unused", "config history"),
+        new(ProblemKind.Reload, "check") { Timing = AlertTiming.Slow },
+        new(ProblemKind.BackendOutdated, "check"),
+        new(ProblemKind.ConfigDiffers) { Timing = AlertTiming.Slow },
+        new(ProblemKind.IgnoredEdit) { Timing = AlertTiming.Slow },
+        new(ProblemKind.OrphanedCommand),
+        new(ProblemKind.Revision, "config history"),
+        new(ProblemKind.RevisionOutdated, "config history") { Timing = AlertTiming.Slow },
+        new(ProblemKind.RevisionFork, "config history"),
+        new(ProblemKind.RevisionIgnored, "config history"),
+        new(ProblemKind.RevisionRejected, "config history"),
+        new(ProblemKind.RevisionStart, "config history"),
+        new(ProblemKind.RevisionUnused, "config history"),
 
         // The worker
-        new("no-worker") { BlocksClients = true },
-        new("worker-ended"),
-        new("unstable-worker"),
-        new("worker-silent"),
-        new("counters-old"),
-        new("internal-error"),
-        new("budget", "lb clients"),
-        new("old-workers") { Timing = AlertTiming.Never },
+        new(ProblemKind.NoWorker) { BlocksClients = true },
+        new(ProblemKind.WorkerEnded),
+        new(ProblemKind.UnstableWorker),
+        new(ProblemKind.WorkerSilent),
+        new(ProblemKind.CountersOld),
+        new(ProblemKind.InternalError),
+        new(ProblemKind.NoSlots),
+        new(ProblemKind.Budget, "lb clients"),
+        new(ProblemKind.OldWorkers) { Timing = AlertTiming.Never },
 
         // The machine
-        new("alerts") { Timing = AlertTiming.Slow },
-        new("ping") { Timing = AlertTiming.Slow },
-        new("disk", "status", SubjectKind.Machine),
-        new("job"),
-        new("revision-unsaved"),
-        new("firewall"),
-        new("kernel", "check"),
-        new("log"),
-        new("notify"),
-        new("state"),
-    }.ToFrozenDictionary(kind => kind.Name);
+        new(ProblemKind.Alerts) { Timing = AlertTiming.Slow },
+        new(ProblemKind.Ping) { Timing = AlertTiming.Slow },
+        new(ProblemKind.Disk, "status", SubjectKind.Machine),
+        new(ProblemKind.Job),
+        new(ProblemKind.RevisionUnsaved),
+        new(ProblemKind.Firewall),
+        new(ProblemKind.Kernel, "check"),
+        new(ProblemKind.Log),
+        new(ProblemKind.Notify),
+        new(ProblemKind.State),
+    }.ToFrozenDictionary(traits => traits.Kind);
 
-    /// <summary>A kind that only a peer's newer release knows gets the defaults.</summary>
-    public static ProblemKind Find(string name) => ByName.GetValueOrDefault(name) ?? new(name);
+    public static ProblemTraits GetTraits(this ProblemKind kind) => Traits[kind];
+
+    public static string GetName(this ProblemKind kind) => JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString());
+
+    public static ProblemKind Parse(string name) => ByName.GetValueOrDefault(name);
 }

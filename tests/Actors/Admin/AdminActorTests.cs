@@ -1,6 +1,7 @@
 using Akka.Actor;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Messages;
+using HaActors.Net.Status;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Admin;
@@ -16,7 +17,7 @@ public sealed class AdminActorTests : VirtualTimeTest
         admin.Tell(Snapshots.Of(1));
         admin.Tell(StatusMessages.GetProblems.Instance, TestActor);
 
-        Assert.True(Received<StatusMessages.ProblemTable>() is [{ Rows: [{ Kind: "starting" }] }, { Rows: [] }]);
+        Assert.True(Received<StatusMessages.ProblemTable>() is [{ Rows: [{ Kind: ProblemKind.Starting }] }, { Rows: [] }]);
     }
 
     [Theory]

@@ -30,7 +30,7 @@ public sealed class NodeTableTests
         snapshot = snapshot.With(snapshot.Absent.WithLocalEntry("h2", "127.77.0.12:1", false, DateTimeOffset.UnixEpoch.AddDays(1)));
         var row = Row(snapshot.With(snapshot.View with { Nodes = snapshot.View.Nodes.Remove("h2") }), "h2");
 
-        Assert.Equal(("down", "1970-01-02T00:00:00.000Z"), (row.Status, row.DownSince));
+        Assert.Equal((NodeStatus.Down, "1970-01-02T00:00:00.000Z"), (row.Status, row.DownSince));
         Assert.Equal((0, 100, 200), (row.Sessions, row.BytesIn, row.BytesOut));
     }
 
@@ -38,7 +38,7 @@ public sealed class NodeTableTests
     public void Seed_node_that_never_joined_is_listed_by_its_address_with_status_down()
     {
         var row = Row(Snapshots.Of(2), "127.77.0.13:1");
-        Assert.Equal(("127.77.0.13:1", "down", ""), (row.Address, row.Status, row.DownSince));
+        Assert.Equal(("127.77.0.13:1", NodeStatus.Down, ""), (row.Address, row.Status, row.DownSince));
 
         var left = Snapshots.Of(2).With(AbsenceTable.Empty.WithLocalEntry("h3", "127.77.0.13:1", true, DateTimeOffset.UnixEpoch));
         Assert.Equal(["h1", "h2"], Rows(left).Select(row => row.Name));
@@ -46,7 +46,7 @@ public sealed class NodeTableTests
 
     [Fact]
     public void Node_without_a_cluster_lists_only_itself_as_joining() =>
-        Assert.Equal("joining", Assert.Single(Rows(ClusterSnapshot.Empty(Snapshots.Of(2).View.Self))).Status);
+        Assert.Equal(NodeStatus.Joining, Assert.Single(Rows(ClusterSnapshot.Empty(Snapshots.Of(2).View.Self))).Status);
 
     private static AdminMessages.NodeRow Row(ClusterSnapshot snapshot, string node) => Rows(snapshot).Single(row => row.Name == node);
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Actors.Traffic.Stats;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
@@ -59,7 +60,7 @@ public sealed class TrafficTableTests
                 "frontend www h1 open", "frontend www h2 closed", "server s1 h1 ", "server s1 h2 ", "server s2 h1 ", "server s2 h2 ",
                 "backend app h1 ",
             ],
-            rows.Select(row => $"{row.Type} {row.Name} {row.Node} {row.State}"));
+            rows.Select(row => $"{Words.Of(row.Type)} {row.Name} {row.Node} {Words.Of(row.State)}"));
         Assert.Equal(
             (2, 5, 9, 100, 8, 6, 1, 2),
             (rows[0].Sessions, rows[0].Rate, rows[0].Total, rows[0].BytesIn, rows[0].Requests, rows[0].Answers2xx, rows[0].Denied,
@@ -78,7 +79,7 @@ public sealed class TrafficTableTests
     {
         Report("h1", began: 1, Counters);
 
-        Assert.Equal(["frontend www", "backend app"], Rows(withServers: false).Select(row => $"{row.Type} {row.Name}"));
+        Assert.Equal(["frontend www", "backend app"], Rows(withServers: false).Select(row => $"{Words.Of(row.Type)} {row.Name}"));
     }
 
     [Fact]

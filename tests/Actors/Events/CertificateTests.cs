@@ -23,7 +23,8 @@ public sealed class CertificateTests : VirtualTimeTest
         Assert.Equal("www", warned.Subject);
         Assert.Equal($"the certificate soon.pem expires on {Today.AddDays(13):yyyy-MM-dd HH:mm} UTC; renew it and reload", warned.Text);
         var problem = Assert.Single(Services.Problems.Current);
-        Assert.Equal(("certificate-expiring", ProblemSeverity.Warning, warned.Text), (problem.Kind, problem.Severity, problem.Text));
+        Assert.Equal(
+            (ProblemKind.CertificateExpiring, ProblemSeverity.Warning, warned.Text), (problem.Kind, problem.Severity, problem.Text));
     }
 
     [Fact]
@@ -103,8 +104,8 @@ public sealed class CertificateTests : VirtualTimeTest
     {
         var expiring = new CertificateExpiry("ha.cluster.tls.certificate", "h1", "node.pem", Today.AddMilliseconds(300), "");
         var actor = Start(CertificateActor.Props(Samples.Settings("h1", []), expiring, Services.Problems, Services.Time));
-        Assert.DoesNotContain(Services.Problems.Current, problem => problem.Kind == "certificate");
-        Until(() => Services.Problems.Current is [{ Kind: "certificate" }]);
+        Assert.DoesNotContain(Services.Problems.Current, problem => problem.Kind == ProblemKind.Certificate);
+        Until(() => Services.Problems.Current is [{ Kind: ProblemKind.Certificate }]);
         Assert.StartsWith("the certificate node.pem expired on ", Services.Problems.Current[0].Text);
         Assert.True(Services.Problems.Current[0].Since.UtcDateTime >= expiring.Time);
 

@@ -139,6 +139,16 @@ public sealed class StatusReportTests
     }
 
     [Fact]
+    public void Problem_of_a_later_release_keeps_its_name()
+    {
+        var snapshot = Healthy.Reporting("h2", report => report with { Problems = [new("new", "a", false, "", 0)] });
+
+        var cause = Assert.Single(Evaluate(snapshot).Causes);
+
+        Assert.Equal(("new", "new a"), (cause.Kind, cause.Key));
+    }
+
+    [Fact]
     public void Dead_server_of_a_backend_with_a_folder_is_not_blamed_on_the_folder()
     {
         var http = new HttpPoolSettings { Folder = new StaticFolder("/srv", "", "") };
@@ -203,7 +213,8 @@ public sealed class StatusReportTests
 
     private ClusterSnapshot FailingRequests()
     {
-        var problems = Backends.Select(name => new Problem("failed-requests", $"backend {name}", ProblemSeverity.Bad, name, default)
+        var problems = Backends.Select(name => new Problem(
+            ProblemKind.FailedRequests, $"backend {name}", ProblemSeverity.Bad, name, default)
         {
             Share = new(100, 500),
         });

@@ -26,7 +26,7 @@ public sealed class MigrationProblemsTests
         Assert.Empty(new ServiceCheck(_settings, snapshot).FindUnserved());
         Assert.Single(new ServiceCheck(_settings, Snapshots.Of(1)).FindUnserved());
         var row = Assert.Single(Find(snapshot));
-        Assert.Equal(("foreign-owner", false), (row.Kind, row.IsExpected));
+        Assert.Equal((ProblemKind.ForeignOwner, false), (row.Kind, row.IsExpected));
         Assert.Contains("The migration is unfinished", row.Text);
     }
 
@@ -37,7 +37,7 @@ public sealed class MigrationProblemsTests
         _wire.Publish(SegmentSnapshot.Empty with { Owners = ImmutableDictionary<string, ObservedOwner>.Empty.Add("v1", new(Router)) });
         _wire.Publish(SegmentSnapshot.Empty);
 
-        Assert.True(Find(alone) is [{ Kind: "migration", IsExpected: true }]);
+        Assert.True(Find(alone) is [{ Kind: ProblemKind.Migration, IsExpected: true }]);
 
         _wire.Publish(SegmentSnapshot.Empty with { Peers = [new([Router], HeartbeatReception.Good)] });
         _wire.Publish(SegmentSnapshot.Empty);

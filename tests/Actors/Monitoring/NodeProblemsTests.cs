@@ -17,24 +17,26 @@ public sealed class NodeProblemsTests
         var (start, changes) = (_clock.GetUtcNow(), 0);
         _problems.Changed += () => changes++;
 
-        _problems.Raise("disk", "/var", "first");
+        _problems.Raise(ProblemKind.Disk, "/var", "first");
         _clock.Advance(TimeSpan.FromDays(1));
-        _problems.Raise("disk", "/var", "second");
+        _problems.Raise(ProblemKind.Disk, "/var", "second");
 
-        Assert.Equal(new Problem("disk", "/var", ProblemSeverity.Warning, "second", start), Assert.Single(_problems.Current));
+        Assert.Equal(new Problem(ProblemKind.Disk, "/var", ProblemSeverity.Warning, "second", start), Assert.Single(_problems.Current));
         Assert.Equal(1, changes);
     }
 
     [Fact]
     public void Clear_removes_only_the_named_problem()
     {
-        _problems.Raise("disk", "/var", "");
-        _problems.Raise("disk", "/srv", "");
-        _problems.Raise("bound", "/var", "");
+        _problems.Raise(ProblemKind.Disk, "/var", "");
+        _problems.Raise(ProblemKind.Disk, "/srv", "");
+        _problems.Raise(ProblemKind.Budget, "/var", "");
 
-        _problems.Clear("disk", "/var");
+        _problems.Clear(ProblemKind.Disk, "/var");
 
-        Assert.Equal([("bound", "/var"), ("disk", "/srv")], _problems.Current.Select(problem => (problem.Kind, problem.Subject)));
+        Assert.Equal(
+            [(ProblemKind.Budget, "/var"), (ProblemKind.Disk, "/srv")],
+            _problems.Current.Select(problem => (problem.Kind, problem.Subject)));
     }
 
     [Fact]
@@ -42,7 +44,7 @@ public sealed class NodeProblemsTests
     {
         for (var i = 0; i < 2; i++)
         {
-            _problems.Raise("bound", "", "", lifetime: TimeSpan.FromSeconds(10));
+            _problems.Raise(ProblemKind.Budget, "", "", lifetime: TimeSpan.FromSeconds(10));
             _clock.Advance(TimeSpan.FromSeconds(9));
             Assert.Single(_problems.Current);
         }
@@ -55,8 +57,8 @@ public sealed class NodeProblemsTests
     public void Flood_of_problems_of_one_kind_is_capped_and_does_not_hide_other_kinds()
     {
         for (var i = 0; i < NodeProblems.MaxPerKind + 100; i++)
-            _problems.Raise("notify", $"s{i}", new string('x', 1000));
-        _problems.Raise("disk", "", "");
+            _problems.Raise(ProblemKind.Notify, $"s{i}", new string('x', 1000));
+        _problems.Raise(ProblemKind.Disk, "", "");
 
         Assert.Equal(NodeProblems.MaxPerKind + 1, _problems.Current.Length);
         Assert.Equal(NodeProblems.MaxTextLength, _problems.Current.Max(problem => problem.Text.Length));
@@ -67,8 +69,8 @@ public sealed class NodeProblemsTests
     {
         for (var i = 0; i < 40; i++)
         {
-            _problems.Raise("acme", $"parked{i}", "no name", ProblemSeverity.Bad);
-            _problems.Raise("acme", $"shop{i}", "cannot renew", deadline: DateTimeOffset.UnixEpoch.AddDays(-i));
+            _problems.Raise(ProblemKind.Acme, $"parked{i}", "no name", ProblemSeverity.Bad);
+            _problems.Raise(ProblemKind.Acme, $"shop{i}", "cannot renew", deadline: DateTimeOffset.UnixEpoch.AddDays(-i));
         }
 
         var reported = ReportedProblems.ToReported(_problems.Current, [])!.Value;
@@ -81,8 +83,8 @@ public sealed class NodeProblemsTests
     public void Report_has_the_worst_problems_of_a_kind_and_counts_the_others()
     {
         for (var i = 0; i < 40; i++)
-            _problems.Raise("acme", $"parked{i}", "no name");
-        _problems.Raise("acme", "shop", "expired", ProblemSeverity.Bad);
+            _problems.Raise(ProblemKind.Acme, $"parked{i}", "no name");
+        _problems.Raise(ProblemKind.Acme, "shop", "expired", ProblemSeverity.Bad);
 
         var reported = ReportedProblems.ToReported(_problems.Current, [])!.Value;
 

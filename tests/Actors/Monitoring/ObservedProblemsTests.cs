@@ -42,7 +42,7 @@ public sealed class ObservedProblemsTests
         Assert.Empty(After(0.3, snapshot));
 
         var row = Assert.Single(After(0.4, snapshot));
-        Assert.Equal(("several-owners", ProblemSeverity.Bad, "v1"), (row.Kind, row.Severity, Assert.Single(row.Vips)));
+        Assert.Equal((ProblemKind.SeveralOwners, ProblemSeverity.Bad, "v1"), (row.Kind, row.Severity, Assert.Single(row.Vips)));
         Assert.StartsWith("several owners of v1: h1, h2. Let IP protocol 112 pass", row.Text);
         Assert.EndsWith("set ha.vip-defaults.unicast-peers.", row.Text);
         Assert.Empty(After(0, Healthy));
@@ -129,7 +129,7 @@ public sealed class ObservedProblemsTests
     public void Node_that_has_not_joined_the_cluster_warns_after_a_grace_period(int seconds, bool warns) => Assert.Equal(
         warns,
         NetworkProblems.Find(Observe(ClusterSnapshot.Empty(Healthy.View.Self)), TimeSpan.FromSeconds(seconds))
-            .Any(row => row.Kind == "not-a-member"));
+            .Any(row => row.Kind == ProblemKind.NotAMember));
 
     [Fact]
     public void Problem_is_reported_if_only_the_VIP_owner_sees_all_servers_down()
@@ -148,7 +148,7 @@ public sealed class ObservedProblemsTests
         var site = new MixedSite(MixedSite.Full, MixedSite.Full, MixedSite.NoFrontend);
         var row = Assert.Single(
             OwnerProblems.Find(Observe(site.Snapshot.Owning("h1").Owning("h2").Owning("h3", "v1"))),
-            each => each.Kind == "incomplete-owner");
+            each => each.Kind == ProblemKind.IncompleteOwner);
         Assert.Equal(ProblemSeverity.Bad, row.Severity);
         Assert.StartsWith("h3 owns v1 but lacks a frontend on port 80", row.Text);
 
@@ -159,7 +159,7 @@ public sealed class ObservedProblemsTests
 
     [Fact]
     public void Warning_is_reported_for_a_node_that_cannot_take_over_VIPs() =>
-        Assert.Equal("cannot-own", Assert.Single(After(0, Healthy.Idle("h2", "v1"))).Kind);
+        Assert.Equal(ProblemKind.CannotOwn, Assert.Single(After(0, Healthy.Idle("h2", "v1"))).Kind);
 
     [Fact]
     public void One_way_heartbeat_loss_is_reported_without_a_report_from_the_affected_peer()
@@ -168,7 +168,7 @@ public sealed class ObservedProblemsTests
 
         var row = Assert.Single(After(0, Healthy));
 
-        Assert.Equal("no-heartbeats", row.Kind);
+        Assert.Equal(ProblemKind.NoHeartbeats, row.Kind);
         Assert.Matches("h1.*h2", row.Text);
     }
 

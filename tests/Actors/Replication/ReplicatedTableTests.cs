@@ -9,6 +9,7 @@ using HaActors.Actors.Traffic.Limits;
 using HaActors.Actors.Traffic.Stats;
 using HaActors.Actors.Traffic.Stick;
 using HaActors.Net.Model;
+using HaActors.Net.Status;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Limits;
@@ -118,7 +119,7 @@ public sealed class ReplicatedTableTests : VirtualTimeTest
         Start(LimitActor.Props(Replication, DataPlane, Samples.Settings("h1", []), Timings));
 
         Assert.Contains("ha.frontends.www.limits.r.size", Expect<EventMessages.WarningRaised>().Text);
-        Assert.Equal("table-full", Assert.Single(Services.Problems.Current).Kind);
+        Assert.Equal(ProblemKind.TableFull, Assert.Single(Services.Problems.Current).Kind);
     }
 
     [Fact]

@@ -1,7 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Serving;
-using HaActors.Net.Status;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Serving;
@@ -23,7 +22,7 @@ public sealed class EditedVipTests
     }
 
     [Theory]
-    [InlineData(IdClashProblems.AddressKind, true)]
+    [InlineData("address-in-use", true)]
     [InlineData("vip-interface", false)]
     public void Vip_without_an_owner_takes_no_entry_down_while_it_waits_for_its_address(string problem, bool isServed)
     {

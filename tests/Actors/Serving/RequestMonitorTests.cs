@@ -58,7 +58,7 @@ public sealed class RequestMonitorTests
             Run(interval);
         }
 
-        Assert.Equal("failed-requests", Assert.Single(_problems.Current).Kind);
+        Assert.Equal(ProblemKind.FailedRequests, Assert.Single(_problems.Current).Kind);
     }
 
     [Theory]
@@ -70,7 +70,7 @@ public sealed class RequestMonitorTests
     {
         Run(seconds, ok, rejected, scanned: 1000);
 
-        Assert.Equal(kinds, string.Join(' ', _problems.Current.Select(problem => problem.Kind)));
+        Assert.Equal(kinds, string.Join(' ', _problems.Current.Select(problem => problem.Kind.GetName())));
     }
 
     [Fact]

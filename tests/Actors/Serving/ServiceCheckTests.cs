@@ -53,7 +53,8 @@ public sealed class ServiceCheckTests
     public void Closed_port_counts_although_the_report_lists_only_other_ones()
     {
         var frontends = Enumerable.Range(0, 40).Select(i => $"other{i}").Append("www");
-        var problems = ReportedProblems.ToReported([.. frontends.Select(name => new Problem("listen", name, default, "", default))], []);
+        var problems = ReportedProblems.ToReported(
+            [.. frontends.Select(name => new Problem(ProblemKind.Listen, name, default, "", default))], []);
 
         Assert.Equal([FaultKind.Listener], Unserved(Healthy.Reporting("h1", report => report with { Problems = problems })));
     }
@@ -87,15 +88,15 @@ public sealed class ServiceCheckTests
                            select new TlsCertificate("", "", acme.Names, "") { Acme = acme };
         var tls = new TlsBindSettings([.. certificates], [], TlsVersion.Tls12, null, false);
         var settings = Settings with { Frontends = [Samples.Frontend with { Tls = tls }] };
-        var problems = tls.Acme.Take(missing).Select(acme => Bad("acme", acme.Id))
-            .Concat(tls.Acme.TakeLast(expired).Select(acme => Bad("certificate", $"ha.frontends.www.tls.{acme.ConfigKey} x")));
+        var problems = tls.Acme.Take(missing).Select(acme => Bad(ProblemKind.Acme, acme.Id))
+            .Concat(tls.Acme.TakeLast(expired).Select(acme => Bad(ProblemKind.Certificate, $"ha.frontends.www.tls.{acme.ConfigKey} x")));
         var reported = ReportedProblems.ToReported([.. problems], settings.Frontends);
         var snapshot = Healthy.Reporting("h1", report => report with { Problems = reported });
 
         Assert.Equal(isServed, !new ServiceCheck(settings, snapshot).FindUnserved().Any());
         Assert.Equal(isServed ? "h1 h2 h3" : "h2 h3 h1", Ranking(snapshot, settings));
 
-        static Problem Bad(string kind, string subject) => new(kind, subject, ProblemSeverity.Bad, "", default);
+        static Problem Bad(ProblemKind kind, string subject) => new(kind, subject, ProblemSeverity.Bad, "", default);
     }
 
     [Fact]

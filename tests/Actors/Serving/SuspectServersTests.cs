@@ -28,7 +28,7 @@ public sealed class SuspectServersTests
         Assert.Equal(("10.0.0.21:80", true), (begun.Address, begun.IsSuspect));
         Assert.Empty(Update(Read(ServerFault.Unresponsive, saved: 3)));
         var problem = Assert.Single(_problems.Current);
-        Assert.Equal(("suspect-server", ProblemSeverity.Warning), (problem.Kind, problem.Severity));
+        Assert.Equal((ProblemKind.SuspectServer, ProblemSeverity.Warning), (problem.Kind, problem.Severity));
         Assert.Equal(
             "Server 10.0.0.21:80 (blog/s1, shop/s1) is a suspect and is chosen last: it responds neither to requests nor to probes. "
             + "Requests saved so far: 6. Check the server.",

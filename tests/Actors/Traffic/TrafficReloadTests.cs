@@ -6,6 +6,7 @@ using HaActors.Actors.Model;
 using HaActors.Actors.Traffic;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
+using HaActors.Net.Status;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Traffic;
@@ -88,7 +89,7 @@ public sealed class TrafficReloadTests : VirtualTimeTest
         Reload(Grown);
         Check("s3", HealthState.Up);
         Assert.EndsWith("the disk does not respond", Assert.Single(Expect<TrafficMessages.ListenersReady>().Failures));
-        Assert.Equal("backend-outdated", Assert.Single(Services.Problems.Current).Kind);
+        Assert.Equal(ProblemKind.BackendOutdated, Assert.Single(Services.Problems.Current).Kind);
         Check("s1", HealthState.Down);
         Assert.Equal("s2", ActiveServers);
 

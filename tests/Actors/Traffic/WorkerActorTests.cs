@@ -1,7 +1,7 @@
 using Akka.Actor;
 using HaActors.Actors.Messages;
-using HaActors.Actors.Serving;
 using HaActors.Actors.Traffic;
+using HaActors.Net.Status;
 using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Tests.Traffic;
@@ -22,7 +22,7 @@ public sealed class WorkerActorTests : VirtualTimeTest
 
         Assert.Equal(1, _worker.Restarts);
         Assert.Contains("worker 7 was killed by signal 9", Assert.Single(Received<EventMessages.WarningRaised>()).Text);
-        Assert.False(HasProblem(ServiceProblems.UnstableWorker));
+        Assert.False(HasProblem(ProblemKind.UnstableWorker));
         _worker.Report(null);
         Assert.Single(Received<TrafficMessages.WorkerReplaced>());
     }
@@ -58,9 +58,9 @@ public sealed class WorkerActorTests : VirtualTimeTest
 
         Assert.Equal(1, _worker.Restarts);
         Assert.Single(Received<EventMessages.WarningRaised>());
-        Assert.True(HasProblem(ServiceProblems.NoWorker));
+        Assert.True(HasProblem(ProblemKind.NoWorker));
         _worker.Report(null);
-        Assert.False(HasProblem(ServiceProblems.NoWorker));
+        Assert.False(HasProblem(ProblemKind.NoWorker));
     }
 
     [Theory]
@@ -71,19 +71,19 @@ public sealed class WorkerActorTests : VirtualTimeTest
         StartActor();
         for (var i = 0; i < WorkerActor.MaxFailures; i++)
         {
-            Assert.False(HasProblem(ServiceProblems.UnstableWorker));
+            Assert.False(HasProblem(ProblemKind.UnstableWorker));
             _worker.Report(Crash);
             Clock.Advance(TimeSpan.FromSeconds(secondsApart));
         }
 
-        Assert.Equal(isUnfit, HasProblem(ServiceProblems.UnstableWorker));
+        Assert.Equal(isUnfit, HasProblem(ProblemKind.UnstableWorker));
         Clock.Advance(WorkerActor.Window - TimeSpan.FromSeconds(secondsApart));
-        Assert.False(HasProblem(ServiceProblems.UnstableWorker));
+        Assert.False(HasProblem(ProblemKind.UnstableWorker));
     }
 
     private IActorRef StartActor() => Start(WorkerActor.Props("h1", _worker, Services.Problems, Clock));
 
-    private bool HasProblem(string kind) => Services.Problems.Current.Any(problem => problem.Kind == kind);
+    private bool HasProblem(ProblemKind kind) => Services.Problems.Current.Any(problem => problem.Kind == kind);
 
     private sealed class FakeWorker : IProxyWorker
     {

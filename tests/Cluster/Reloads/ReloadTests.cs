@@ -1,5 +1,6 @@
 using System.Globalization;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
@@ -44,7 +45,7 @@ public sealed class ReloadTests
         await TestCluster.UntilAsync(
             async () =>
                 (await leader.AskAsync<AdminMessages.NodeTable>(
-                    AdminMessages.GetNodes.Instance)).Rows.Count(row => row.Status == "up") == 2,
+                    AdminMessages.GetNodes.Instance)).Rows.Count(row => row.Status == NodeStatus.Up) == 2,
             "the leader sees all members again");
 
         Assert.Equal(before, await NodeEventsAsync(leader));

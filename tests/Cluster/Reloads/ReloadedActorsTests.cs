@@ -116,7 +116,7 @@ public sealed class ReloadedActorsTests : IAsyncLifetime
             .. tables.Servers.Select(row => $"{row.Backend} {row.Server} {row.Address} {row.State} {row.Admin} {row.Weight}"),
             .. tables.Health.Select(row => $"{row.Backend} {row.Server} {row.Node} {row.State}"),
             .. tables.Traffic.Select(row => $"{row.Type} {row.Backend} {row.Name}"),
-            .. tables.Problems.Select(row => row.Kind),
+            .. tables.Problems.Select(row => row.KindName),
             .. pools.Select(server => $"{server.Name} {server.Address} {server.Weight}"),
             .. node.DataPlane.Frontends.Keys,
         ];

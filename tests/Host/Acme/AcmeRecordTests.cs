@@ -1,5 +1,6 @@
 using HaActors.Actors.Model;
 using HaActors.Host.Acme;
+using HaActors.Net.Status;
 using static System.TimeSpan;
 
 namespace HaActors.Host.Tests.Acme;
@@ -53,7 +54,7 @@ public sealed class AcmeRecordTests : AcmeTest
         Node = Start("h1");
 
         Assert.Null(Issued);
-        Assert.Equal("state", Assert.Single(Node.Problems.Current).Kind);
+        Assert.Equal(ProblemKind.State, Assert.Single(Node.Problems.Current).Kind);
     }
 
     [Fact]
@@ -62,7 +63,7 @@ public sealed class AcmeRecordTests : AcmeTest
         File.WriteAllText(RecordFolder, "not a folder");
         await RenewAsync();
         Node.File.SaveChanges();
-        Assert.Equal("disk", Assert.Single(Node.Problems.Current).Kind);
+        Assert.Equal(ProblemKind.Disk, Assert.Single(Node.Problems.Current).Kind);
 
         File.Delete(RecordFolder);
         Node.File.SaveChanges();

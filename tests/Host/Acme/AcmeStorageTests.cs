@@ -23,7 +23,7 @@ public sealed class AcmeStorageTests : AcmeTest
         Node = Start("h1");
 
         Assert.Null(Issued);
-        Assert.Equal("state", Assert.Single(Node.Problems.Current).Kind);
+        Assert.Equal(ProblemKind.State, Assert.Single(Node.Problems.Current).Kind);
         Assert.Equal(OwnerOnly, File.GetUnixFileMode($"{RecordFile}.rejected"));
     }
 
@@ -71,7 +71,7 @@ public sealed class AcmeStorageTests : AcmeTest
         Settings = Configure($"export = \"{Files.Folder}\", notify = [/bin/sh, \"{script}\"]");
         await RenewAsync();
         await ExportAsync();
-        Assert.Equal("acme-export", Assert.Single(Node.Problems.Current).Kind);
+        Assert.Equal(ProblemKind.AcmeExport, Assert.Single(Node.Problems.Current).Kind);
 
         Files.Write("works", "");
         await ExportAsync();

@@ -63,7 +63,7 @@ public sealed class CertificateWatcherTests : IDisposable
         var before = Served(settings);
         File.Copy($"{Folder}/b.test/fullchain.pem", $"{Folder}/../1.chain", overwrite: true);
         Poll(settings);
-        Assert.Equal((before, "certificate-file"), (Served(settings), Assert.Single(_problems.Current).Kind));
+        Assert.Equal((before, ProblemKind.CertificateFile), (Served(settings), Assert.Single(_problems.Current).Kind));
 
         Renew("a.test");
         Poll(settings);

@@ -56,8 +56,8 @@ public sealed class DiskMonitorTests
         var monitor = new DiskMonitor(_problems, [], () => 3, _ => null);
 
         monitor.Check();
-        Assert.Equal("log", Assert.Single(_problems.Current).Kind);
-        _problems.Clear("log", "sessions");
+        Assert.Equal(ProblemKind.Log, Assert.Single(_problems.Current).Kind);
+        _problems.Clear(ProblemKind.Log, "sessions");
         monitor.Check();
         Assert.Empty(_problems.Current);
     }

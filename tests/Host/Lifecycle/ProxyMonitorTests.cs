@@ -31,7 +31,7 @@ public sealed class ProxyMonitorTests
             monitor.Check();
         }
 
-        Assert.Equal("counters-old", Assert.Single(_problems.Current).Kind);
+        Assert.Equal(ProblemKind.CountersOld, Assert.Single(_problems.Current).Kind);
         age = 1;
         monitor.Check();
         Assert.Empty(_problems.Current);
@@ -66,7 +66,7 @@ public sealed class ProxyMonitorTests
 
         Assert.Contains("100 of 128 MB", Assert.Single(_problems.Current).Text);
         Assert.Single(_log);
-        _problems.Clear("budget", "proxy");
+        _problems.Clear(ProblemKind.Budget, "proxy");
         _monitor.Check();
         Assert.Empty(_problems.Current);
     }

@@ -19,7 +19,7 @@ public sealed class SlotMonitorTests
     public void Status_is_bad_while_clients_keep_waiting(string seconds, bool isBad)
     {
         Run(seconds, slots: 50_000);
-        Assert.Equal(isBad, _problems.Current is [{ Kind: "no-slots", Subject: "www", Severity: ProblemSeverity.Bad }]);
+        Assert.Equal(isBad, _problems.Current is [{ Kind: ProblemKind.NoSlots, Subject: "www", Severity: ProblemSeverity.Bad }]);
     }
 
     [Theory]

@@ -42,7 +42,7 @@ public sealed class FolderFailureTests : WorkerTest
         var monitor = CreateMonitor($"{Files.Folder}/site");
 
         await TickUntilAsync(monitor, () => _problems.Current.Any(problem => problem.Text.Contains("there is no folder")));
-        Assert.Equal(("folder", "site"), (_problems.Current.Single().Kind, _problems.Current.Single().Subject));
+        Assert.Equal((ProblemKind.Folder, "site"), (_problems.Current.Single().Kind, _problems.Current.Single().Subject));
 
         Files.Write("site/index.html", "page");
         await TickUntilAsync(monitor, () => !_problems.Current.Any());

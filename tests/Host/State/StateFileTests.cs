@@ -61,7 +61,7 @@ public sealed class StateFileTests : IDisposable
         var file = Open("folder/bans");
         Assert.Contains(obstacle, await file.SaveAsync(Bans));
         _clock.AdvanceSeconds(1);
-        Assert.Equal("disk", Assert.Single(_problems.Current).Kind);
+        Assert.Equal(ProblemKind.Disk, Assert.Single(_problems.Current).Kind);
 
         File.Delete(obstacle);
         _clock.AdvanceSeconds(1);
@@ -100,7 +100,7 @@ public sealed class StateFileTests : IDisposable
         var rejected = _files.Write("bans.rejected", "");
         Open("bans").Load();
         _clock.AdvanceSeconds(1);
-        Assert.Equal("state", Assert.Single(_problems.Current).Kind);
+        Assert.Equal(ProblemKind.State, Assert.Single(_problems.Current).Kind);
 
         File.Delete(rejected);
         _clock.AdvanceSeconds(1);

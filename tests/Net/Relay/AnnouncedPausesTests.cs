@@ -44,7 +44,7 @@ public sealed class AnnouncedPausesTests
         var overdue = AnnouncedPauses.MaxDuration + Later;
         Assert.Empty(_pauses.Extend([], overdue));
         _pauses.Extend([Paused], overdue);
-        Assert.Equal("upgrade-lost", Assert.Single(_problems.Current).Kind);
+        Assert.Equal(ProblemKind.UpgradeLost, Assert.Single(_problems.Current).Kind);
 
         _pauses.Extend([Paused with { IsPaused = false, ReportedAt = overdue }], overdue);
         Assert.Empty(_problems.Current);

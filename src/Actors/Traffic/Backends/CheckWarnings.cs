@@ -10,22 +10,18 @@ namespace HaActors.Actors.Traffic.Backends;
 /// <summary>Reports what the checks of one backend find apart from the servers' states, as problems of the node and in its log.</summary>
 internal sealed class CheckWarnings(string name, NodeProblems problems, ILoggingAdapter log) : IDisposable
 {
-    private const string SecondPrimary = "second-primary";
-    private const string SplitPrimary = "split-primary";
-    private const string FailoverManager = "failover-manager";
-    private const string CheckLogin = "check-login";
-
-    private readonly Dictionary<string, string> _raised = [];
+    private readonly Dictionary<ProblemKind, string> _raised = [];
 
     public void Update(BackendSettings backend, IReadOnlyCollection<HealthMessages.ServerChecked> results, PrimaryChoice primary)
     {
-        Report(SecondPrimary, DescribeRivals(backend, primary));
-        Report(SplitPrimary, DescribeSplit(backend, primary));
-        Report(FailoverManager, Find(last => last.Manager is ManagerOpinion.Unavailable or ManagerOpinion.Doubted) is { } unmanaged
+        Report(ProblemKind.SecondPrimary, DescribeRivals(backend, primary));
+        Report(ProblemKind.SplitPrimary, DescribeSplit(backend, primary));
+        var unmanaged = Find(last => last.Manager is ManagerOpinion.Unavailable or ManagerOpinion.Doubted);
+        Report(ProblemKind.FailoverManager, unmanaged is not null
             ? $"Backend {name} cannot query the failover manager of {TitleOf(backend, unmanaged.Server)} ({unmanaged.Last.Detail}). "
                 + "Start it, or correct the check."
             : null);
-        Report(CheckLogin, Find(last => last.Refusal?.Kind == RefusalKind.Account) is { Last.Refusal: { } refusal } rejected
+        Report(ProblemKind.CheckLogin, Find(last => last.Refusal?.Kind == RefusalKind.Account) is { Last.Refusal: { } refusal } rejected
             ? $"Backend {name} cannot log in to check {TitleOf(backend, rejected.Server)}: {refusal.Text.TrimEnd('.', ' ')}. "
                 + "Correct the account, or the check's user, password or tls."
             : null);
@@ -64,7 +60,7 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
                 + $"{TitleOf(backend, other.Server)}. If this lasts, set the wrong server to maint."
             : null;
 
-    private void Report(string kind, string? problem)
+    private void Report(ProblemKind kind, string? problem)
     {
         if (problem == _raised.GetValueOrDefault(kind))
             return;

@@ -24,8 +24,6 @@ namespace HaActors.Actors.Vip.Network;
 /// </summary>
 internal sealed partial class NetworkActor : ReceiveActor, IWithTimers
 {
-    private const string OpenProblem = "vip-interface";
-
     // Dropped frames are logged at most this often, because their sender may never stop.
     private static readonly TimeSpan DropReportInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
@@ -113,11 +111,11 @@ internal sealed partial class NetworkActor : ReceiveActor, IWithTimers
             // Open applies the settings, and opens the interface if needed. SetPriority then records the reason for the priority.
             _engine.Open(vip with { Preempt = vip.Preempt || request.ForcesPreemption }, request.Priority);
             _engine.SetPriority(vip.Name, request.Priority, request.Cause);
-            _services.Problems.Clear(OpenProblem, vip.Name);
+            _services.Problems.Clear(ProblemKind.VipInterface, vip.Name);
         }
         catch (LinkException e)
         {
-            _services.Problems.Raise(OpenProblem, vip.Name, $"cannot advertise {vip.Name}: {e.Message}", ProblemSeverity.Bad);
+            _services.Problems.Raise(ProblemKind.VipInterface, vip.Name, $"cannot advertise {vip.Name}: {e.Message}", ProblemSeverity.Bad);
             Timers.StartSingleTimer(new Retry(vip.Name), new Retry(vip.Name), RetryInterval);
         }
     }
@@ -131,7 +129,7 @@ internal sealed partial class NetworkActor : ReceiveActor, IWithTimers
     private void Withdraw(string vip, string cause)
     {
         _requests.Remove(vip);
-        _services.Problems.Clear(OpenProblem, vip);
+        _services.Problems.Clear(ProblemKind.VipInterface, vip);
         _engine.Close(vip, cause);
     }
 

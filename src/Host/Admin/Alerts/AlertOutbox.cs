@@ -11,9 +11,6 @@ namespace HaActors.Host.Admin.Alerts;
 /// </summary>
 internal sealed partial class AlertOutbox(string node, AlertTable table, NodeProblems problems, TimeProvider time, ILogger logger)
 {
-    /// <summary>Subject: the target's name.</summary>
-    public const string ProblemKind = "alerts";
-
     private const int MaxRetrySeconds = 60;
     private const int FailuresUntilSplit = 10;
 
@@ -79,7 +76,7 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
     private void OnSuccess(string target)
     {
         _failures = 0;
-        problems.Clear(ProblemKind, target);
+        problems.Clear(ProblemKind.Alerts, target);
     }
 
     private void OnFailure(string target, string error)
@@ -87,7 +84,7 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
         _failedAt = time.GetTimestamp();
         if (++_failures == 1)
             LogFailed(logger, target, error);
-        problems.Raise(ProblemKind, target, $"cannot send alerts by {target}: {error}. Repair it, then run haactors alerts test.");
+        problems.Raise(ProblemKind.Alerts, target, $"cannot send alerts by {target}: {error}. Repair it, then run haactors alerts test.");
     }
 
     [LoggerMessage(LogLevel.Information, "sent by {Target}: {Title}")]

@@ -34,6 +34,6 @@ internal sealed class AlertSender(string node, AlertTable table, NodeProblems pr
     {
         _outboxes = targets.Select(target => target.Name)
             .ToDictionary(name => name, name => _outboxes.GetValueOrDefault(name) ?? new(node, table, problems, time, logger));
-        problems.Clear(AlertOutbox.ProblemKind, name => !_outboxes.ContainsKey(name));
+        problems.Clear(ProblemKind.Alerts, name => !_outboxes.ContainsKey(name));
     }
 }

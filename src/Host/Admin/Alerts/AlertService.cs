@@ -12,8 +12,6 @@ namespace HaActors.Host.Admin.Alerts;
 /// <param name="getConsole">Returns the console of the current actor system.</param>
 internal sealed class AlertService(string node, Func<NodeConsole> getConsole, NodeServices services, RunMarker marker)
 {
-    private const string PingProblem = "ping";
-
     private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(3);
 
     // While an outage begins or ends.
@@ -85,7 +83,7 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
 
     private void AddNotices(AlertSettings settings)
     {
-        var workerEnded = services.Problems.Current.FirstOrDefault(problem => problem.Kind == AlertView.WorkerEnded);
+        var workerEnded = services.Problems.Current.FirstOrDefault(problem => problem.Kind == ProblemKind.WorkerEnded);
         if (settings.HasTargets && _mustReportCrash)
             AddNotice("crash", $"{node} has started after a crash or a power cut, and its connections were lost");
         if (workerEnded is not null && workerEnded.Since != _workerEndedAt)
@@ -120,8 +118,13 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
         }
 
         if (error is null)
-            services.Problems.Clear(PingProblem, "");
+        {
+            services.Problems.Clear(ProblemKind.Ping, "");
+        }
         else
-            services.Problems.Raise(PingProblem, "", $"cannot reach ha.alerts.ping: {error}. Repair it, then run haactors alerts test.");
+        {
+            services.Problems.Raise(
+                ProblemKind.Ping, "", $"cannot reach ha.alerts.ping: {error}. Repair it, then run haactors alerts test.");
+        }
     }
 }

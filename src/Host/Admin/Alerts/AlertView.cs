@@ -11,9 +11,6 @@ internal delegate Outcome FindOutcome(string key, IEnumerable<string> nodes, IEn
 /// <param name="Senders">The running members, in the order in which they should send. Lacks this node if its view is incomplete.</param>
 internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Senders, FindOutcome OutcomeOf)
 {
-    /// <summary>The kind of the problem that <see cref="AlertService"/> reports as a notice instead.</summary>
-    public const string WorkerEnded = "worker-ended";
-
     /// <summary>The sites, services and frontends that are not known to be served.</summary>
     public HashSet<string> Unserved { get; init; } = [];
 
@@ -29,12 +26,14 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
         var node = seen.Service.Node;
 
         // An owner comes first, because a standby may have no route out.
-        var senders = seen.Nodes.Where(row => row.Status == "up" && (row.Name != node || status.IsComplete))
+        var senders = seen.Nodes.Where(row => row.Status == NodeStatus.Up && (row.Name != node || status.IsComplete))
             .OrderBy(row => row.Vips == 0).Select(row => row.Name).ToList();
         var isCutOff = senders.TrueForAll(sender => sender == node)
-            && seen.Problems.Any(problem => problem.Kind is "isolated" or "cannot-own" && problem.Nodes.Contains(node));
-        var causes = status.Causes.Where(cause => cause.Kind != WorkerEnded)
-            .Where(cause => cause.Kind != AlertOutbox.ProblemKind || !cause.Nodes.Contains(node));
+            && seen.Problems.Any(problem => problem.Kind is ProblemKind.Isolated or ProblemKind.CannotOwn && problem.Nodes.Contains(node));
+
+        // The end of a worker is reported as a notice instead.
+        var causes = status.Causes.Where(cause => cause.Problem != ProblemKind.WorkerEnded)
+            .Where(cause => cause.Problem != ProblemKind.Alerts || !cause.Nodes.Contains(node));
         return new AlertView([.. causes], senders, status.OutcomeOf)
         {
             Unserved = [.. status.Entries.Where(entry => !entry.IsServed || entry.IsUnconfirmed).Select(entry => entry.Name)],

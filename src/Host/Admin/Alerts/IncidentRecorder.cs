@@ -4,7 +4,6 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Model;
 using HaActors.Actors.Model.Alerts;
-using HaActors.Actors.Serving;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Alerts;
@@ -78,7 +77,7 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
         if (_seen.TryGetValue(KeyOf(cause), out var known))
             return known with { Cause = cause };
         var lead = DateTimeOffset.TryParse(cause.Since, CultureInfo.InvariantCulture, out var at) ? _now - at.ToUnixTimeMilliseconds() : 0;
-        var maxLead = cause.Kind == ServiceProblems.FailedRequests ? MaxRequestLead : MaxOtherLead;
+        var maxLead = cause.Problem == ProblemKind.FailedRequests ? MaxRequestLead : MaxOtherLead;
         return new Sighting(cause, lead > 0 && lead <= maxLead ? _now - lead : _now, _now);
     }
 
@@ -91,7 +90,7 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
 
         // During a move, one look at the reports of two nodes can show no owner, or two.
         var isCertain = cause.About is SubjectKind.Server or SubjectKind.Backend || age >= TimeSpan.FromSeconds(2);
-        return cause.Kind == ServiceProblems.FailedRequests || (isCertain && _failures.AreCausedBy(cause, age));
+        return cause.Problem == ProblemKind.FailedRequests || (isCertain && _failures.AreCausedBy(cause, age));
     }
 
     private Incident Begin(Sighting seen, IEnumerable<Incident> earlier)
@@ -137,7 +136,7 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
         var affected = (entry.Kind == IncidentKind.Outage ? cause.Unavailable : cause.Affected).ToHashSet();
         var added = affected.Except(entry.ListAffected()).Select(name => new IncidentSpan(name, start, 0)).ToList();
         var probed = from failure in _status.Observations.Service.Requests
-                     where failure.Share?.Probe is not null && cause.Kind == ServiceProblems.FailedRequests
+                     where failure.Share?.Probe is not null && cause.Problem == ProblemKind.FailedRequests
                      join backend in _status.Observations.Service.Backends on failure.Backend equals backend.Name
                      where backend.Entries.Any(affected.Contains)
                      select backend.Name;

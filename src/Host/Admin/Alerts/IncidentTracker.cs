@@ -1,7 +1,6 @@
 using HaActors.Actors.Alerts;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Model.Alerts;
-using HaActors.Actors.Serving;
 using HaActors.Net.Model.Alerts;
 using HaActors.Net.Status;
 
@@ -115,9 +114,9 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
 
         string[] kinds = open.Key.Split(' ')[0] switch
         {
-            "requests" => [ServiceProblems.FailedRequests, ServiceProblems.OnlyErrors],
+            "requests" => [ProblemKind.FailedRequests.GetName(), ProblemKind.OnlyErrors.GetName()],
             "backend" => [FindingKinds.NoServer],
-            "disk" => ["disk"],
+            "disk" => [ProblemKind.Disk.GetName()],
             _ => [],
         };
         return _view.Causes.FirstOrDefault(cause => kinds.Contains(cause.Kind));

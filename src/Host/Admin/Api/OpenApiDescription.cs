@@ -100,6 +100,8 @@ internal sealed class OpenApiDescription
 
     private JsonNode SchemaOf(Type type)
     {
+        if (type.IsEnum)
+            return SchemaOf(typeof(string));
         if (Nullable.GetUnderlyingType(type) is { } underlying)
         {
             var schema = SchemaOf(underlying);

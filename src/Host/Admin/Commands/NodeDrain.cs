@@ -108,13 +108,13 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
             if (watch.Unconfirmed.Contains(node))
                 obstacle ??= $"{node} does not respond, so it may still serve clients";
             // A node that is reloading or rejoining knows nothing about the others.
-            if (nodes is [{ Status: "joining" }])
+            if (nodes is [{ Status: NodeStatus.Joining }])
                 obstacle = "this node is not a member of the cluster now";
 
-            var row = nodes.FirstOrDefault(each => each.Name == node && each.Status != "down");
+            var row = nodes.FirstOrDefault(each => each.Name == node && each.Status != NodeStatus.Down);
             if (row is null && obstacle is null)
                 return new CommandResult(true, $"{node} has left the cluster");
-            if (wasDrained && row is { Drained: false, Status: "up" })
+            if (wasDrained && row is { Drained: false, Status: NodeStatus.Up })
                 return new CommandResult(false, $"{node} is no longer drained: a later command has undone the drain");
             wasDrained |= row?.Drained == true;
 

@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Config.Values;
 
 namespace HaActors.Host.Admin.Commands;
@@ -44,7 +45,7 @@ internal sealed class NodeRemoval(NodeConsole console, Reloader reloader)
             return $"-timeout {timeout}: must be a duration with a unit, such as 5m";
 
         var nodes = (await console.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;
-        var others = nodes.Where(row => row.Name != name && row.Status == "up").Select(row => row.Name).ToList();
+        var others = nodes.Where(row => row.Name != name && row.Status == NodeStatus.Up).Select(row => row.Name).ToList();
         if (others.Count == 0)
             return $"No other node is up to take over. Start one first, or stop this node and run haactors node forget {name} on another.";
         var vips = reloader.Current.Services.Vips;

@@ -21,8 +21,6 @@ internal delegate Task<GuardianMessages.Reconfigured> ApplySettings(NodeConfigur
 /// </summary>
 internal sealed partial class Reloader
 {
-    private const string ProblemKind = "reload";
-
     private static readonly CommandResult Rejoining = CreateRejection([RejoiningException.Unavailable]) with { IsTransient = true };
 
     private static readonly CommandResult Starting =
@@ -129,7 +127,7 @@ internal sealed partial class Reloader
             var before = _current;
             var result = await ReloadCoreAsync(source ?? Source);
             if (result.Ok || !ReferenceEquals(_current, before))
-                Problems?.Clear(ProblemKind, "");
+                Problems?.Clear(ProblemKind.Reload, "");
             else if (source is null && !result.IsTransient)
                 ReportRejection();
 
@@ -194,7 +192,9 @@ internal sealed partial class Reloader
 
     // The reasons are left out because they quote the file, which not every reader of the status may see.
     private void ReportRejection() => Problems?.Raise(
-        ProblemKind, "", "the last reload was rejected, so the previous configuration is active. See the log, then reload or restart.");
+        ProblemKind.Reload,
+        "",
+        "the last reload was rejected, so the previous configuration is active. See the log, then reload or restart.");
 
     private ConfigChanges ChangesTo(ConfigResult read) =>
         ConfigChanges.Between(_loaded.Written, read.Written).WithReorderedBlocks(_current.Services, read.Settings!.Services);

@@ -113,6 +113,7 @@ internal static class Rows
     private static string FormatCell(object? value) => value switch
     {
         null or "" => "-",
+        Enum state => FormatCell(Words.Of(state)),
         true => "yes",
         false => "no",
         double number => number.ToString("0.0", CultureInfo.InvariantCulture),

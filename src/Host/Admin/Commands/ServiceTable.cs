@@ -36,7 +36,7 @@ internal static class ServiceTable
     [
         .. from view in report.Services
            join frontend in settings.Frontends on view.Name equals frontend.Name
-           join row in traffic.Where(row => row.Type == "frontend") on view.Name equals row.Name into nodes
+           join row in traffic.Where(row => row.Type == TrafficType.Frontend) on view.Name equals row.Name into nodes
            select new ServiceRow(
                view.Name,
                frontend.ServiceProtocol ?? "",

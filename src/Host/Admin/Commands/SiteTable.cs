@@ -56,7 +56,7 @@ internal static class SiteTable
         AdminMessages.CertificateTable certificates)
     {
         var views = StatusReport.AddCertificates(service, certificates).Sites.ToDictionary(site => site.Name);
-        var trafficOf = traffic.Where(row => row.Type == "backend").ToLookup(row => row.Backend);
+        var trafficOf = traffic.Where(row => row.Type == TrafficType.Backend).ToLookup(row => row.Backend);
         return [.. sites.Where(site => views.ContainsKey(site.Name)).Select(BuildRow)];
 
         SiteRow BuildRow(SiteSettings site)

@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Commands.Metrics;
@@ -196,7 +197,7 @@ internal static class Palettes
 
     private static string BackendOf(TrafficRow row) => row switch
     {
-        { Type: "frontend" } => "",
+        { Type: TrafficType.Frontend } => "",
         { Backend: "" } => row.Name,
         _ => row.Backend,
     };

@@ -43,7 +43,7 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
 
     public async Task<IEnumerable<string>> FindVipConflictsAsync() =>
         from problem in (await guardian.AskAsync<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance, Timeout)).Rows
-        where problem.Kind is IdClashProblems.Kind or IdClashProblems.AddressKind or "several-owners"
+        where problem.Kind is ProblemKind.IdClash or ProblemKind.AddressInUse or ProblemKind.SeveralOwners
         select problem.Text;
 
     public void RecordEvent(string text) => guardian.Tell(new EventMessages.CommandExecuted("config", text));

@@ -12,9 +12,6 @@ namespace HaActors.Net.Forwarding.Diagnosis;
 /// </summary>
 internal sealed partial class ForwardingMonitor(NodeProblems problems, ILogger logger)
 {
-    /// <summary>The kind of the reported problems. Their subject is the frontend's name.</summary>
-    public const string Kind = "forwarding";
-
     // The pause after an inspection is this multiple of its duration, so inspections take at most 1% of the time.
     private const int PauseFactor = 100;
     private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(10);
@@ -48,7 +45,7 @@ internal sealed partial class ForwardingMonitor(NodeProblems problems, ILogger l
         foreach (var closed in _frontends.Keys.Except(open.Select(frontend => frontend.Name)).ToArray())
         {
             _frontends.Remove(closed);
-            problems.Clear(Kind, closed);
+            problems.Clear(ProblemKind.Forwarding, closed);
         }
 
         foreach (var name in open.Select(frontend => frontend.Name))
@@ -65,20 +62,20 @@ internal sealed partial class ForwardingMonitor(NodeProblems problems, ILogger l
     public void Clear()
     {
         _frontends.Clear();
-        problems.Clear(Kind, _ => true);
+        problems.Clear(ProblemKind.Forwarding, _ => true);
     }
 
     private void ReportBlockedState(string frontend, string? cause)
     {
         if (cause is null)
         {
-            problems.Clear(Kind, frontend);
+            problems.Clear(ProblemKind.Forwarding, frontend);
             LogUnblocked(logger, frontend);
             return;
         }
 
         var text = $"Frontend {frontend} is blocked: {cause}";
-        problems.Raise(Kind, frontend, text, ProblemSeverity.Bad);
+        problems.Raise(ProblemKind.Forwarding, frontend, text, ProblemSeverity.Bad);
         LogBlocked(logger, frontend, cause);
     }
 

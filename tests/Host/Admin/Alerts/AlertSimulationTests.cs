@@ -192,7 +192,7 @@ public sealed class AlertSimulationTests
         return new Observations(service) { Nodes = [.. Nodes.Select(Describe)] };
 
         AdminMessages.NodeRow Describe(string name) =>
-            new(name, "", peers.Contains(name) ? "up" : "down", 100, 0, false, 0, 0, 0, 0, 0, 0, "");
+            new(name, "", peers.Contains(name) ? NodeStatus.Up : NodeStatus.Down, 100, 0, false, 0, 0, 0, 0, 0, 0, "");
     }
 
     private sealed class Server(string address, int siteCount)

@@ -38,7 +38,7 @@ public sealed class DrainDeadlineTests
                 Kept = ImmutableDictionary<string, KeptConnections>.Empty.Add("h1", new([new("v1", 2)], resets)),
             }));
             Receive<AdminMessages.GetNodes>(_ =>
-                Sender.Tell(new AdminMessages.NodeTable([new("h1", "", "up", 100, 0, true, 0, 0, 0, 1, 1, 0, "")])));
+                Sender.Tell(new AdminMessages.NodeTable([new("h1", "", NodeStatus.Up, 100, 0, true, 0, 0, 0, 1, 1, 0, "")])));
             Receive<AdminMessages.DrainNode>(_ =>
             {
                 resets += 3;

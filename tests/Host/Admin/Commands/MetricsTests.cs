@@ -155,7 +155,7 @@ public sealed partial class MetricsTests : IDisposable
     [Fact]
     public void Small_set_keeps_the_server_errors_and_the_mean_latency_of_a_backend()
     {
-        var row = new AdminMessages.TrafficRow("backend", "app", "app", "h1", "up", 2, 1, 0, 5, 9, 100, 200)
+        var row = new AdminMessages.TrafficRow(TrafficType.Backend, "app", "app", "h1", FrontendState.None, 2, 1, 0, 5, 9, 100, 200)
         {
             Answers5xx = 1,
             Latencies = "4 5",
@@ -290,14 +290,14 @@ public sealed partial class MetricsTests : IDisposable
             Receive<StatusMessages.GetService>(_ => Sender.Tell(new StatusMessages.ServiceReport([], [])));
             Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable(
             [
-                new("disk", ProblemSeverity.Warning, "/var", "") { Nodes = ["h1"] },
-                new("disk", ProblemSeverity.Warning, "/srv", "") { Nodes = ["h1"] },
+                new(ProblemKind.Disk, ProblemSeverity.Warning, "/var", "") { Nodes = ["h1"] },
+                new(ProblemKind.Disk, ProblemSeverity.Warning, "/srv", "") { Nodes = ["h1"] },
             ])));
             Receive<AdminMessages.GetNodes>(_ => Sender.Tell(new AdminMessages.NodeTable(
             [
-                new("h1", "", "up", 100, 1, false, 7, 12345678901, 99, 1, 1, 0.5, "h2 h3") { LateWakeUps = 4 },
-                new("h2", "", "unreachable", 100, 0, true, 0, 0, 0, 1, 1, null, ""),
-                new("h3", "", "down", 100, 0, false, 0, 5, 6, 1, 1, null, "") { DownSince = "2026-01-02T03:04:05.000Z" },
+                new("h1", "", NodeStatus.Up, 100, 1, false, 7, 12345678901, 99, 1, 1, 0.5, "h2 h3") { LateWakeUps = 4 },
+                new("h2", "", NodeStatus.Unreachable, 100, 0, true, 0, 0, 0, 1, 1, null, ""),
+                new("h3", "", NodeStatus.Down, 100, 0, false, 0, 5, 6, 1, 1, null, "") { DownSince = "2026-01-02T03:04:05.000Z" },
             ])));
             Receive<AdminMessages.GetServers>(_ => Sender.Tell(new AdminMessages.ServerTable(
             [
@@ -307,7 +307,12 @@ public sealed partial class MetricsTests : IDisposable
             ])));
             Receive<AdminMessages.GetTraffic>(_ => Sender.Tell(new AdminMessages.TrafficTable(
             [
-                new("frontend", "", "www", trafficNode, "open", 2, 1, 0, 5, 9, 100, 200) { Requests = 12, Answers2xx = 11, Answers5xx = 1 },
+                new(TrafficType.Frontend, "", "www", trafficNode, FrontendState.Open, 2, 1, 0, 5, 9, 100, 200)
+                {
+                    Requests = 12,
+                    Answers2xx = 11,
+                    Answers5xx = 1,
+                },
             ])));
             Receive<AdminMessages.GetTrafficCsv>(
                 _ => Sender.Tell(new AdminMessages.TrafficCsv([], new DataPlaneCounters([], []) { Resources = Usage, Process = Workers })));

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
 using HaActors.Net.Traffic;
 
@@ -137,7 +138,7 @@ public sealed class NodeConsoleTests : IDisposable
             Receive<StatusMessages.GetService>(_ => Sender.Tell(new StatusMessages.ServiceReport([], [])));
             Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable([])));
             Receive<AdminMessages.GetNodes>(_ => Sender.Tell(new AdminMessages.NodeTable(
-                [new AdminMessages.NodeRow("h1", "10.77.0.11:4053", "up", 100, 1, false, 0, 0, 0, 1, 1, 0.5, "")])));
+                [new AdminMessages.NodeRow("h1", "10.77.0.11:4053", NodeStatus.Up, 100, 1, false, 0, 0, 0, 1, 1, 0.5, "")])));
             Receive<AdminMessages.GetServers>(_ => Sender.Tell(new AdminMessages.ServerTable(
                 [new AdminMessages.ServerRow("app", "s1", "10.77.0.12:8080", "up", "ready", "L4OK", 100, 0, 0)])));
             Receive<ClientMessages.GetLimits>(_ =>
@@ -145,7 +146,8 @@ public sealed class NodeConsoleTests : IDisposable
             Receive<AdminMessages.GetCounters>(_ => Sender.Tell(new AdminMessages.CounterTable(
                 [new AdminMessages.CounterRow("adverts", "dropped", "BadChecksum", 3)])));
             Receive<AdminMessages.GetTraffic>(_ =>
-                Sender.Tell(new AdminMessages.TrafficTable([new("frontend", "", "www", "h1", "open", 2, 1, 0, 5, 9, 100, 200)])));
+                Sender.Tell(new AdminMessages.TrafficTable(
+                    [new(TrafficType.Frontend, "", "www", "h1", FrontendState.Open, 2, 1, 0, 5, 9, 100, 200)])));
             Receive<AdminMessages.GetHealth>(_ => Sender.Tell(new AdminMessages.HealthTable(
                 [new AdminMessages.HealthRow("app", "s1", "h1", "up", "L7OK", "200 OK", 1.5, "")])));
             Receive<AdminMessages.MoveVip>(m => Sender.Tell(new AdminMessages.ChangeResult(m.Node == "h1", $"{m.Vip} to {m.Node}")));

@@ -142,7 +142,7 @@ public sealed class ReloaderTests : IDisposable
         await _reloader.ReloadAsync();
 
         var problem = Assert.Single(problems.Current);
-        Assert.Equal(("reload", ProblemSeverity.Warning), (problem.Kind, problem.Severity));
+        Assert.Equal((ProblemKind.Reload, ProblemSeverity.Warning), (problem.Kind, problem.Severity));
         Assert.DoesNotContain("4054", problem.Text);
 
         Write("");

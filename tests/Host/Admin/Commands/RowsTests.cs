@@ -1,5 +1,6 @@
 using System.Text.Json;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands;
 
 namespace HaActors.Host.Tests.Admin.Commands;
@@ -21,7 +22,7 @@ public sealed class RowsTests
         Assert.Equal(
             "name address status weight vips drained sessions bytesIn bytesOut revision epoch reportAge unreachable lateWakeUps "
             + "worstLateMs downSince version",
-            Keys(new AdminMessages.NodeRow("h1", "h1:4053", "up", 100, 2, false, 0, 0, 0, 1, 1, 0.5, "")));
+            Keys(new AdminMessages.NodeRow("h1", "h1:4053", NodeStatus.Up, 100, 2, false, 0, 0, 0, 1, 1, 0.5, "")));
         Assert.Equal("backend server address state admin check weight sessions total perNode since downs failedChecks condition "
             + "suspect suspicions saved target",
             Keys(new AdminMessages.ServerRow("app", "s1", "h:1", "up", "ready", "L4OK", 100, 1, 2)));
@@ -35,7 +36,8 @@ public sealed class RowsTests
         Assert.Equal("preempted \"h2\"", json.RootElement[0].GetProperty("cause").GetString());
         Assert.Equal("", json.RootElement[1].GetProperty("owner").GetString());
         using var node =
-            JsonDocument.Parse(Rows.ToJson([new AdminMessages.NodeRow("h1", "h1:4053", "up", 100, 2, true, 0, 0, 0, 1, 1, 0.5, "")]));
+            JsonDocument.Parse(
+                Rows.ToJson([new AdminMessages.NodeRow("h1", "h1:4053", NodeStatus.Up, 100, 2, true, 0, 0, 0, 1, 1, 0.5, "")]));
         Assert.True(node.RootElement[0].GetProperty("drained").GetBoolean());
     }
 

@@ -41,7 +41,7 @@ public sealed class SiteStatusTests
         Assert.Contains(Findings(report), finding => finding is { Level: StatusLevel.Good, Text: "1 of 1 service served" });
         Assert.Equal(
             [new ServiceRow("db", "mysql", "degraded", "1/2", 3, 9, "0.0.0.0:3306 [::]:3306", true, "")],
-            ServiceTable.Build(settings, report, [new("frontend", "", "db", "h1", "open", 3, 0, 0, 0, 9, 0, 0)]));
+            ServiceTable.Build(settings, report, [new(TrafficType.Frontend, "", "db", "h1", FrontendState.Open, 3, 0, 0, 0, 9, 0, 0)]));
     }
 
     [Fact]
@@ -124,14 +124,17 @@ public sealed class SiteStatusTests
     [Fact]
     public void Site_row_sums_its_backends_over_all_nodes()
     {
-        var traffic = new AdminMessages.TrafficRow("backend", "site-blog_test", "", "h1", "", 0, 2, 0, 0, 0, 0, 0) { ClientRequests = 10 };
+        var traffic = new AdminMessages.TrafficRow(TrafficType.Backend, "site-blog_test", "", "h1", FrontendState.None, 0, 2, 0, 0, 0, 0, 0)
+        {
+            ClientRequests = 10,
+        };
 
         var rows = SiteTable.Build(
             Settings.Sites,
             Outage,
             [
                 traffic, traffic with { Node = "h2" }, traffic with { Backend = "site-blog_test_api", Errors = 3, ConnectErrors = 17 },
-                traffic with { Type = "server" },
+                traffic with { Type = TrafficType.Server },
             ],
             Certificates("blog.test", new("", "", "", "2030-01-01")));
 
@@ -200,7 +203,7 @@ public sealed class SiteStatusTests
         Views.Of([.. sites.SelectMany(site => site.Backends)]) with { Entries = [.. sites] };
 
     private static StatusMessages.ProblemRow NoServer(string backend) =>
-        new("owner-without-servers", ProblemSeverity.Bad, $"h1 has no usable server in {backend}", "")
+        new(ProblemKind.OwnerWithoutServers, ProblemSeverity.Bad, $"h1 has no usable server in {backend}", "")
         {
             Vips = ["web"],
             IsConsequence = true,

@@ -11,7 +11,7 @@ namespace HaActors.Host.Tests.Admin.Commands;
 public sealed class StatusSummaryTests
 {
     private static readonly AdminMessages.VipRow Web = new("web", "10.77.0.101/24", "h1", "master", 254, "h1 h2", "", "");
-    private static readonly AdminMessages.NodeRow Node = new("h1", "", "up", 100, 1, false, 0, 0, 0, 1, 1, 0.5, "");
+    private static readonly AdminMessages.NodeRow Node = new("h1", "", NodeStatus.Up, 100, 1, false, 0, 0, 0, 1, 1, 0.5, "");
     private static readonly ServerView Server = Views.Server("s1", "10.0.0.21:80");
     private static readonly StatusMessages.ServiceReport App = Views.App(Server);
 
@@ -32,14 +32,14 @@ public sealed class StatusSummaryTests
     }
 
     [Theory]
-    [InlineData("down", false, "", StatusLevel.Warning, "h1 missing")]
-    [InlineData("silent", false, "", StatusLevel.Warning, "h1 silent")]
-    [InlineData("unreachable", true, "", StatusLevel.Warning, "h1 unreachable")]
-    [InlineData("joining", false, "", StatusLevel.Wanted, "h1 joining")]
-    [InlineData("up", false, "h2 h3", StatusLevel.Warning, "h1 cannot reach h2 h3")]
-    [InlineData("up", true, "", StatusLevel.Wanted, "h1 drained")]
+    [InlineData(NodeStatus.Down, false, "", StatusLevel.Warning, "h1 missing")]
+    [InlineData(NodeStatus.Silent, false, "", StatusLevel.Warning, "h1 silent")]
+    [InlineData(NodeStatus.Unreachable, true, "", StatusLevel.Warning, "h1 unreachable")]
+    [InlineData(NodeStatus.Joining, false, "", StatusLevel.Wanted, "h1 joining")]
+    [InlineData(NodeStatus.Up, false, "h2 h3", StatusLevel.Warning, "h1 cannot reach h2 h3")]
+    [InlineData(NodeStatus.Up, true, "", StatusLevel.Wanted, "h1 drained")]
     internal void Missing_unreachable_joining_or_drained_node_is_listed_in_the_status(
-        string status, bool drained, string unreachable, StatusLevel level, string text)
+        NodeStatus status, bool drained, string unreachable, StatusLevel level, string text)
     {
         var finding = Assert.Single(
             Views.Lines(
@@ -80,22 +80,22 @@ public sealed class StatusSummaryTests
     [Fact]
     public void Frontend_closed_on_several_nodes_is_listed_once()
     {
-        var closed = new AdminMessages.TrafficRow("frontend", "", "www", "h1", "closed", 0, 0, 0, 0, 0, 0, 0);
+        var closed = new AdminMessages.TrafficRow(TrafficType.Frontend, "", "www", "h1", FrontendState.Closed, 0, 0, 0, 0, 0, 0, 0);
         var finding = Assert.Single(
             Views.Lines(
-                [], [Node], App, [closed, closed with { Node = "h2" }, closed with { Name = "mail", State = "open" }], []));
+                [], [Node], App, [closed, closed with { Node = "h2" }, closed with { Name = "mail", State = FrontendState.Open }], []));
         Assert.Equal((StatusLevel.Wanted, "1 frontend closed", "www"), (finding.Level, finding.Text, finding.Subjects));
     }
 
     [Fact]
     public void Frontend_of_a_node_that_has_left_is_not_reported_as_closed()
     {
-        var closed = new AdminMessages.TrafficRow("frontend", "", "www", "h2", "closed", 0, 0, 0, 0, 0, 0, 0);
+        var closed = new AdminMessages.TrafficRow(TrafficType.Frontend, "", "www", "h2", FrontendState.Closed, 0, 0, 0, 0, 0, 0, 0);
 
         Assert.Empty(Views.Lines([], [Node], App, [closed], []));
         Assert.Equal(
             "h2 missing",
-            Assert.Single(Views.Lines([], [Node with { Name = "h2", Status = "down" }], App, [closed], [])).Text);
+            Assert.Single(Views.Lines([], [Node with { Name = "h2", Status = NodeStatus.Down }], App, [closed], [])).Text);
     }
 
     [Fact]
@@ -117,7 +117,7 @@ public sealed class StatusSummaryTests
     {
         var findings =
             Views.Lines(
-                [Web], [Node], App, [], [new("disk", ProblemSeverity.Warning, "h1: full", "") { Nodes = ["h1"] }]);
+                [Web], [Node], App, [], [new(ProblemKind.Disk, ProblemSeverity.Warning, "h1: full", "") { Nodes = ["h1"] }]);
         Assert.Equal([(StatusLevel.Warning, "h1"), (StatusLevel.Good, "")], findings.Select(finding => (finding.Level, finding.Subjects)));
     }
 
@@ -128,7 +128,7 @@ public sealed class StatusSummaryTests
         Assert.Equal(
             text,
             NagiosText.Format(
-                Views.Lines([Web], [Node], App, [], [new("owner", severity, "a | b\nc", "") { Vips = ["web"] }])));
+                Views.Lines([Web], [Node], App, [], [new(ProblemKind.Unknown, severity, "a | b\nc", "") { Vips = ["web"] }])));
 
     [Fact]
     public void Drained_node_gives_Nagios_status_OK() => Assert.Equal(

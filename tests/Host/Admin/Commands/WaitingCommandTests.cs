@@ -77,7 +77,7 @@ public sealed class WaitingCommandTests : IAsyncLifetime
             Receive<AdminMessages.GetServers>(_ => Sender.Tell(new AdminMessages.ServerTable([]) { CutOff = ["h3"] }));
             Receive<ServerMessages.GetServerStatus>(_ => Sender.Tell(new ServerMessages.ServerStatus(true, AdminState.Drain)));
             Receive<AdminMessages.GetNodes>(_ =>
-                Sender.Tell(new AdminMessages.NodeTable([new("h1", "", "up", 100, 0, queries++ == 0, 0, 0, 0, 1, 1, 0, "")])));
+                Sender.Tell(new AdminMessages.NodeTable([new("h1", "", NodeStatus.Up, 100, 0, queries++ == 0, 0, 0, 0, 1, 1, 0, "")])));
             Receive<INodeQuery>(_ => Sender.Tell(new AdminMessages.ChangeResult(true, "done") { Unreached = ["h3"] }));
         }
     }

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
@@ -169,7 +170,7 @@ public sealed class PalettesTests : IDisposable
         public Guardian()
         {
             Receive<AdminMessages.GetNodes>(_ => Sender.Tell(new AdminMessages.NodeTable(
-                [new AdminMessages.NodeRow("h1", "10.77.0.11:4053", "up", 100, 1, false, 0, 0, 0, 1, 1, 0.5, "")])));
+                [new AdminMessages.NodeRow("h1", "10.77.0.11:4053", NodeStatus.Up, 100, 1, false, 0, 0, 0, 1, 1, 0.5, "")])));
             Receive<StatusMessages.GetService>(_ => Sender.Tell(new StatusMessages.ServiceReport([], [])));
             Receive<AdminMessages.MoveVip>(m => Sender.Tell(new AdminMessages.ChangeResult(m.Node == "h1", $"{m.Vip} to {m.Node}")));
             Receive<AdminMessages.DrainNode>(d =>

@@ -1,5 +1,6 @@
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Revisions;
+using HaActors.Net.Status;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
 
@@ -72,8 +73,8 @@ public sealed class AncestryTests : IDisposable
         await _cluster.SynchronizeAsync();
 
         Assert.Equal([3, 3, 4], _cluster.Weights);
-        Assert.Equal([RevisionStatus.ForkKind], H1.ProblemKinds);
-        Assert.Equal([RevisionStatus.ForkKind, RevisionStatus.OutdatedKind], H3.ProblemKinds);
+        Assert.Equal([ProblemKind.RevisionFork], H1.ProblemKinds);
+        Assert.Equal([ProblemKind.RevisionFork, ProblemKind.RevisionOutdated], H3.ProblemKinds);
         Assert.Contains("config resolve", (await Assert.ThrowsAsync<RevisionException>(() => _cluster.ApplyAsync(5))).Message);
         await Assert.ThrowsAsync<RevisionException>(() => H1.Coordinator.ResolveAsync("typo", _cluster.Options));
 
@@ -113,7 +114,7 @@ public sealed class AncestryTests : IDisposable
 
         Assert.Equal([siteWeight, siteWeight, newcomerWeight], _cluster.Weights);
         Assert.Contains("of another cluster", Assert.Single(H1.Problems.Current).Text);
-        Assert.Equal(newcomerWeight != siteWeight, H3.ProblemKinds.Contains(RevisionStatus.OutdatedKind));
+        Assert.Equal(newcomerWeight != siteWeight, H3.ProblemKinds.Contains(ProblemKind.RevisionOutdated));
         Assert.True((await H1.Coordinator.ResolveAsync("current", _cluster.Options)).Ok);
         Assert.All(_cluster.Nodes, node => Assert.Equal(siteWeight, node.Weight));
         Assert.All(_cluster.Nodes, node => Assert.Empty(node.ProblemKinds));

@@ -101,7 +101,7 @@ internal sealed class RolloutCluster : IDisposable
 
         public RevisionHistory History => Agent.Follower.Store.History;
 
-        public IEnumerable<string> ProblemKinds => Problems.Current.Select(problem => problem.Kind);
+        public IEnumerable<ProblemKind> ProblemKinds => Problems.Current.Select(problem => problem.Kind);
 
         public string OwnFile => Path.Combine(_cluster.Files.Folder, $"{Name}.conf");
 

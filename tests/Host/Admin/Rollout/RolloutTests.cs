@@ -1,6 +1,7 @@
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Revisions;
+using HaActors.Net.Status;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
@@ -188,7 +189,7 @@ public sealed class RolloutTests : IDisposable
 
         await _cluster.SynchronizeAsync();
 
-        Assert.Equal([RevisionStatus.FailureKind, RevisionStatus.OutdatedKind], H3.ProblemKinds);
+        Assert.Equal([ProblemKind.Revision, ProblemKind.RevisionOutdated], H3.ProblemKinds);
         Assert.Contains("ha.frontends.own.backend", H3.Problems.Current[0].Text);
         Assert.Contains("ha.frontends.own.backend", await H3.RestartAsync());
     }

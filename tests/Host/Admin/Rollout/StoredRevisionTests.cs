@@ -4,6 +4,7 @@ using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Certificates;
 using HaActors.Host.Cli;
 using HaActors.Net.Certificates;
+using HaActors.Net.Status;
 using HaActors.Tests.Shared;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -91,7 +92,7 @@ public sealed class StoredRevisionTests : IDisposable
         Assert.False((await H3.Reloader.ReloadAsync()).Ok);
         await H3.RestartAsync();
         await _cluster.ApplyAsync(3);
-        Assert.Equal([RevisionStatus.EditKind], H3.ProblemKinds);
+        Assert.Equal([ProblemKind.IgnoredEdit], H3.ProblemKinds);
 
         if (isApplied)
             await _cluster.ApplyAsync(9);
@@ -144,7 +145,7 @@ public sealed class StoredRevisionTests : IDisposable
 
         var expected = isRenewal ? File.ReadAllText(file) : applied;
         Assert.Equal(expected, live.Resolve(H3.Services.Frontends[0].Tls!.Certificates[0]).Pem!.Chain.TrimEnd());
-        Assert.Equal(isRenewal ? [] : [RevisionStatus.EditKind], H3.ProblemKinds);
+        Assert.Equal(isRenewal ? [] : [ProblemKind.IgnoredEdit], H3.ProblemKinds);
         await H3.RestartAsync();
         Assert.Equal(expected, H3.Services.Frontends[0].Tls!.Certificates[0].Pem!.Chain.TrimEnd());
         Assert.Equal(H1.Services.Fingerprint!.Hash, H3.Services.Fingerprint!.Hash);
@@ -159,7 +160,7 @@ public sealed class StoredRevisionTests : IDisposable
             Assert.True((await _cluster.ApplyAsync(weight, BanList($"192.0.2.{weight}"))).Ok);
         Assert.True((await H1.Coordinator.RollBackAsync(null, _cluster.Options)).Ok);
         Assert.Equal([5, 5, 5], _cluster.Weights);
-        Assert.Contains(RevisionStatus.UnsavedKind, H3.ProblemKinds);
+        Assert.Contains(ProblemKind.RevisionUnsaved, H3.ProblemKinds);
 
         Assert.Equal(2, await RestartH3WithAsync());
         Assert.Equal(5, await RestartH3WithAsync(H1));
@@ -195,7 +196,7 @@ public sealed class StoredRevisionTests : IDisposable
 
         await _cluster.SynchronizeAsync();
         Assert.Equal(contents, H3.Agent.Follower.Store.Rejected.Select(File.ReadAllText).Order(StringComparer.Ordinal));
-        Assert.Equal([RevisionStatus.RejectedKind], H3.ProblemKinds);
+        Assert.Equal([ProblemKind.RevisionRejected], H3.ProblemKinds);
     }
 
     [Fact]
@@ -207,7 +208,7 @@ public sealed class StoredRevisionTests : IDisposable
         await RestartH3WithAsync();
         await _cluster.SynchronizeAsync();
 
-        Assert.Equal([RevisionStatus.UnusedKind], H3.ProblemKinds);
+        Assert.Equal([ProblemKind.RevisionUnused], H3.ProblemKinds);
     }
 
     [Fact]

@@ -142,10 +142,10 @@ internal sealed class VirtualNode
         _monitor.Recoveries.OnTraffic([new("h1", "app", visits.GoodVisits, visits.FailedVisits)]);
         _monitor.Recoveries.OnSnapshot(_settings, snapshot);
         var survey = new ServiceSurvey(_settings, snapshot, health, snapshot.Owners()) { Recoveries = _monitor.Recoveries };
-        var traffic = new AdminMessages.TrafficRow("backend", "app", "app", "h1", "", 0, 0, 0, 0, 0, 0, 0);
+        var traffic = new AdminMessages.TrafficRow(TrafficType.Backend, "app", "app", "h1", FrontendState.None, 0, 0, 0, 0, 0, 0, 0);
         return StatusReport.Evaluate(new(survey.Build())
         {
-            Nodes = [new("h1", "", "up", 100, 0, false, 0, 0, 0, 0, 0, 0, "")],
+            Nodes = [new("h1", "", NodeStatus.Up, 100, 0, false, 0, 0, 0, 0, 0, 0, "")],
             Problems = [.. ReportedProblems.BuildRows(snapshot)],
             Traffic = [traffic with { ClientRequests = visits.Visits, Errors = visits.FailedVisits }],
         });

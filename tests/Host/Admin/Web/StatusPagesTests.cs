@@ -9,6 +9,7 @@ using Akka.Actor;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Web;
@@ -356,7 +357,8 @@ public sealed class StatusPagesTests : IAsyncLifetime
             Receive<StatusMessages.GetService>(_ => Sender.Tell(new StatusMessages.ServiceReport([], [])));
             Receive<StatusMessages.GetProblems>(_ => Sender.Tell(new StatusMessages.ProblemTable([])));
             Receive<AdminMessages.GetNodes>(_ =>
-                Sender.Tell(new AdminMessages.NodeTable([new("<b>", "10.77.0.11:4053", "up", 100, 1, false, 0, 0, 0, 1, 1, 0.5, "")])));
+                Sender.Tell(
+                    new AdminMessages.NodeTable([new("<b>", "10.77.0.11:4053", NodeStatus.Up, 100, 1, false, 0, 0, 0, 1, 1, 0.5, "")])));
             Receive<AdminMessages.GetServers>(_ => Sender.Tell(new AdminMessages.ServerTable(
                 [new("app", "s1", "10.77.0.12:8080", "up", "ready", "L4OK", 100, 0, 0)])));
             Receive<AdminMessages.GetTracks>(_ => Sender.Tell(new AdminMessages.TrackTable(
@@ -373,7 +375,8 @@ public sealed class StatusPagesTests : IAsyncLifetime
                 Sender.Tell(new AdminMessages.TrafficCsv(
                     [[.. Line("shop")], [.. Line("shop-internal")]], new Net.Traffic.DataPlaneCounters([], []))));
             Receive<AdminMessages.GetTraffic>(_ =>
-                Sender.Tell(new AdminMessages.TrafficTable([new("frontend", "", "www", "h1", "open", 2, 1, 0, 5, 9, 100, 200)])));
+                Sender.Tell(new AdminMessages.TrafficTable(
+                    [new(TrafficType.Frontend, "", "www", "h1", FrontendState.Open, 2, 1, 0, 5, 9, 100, 200)])));
             Receive<AdminMessages.GetHealth>(_ => Sender.Tell(new AdminMessages.HealthTable(
                 [new("app", "s1", "h1", "up", "L7OK", "", 0.4, "2026-01-02T03:04:05.006Z")])));
         }

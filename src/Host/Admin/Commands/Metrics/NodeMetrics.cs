@@ -98,7 +98,9 @@ internal static class NodeMetrics
     private static void AddNodeMetrics(PrometheusText text, ImmutableArray<AdminMessages.NodeRow> nodes)
     {
         text.AddGauge(
-            "haactors_node_up", "1 if the node is a reachable cluster member that sends reports.", Each(row => row.Status == "up" ? 1 : 0))
+            "haactors_node_up",
+            "1 if the node is a reachable cluster member that sends reports.",
+            Each(row => row.Status == NodeStatus.Up ? 1 : 0))
             .AddGauge(
                 "haactors_node_down_since_timestamp_seconds",
                 "Time at which the node went down, in Unix seconds.",

@@ -13,7 +13,7 @@ internal static class StatusMetrics
         var worst = status.Findings is [var first, ..] ? first.Level : StatusLevel.Good;
         var labels = from problem in status.Observations.Problems
                      from node in problem.Nodes.DefaultIfEmpty("")
-                     select (problem.Kind, Level: StatusLine.NameOf(StatusReport.LevelOf(problem)), Node: node);
+                     select (Kind: problem.KindName, Level: StatusLine.NameOf(StatusReport.LevelOf(problem)), Node: node);
         text.AddGauge(
                 "haactors_status",
                 "The worst level of haactors status. 0: good or wanted, 1: warning, 2: bad.",
@@ -31,7 +31,7 @@ internal static class StatusMetrics
 
     public static void AddMetrics(PrometheusText text, IEnumerable<EntryView> sites, IEnumerable<AdminMessages.TrafficRow> traffic)
     {
-        var rowsOf = traffic.Where(row => row.Type == "backend").ToLookup(row => row.Backend);
+        var rowsOf = traffic.Where(row => row.Type == TrafficType.Backend).ToLookup(row => row.Backend);
         text.AddCounter("haactors_site_requests_total", "Requests of the site's clients.", Sum(row => row.ClientRequests))
             .AddCounter("haactors_site_errors_total", "Requests to the site that failed for the client.", Sum(row => row.Errors));
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using HaActors.Actors.Model;
 using Distribution = HaActors.Host.Admin.Commands.Metrics.PrometheusText.Distribution;
 using Row = HaActors.Actors.Messages.AdminMessages.TrafficRow;
 using Sample = HaActors.Host.Admin.Commands.Metrics.PrometheusText.Sample;
@@ -17,13 +18,13 @@ internal static class TrafficMetrics
 
     public static PrometheusText AddMetrics(PrometheusText text, ImmutableArray<Row> rows)
     {
-        var frontends = Of("frontend");
-        var backends = Of("backend");
+        var frontends = Of(TrafficType.Frontend);
+        var backends = Of(TrafficType.Backend);
         return text
             .AddGauge(
                 "haactors_frontend_up",
                 "1 if the frontend is listening on the node.",
-                SamplesOf(frontends.FindAll(row => row.State.Length > 0), row => row.State == "open" ? 1 : 0))
+                SamplesOf(frontends.FindAll(row => row.State != FrontendState.None), row => row.State == FrontendState.Open ? 1 : 0))
             .AddGauge("haactors_frontend_sessions", "Open client connections.", SamplesOf(frontends, row => row.Sessions))
             .AddCounter("haactors_frontend_sessions_total", "Total client connections.", SamplesOf(frontends, row => row.Total))
             .AddCounter("haactors_frontend_requests_total", "Total requests, in mode http.", SamplesOf(frontends, row => row.Requests))
@@ -48,7 +49,7 @@ internal static class TrafficMetrics
                 + "the client to connecting to the server.", backends.Select(
                 row => new Distribution(Bounds, ParseBucketCounts(row.Latencies), row.LatencyTotal / 1000.0, Labels(row))));
 
-        List<Row> Of(string type) => [.. rows.Where(row => row.Type == type)];
+        List<Row> Of(TrafficType type) => [.. rows.Where(row => row.Type == type)];
     }
 
     private static IEnumerable<Sample> SamplesOf(List<Row> rows, Func<Row, double> value) =>
@@ -64,7 +65,7 @@ internal static class TrafficMetrics
         return responses.Select(response => new Sample(response.Count, [.. Labels(row), ("code", response.Class)]));
     }
 
-    private static (string Name, string Value)[] Labels(Row row) => [(row.Type, row.Name), ("node", row.Node)];
+    private static (string Name, string Value)[] Labels(Row row) => [(Words.Of(row.Type), row.Name), ("node", row.Node)];
 
     private static long[] ParseBucketCounts(string latencies) =>
         [.. latencies.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(count => long.Parse(count, CultureInfo.InvariantCulture))];

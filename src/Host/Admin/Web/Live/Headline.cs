@@ -1,7 +1,6 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Model;
-using HaActors.Actors.Serving;
 using HaActors.Host.Admin.Alerts;
 using HaActors.Host.Admin.Commands;
 using HaActors.Net.Status;
@@ -72,7 +71,7 @@ internal sealed class Headline(StatusReport status)
         foreach (var host in findings.Where(IsDeadServer).GroupBy(HostOf).OrderBy(host => FindLostNode(host.Key) is null))
             yield return DescribeHost(host.Key, [.. host]);
 
-        var requests = findings.FindAll(each => each is { Kind: ServiceProblems.FailedRequests, About: SubjectKind.Server, Titles: [_] });
+        var requests = findings.FindAll(each => each is { Problem: ProblemKind.FailedRequests, About: SubjectKind.Server, Titles: [_] });
         foreach (var host in requests.GroupBy(finding => HostOf(finding.Titles[0])))
             yield return host.Count() == 1 ? Shorten(host.First()) : $"requests to {host.Key} fail";
         foreach (var other in findings.Except(requests).Where(finding => !IsDeadServer(finding)))
@@ -94,5 +93,6 @@ internal sealed class Headline(StatusReport status)
     }
 
     private string? FindLostNode(string host) => status.Observations.Nodes
-        .FirstOrDefault(node => node.Status is "down" or "unreachable" or "silent" && HostOf(node.Address) == host)?.Name;
+        .Where(node => node.Status is NodeStatus.Down or NodeStatus.Unreachable or NodeStatus.Silent)
+        .FirstOrDefault(node => HostOf(node.Address) == host)?.Name;
 }

@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Admin.Web.Live;
@@ -44,7 +45,7 @@ internal sealed record LiveTraffic(
         IReadOnlyDictionary<string, TrafficSeries> lines,
         IEnumerable<SiteSettings>? sites = null)
     {
-        var nodesOf = rows.Where(row => row.Type != "server").ToLookup(row => (row.Type, row.Name));
+        var nodesOf = rows.Where(row => row.Type != TrafficType.Server).ToLookup(row => (Type: Words.Of(row.Type), row.Name));
         return nodesOf.Select(nodes => Sum(nodes.Key.Type, nodes.Key.Name, [.. nodes], lines)).Concat(
             from site in sites ?? []
             select Sum("site", site.Name, [.. site.Backends.SelectMany(backend => nodesOf[("backend", backend)])], lines));
@@ -60,7 +61,7 @@ internal sealed record LiveTraffic(
         return new LiveTraffic(
             type,
             name,
-            string.Join(' ', nodes.Where(node => node.State == "closed").Select(node => node.Node)),
+            string.Join(' ', nodes.Where(node => node.State == FrontendState.Closed).Select(node => node.Node)),
             nodes.Sum(node => node.Sessions),
             nodes.Sum(node => node.Rate),
             nodes.Sum(node => node.Waiting),

@@ -1,5 +1,6 @@
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Net.Health;
 using HaActors.Net.Traffic;
@@ -14,7 +15,12 @@ public sealed class TrafficMetricsTests
     public void Backend_latency_is_exported_as_a_histogram_in_seconds()
     {
         AdminMessages.TrafficRow row =
-            new("backend", "app", "app", "h1", "", 0, 0, 4, 0, 0, 0, 0) { Latencies = "5 0 2", LatencyTotal = 1234, Retries = 3 };
+            new(TrafficType.Backend, "app", "app", "h1", FrontendState.None, 0, 0, 4, 0, 0, 0, 0)
+            {
+                Latencies = "5 0 2",
+                LatencyTotal = 1234,
+                Retries = 3,
+            };
 
         var lines = TrafficMetrics.AddMetrics(new PrometheusText(), [row]).ToString().Split('\n');
 

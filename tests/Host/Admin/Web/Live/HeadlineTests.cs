@@ -10,12 +10,12 @@ namespace HaActors.Host.Tests.Admin.Web.Live;
 public sealed class HeadlineTests
 {
     [Theory]
-    [InlineData(0, ProbeCode.L4OK, "up", "4 of 4 sites served")]
-    [InlineData(6, ProbeCode.L4TOUT, "up", "4 sites and 2 services are down: 10.0.0.24 does not respond")]
-    [InlineData(6, ProbeCode.L4TOUT, "unreachable", "4 sites and 2 services are down: node lb2 does not respond")]
-    [InlineData(2, ProbeCode.L4CON, "up", "2 sites are down: 2 servers on 10.0.0.24 fail their checks")]
-    [InlineData(1, ProbeCode.L7STS, "up", "app0 is down: 10.0.0.24:3000 fails its check")]
-    public void Header_begins_with_the_effect_and_names_the_host_once(int dead, ProbeCode code, string node, string text)
+    [InlineData(0, ProbeCode.L4OK, NodeStatus.Up, "4 of 4 sites served")]
+    [InlineData(6, ProbeCode.L4TOUT, NodeStatus.Up, "4 sites and 2 services are down: 10.0.0.24 does not respond")]
+    [InlineData(6, ProbeCode.L4TOUT, NodeStatus.Unreachable, "4 sites and 2 services are down: node lb2 does not respond")]
+    [InlineData(2, ProbeCode.L4CON, NodeStatus.Up, "2 sites are down: 2 servers on 10.0.0.24 fail their checks")]
+    [InlineData(1, ProbeCode.L7STS, NodeStatus.Up, "app0 is down: 10.0.0.24:3000 fails its check")]
+    public void Header_begins_with_the_effect_and_names_the_host_once(int dead, ProbeCode code, NodeStatus node, string text)
     {
         var entries = Enumerable.Range(0, 6).Select(i => CreateEntry(i, i < dead, code)).ToList();
         var service = new StatusMessages.ServiceReport([], [])
@@ -31,7 +31,7 @@ public sealed class HeadlineTests
         Assert.Equal(text, lines[0].Text);
         Assert.All(lines.Skip(1), line => Assert.True(line.IsCount));
         Assert.Equal(dead > 0, lines[0].Details.Contains("haactors health show", StringComparison.Ordinal));
-        Assert.Equal(node != "up", lines[0].Details.StartsWith("lb2 unreachable", StringComparison.Ordinal));
+        Assert.Equal(node != NodeStatus.Up, lines[0].Details.StartsWith("lb2 unreachable", StringComparison.Ordinal));
     }
 
     private static EntryView CreateEntry(int number, bool isDead, ProbeCode code)

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 
 namespace HaActors.Host.Tests.Admin.Web.Live;
 
@@ -15,10 +16,10 @@ internal sealed class LiveGuardian : ReceiveActor
             Interlocked.Increment(ref state.PollCount);
             Sender.Tell(new AdminMessages.Overview(
                 [new("web", "10.77.0.101/24", state.Owner, "master", 254, "h1 h2", "2026-01-02T03:04:05.006Z", "preempted")],
-                [new("h1", "10.77.0.11:4053", "up", 100, 1, false, 0, 0, 0, 1, 1, 0.5, "")],
+                [new("h1", "10.77.0.11:4053", NodeStatus.Up, 100, 1, false, 0, 0, 0, 1, 1, 0.5, "")],
                 [new("app", "s1", "10.77.0.12:8080", "up", "ready", "L4OK", 100, 0, 0)],
                 [new("app", "s1", "h1", "up", "L7OK", "", 0.4, "2026-01-02T03:04:05.006Z")],
-                [new("frontend", "", "www", "h1", "open", 3, 0, 0, 0, 9, 0, 0)]));
+                [new(TrafficType.Frontend, "", "www", "h1", FrontendState.Open, 3, 0, 0, 0, 9, 0, 0)]));
         });
         Receive<EventMessages.GetEvents>(query => Sender.Tell(new EventMessages.EventTable(
             query.After == 0 ? [new("2026-01-02T03:04:05.006Z", "h1", "vip", "web", "backup to master", null)] : [], 1)));

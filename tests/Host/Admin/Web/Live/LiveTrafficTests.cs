@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Host.Admin.Web.Live;
 
 namespace HaActors.Host.Tests.Admin.Web.Live;
@@ -6,8 +7,9 @@ namespace HaActors.Host.Tests.Admin.Web.Live;
 public sealed class LiveTrafficTests
 {
     private static readonly AdminMessages.TrafficRow Frontend =
-        new("frontend", "", "www", "h1", "open", 3, 10, 0, 0, 100, 0, 0) { Errors = 1 };
-    private static readonly AdminMessages.TrafficRow Backend = new("backend", "app", "app", "h1", "", 3, 9, 1, 2, 100, 0, 0);
+        new(TrafficType.Frontend, "", "www", "h1", FrontendState.Open, 3, 10, 0, 0, 100, 0, 0) { Errors = 1 };
+    private static readonly AdminMessages.TrafficRow Backend =
+        new(TrafficType.Backend, "app", "app", "h1", FrontendState.None, 3, 9, 1, 2, 100, 0, 0);
 
     [Fact]
     public void Traffic_is_summed_over_all_nodes_and_latency_ignores_idle_nodes()
@@ -21,11 +23,11 @@ public sealed class LiveTrafficTests
         var rows = LiveTraffic.FromRows(
             [
                 Frontend,
-                Frontend with { Node = "h2", State = "closed", ClientRequests = 300 },
+                Frontend with { Node = "h2", State = FrontendState.Closed, ClientRequests = 300 },
                 Backend,
                 Backend with { Node = "h2", Rate = 0, LatencyMs = 13 },
                 Backend with { Node = "h3", LatencyMs = 0 },
-                Backend with { Type = "server", Name = "s1" },
+                Backend with { Type = TrafficType.Server, Name = "s1" },
             ],
             new Dictionary<string, TrafficSeries>());
 

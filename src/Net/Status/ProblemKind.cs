@@ -1,0 +1,144 @@
+namespace HaActors.Net.Status;
+
+/// <summary>The kinds of problems. Reports, metrics and alerts spell the names in kebab case, so a name never changes.</summary>
+public enum ProblemKind
+{
+    /// <summary>Only the release of a peer knows it.</summary>
+    Unknown,
+
+    // Sites and servers
+
+    /// <summary>Subject: <c>frontend NAME</c> or <c>backend NAME</c>.</summary>
+    FailedRequests,
+
+    /// <summary>Many recent requests failed, but that proves no outage. Subject: <c>backend NAME</c>. The node still serves.</summary>
+    OnlyErrors,
+    OwnerWithoutServers,
+
+    /// <summary>Requests have shown that a server fails. Subject: its address. The node still serves.</summary>
+    SuspectServer,
+
+    /// <summary>Subject: the backend's name.</summary>
+    Folder,
+    DiscoveryEmpty,
+    Discovery,
+    CheckLogin,
+    FailoverManager,
+    SecondPrimary,
+    SplitPrimary,
+
+    /// <summary>Subject: the frontend's name.</summary>
+    Listen,
+    Http3,
+
+    /// <summary>Subject: the frontend's name.</summary>
+    Forwarding,
+
+    // Certificates
+
+    /// <summary>Subject: as for <see cref="Certificate"/>. The node still serves.</summary>
+    CertificateExpiring,
+
+    /// <summary>Subject: the configuration key, a space, and the file.</summary>
+    Certificate,
+
+    /// <summary>Subject: the ID of the certificate.</summary>
+    Acme,
+    AcmeExport,
+    InternalRoot,
+    CertificateFile,
+    CertificateUpdate,
+
+    // Addresses
+    SeveralOwners,
+    NotServed,
+    IncompleteOwner,
+    VipInterface,
+    CannotOwn,
+
+    /// <summary>The kind of the problem that a node has no current evidence for the owner of a VIP.</summary>
+    UnconfirmedOwner,
+    ForeignOwner,
+    Migration,
+    UnknownHome,
+    IdClash,
+    AddressInUse,
+    Ipv6Route,
+    Misdirected,
+    SilentGateway,
+    ProviderRoute,
+    ProviderApi,
+    KeptConnections,
+    SplitConnections,
+    Flapping,
+    Relay,
+    RelayPath,
+    Connections,
+
+    // Members
+
+    /// <summary>The node has closed its listeners, and keeps its VIPs only for the open connections.</summary>
+    Stopping,
+
+    /// <summary>The kind that lists a member which has stopped cleanly.</summary>
+    StoppedMember,
+    NotAMember,
+    ClusterPort,
+    Isolated,
+    NoHeartbeats,
+    NoReply,
+    LateReport,
+    PacketLoss,
+    Stalled,
+    Starting,
+    DuplicateNode,
+    Clock,
+    TableFull,
+    SkippedRelease,
+    UpgradeLost,
+
+    // Configuration
+    Reload,
+    BackendOutdated,
+    ConfigDiffers,
+    IgnoredEdit,
+    OrphanedCommand,
+    Revision,
+    RevisionOutdated,
+
+    /// <summary>The node knows of a revision that conflicts with its own.</summary>
+    RevisionFork,
+    RevisionIgnored,
+    RevisionRejected,
+    RevisionStart,
+    RevisionUnused,
+
+    // The worker
+
+    /// <summary>The proxy's worker cannot start.</summary>
+    NoWorker,
+    WorkerEnded,
+
+    /// <summary>The proxy's worker has failed repeatedly, even if one is running now.</summary>
+    UnstableWorker,
+    WorkerSilent,
+    CountersOld,
+    InternalError,
+    NoSlots,
+    Budget,
+
+    /// <summary>The kind that reports workers from before an upgrade. It needs no operator, so the status shows it as wanted.</summary>
+    OldWorkers,
+
+    // The machine
+    Alerts,
+    Ping,
+    Disk,
+    Job,
+    RevisionUnsaved,
+    Firewall,
+    Kernel,
+    Log,
+    Notify,
+    State,
+}
