@@ -88,12 +88,6 @@ internal sealed class SendQueue
         _turns++;
         _bypassed = 0;
         var next = HasPriorities && first.IsRanked ? SelectRanked(first, now) : first;
-        if (next.Precedes(first))
-        {
-            _waiting.RemoveFirst();
-            _waiting.AddLast(first.Node);
-        }
-
         _waiting.Remove(next.Node);
         next.LastTurn = _turns;
         return next;
@@ -122,6 +116,22 @@ internal sealed class SendQueue
 
     private SendTicket SelectRanked(SendTicket first, long now)
     {
+        var best = FindMostUrgent(first);
+        if (_turns - _lastOverdueTurn >= TurnsPerOverdueTurn)
+        {
+            _lastOverdueTurn = _turns;
+            if (FindOverdue(best, now) is { } overdue)
+                return overdue;
+        }
+
+        // The first stream has used its turn, even if another one gets it.
+        _waiting.RemoveFirst();
+        _waiting.AddLast(first.Node);
+        return best;
+    }
+
+    private SendTicket FindMostUrgent(SendTicket first)
+    {
         var best = first;
         foreach (var ticket in _waiting)
         {
@@ -129,10 +139,23 @@ internal sealed class SendQueue
                 best = ticket;
         }
 
-        if (_turns - _lastOverdueTurn < TurnsPerOverdueTurn)
-            return best;
-        _lastOverdueTurn = _turns;
-        return FindOverdue(best, now) ?? best;
+        // A single incremental response, such as a page's main photo, keeps its place among the equally urgent ones.
+        return FindSingle(best.Priority with { IsIncremental = true }) is { } single && single.Id < best.Id ? single : best;
+    }
+
+    private SendTicket? FindSingle(Priority priority)
+    {
+        SendTicket? found = null;
+        foreach (var ticket in _waiting)
+        {
+            if (!ticket.IsRanked || ticket.Priority != priority)
+                continue;
+            if (found is not null)
+                return null;
+            found = ticket;
+        }
+
+        return found;
     }
 
     private SendTicket? FindOverdue(SendTicket best, long now)
@@ -140,7 +163,8 @@ internal sealed class SendQueue
         SendTicket? found = null;
         foreach (var ticket in _waiting)
         {
-            var isOverdue = ticket.IsRanked && best.Precedes(ticket) && now - ticket.FirstQueuedAt >= OverdueMilliseconds;
+            var isOvertaken = ticket.Priority != best.Priority || best.Precedes(ticket);
+            var isOverdue = ticket.IsRanked && isOvertaken && now - ticket.FirstQueuedAt >= OverdueMilliseconds;
             if (isOverdue && (found is null || ticket.LastTurn < found.LastTurn))
                 found = ticket;
         }

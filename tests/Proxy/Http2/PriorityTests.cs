@@ -14,6 +14,7 @@ public sealed class PriorityTests
     [InlineData("u=2", "u=2", "u=2", "aabbcc")]
     [InlineData("u=2, i", "u=2, i", "u=2, i", "abcabc")]
     [InlineData("i", "i", "u=3", "ccabab")]
+    [InlineData("u=1", "u=1, i", "u=1", "aabbcc")]
     [InlineData("u=4", null, "i", "bcbcaa")]
     [InlineData(null, null, null, "abcabc")]
     [InlineData("i", "u=0,,", "u=7 !", "abcabc")]
