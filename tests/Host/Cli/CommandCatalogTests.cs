@@ -85,6 +85,9 @@ public sealed class CommandCatalogTests : CommandTest
     [InlineData("server disable 10.0.0.21", "server drain")]
     [InlineData("failover", "vip drill")]
     [InlineData("migrate", "import")]
+    [InlineData("block 203.0.113.7", "ban add")]
+    [InlineData("undo", "config rollback")]
+    [InlineData("maintenance", "node drain")]
     public void Unknown_command_shows_at_most_three_whose_description_fits(string line, string expected)
     {
         var shown = Parse(line).FindMistake()!.Split("\n  haactors ")[1..];

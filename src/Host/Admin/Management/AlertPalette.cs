@@ -16,7 +16,7 @@ internal static class AlertPalette
             [Output],
             run => CommandsOf(run).ShowAsync(run.Output))
         { RowType = typeof(AlertRow) },
-        new("alerts", "silence", PbmLevel.Admin, "Holds back new alerts on all nodes. A problem that outlasts the silence is sent then.",
+        new("alerts", "silence", PbmLevel.Admin, "Mutes new alerts on all nodes. A problem that outlasts the silence is sent then.",
             [
                 Optional("name", $"{Names} Without it, all alerts.") with { IsPositional = true },
                 Optional("for", "Duration of the silence, 1s-30d.", "1h", "1d"),

@@ -40,7 +40,7 @@ internal static class Palettes
         .. ServerPalette.AddressCommands,
         Table.Of(GetVips.Instance, (VipTable reply) => reply.Rows).ByName(row => row.Name)
             .Show("vip", "Shows the owner of each VIP, when and why it took over, and the failover order."),
-        new("vip", "move", PbmLevel.Admin, "Moves a VIP to a node, where it stays until it is released.",
+        new("vip", "move", PbmLevel.Admin, "Switches a VIP to a node, as a manual failover. It stays there until it is released.",
             [Vip, Node],
             run => run.Console.MoveVipAsync(run["vip"], run["node"]))
         { PageName = "move" },
@@ -69,7 +69,7 @@ internal static class Palettes
         Table.Of(GetNodes.Instance, (NodeTable reply) => reply.Rows).ByName(row => row.Name)
             .Show("node", "Shows the nodes of the cluster."),
         new("node", "drain", PbmLevel.Admin,
-            "Moves every VIP off a node and keeps it empty until undrain. Its connections are reset after drain-timeout.",
+            "Moves every VIP off a node until undrain, for maintenance or a reboot. Its connections are reset after drain-timeout.",
             [
                 Node,
                 new("wait", "yes: wait until the node has no VIPs or connections.", "-wait", "--wait") { Values = ["no", "yes"] },
@@ -106,7 +106,7 @@ internal static class Palettes
             [Required("frontend", "Name of the frontend."), new("state", "ready or drain.", "-state") { IsRequired = true }],
             run => run.Console.SetFrontendAsync(run["frontend"], run["state"]))
         { PageName = "frontend" },
-        new("lb", "sessions", PbmLevel.Operator, "Shows the open sessions of this node.",
+        new("lb", "sessions", PbmLevel.Operator, "Lists the open sessions (connections) of this node.",
             [
                 WithShortSwitch("frontend", "Filter by frontend."),
                 WithShortSwitch("backend", "Filter by site, service or backend.") with { IsPositional = true },
@@ -166,7 +166,7 @@ internal static class Palettes
             .Show("track", "Shows the state of the tracks that this node's VIPs depend on."),
         Table.Of(GetCertificates.Instance, (CertificateTable reply) => reply.Rows)
             .Show("certificate", "Shows when this node's certificates expire."),
-        new("certificate", "retry", PbmLevel.Admin, "Repeats failed ACME orders now, instead of at their next planned attempt.",
+        new("certificate", "retry", PbmLevel.Admin, "Repeats failed ACME orders and renewals now, instead of at their planned time.",
             [],
             run => run.Console.RetryOrdersAsync()),
         Table.Of(ClientMessages.GetLimits.Instance, (ClientMessages.LimitTable reply) => reply.Rows)
@@ -174,14 +174,14 @@ internal static class Palettes
 
         Table.Of(ClientMessages.GetBans.Instance, (ClientMessages.BanTable reply) => reply.Rows).WithWarning(reply => reply.Warning)
             .Show("ban", "Lists the banned addresses and networks, with expiry time and reason.") with { Level = PbmLevel.Operator },
-        new("ban", "add", PbmLevel.Admin, "Bans an address or a network on all nodes and frontends.",
+        new("ban", "add", PbmLevel.Admin, "Blocks a client IP address or network on all nodes and frontends.",
             [
                 Required("network", "An address, or a network such as 192.0.2.0/24."),
                 Optional("time", "Duration of the ban, such as 10m.", "1h", "1d"),
                 Optional("reason", "Reason for the ban, displayed by ban show."),
             ],
             run => run.Console.AddBanAsync(run["network"], run["time"], run["reason"])),
-        new("ban", "remove", PbmLevel.Admin, "Lifts the ban on an address or a network.",
+        new("ban", "remove", PbmLevel.Admin, "Unbans an address or a network, which unblocks its clients.",
             [Required("network", "The address or network, as listed by ban show.")],
             run => run.Console.RemoveBanAsync(run["network"])),
 
