@@ -27,8 +27,8 @@ internal static class ServerPalette
             .WithDetail("host", "Only this HOST:PORT or HOST, or the servers of this site or service.",
                 run => new DetailConsole(run.Console).ShowServerAsync(run["host"], run.Output)),
         new("server", "drain", PbmLevel.Admin,
-            "Sends no new clients to an address or a host, in all sites and backends and on all nodes. "
-                + "Use it to disable a server for maintenance, or before you stop it.",
+            "Disables a server for maintenance, or before you stop it. "
+                + "Sends no new clients to its address or host, in all sites and backends and on all nodes.",
             [
                 Host,
                 Optional("wait", "yes: wait until it has no sessions.", "no", "yes"),

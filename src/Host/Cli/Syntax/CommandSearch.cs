@@ -11,7 +11,7 @@ internal static partial class CommandSearch
     private const int MaxWords = 8;
 
     private const double NameWeight = 4, DescriptionWeight = 3, GroupWeight = 3, OptionWeight = 1.5;
-    private const double SideFactor = 0.6;
+    private const double SideFactor = 0.6, PositionPenalty = 0.001;
 
     /// <summary>Returns the best commands, with <c>edit</c> among them if the words name a setting.</summary>
     public static List<Command> Find(Command root, IEnumerable<string> typed)
@@ -53,8 +53,10 @@ internal static partial class CommandSearch
             return NameWeight;
         if (Mentions(command.GetPath()))
             return GroupWeight + (Mentions(command.Description) ? 0.5 : 0);
-        if (Mentions(command.Description))
-            return DescriptionWeight;
+
+        // A description begins with what the command is for.
+        if (Split(command.Description!).ToList().FindIndex(other => KeySearch.HaveSameStem(word, other)) is >= 0 and var position)
+            return DescriptionWeight - (position * PositionPenalty);
         var inputs = command.Options.Concat<Symbol>(command.Arguments);
         return inputs.Any(each => Mentions($"{each.Name} {each.Description}")) ? OptionWeight : 0;
 
