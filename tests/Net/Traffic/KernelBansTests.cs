@@ -47,6 +47,10 @@ public sealed class KernelBansTests
     }
 
     [Fact]
+    public void Timeout_is_at_most_a_year_while_the_clock_is_in_1970() => Assert.Contains(
+        "timeout 31536000s", KernelBans.BuildElementsScript([(IPNetwork.Parse("192.0.2.1/32"), 1_800_000_000_000)], 0, new ClientGuard()));
+
+    [Fact]
     public void Ban_table_lists_each_network_with_its_expiry_time()
     {
         var bans = new BanTable();

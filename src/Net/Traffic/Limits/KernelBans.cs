@@ -22,6 +22,9 @@ public sealed partial class KernelBans : IDisposable
     private const int Length4 = 32;
     private const int Length6 = 64;
 
+    // A year, the longest ban. While the clock is decades behind, nftables would reject the remaining time of a stored ban.
+    private const long MaxTimeoutSeconds = 365 * 24 * 3600;
+
     // The maximum number of elements per transaction.
     private const int MaxBatchSize = 1000;
 
@@ -190,9 +193,10 @@ public sealed partial class KernelBans : IDisposable
                 + $"delete element inet {Table} {set} {{ {network.BaseAddress} }}\n");
             if (end > nowUnixMs && !guard.IsAllowed(network.BaseAddress.GetAddressBytes()))
             {
+                var seconds = Math.Clamp((end - nowUnixMs) / 1000, 1, MaxTimeoutSeconds);
                 text.Append(
                     CultureInfo.InvariantCulture,
-                    $"add element inet {Table} {set} {{ {network.BaseAddress} timeout {Math.Max(1, (end - nowUnixMs) / 1000)}s }}\n");
+                    $"add element inet {Table} {set} {{ {network.BaseAddress} timeout {seconds}s }}\n");
             }
         }
 
