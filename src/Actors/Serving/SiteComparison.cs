@@ -7,7 +7,7 @@ namespace HaActors.Actors.Serving;
 
 /// <summary>
 /// Compares the sites and services that the nodes can serve. Only checks of servers and folders count. Failed requests do not, because
-/// clients could cause them. Other frontends count only through a VIP's <c>requires</c>. Pure.
+/// clients could cause them. Other frontends can prevent a move, but cause one only through a VIP's <c>requires</c>. Pure.
 /// </summary>
 internal sealed class SiteComparison
 {
@@ -15,6 +15,7 @@ internal sealed class SiteComparison
     private readonly ServiceMap _map;
     private readonly List<string> _nodes;
     private readonly List<ServiceFault> _faults;
+    private readonly List<ServiceFault> _allFaults;
     private readonly HashSet<(string Node, string Backend)> _failed;
 
     public SiteComparison(NodeConfiguration settings, ClusterSnapshot snapshot)
@@ -23,7 +24,8 @@ internal sealed class SiteComparison
         _snapshot = snapshot;
         _map = ServiceMap.Of(settings);
         _nodes = [.. check.Nodes];
-        _faults = [.. _nodes.SelectMany(check.FindFaults).Where(fault => fault.DisablesBackend && EntriesOf(fault.Backend).Any())];
+        _allFaults = [.. _nodes.SelectMany(check.FindFaults).Where(fault => fault.DisablesBackend)];
+        _faults = _allFaults.FindAll(fault => EntriesOf(fault.Backend).Any());
         _failed = [.. _faults.Select(fault => (fault.Node, fault.Backend))];
     }
 
@@ -51,7 +53,9 @@ internal sealed class SiteComparison
     public List<string> FindGain(VipSettings vip, string from, string to, Func<string, bool> counts)
     {
         var gained = FailedBackends(from, vip).Where(backend => counts(backend) && Serves(to, backend)).SelectMany(EntriesOf).Distinct();
-        return FailedBackends(to, vip).All(backend => _failed.Contains((from, backend))) ? [.. gained] : [];
+        var lost = _allFaults.Where(fault => fault.Node == to && fault.Vips.Contains(vip.Name)).Select(fault => fault.Backend)
+            .Except(_allFaults.Where(fault => fault.Node == from).Select(fault => fault.Backend));
+        return lost.Any() ? [] : [.. gained];
     }
 
     private static bool IsCompared(Entry entry) => entry.Kind != EntryKind.Frontend;

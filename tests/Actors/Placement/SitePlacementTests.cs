@@ -58,6 +58,18 @@ public sealed class SitePlacementTests : VirtualTimeTest
         Assert.Equal("h1", OwnerAfter(Healthy.Failing("h1", "a").Failing("h2", "b"), settings));
     }
 
+    [Theory]
+    [InlineData("b", "h1")]
+    [InlineData("ab", "h2")]
+    public void Vip_stays_if_the_move_would_lose_a_plain_frontend(string failedOnOwner, string owner)
+    {
+        var plain = SampleSites.OnlyFrontend(null);
+        var service = plain.Frontends[0] with { Name = "db", Backend = "b", ServiceProtocol = "postgres" };
+        var settings = plain with { Frontends = plain.Frontends.Add(service) };
+
+        Assert.Equal(owner, OwnerAfter(Healthy.Failing("h1", failedOnOwner).Failing("h2", "a"), settings));
+    }
+
     [Fact]
     public void Switchover_moves_nothing_although_the_owner_notices_last()
     {
