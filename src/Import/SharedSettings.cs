@@ -15,7 +15,7 @@ internal static class SharedSettings
         "abortonclose", "http-reuse", "http-server-close", "forwarded-for", "forwarded-proto",
     ];
 
-    private static readonly string[] ServerKeys = ["maxconn", "send-proxy", "init-state", "on-marked-down", "slowstart"];
+    private static readonly string[] ServerKeys = ["maxconn", "send-proxy", "init-state", "on-marked-down", "on-marked-up", "slowstart"];
 
     public static void Extract(HoconBlock ha)
     {

@@ -118,5 +118,6 @@ public sealed record LocalNodeState(
     {
         Address = server.Address,
         Marks = server.Marks,
+        WriterTerm = server.Last.WriterTerm,
     };
 }

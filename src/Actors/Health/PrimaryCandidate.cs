@@ -17,6 +17,9 @@ internal sealed record PrimaryCandidate(ServerSettings Server, HealthMessages.Se
     /// <summary>True if its check, or the check that it tracks, queries a failover manager.</summary>
     public bool IsManaged { get; init; }
 
+    /// <summary>True for a shared writer that cannot commit for any node, rather than being unreachable from this one.</summary>
+    public bool HasFailed { get; init; }
+
     public ManagerOpinion Manager => Check?.Last.Manager ?? ManagerOpinion.None;
 
     public bool IsReplica => Check?.Last.Code == ProbeCode.L7ROLE && !IsDenied;

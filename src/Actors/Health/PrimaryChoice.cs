@@ -10,9 +10,9 @@ namespace HaActors.Actors.Health;
 /// <summary>
 /// Chooses one of the servers that report being a backend's primary. With a failover manager, <see cref="ManagedPrimary"/> decides.
 /// Otherwise it is one whose promotion this node observes, or else the one that most nodes use. A replaced primary is then stale, because
-/// it will discard its writes when it is demoted. Writers that share their data take turns instead: each stays until it fails. Immutable.
+/// it will discard its writes when it is demoted. For writers that share their data, see <see cref="TakeTurns"/>. Immutable.
 /// </summary>
-internal sealed record PrimaryChoice
+internal sealed partial record PrimaryChoice
 {
     public static readonly PrimaryChoice None = new();
 
@@ -101,6 +101,8 @@ internal sealed record PrimaryChoice
             last = last with { Detail = $"last primary; {last.Detail}" };
         if (Server is null && Stale.ContainsKey(result.Server))
             return result with { State = HealthState.Standby, Last = last with { Code = ProbeCode.L7ROLE, Detail = "stale primary" } };
+        if (Server is null && claim.IsShared && !last.Ok && !AwaitsFirstChecks)
+            return result with { State = HealthState.Down, Last = last };
         if (Server is null)
             return result with { State = AwaitsFirstChecks ? HealthState.Starting : result.State, Last = last };
         if (result.Server != Server)
@@ -114,9 +116,9 @@ internal sealed record PrimaryChoice
 
         if (Own!.IsSuccessor && last.Ok)
             last = last with { Detail = last.Detail + Release05Texts.Successor };
-        if (last.Ok || last.IsLastResort)
+        if (last.Ok || claim.IsShared)
             last = last with { Standing = Own.IsSuccessor ? PrimaryStanding.Successor : PrimaryStanding.Chosen };
-        return result with { Last = last, Since = DateTimeOffset.FromUnixTimeMilliseconds(Own.SinceUnixMs) };
+        return result with { Last = last with { WriterTerm = Own.Term }, Since = DateTimeOffset.FromUnixTimeMilliseconds(Own.SinceUnixMs) };
     }
 
     private PrimaryChoice FollowManager(IReadOnlyList<PrimaryCandidate> servers, DateTimeOffset now)
@@ -158,6 +160,7 @@ internal sealed record PrimaryChoice
             Promotable = [.. servers.Where(IsPromotable).Select(each => each.Name)],
             Stale = servers.Where(each => StaysStale(each, servers, now))
                 .ToImmutableDictionary(each => each.Name, each => LowestSeniorityOf(each, seesSuccessor)),
+            Own = Own is null ? null : Own with { Term = null },
             Rivals = [],
             IsManaged = false,
             AwaitsFirstChecks = false,

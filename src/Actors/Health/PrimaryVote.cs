@@ -19,6 +19,12 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
     /// <summary>True if the failover manager confirms the server to that peer now.</summary>
     public bool IsConfirmed { get; init; }
 
+    /// <inheritdoc cref="ProbeResult.WriterTerm"/>
+    public long? Term { get; init; }
+
+    /// <summary>True if the server is going down on that peer.</summary>
+    public bool IsFailing { get; init; }
+
     public static ImmutableArray<PrimaryVote> OfPeers(ClusterSnapshot snapshot, string self, BackendSettings backend) =>
     [
         .. snapshot.Reports.Keys.Where(node => node != self && snapshot.HasCurrentReport(node))
@@ -36,12 +42,21 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
         .ThenBy(server => server.Key, StringComparer.Ordinal)
         .FirstOrDefault()?.Key;
 
+    /// <summary>
+    /// Returns the winning choice among writers that share their data, or null: the one after the most proven failovers, and then the
+    /// oldest. Votes are not counted, because several returning nodes must not overrule the one that kept serving.
+    /// </summary>
+    public static PrimaryVote? FindSenior(IEnumerable<PrimaryVote> votes) => votes.OrderByDescending(vote => vote.Term)
+        .ThenBy(vote => vote.SinceUnixMs)
+        .ThenBy(vote => vote.Server, StringComparer.Ordinal)
+        .FirstOrDefault();
+
     private static PrimaryVote? OfPeer(ClusterSnapshot snapshot, string node, BackendSettings backend)
     {
         var votes = (from server in backend.Servers
                      where backend.RoleOf(server)?.Required == DatabaseRole.Primary
                      let health = snapshot.Health.Find(node, backend.Name, server.Name)
-                     where health?.Address == server.Address && DisplayText.ParseHealthState(health.State) == HealthState.Up
+                     where health?.Address == server.Address && IsInUse(health)
                      let marks = Release05Texts.MarksOf(health)
                      where marks.HasFlag(CheckMarks.Primary)
                      orderby server.Backup
@@ -49,8 +64,13 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
                      {
                          Node = node,
                          IsConfirmed = marks.HasFlag(CheckMarks.Confirmed),
+                         Term = health.WriterTerm,
+                         IsFailing = DisplayText.ParseHealthState(health.State) != HealthState.Up,
                      }).ToList();
         // Release 0.5 reports every writer of Galera, and uses the first. It follows no votes there, so its choice must win a tie.
         return votes.Count > 1 ? votes[0] with { SinceUnixMs = long.MaxValue, IsSuccessor = true } : votes.FirstOrDefault();
     }
+
+    private static bool IsInUse(ClusterMessages.ServerHealth health) =>
+        health.WriterTerm is not null || DisplayText.ParseHealthState(health.State) == HealthState.Up;
 }

@@ -235,6 +235,10 @@ public static class ClusterMessages
 
         /// <summary>Null from release 0.5, which has them only in the wording of <see cref="Detail"/>.</summary>
         public CheckMarks? Marks { get; init; }
+
+        /// <summary>See <see cref="Net.Health.ProbeResult.WriterTerm"/>. Null from release 0.6.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public long? WriterTerm { get; init; }
     }
 
     /// <summary>The traffic of one backend through one node.</summary>

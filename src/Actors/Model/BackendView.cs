@@ -56,6 +56,9 @@ public sealed record ServerView(string Name, string Address, HealthState Health,
     /// <summary>True if this node has chosen it as the database's primary.</summary>
     public bool IsPrimary { get; init; }
 
+    /// <inheritdoc cref="PrimaryStanding.Spare"/>
+    public bool IsSpareWriter { get; init; }
+
     /// <summary>One for each reachable node that sees it down.</summary>
     public ImmutableArray<FailedCheck> FailedChecks { get; init; } = [];
 

@@ -115,6 +115,7 @@ internal sealed class ServiceSurvey
         {
             Node = _map.FindServer(backend, server.Server)?.Node,
             IsPrimary = server.Marks.HasFlag(CheckMarks.Primary),
+            IsSpareWriter = server.Marks.HasFlag(CheckMarks.Spare),
             FailedChecks = [.. failures],
         };
 

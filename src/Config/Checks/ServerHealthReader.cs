@@ -13,6 +13,8 @@ internal static partial class ServerHealthReader
 
     private static readonly Dictionary<string, bool> MarkedDown = new() { ["none"] = false, ["shutdown-sessions"] = true };
 
+    private static readonly Dictionary<string, bool> MarkedUp = new() { ["none"] = false, ["shutdown-backup-sessions"] = true };
+
     private static readonly Dictionary<string, InitState> InitStates = new()
     {
         ["auto"] = InitState.Auto,
@@ -38,6 +40,7 @@ internal static partial class ServerHealthReader
             section.GetChoice("on-marked-down", MarkedDown))
         {
             InitState = section.GetChoice("init-state", InitStates),
+            ShutdownBackupSessions = section.GetChoice("on-marked-up", MarkedUp),
         };
     }
 

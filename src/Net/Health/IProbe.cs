@@ -182,6 +182,12 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
     /// <summary>Set once this node has chosen its backend's primary.</summary>
     public PrimaryStanding Standing { get; init; }
 
+    /// <summary>Set for the chosen one of several writers that share their data: the number of proven failovers before it.</summary>
+    public long? WriterTerm { get; init; }
+
+    /// <summary>Set if a check with a role has queried a Galera server.</summary>
+    public GaleraState? Galera { get; init; }
+
     /// <summary>For a result that comes from a peer, the code of the peer's probe.</summary>
     public ProbeCode PeerCode { get; init; }
 

@@ -32,6 +32,8 @@ internal sealed class ProbeProgress
 
     public LoginRefusal? Refusal { get; set; }
 
+    public GaleraState? Galera { get; set; }
+
     /// <inheritdoc cref="ProbeResult.IsRateLimited"/>
     public bool IsRateLimited { get; set; }
 

@@ -42,6 +42,7 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
             Primary = progress.Primary,
             ReplicationSource = progress.ReplicationSource,
             Refusal = progress.Refusal,
+            Galera = check.Status == CheckStatus.Enabled ? progress.Galera : null,
             IsRateLimited = progress.IsRateLimited,
             IsPortClosed = progress.IsPortClosed,
             IsLastResort = progress.IsLastResort && check.Status == CheckStatus.Enabled,

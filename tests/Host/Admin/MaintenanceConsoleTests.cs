@@ -63,6 +63,16 @@ public sealed class MaintenanceConsoleTests : IAsyncLifetime
     public async Task Plan_names_the_connections_of_a_node_without_the_vip(string lose, string drain) => Assert.StartsWith(
         "standby still serves 10 connections to v1.", (await Create(isInteractive: true).PlanAsync(lose, drain, "", "json")).Warning);
 
+    [Theory]
+    [InlineData("writer", true)]
+    [InlineData("spare", false)]
+    public async Task Drain_of_a_galera_writer_announces_the_end_of_its_sessions(string node, bool isAnnounced)
+    {
+        var result = await Create(isInteractive: true).DrainNodeAsync(node, "no", "1s", "no");
+
+        Assert.Equal((true, isAnnounced), (result.Ok, $"{result.Warning}".Contains("closed after 10 s", StringComparison.Ordinal)));
+    }
+
     private MaintenanceConsole Create(bool isInteractive)
     {
         var drained = _drained;
@@ -90,10 +100,13 @@ public sealed class MaintenanceConsoleTests : IAsyncLifetime
         private static StatusMessages.ServiceReport Report(EntryState state)
         {
             var server = new ServerView("s1", "a:1", HealthState.Up, ServerCondition.Usable, default) { Node = "host" };
+            var writer = server with { Node = "writer", IsPrimary = true };
+            var spare = server with { Name = "s2", Node = "spare", Condition = ServerCondition.Standby, IsSpareWriter = true };
+            var galera = new BackendView("galera", "galera", [writer, spare]);
             var backend = new BackendView("db", "db", [server]);
             return new([], [])
             {
-                Backends = [backend],
+                Backends = [backend, galera],
                 Entries = [new("db", state, [backend], []) { Kind = EntryKind.Service }],
                 Kept = ImmutableDictionary<string, KeptConnections>.Empty.Add("standby", new([new("v1", 10)], Resets: 0)),
             };

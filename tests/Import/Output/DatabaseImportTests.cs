@@ -94,6 +94,11 @@ public sealed class DatabaseImportTests
         Assert.Matches(@"\n}\n# This file could gain.*\n# +ha.backend-defaults.server-failover = on.*\n# +ha.services with role", text);
     }
 
+    [Fact]
+    public void On_marked_up_is_imported() => Assert.Contains(
+        "on-marked-up = shutdown-backup-sessions",
+        ImportRun.Of(haproxy: Defaults + Port(0, "default-server on-marked-up shutdown-backup-sessions")).Text);
+
     private static string Port(int number, string check, int checkPort = 8008) => $"""
         listen p{number}
             bind *:{5000 + number}

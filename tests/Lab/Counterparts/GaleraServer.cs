@@ -64,7 +64,7 @@ internal sealed class GaleraServer(int number) : IDisposable
 
     public void Dispose() => _process?.Dispose();
 
-    private string Run(string sql)
+    public string Run(string sql)
     {
         using var session = new MysqlSession(Name, Address);
         return session.Run(sql);

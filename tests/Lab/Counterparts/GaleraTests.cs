@@ -17,7 +17,7 @@ public sealed class GaleraTests : IDisposable
     private int Logins => _pool.Sum(session => session.Logins);
 
     [SkippableFact]
-    public void Only_one_server_gets_writes_through_a_partition_a_return_and_a_state_transfer()
+    public void Only_one_server_gets_writes_through_a_backup_a_partition_a_return_and_a_state_transfer()
     {
         Skip.IfNot(File.Exists(GaleraServer.Library), "needs Galera: ./ha test counterparts installs it");
         var hosts = _servers.Select(server => (server.Name, $"{server.Address}/24"));
@@ -26,6 +26,12 @@ public sealed class GaleraTests : IDisposable
         StartServersAndNodes();
         AwaitStates("up standby standby");
         AssertAllWritesReach(first);
+
+        first.Run("SET GLOBAL wsrep_desync = ON");
+        foreach (var node in _cluster.Nodes)
+            Await("^3 ", () => Column(node, "lb", "failedChecks"));
+        AssertAllWritesReach(first);
+        first.Run("SET GLOBAL wsrep_desync = OFF");
 
         first.SetCutOff(true);
         AwaitStates("down up standby");

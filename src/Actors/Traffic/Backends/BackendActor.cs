@@ -10,7 +10,6 @@ using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Names;
-using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Traffic.Backends;
 
@@ -41,6 +40,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     private readonly ServerStateTimes _times;
     private readonly PoolSender _pools;
     private readonly BackendRoles _roles;
+    private readonly SessionCloser _closer;
     private readonly Dictionary<string, HealthMessages.ServerChecked> _checks = [];
     private BackendSettings _backend;
     private ServerAdminStates _admin;
@@ -63,6 +63,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         _times = new ServerStateTimes(backend, services.HealthStates, services.Time);
         _pools = new PoolSender(services.DataPlane, sendPool, Self, _log);
         _roles = new BackendRoles(backend.Name, services, _log);
+        _closer = new SessionCloser(backend.Name, services.DataPlane, services.Time);
 
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<HealthMessages.ServerChecked>(OnServerChecked);
@@ -248,6 +249,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             eligible = ReserveServers.AdmitSlowServers(_backend, eligible);
         var pool = ReserveServers.AddTo(PoolBuilder.Build(_backend, eligible, _node.Address), _backend, eligible);
         var starting = _backend.IsDiscoveryPending || candidates.Exists(server => server.State == HealthState.Starting);
+        var previous = _pool;
         // While startup has checked only one sample server, that server must not get all the clients.
         if (_pool is null && starting && (pool.Servers.IsEmpty || HasOnlySample))
             UseOptimisticPool(eligible);
@@ -267,10 +269,22 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             IsResolving = _addresses.Values.All(host => host.Address is null) && _addresses.Values.Any(host => host.IsPending),
         };
         _pools.WhenApplied(() => Context.Parent.Tell(report));
-        _roles.CloseSessionsOfFormerPrimaries(candidates);
+        _closer.CloseFormerPrimaries(
+            [.. candidates.Where(_roles.IsFormerPrimary).Select(server => server.Settings.Name)], _roles.MayFinishTransactions);
+        CloseBackupSessions(previous, pool, changes.Where(change => !change.IsFirst).Select(change => change.Server.Name));
         changes.ForEach(change => OnServerStateChanged(change.Server, change.IsUp, change.IsFirst));
-        if (_changes.NextStep is { } step)
+        if (new[] { _changes.NextStep, _roles.RemainingWait, _closer.RemainingGrace }.Min() is { } step)
             Timers.StartSingleTimer(nameof(UpdateNow), UpdateNow.Instance, step);
+    }
+
+    /// <param name="previous">Null after a reload. Only the servers whose health has changed meanwhile have then returned.</param>
+    private void CloseBackupSessions(ServerPool? previous, ServerPool pool, IEnumerable<string> changed)
+    {
+        if (!_backend.Servers.Any(server => server.Health.ShutdownBackupSessions))
+            return;
+        var used = pool.Servers.Select(server => server.Name);
+        var returned = previous is null ? used.Intersect(changed) : used.Except(previous.Servers.Select(server => server.Name));
+        _pools.WhenApplied(() => _closer.OnReturned(pool, returned));
     }
 
     /// <summary>
@@ -291,8 +305,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     {
         // Applies to the first check result too, because the server may have received sessions while it was unchecked.
         var backend = _backend;
-        if (!isUp && server.Health.ShutdownSessions)
-            _ = _services.DataPlane.KillSessionsAsync(new(Backend: backend.Name, Server: server.Name), SessionOutcome.ServerDown);
+        if (!isUp)
+            _closer.OnMarkedDown(server);
 
         if (!isFirst || (backend.Notify.First && backend.IsChecked(server)))
         {

@@ -6,7 +6,6 @@ using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Traffic.Backends;
 
@@ -25,7 +24,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     private readonly long _startedAt = services.Time.GetTimestamp();
     private readonly CheckWarnings _warnings = new(name, services.Problems, log);
     private readonly RefusedLogins _logins = new();
-    private HashSet<string> _closed = [];
+    private readonly SharedWriters _shared = new(services.Time);
     private Dictionary<string, PrimaryCandidate> _writers = [];
     private bool _hasPeerWaitEnded;
 
@@ -38,6 +37,9 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
             services.HealthStates.SetPrimary(name, value);
         }
     } = services.HealthStates.Primaries.GetValueOrDefault(name, PrimaryChoice.None);
+
+    /// <inheritdoc cref="SharedWriters.RemainingWait"/>
+    public TimeSpan? RemainingWait => _shared.RemainingWait;
 
     public static DatabaseRole? RoleOf(BackendSettings backend, ServerSettings server) => backend.RoleOf(server)?.Required;
 
@@ -73,11 +75,22 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     {
         var inService = backend.Servers.Where(server => admin.OwnStateOf(server) == AdminState.Ready && !IsExcluded(server));
         _logins.Update([.. inService.Select(server => checks.GetValueOrDefault(server.Name)).OfType<HealthMessages.ServerChecked>()]);
+        _shared.Update(backend, [.. backend.Servers.Where(server => MayBePrimary(backend, server))], checks, Primary);
         var writers = backend.Servers.Where(server => MayBePrimary(backend, server) || RoleOf(backend, server) == DatabaseRole.Writable)
             .Select(Describe).ToList();
         _writers = writers.ToDictionary(each => each.Name);
-        var candidates = SharedWriters.Enter(backend, writers.FindAll(each => MayBePrimary(backend, each.Server)), TakesNewClients);
-        Primary = (Primary with { AwaitsPeers = !_hasPeerWaitEnded }).Next(candidates, services.Time.GetUtcNow());
+        var candidates = _shared.Enter(writers.FindAll(each => MayBePrimary(backend, each.Server)), TakesNewClients);
+        var before = Primary with { AwaitsPeers = !_hasPeerWaitEnded };
+        var now = services.Time.GetUtcNow();
+        Primary = _shared.TakeTurns ? before.TakeTurns(candidates, now) : before.Next(candidates, now);
+        if (before.Server is { } former && Primary.HasReplaced(former) && MayFinishTransactions(former))
+        {
+            log.Info(
+                "{0} is no longer the writer. Its sessions are closed in {1} s.",
+                backend.Describe(former),
+                RoleSettings.WriterGrace.TotalSeconds);
+        }
+
         _warnings.Update(backend, checks.Values, Primary);
 
         bool IsExcluded(ServerSettings server) => admin.StateOf(server) == AdminState.Maint || admin.AgentDownReason(server) is not null;
@@ -85,7 +98,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         bool TakesNewClients(ServerSettings server) => admin.StateOf(server) == AdminState.Ready && admin.WeightOf(server) > 0;
 
         PrimaryCandidate Describe(ServerSettings server) =>
-            new(server, checks.TryGetValue(server.Name, out var result) ? _logins.Apply(result) : null, IsExcluded(server))
+            new(server, checks.TryGetValue(server.Name, out var result) ? Excuse(result) : null, IsExcluded(server))
             {
                 Interval = backend.CheckOf(server)?.Inter ?? TimeSpan.Zero,
                 IsManaged = backend.RoleOf(server)?.Manager is not null,
@@ -93,7 +106,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     }
 
     /// <summary>Returns a server's check result as it counts for the backend.</summary>
-    public HealthMessages.ServerChecked Apply(HealthMessages.ServerChecked result) => Primary.Apply(_logins.Apply(result));
+    public HealthMessages.ServerChecked Apply(HealthMessages.ServerChecked result) => Primary.Apply(Excuse(result));
 
     /// <summary>A late response is too old to choose a primary, so only the latest one may continue.</summary>
     public bool MayUseWhileSlow(BackendSettings backend, ServerSettings server)
@@ -103,27 +116,22 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         return Primary.Latest == server.Name && (Primary.Server ?? server.Name) == server.Name;
     }
 
-    /// <summary>
-    /// Closes the sessions to servers that were demoted or replaced. Such a server may keep its connections open, and clients
-    /// with connection pools would continue to send writes over them.
-    /// </summary>
-    public void CloseSessionsOfFormerPrimaries(List<ServerCandidate> servers)
-    {
-        var closed = servers.Where(IsFormerPrimary).Select(server => server.Settings.Name).ToHashSet();
-        foreach (var server in closed.Except(_closed))
-            _ = services.DataPlane.KillSessionsAsync(new SessionFilter(Backend: name, Server: server), SessionOutcome.ServerDown);
-        _closed = closed;
-    }
-
-    public void Dispose() => _warnings.Dispose();
-
-    private static bool MayBePrimary(BackendSettings backend, ServerSettings server) => RoleOf(backend, server) == DatabaseRole.Primary;
-
-    // A failed check or a missing confirmation proves nothing, and only stops new clients.
-    private bool IsFormerPrimary(ServerCandidate server)
+    /// <summary>Whether a server was demoted or replaced. A failed check or a missing confirmation only stops new clients.</summary>
+    public bool IsFormerPrimary(ServerCandidate server)
     {
         if (server.State.IsUsable() || server.State == HealthState.Starting || !_writers.TryGetValue(server.Settings.Name, out var writer))
             return false;
         return writer.IsReplica || writer.Manager == ManagerOpinion.Replaced || Primary.HasReplaced(writer.Name);
     }
+
+    /// <summary>Whether a replaced writer is in service, and its commits still reach its successor.</summary>
+    public bool MayFinishTransactions(string server) =>
+        _shared.TakeTurns && _writers.GetValueOrDefault(server) is { IsExcluded: false, Check: { } result }
+        && (result.State.IsUsable() || _shared.CanCommit(result));
+
+    public void Dispose() => _warnings.Dispose();
+
+    private static bool MayBePrimary(BackendSettings backend, ServerSettings server) => RoleOf(backend, server) == DatabaseRole.Primary;
+
+    private HealthMessages.ServerChecked Excuse(HealthMessages.ServerChecked result) => _shared.Apply(_logins.Apply(result));
 }

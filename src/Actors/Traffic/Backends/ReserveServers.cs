@@ -50,7 +50,10 @@ public static class ReserveServers
         var restarting = servers.FindAll(server => IsReady(server) && (server.State == HealthState.GoingUp || IsUnreachable(server)));
         if (pool.SelectsByRole)
             return pool with { AwaitsRestart = restarting.Count > 0 };
+        // Clients would stay on a backup if the active server returned before its check had marked it down.
+        var mayUseBackups = !servers.Exists(server => server.Settings is { Backup: false, Health.ShutdownBackupSessions: true });
         var spares = servers
+            .Where(server => mayUseBackups || !server.Settings.Backup)
             .Where(server => server is { IsUsable: true, AcceptsNewSessions: true, Settings.Health.ShutdownSessions: false })
             .Select(server => server.Settings.Name).ToHashSet();
         return pool with

@@ -23,17 +23,21 @@ internal sealed class MaintenancePreview(NodeConsole console)
 
     private static readonly StatusMessages.Maintenance Unchanged = new([], []);
 
-    public Task<Impact> OfServerDrainAsync(string address) => CompareAsync(Unchanged with
+    public async Task<Impact> OfServerDrainAsync(string address)
     {
-        Servers = [.. console.Names.SelectAddress(address).Select(each => new ServerName(each.Backend, each.Server.Name))],
-    });
+        var servers = console.Names.SelectAddress(address).Select(each => new ServerName(each.Backend, each.Server.Name));
+        var planned = Unchanged with { Servers = [.. servers] };
+        return (await CompareAsync(planned)).With(await DescribeWritersAsync(planned.Servers));
+    }
 
     public async Task<Impact> OfNodeDrainAsync(string node)
     {
         var moved = await CompareAsync(Unchanged with { Moves = await FindMovesAsync("drain", node) });
-        var withoutServers = await CompareAsync(Unchanged with { Servers = await ListServersAsync(node) }, (names, _) =>
+        var servers = await ListServersAsync(node);
+        var withoutServers = await CompareAsync(Unchanged with { Servers = servers }, (names, _) =>
             $"The server on {node} stays in service, as the primary or last usable server of {names}. Do not stop that machine yet.");
-        return moved.With(withoutServers.Text).With(await DescribeKeptAsync(node, "A drain resets them after drain-timeout."));
+        return moved.With(withoutServers.Text).With(await DescribeWritersAsync(servers))
+            .With(await DescribeKeptAsync(node, "A drain resets them after drain-timeout."));
     }
 
     /// <summary>For a machine that leaves or fails, together with its servers.</summary>
@@ -41,6 +45,20 @@ internal sealed class MaintenancePreview(NodeConsole console)
     {
         var lost = await CompareAsync(new StatusMessages.Maintenance(await ListServersAsync(node), await FindMovesAsync("lose", node)));
         return lost.With(await DescribeKeptAsync(node, "They end with that node."));
+    }
+
+    /// <summary>Announces the end of the sessions of each drained Galera writer that another server can replace.</summary>
+    private async Task<string> DescribeWritersAsync(ImmutableHashSet<ServerName> drained)
+    {
+        if (drained.IsEmpty)
+            return "";
+        var lines = from backend in (await console.GetServiceAsync()).Backends
+                    let byDrain = backend.Servers.ToLookup(server => drained.Contains(new ServerName(backend.Name, server.Name)))
+                    where byDrain[false].Any(server => server is { IsSpareWriter: true, Condition: ServerCondition.Standby })
+                    from writer in byDrain[true].Where(server => server.IsPrimary)
+                    select $"{writer.Address} is the writer of {backend.Title}. New sessions go to another server, and its open sessions "
+                        + $"are closed after {RoleSettings.WriterGrace.TotalSeconds:0} s.";
+        return string.Join('\n', lines);
     }
 
     private async Task<string> DescribeKeptAsync(string node, string consequence)

@@ -21,7 +21,7 @@ internal sealed class ServerImport
     private static readonly string[] OptionsWithValue =
     [
         .. CheckOptions, .. AgentOptions, .. TlsOptions, "weight", "maxconn", "cookie", "track", "slowstart", "on-marked-down", "id",
-        "resolvers", "init-addr", "init-state", "proto", "namespace", "interface", "guid", "proxy-v2-options", "redir",
+        "resolvers", "init-addr", "init-state", "proto", "namespace", "interface", "guid", "proxy-v2-options", "redir", "on-marked-up",
     ];
 
     private readonly HaproxyFile _file;
@@ -141,7 +141,7 @@ internal sealed class ServerImport
             {
                 case var agent when AgentOptions.Contains(agent) && !Has("agent-check"):
                     break;
-                case "weight" or "maxconn" or "on-marked-down" or "init-state" or "agent-port":
+                case "weight" or "maxconn" or "on-marked-down" or "on-marked-up" or "init-state" or "agent-port":
                     block.Set(option, value);
                     break;
                 case "cookie" or "agent-addr" or "agent-send":

@@ -61,8 +61,9 @@ internal sealed class MysqlProbe(CheckSettings check, MysqlProbeSettings setting
             throw ProbeFailure.Malformed("not a MySQL login response");
         connection.QuitMessage = MysqlPackets.QuitMessage;
         var replication = new MysqlReplication(packets, greeting.Version);
+        var progress = connection.Progress;
         if (role is not null)
-            return role.Evaluate(await replication.QueryStateAsync(role, cancel).ConfigureAwait(false), connection.Progress);
+            return role.Evaluate(await replication.QueryStateAsync(role, progress, cancel).ConfigureAwait(false), progress);
         return replication.MayBeGalera && await replication.IsPartitionedAsync(cancel).ConfigureAwait(false)
             ? (ProbeCode.L7STS, "Galera node is not in the primary component")
             : (ProbeCode.L7OK, greeting.Version);

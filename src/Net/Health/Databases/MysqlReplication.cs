@@ -16,15 +16,10 @@ internal sealed class MysqlReplication(MysqlPackets packets, string version)
     // A column definition starts with catalog, schema, table, original table and name.
     private const int ColumnNameField = 4;
 
-    // Values of wsrep_local_state. A node that an operator has desynchronized also reports being a donor.
-    private const string GaleraDonor = "2";
-    private const string GaleraSynced = "4";
-
-    private const string Variables =
-        "'read_only', 'server_id', 'wsrep_on', 'wsrep_reject_queries', 'group_replication_single_primary_mode'";
+    private const string Variables = $"'read_only', 'server_id', 'group_replication_single_primary_mode', {GaleraStatus.Variables}";
 
     private const string Status =
-        "'Uptime', 'wsrep_local_state', 'wsrep_cluster_status', 'Binlog_snapshot_file', 'Binlog_snapshot_position', 'Slaves_connected'";
+        $"'Uptime', 'Binlog_snapshot_file', 'Binlog_snapshot_position', 'Slaves_connected', {GaleraStatus.Status}";
 
     /// <summary>MariaDB, Percona and Codership add a suffix to the version. Oracle's plain builds have no Galera.</summary>
     public bool MayBeGalera => version.Contains('-');
@@ -32,7 +27,7 @@ internal sealed class MysqlReplication(MysqlPackets packets, string version)
     private bool IsMariadb => version.Contains("MariaDB", StringComparison.Ordinal);
 
     /// <exception cref="ProbeFailure">A query failed, or the server would reject a client's queries.</exception>
-    public async Task<ReplicationState> QueryStateAsync(RoleCheck role, CancellationToken cancel)
+    public async Task<ReplicationState> QueryStateAsync(RoleCheck role, ProbeProgress progress, CancellationToken cancel)
     {
         var variables = await ShowGlobalAsync("VARIABLES", Variables, cancel).ConfigureAwait(false);
         var isReplica = (variables("read_only") ?? throw MalformedError()) != "OFF";
@@ -42,17 +37,7 @@ internal sealed class MysqlReplication(MysqlPackets packets, string version)
 
         var status = await ShowGlobalAsync("STATUS", Status, cancel).ConfigureAwait(false);
         if (isGalera)
-        {
-            if (status("wsrep_local_state") is not (GaleraSynced or GaleraDonor) || status("wsrep_cluster_status") != "Primary")
-                throw ProbeFailure.Refused("Galera node is not synced with the primary component");
-            if (variables("wsrep_reject_queries") is not (null or "NONE"))
-                throw ProbeFailure.Refused("Galera node rejects queries (wsrep_reject_queries)");
-            return new(isReplica ? ReportedRole.Replica : ReportedRole.SharedWriter)
-            {
-                LagSeconds = 0,
-                IsDonor = status("wsrep_local_state") == GaleraDonor,
-            };
-        }
+            return GaleraStatus.Evaluate(variables, status, progress);
 
         // Only MariaDB and Percona Server have the position in their status.
         var position = ToPosition(variables("server_id"), status("Binlog_snapshot_file"), status("Binlog_snapshot_position"));

@@ -39,8 +39,5 @@ internal sealed record ReplicationState(ReportedRole Role)
 
     public long UptimeSeconds { get; init; }
 
-    /// <summary>True for a Galera node that sends its data to another one. It may lag, or block writes.</summary>
-    public bool IsDonor { get; init; }
-
     public static long? ParseNumber(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

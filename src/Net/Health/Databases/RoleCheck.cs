@@ -18,7 +18,7 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
     public (ProbeCode Code, string Detail) Evaluate(ReplicationState state, ProbeProgress progress)
     {
         var result = EvaluateRole(state, progress);
-        progress.IsLastResort = state.IsDonor && result.Code == ProbeCode.L7OK;
+        progress.IsLastResort = progress.Galera is { IsDonor: true } && result.Code == ProbeCode.L7OK;
         return progress.IsLastResort ? (ProbeCode.L7STS, "Galera node is a donor or desynchronized") : result;
     }
 

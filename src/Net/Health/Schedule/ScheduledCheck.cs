@@ -220,7 +220,7 @@ internal abstract class ScheduledCheck(
         var changed = _counter.State != _lastReport.State || _last.Code != _lastReport.Last.Code || _last.Detail != _lastReport.Last.Detail
             || _last.Late != _lastReport.Last.Late || _last.Primary?.Seniority != _lastReport.Last.Primary?.Seniority
             || _last.Manager != _lastReport.Last.Manager || _last.Refusal != _lastReport.Last.Refusal
-            || _last.ReplicationSource != _lastReport.Last.ReplicationSource;
+            || _last.ReplicationSource != _lastReport.Last.ReplicationSource || _last.Galera != _lastReport.Last.Galera;
         if (!changed && scheduler.Now < _refreshAt)
             return;
         _refreshAt = NextUnchangedReportTime();

@@ -18,6 +18,9 @@ public enum DatabaseRole
 /// <param name="MaxLag">How far a replica may be behind its primary, up to 24 h; zero for no limit.</param>
 public sealed record RoleSettings(DatabaseRole Required, TimeSpan MaxLag)
 {
+    /// <summary>How long the sessions of a replaced Galera writer continue if it still commits, as after a drain.</summary>
+    public static readonly TimeSpan WriterGrace = TimeSpan.FromSeconds(10);
+
     /// <summary>Null if the servers' own reports decide.</summary>
     public FailoverManagerSettings? Manager { get; init; }
 

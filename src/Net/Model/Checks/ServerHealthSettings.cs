@@ -27,6 +27,9 @@ public sealed record ServerHealthSettings(AgentSettings? Agent, ImmutableArray<S
 
     public InitState InitState { get; init; }
 
+    /// <summary>Whether its return closes the backups' sessions (HAProxy <c>on-marked-up shutdown-backup-sessions</c>).</summary>
+    public bool ShutdownBackupSessions { get; init; }
+
     /// <summary>No server-specific settings.</summary>
     public static ServerHealthSettings None { get; } = new(null, [], TimeSpan.Zero, false);
 }

@@ -72,6 +72,20 @@ public sealed class ReserveServersTests
             server => Assert.Empty(Build(Tcp, failOpen: true, server).Servers));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Backup_is_no_spare_if_clients_must_stay_together(bool closesBackupSessions)
+    {
+        var active = Server("a", HealthState.Up, ProbeCode.L4OK);
+        var backup = active with { Settings = active.Settings with { Name = "b", Backup = true } };
+        var health = ServerHealthSettings.None with { ShutdownBackupSessions = closesBackupSessions };
+
+        var pool = Build(Tcp, failOpen: false, active with { Settings = active.Settings with { Health = health } }, backup);
+
+        Assert.Equal(!closesBackupSessions, Assert.Single(pool.BoundOnly).IsSpare);
+    }
+
     private static ServerCandidate Server(string name, HealthState state, ProbeCode code) =>
         new(new ServerSettings(name, "10.0.0.1", 80, 1, Backup: false), state, IPAddress.Loopback, AdminState.Ready, 1)
         {

@@ -9,7 +9,7 @@ using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Traffic.Backends;
 
-/// <summary>Which database servers get clients. Each step has the results of s1 and s2; synced and donor are states of Galera.</summary>
+/// <summary>Which database servers get clients. Each step has the results of s1 and s2; a donor of Galera blocks writes.</summary>
 public sealed class SingleWriterTests : VirtualTimeTest
 {
     private IActorRef _backend = ActorRefs.Nobody;

@@ -65,6 +65,22 @@ public sealed class RoleTests
         Assert.Equal(expected, (await server.ProbeAsync(new MysqlProbeSettings("monitor"))).Code);
     }
 
+    [Theory]
+    [InlineData("2", "rsync", "OFF", true, true)]
+    [InlineData("2", "rsync", "ON", true, false)]
+    [InlineData("2", "mariabackup", "OFF", true, false)]
+    [InlineData("3", "rsync", "OFF", true, false)]
+    [InlineData("1", "rsync", "OFF", false, false)]
+    public async Task Unsynced_galera_node_reports_whether_it_commits(string state, string method, string desync, bool commits, bool blocks)
+    {
+        var result = await ProbeMysqlAsync(
+            new RoleSettings(DatabaseRole.Primary, TimeSpan.Zero),
+            Result("Value", ["read_only", "OFF"], ["wsrep_on", "ON"], ["wsrep_sst_method", method], ["wsrep_desync", desync]),
+            Result("Value", ["wsrep_local_state", state], ["wsrep_cluster_status", "Primary"]));
+
+        Assert.Equal((false, commits, blocks), (result.Ok, result.Galera!.CanCommit, result.Galera.MayBlockWrites));
+    }
+
     [Fact]
     public async Task Galera_node_that_rejects_queries_fails() => Assert.Equal(
         ProbeCode.L7STS,

@@ -1,0 +1,24 @@
+namespace HaActors.Net.Health;
+
+/// <summary>A Galera server's report on itself and on its cluster.</summary>
+/// <param name="CanCommit">True if it is in the primary component and accepts writes, even if it is not synced.</param>
+public sealed record GaleraState(bool CanCommit)
+{
+    /// <summary>True during a state transfer to another server, during a backup, and with <c>wsrep_desync</c>.</summary>
+    public bool IsDonor { get; init; }
+
+    /// <summary>True while it receives a state transfer. It then responds only if the method is mysqldump.</summary>
+    public bool IsJoining { get; init; }
+
+    /// <summary>True for a donor without <c>wsrep_desync</c> whose method of state transfer locks the tables.</summary>
+    public bool MayBlockWrites { get; init; }
+
+    /// <summary>Numbers the memberships of the primary component (<c>wsrep_cluster_conf_id</c>). Null outside that component.</summary>
+    public long? View { get; init; }
+
+    /// <summary>The members' addresses, separated by commas. They need not be unique, and an arbitrator's is empty.</summary>
+    public string Members { get; init; } = "";
+
+    /// <summary>The server's own position in <see cref="Members"/>.</summary>
+    public int Index { get; init; }
+}

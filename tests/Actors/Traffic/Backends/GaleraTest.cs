@@ -1,0 +1,153 @@
+using Akka.Actor;
+using HaActors.Actors.Common;
+using HaActors.Actors.Health;
+using HaActors.Actors.Intent;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Actors.Traffic;
+using HaActors.Actors.Traffic.Backends;
+using HaActors.Net.Health;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Actors.Tests.Traffic.Backends;
+
+/// <summary>Nodes whose backend has a single writer among the Galera servers s1, s2 and s3.</summary>
+public abstract class GaleraTest : VirtualTimeTest
+{
+    protected const string Synced = "synced synced synced";
+
+    protected static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private static readonly BackendSettings Backend = Samples.Backend with
+    {
+        Check = new CheckSettings(
+            new MysqlProbeSettings("") { Role = new(DatabaseRole.Primary, default) { IsSingleWriter = true } },
+            Second, Second, Second, Second, Rise: 2, Fall: 3),
+        Servers = [.. Enumerable.Range(1, 3).Select(number => new ServerSettings($"s{number}", $"10.0.0.{number}", 3306, 100, false))],
+    };
+
+    protected Node StartNode(string name)
+    {
+        var node = new Node(name, Services.Traffic with { DataPlane = new FakeDataPlane(), HealthStates = new() });
+        StartActor(node);
+        Advance(BackendRoles.MaxPeerWait + Tick);
+        Probe(node, Synced);
+        return node;
+    }
+
+    /// <summary>Gives a node one result for each server. A server that is "dead" or "cut-off" is not in the primary component.</summary>
+    protected void Probe(Node node, params string[] steps)
+    {
+        foreach (var found in steps.Select(step => step.Split(' ')))
+        {
+            var members = Enumerable.Range(0, 3).Where(index => found[index] != "dead" && !found[index].Contains("cut-off")).ToList();
+            foreach (var (index, server) in Backend.Servers.Index())
+            {
+                var view = new GaleraState(CanCommit: true)
+                {
+                    View = 10 - members.Count,
+                    Members = string.Join(',', members.Select(member => Backend.Servers[member].Address)),
+                    Index = members.IndexOf(index),
+                };
+                var last = ResultOf(found[index], view);
+                var result = new HealthMessages.ServerChecked("app", server.Name, StateOf(found[index]), last, default);
+                node.Services.HealthStates.Set(server, result);
+                Send(node, result);
+            }
+
+            Advance(Tick);
+        }
+    }
+
+    protected void SetState(Node node, string server, string state) =>
+        Send(node, OverrideTable.Empty.With([new TrafficOverride("app", server, state, TrafficOverride.AsConfigured, 1, "h1")]));
+
+    /// <summary>Lets nodes exchange their reports, which cross on the way, until they have settled. They see no other nodes.</summary>
+    protected void Connect(params Node[] nodes)
+    {
+        for (var round = 0; round < 3; round++)
+        {
+            var snapshot = Snapshots.Of(3);
+            snapshot = snapshot with { Health = nodes.Aggregate(snapshot.Health, (health, node) => health.With(ReportOf(node))) };
+            Array.ForEach(nodes, node => Send(node, snapshot));
+        }
+    }
+
+    protected void Upgrade(Node node)
+    {
+        Sys.Stop(node.Actor);
+        var states = new HealthStateStore();
+        states.Import(node.Services.HealthStates.Export());
+        node.Services = node.Services with { HealthStates = states };
+        StartActor(node);
+        Advance(BackendRoles.MaxPeerWait + Tick);
+    }
+
+    private static HealthState StateOf(string found) => found switch
+    {
+        "synced" => HealthState.Up,
+        "rising" => HealthState.GoingUp,
+        "falling" => HealthState.GoingDown,
+        _ => HealthState.Down,
+    };
+
+    private static ProbeResult ResultOf(string found, GaleraState view)
+    {
+        var refused = new ProbeResult(ProbeCode.L7STS, found, default);
+        return found switch
+        {
+            "synced" or "rising" => refused with { Code = ProbeCode.L7OK, Galera = view },
+            "desynced" => refused with { IsLastResort = true, Galera = view with { IsDonor = true } },
+            "rsync" => refused with { IsLastResort = true, Galera = view with { IsDonor = true, MayBlockWrites = true } },
+            "catching-up" => refused with { Galera = view },
+            "cut-off" => refused with { Galera = new GaleraState(CanCommit: false) },
+            "full" or "full-and-cut-off" => refused with { Refusal = new LoginRefusal(RefusalKind.Full, "", HidesRole: true) },
+            "silent" or "falling" or "dead" => refused with { Code = ProbeCode.L4TOUT },
+            _ => throw new ArgumentException(found),
+        };
+    }
+
+    private static ClusterMessages.HealthReport ReportOf(Node node) => new(node.Name, 1, 1, "app",
+    [
+        .. from server in node.Report!.Servers
+           let state = DisplayText.Format(server.State)
+           select new ClusterMessages.ServerHealth(server.Server, state, "", "", 1, server.Since.ToUnixTimeMilliseconds())
+           {
+               Address = server.Address,
+               Marks = server.Marks,
+               WriterTerm = node.SendsTerms ? server.Last.WriterTerm : null,
+           },
+    ]);
+
+    private void StartActor(Node node) =>
+        node.Actor = Start(BackendActor.Props(Backend, Samples.Settings(node.Name, []).Node, node.Services));
+
+    private void Send(Node node, object message)
+    {
+        Received<object>();
+        node.Actor.Tell(message);
+        node.Report = Received<HealthMessages.BackendChanged>().LastOrDefault() ?? node.Report;
+    }
+
+    protected sealed class Node(string name, TrafficServices services)
+    {
+        public string Name => name;
+
+        public TrafficServices Services { get; set; } = services;
+
+        public IActorRef Actor { get; set; } = ActorRefs.Nobody;
+
+        public HealthMessages.BackendChanged? Report { get; set; }
+
+        /// <summary>False to report as release 0.6 does.</summary>
+        public bool SendsTerms { get; set; } = true;
+
+        public FakeDataPlane Plane => (FakeDataPlane)Services.DataPlane;
+
+        public string Writer => string.Join(' ', Plane.Pools["app"].Servers.Select(server => server.Name));
+
+        public bool HasClosed(string server) => Plane.KillRequests.Any(kill => kill.Which.Server == server);
+    }
+}
