@@ -27,6 +27,12 @@ public static class ServerMessages
     /// <summary>Drains or undrains an address or a host in all sites and backends. Servers in maintenance stay there.</summary>
     public sealed record DrainAddress(string Address, bool Drain) : IIntentQuery;
 
+    /// <summary>Makes a node send the UDP flows of a drained server to other servers.</summary>
+    public sealed record MoveUdpFlows(string Backend, string Server) : IClusterMessage;
+
+    /// <summary>Sends a move to all nodes. The reply is <see cref="AdminMessages.ChangeResult"/>.</summary>
+    public sealed record MoveAllUdpFlows(MoveUdpFlows Move) : ISessionQuery;
+
     /// <summary>Asks for <see cref="ServerStatus"/>.</summary>
     public sealed record GetServerStatus(string Backend, string Server) : IIntentQuery;
 

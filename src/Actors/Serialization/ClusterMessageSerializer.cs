@@ -55,6 +55,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
     private const string EndForwarding = "KE1";
     private const string TablePage = "RP1";
     private const string TableAck = "RA1";
+    private const string MoveUdpFlows = "MU1";
     private const string GetRanking = "GR1";
     private const string NodeRanking = "RK1";
     private const string BarrierApply = "BA1";
@@ -91,6 +92,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         OutsideOwnerMessages.EndForwarding => EndForwarding,
         ReplicationMessages.Page => TablePage,
         ReplicationMessages.Ack => TableAck,
+        ServerMessages.MoveUdpFlows => MoveUdpFlows,
         TopMessages.GetRanking => GetRanking,
         TopMessages.NodeRanking => NodeRanking,
         BarrierMessages.Apply => BarrierApply,
@@ -111,6 +113,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         Intent.IntentShard shard => IntentShardCodec.Write(shard),
         ReplicationMessages.Page page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.Page),
         ReplicationMessages.Ack ack => JsonSerializer.SerializeToUtf8Bytes(ack, WireJson.Default.Ack),
+        ServerMessages.MoveUdpFlows move => JsonSerializer.SerializeToUtf8Bytes(move, WireJson.Default.MoveUdpFlows),
         TopMessages.GetRanking query => JsonSerializer.SerializeToUtf8Bytes(query, WireJson.Default.GetRanking),
         TopMessages.NodeRanking ranking => JsonSerializer.SerializeToUtf8Bytes(ranking, WireJson.Default.NodeRanking),
         ClusterMessages.AskCluster asker => JsonSerializer.SerializeToUtf8Bytes(asker, WireJson.Default.AskCluster),
@@ -147,6 +150,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
             IntentShard => IntentShardCodec.Read(bytes) ?? RejectShard(manifest),
             TablePage => Read(bytes, manifest, WireJson.Default.Page, _ => true),
             TableAck => Read(bytes, manifest, WireJson.Default.Ack, _ => true),
+            MoveUdpFlows => Read(bytes, manifest, WireJson.Default.MoveUdpFlows, _ => true),
             GetRanking =>
                 Read(bytes, manifest, WireJson.Default.GetRanking, query => Enum.IsDefined(query.Subject) && Enum.IsDefined(query.Order)),
             NodeRanking => Read(bytes, manifest, WireJson.Default.NodeRanking, ranking => HasNoNulls(ranking.Entries)),
@@ -254,6 +258,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
 [JsonSerializable(typeof(ClusterMessages.HealthReport))]
 [JsonSerializable(typeof(ReplicationMessages.Page))]
 [JsonSerializable(typeof(ReplicationMessages.Ack))]
+[JsonSerializable(typeof(ServerMessages.MoveUdpFlows))]
 [JsonSerializable(typeof(TopMessages.GetRanking))]
 [JsonSerializable(typeof(TopMessages.NodeRanking))]
 [JsonSerializable(typeof(ClusterMessages.AskCluster))]

@@ -64,6 +64,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         _resourceWarnings = new ResourceWarnings(services.Time);
         _http2Warnings = new Http2Warnings(services.Time);
         var sessions = new SessionCommands(services.DataPlane, _log);
+        var flows = new UdpFlowMover(services.DataPlane, Context);
 
         // A check result may arrive for a backend that a reload has just removed.
         Receive<HealthMessages.ServerChecked>(result => _children.Backends.GetValueOrDefault(result.Backend)?.Tell(result));
@@ -89,6 +90,8 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<AdminMessages.GetSessions>(query => sessions.ListAsync(query).PipeTo(Sender, Self));
         Receive<AdminMessages.KillSessions>(command => sessions.KillAsync(command).PipeTo(Sender, Self));
         Receive<AdminMessages.ResetPeaks>(_ => sessions.ResetPeaksAsync().PipeTo(Sender, Self));
+        Receive<ServerMessages.MoveAllUdpFlows>(command => flows.MoveOnAllNodes(command.Move, _snapshot));
+        Receive<ServerMessages.MoveUdpFlows>(flows.Move);
         Receive<SettingsChanged>(OnSettingsChanged);
         Receive<ApplyAgain>(_ => Apply());
         Receive<ServerMessages.ServersReplaced>(OnServersReplaced);

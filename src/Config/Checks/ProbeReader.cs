@@ -32,6 +32,7 @@ internal static partial class ProbeReader
         Ldap,
         Dns,
         Icmp,
+        Udp,
         SendExpect,
         Program,
     }
@@ -174,6 +175,7 @@ internal static partial class ProbeReader
             CheckType.Ldap => new LdapProbeSettings(user, password, use, tlsIfUsed),
             CheckType.Dns => dns,
             CheckType.Icmp => new IcmpProbeSettings(),
+            CheckType.Udp => new UdpProbeSettings(),
             CheckType.SendExpect => new ScriptProbeSettings(script, tlsIfUsed) { StandbyText = standby },
             CheckType.Program => program,
             _ => new TcpProbeSettings(),

@@ -20,7 +20,7 @@ internal sealed record ServiceProtocol(string Name, int Port, string Check, stri
         new("mysql", 3306, "mysql", "8h"),
         .. WithTls(new("redis", 6379, "redis", "8h"), 6379),
         new("dns", 53, "dns", "") { UsesUdp = true },
-        new("udp", 0, "icmp", "") { UsesUdp = true, UsesTcp = false },
+        new("udp", 0, "udp", "") { UsesUdp = true, UsesTcp = false },
     ];
 
     /// <summary>For a protocol that begins with a TLS handshake, the protocol inside; otherwise null.</summary>

@@ -47,7 +47,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         if (Certificate is { } certificate && protocol.Inner is { } plain && plain.Port != protocol.Port && ports.Contains(plain.Port))
             Reading.Fail(certificate, $"clients of port {plain.Port} use STARTTLS with the server; remove this key or that port");
         var atServers = Certificate is null ? protocol : protocol.Inner ?? protocol;
-        var backend = CreateBackend(atServers, atServers.Port == 0 && ports is [var only] ? only : atServers.Port);
+        var backend = CreateBackend(name, atServers, atServers.Port == 0 && ports is [var only] ? only : atServers.Port);
         WarnOfOtherProtocols(protocol, ports);
         if (atServers.Check == "smtp" && IsServerLocal() && !DecidesOnProxyHeader(name))
         {
@@ -194,12 +194,12 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         return frontend.Build();
     }
 
-    private ConfigObject CreateBackend(ServiceProtocol protocol, int port)
+    private ConfigObject CreateBackend(string name, ServiceProtocol protocol, int port)
     {
         var servers = TargetReader.ReadServers(_section, block, out _);
         if (servers is ConfigList list)
             servers = list with { Items = [.. list.Items.Select(item => AddPort(item, port))] };
-        var backend = new BlockBuilder(block).Set("servers", servers).Set("check", CreateCheck(protocol));
+        var backend = new BlockBuilder(block).Set("servers", servers).Set("check", CreateCheck(name, protocol));
         TargetReader.AddNodes(backend, block);
         if (protocol.UsesUdp)
             return SiteEntries.Customize(backend.Set("balance", "source").Build(), Inherit("backend"), defaults: null);
@@ -220,10 +220,12 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         return SiteEntries.Customize(backend.Build(), Inherit("backend"), defaults: null);
     }
 
-    private ConfigValue? CreateCheck(ServiceProtocol protocol)
+    private ConfigValue? CreateCheck(string name, ServiceProtocol protocol)
     {
         var own = Merge(Inherit("check"), Inherit("backend")?.Find("check")) as ConfigObject;
         var check = new BlockBuilder(block).Set("type", protocol.Check);
+        if (protocol.Check == "udp" && !IsPortProbed(name, own))
+            check.Set("type", "icmp");
         if (block.Find("health") is { } uri)
             check.Set("type", "http").Set("uri", uri);
         if (block.Find("health") is not null && own?.Find("type") is null)
@@ -249,6 +251,15 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         return Merge(check.Build(), own);
 
         bool IsWritten(string key) => (own?.Find(key) ?? ha.Find(["check-defaults", key])) is not null;
+    }
+
+    // With direct routing, a server may listen only on the VIP. Another address of the check need not have the port either.
+    private bool IsPortProbed(string name, ConfigObject? check)
+    {
+        var direct = ha.Find(["frontends", name, "direct-routing"]) ?? ha.Find(["frontend-defaults", "direct-routing"]);
+        ConfigValue?[] checks = [check, ha.Find(["backends", ReadBackendName(name), "check"]), ha.Find("check-defaults")];
+        return direct is not ConfigScalar { Text: "on" or "true" or "yes" }
+            && checks.OfType<ConfigObject>().All(each => (each.Find("addr") ?? each.Find("port")) is null);
     }
 
     private void SetIntervals(BlockBuilder check, ServiceProtocol protocol, bool hasRole)

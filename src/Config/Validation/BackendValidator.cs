@@ -148,6 +148,7 @@ internal sealed class BackendValidator(ConfigValidationContext context)
                 _ when backend.Balancing.SourceClient => "source-client",
                 { ProbedBy: > 0 } => "check.probed-by, because each node has its own socket",
                 { Probe: IcmpProbeSettings or DnsProbeSettings } => "a check of type icmp or dns",
+                { Probe: UdpProbeSettings } => "a check of type udp",
                 { Probe.Role.Manager: PatroniSettings, Host: null } => "check.patroni-port, unless the check has addr and port",
                 { Host: not null, Port: 0 } => "a check that has another address but no port",
                 _ => null,

@@ -14,16 +14,17 @@ internal sealed class DirectRouting(Nft nft)
 {
     private readonly SortedDictionary<string, FrontendSettings> _open = new(StringComparer.Ordinal);
     private readonly HashSet<string> _frontends = [];
-    private readonly HashSet<(string Backend, string Server)> _servers = [];
     private readonly HashSet<DirectTarget> _finished = [];      // no longer serving, and without connections
+    private Dictionary<DirectTarget, string> _renamed = [];
 
     public ImmutableArray<FrontendSettings> OpenFrontends => [.. _open.Values];
 
     /// <summary>The names of all frontends that have had rules.</summary>
     public IReadOnlyCollection<string> Frontends => _frontends;
 
-    /// <summary>All servers that have had rules.</summary>
-    public IReadOnlyCollection<(string Backend, string Server)> Servers => _servers;
+    /// <summary>The servers that have rules.</summary>
+    public IEnumerable<(string Backend, string Server)> Servers =>
+        ListTargets().Select(each => (each.Target.Backend, ServerOf(each.Target)));
 
     /// <summary>The scripts of the tables in the kernel.</summary>
     public ImmutableArray<DirectScript> Active { get; private set; } = [];
@@ -75,13 +76,23 @@ internal sealed class DirectRouting(Nft nft)
     }
 
     /// <summary>Call after the scripts have been loaded. After the tables have been removed, call with an empty array.</summary>
-    public void OnLoaded(ImmutableArray<DirectScript> scripts)
+    public void OnLoaded(ImmutableArray<DirectScript> scripts, IReadOnlyDictionary<string, ServerPool> pools)
     {
         Active = scripts;
         _finished.Clear();
         _frontends.UnionWith(_open.Keys);
-        _servers.UnionWith(scripts.SelectMany(script => script.Targets).Select(target => (target.Backend, target.Server)));
+        var before = _renamed;
+        _renamed = [];
+        foreach (var (_, target) in ListTargets().Where(each => !each.Script.Serving.Contains(each.Target)))
+        {
+            var present = pools.TryGetValue(target.Backend, out var pool) ? ServerEndpoints.List(pool) : [];
+            _renamed[target] = present.FirstOrDefault(server => server.Endpoint.Address.Equals(target.Address)).Name
+                ?? before.GetValueOrDefault(target, target.Server);
+        }
     }
+
+    /// <summary>Returns the server that has a target's address now.</summary>
+    public string ServerOf(DirectTarget target) => _renamed.GetValueOrDefault(target, target.Server);
 
     /// <summary>True if a route has appeared for an excluded server, for example because its interface has come up.</summary>
     public bool HasNewNeighbour(IReadOnlyDictionary<string, ServerPool> pools)
@@ -96,11 +107,11 @@ internal sealed class DirectRouting(Nft nft)
         }
     }
 
-    /// <summary>Counts the open TCP connections to local addresses, and records the targets that the next script can omit.</summary>
+    /// <summary>Counts the connections and flows to local addresses, and records the targets that the next script can omit.</summary>
     /// <exception cref="LinuxException">A set cannot be read.</exception>
-    public List<(DirectTarget Target, long Sessions)> Poll(IReadOnlySet<WireAddress> localAddresses)
+    public List<(DirectTarget Target, long Sessions, long UdpFlows)> Poll(IReadOnlySet<WireAddress> localAddresses)
     {
-        var counts = new List<(DirectTarget, long)>();
+        var counts = new List<(DirectTarget, long, long)>();
         foreach (var (script, target) in ListTargets())
         {
             var (all, here) = (0, 0);
@@ -109,7 +120,10 @@ internal sealed class DirectRouting(Nft nft)
                 all++;
                 here += localAddresses.Contains(flow.Local) ? 1 : 0;
             });
-            counts.Add((target, here));
+            var flows = 0;
+            if (script.Serving.Contains(target))
+                DirectFlows.Visit(nft.Objects, script.Family, target.UdpSet, flow => flows += localAddresses.Contains(flow.Local) ? 1 : 0);
+            counts.Add((target, here, flows));
             if (all == 0 && !script.Serving.Contains(target) && CountFlows(script, target.ClosingSet) == 0)
                 _finished.Add(target);
         }
@@ -128,8 +142,10 @@ internal sealed class DirectRouting(Nft nft)
         var ended = 0;
         foreach (var (script, target) in ListTargets())
         {
-            if (script.Hashed.Contains(target) || (filter.Frontend ?? target.Frontend) != target.Frontend
-                || (filter.Backend ?? target.Backend) != target.Backend || (filter.Server ?? target.Server) != target.Server)
+            var server = ServerOf(target);
+            var isHashed = script.Hashed.Contains(new DirectTarget(target.Frontend, target.Backend, server, target.Address));
+            if (isHashed || (filter.Frontend ?? target.Frontend) != target.Frontend
+                || (filter.Backend ?? target.Backend) != target.Backend || (filter.Server ?? server) != server)
             {
                 continue;
             }
@@ -142,6 +158,17 @@ internal sealed class DirectRouting(Nft nft)
         }
 
         return ended;
+    }
+
+    /// <summary>Forgets the UDP flows and the sticky clients of a server.</summary>
+    public void ForgetUdpFlows(ServerPool pool, PoolServer server)
+    {
+        foreach (var script in Active)
+        {
+            var table = $"{script.Family} {DirectFlows.Table}";
+            foreach (var target in script.Serving.Where(target => target.Backend == pool.Name && target.Server == server.Name))
+                _ = nft.Run($"{StickySet.Of(pool, server)?.Flush(table)}flush set {table} {target.UdpSet}\n");
+        }
     }
 
     private IEnumerable<(DirectScript Script, DirectTarget Target)> ListTargets() =>

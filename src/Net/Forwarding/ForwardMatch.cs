@@ -6,7 +6,7 @@ using HaActors.Net.Model;
 namespace HaActors.Net.Forwarding;
 
 /// <summary>An nft match for packets to some ports of one address, or of all the node's addresses.</summary>
-/// <param name="Address">Null for all addresses of the family.</param>
+/// <param name="Address">Null for all addresses of the family except loopback, where the node's resolver may listen.</param>
 /// <param name="Protocol">tcp or udp.</param>
 /// <param name="Ports">Separated by commas.</param>
 internal sealed record ForwardMatch(IPAddress? Address, bool IsV4, string Protocol, string Ports)
@@ -15,8 +15,10 @@ internal sealed record ForwardMatch(IPAddress? Address, bool IsV4, string Protoc
 
     private string Family => IsV4 ? "ipv4" : "ipv6";
 
+    private string Loopback => IsV4 ? "127.0.0.0/8" : "::1";
+
     /// <summary>Matches packets as they arrive.</summary>
-    public string BeforeNat => $"{(Address is null ? $"meta nfproto {Family}" : $"{Ip} daddr {Address}")} {Protocol} dport {{ {Ports} }}";
+    public string BeforeNat => $"{Ip} daddr {Address?.ToString() ?? $"!= {Loopback}"} {Protocol} dport {{ {Ports} }}";
 
     /// <summary>Matches packets by their connection's original destination, after DNAT.</summary>
     public string AfterNat =>

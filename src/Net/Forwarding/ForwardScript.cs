@@ -50,6 +50,7 @@ internal sealed class ForwardScript
         WriteSourceNat();
         WriteRejectRules();
         WriteRelayTags();
+        WriteClosedPortRules();
     }
 
     /// <summary>The frontends, in the order of their counters f0, f1 …</summary>
@@ -210,6 +211,14 @@ internal sealed class ForwardScript
         foreach (var (_, match) in stateless)
             AddRule("tag", $"{match.BeforeNat} meta priority none meta priority set {RelayTags.Stateless}");
     }
+
+    private void WriteClosedPortRules() => _text.Append(ClosedPortRules.Build(
+    [
+        .. from pool in _pools
+           where !pool.Balancing.SourceClient && _matches.Any(pair => pair.Frontend.Backend == pool.Name && pair.Match.Protocol == "udp")
+           from server in pool.Servers.Concat(pool.BoundOnly)
+           select server.Endpoint,
+    ]));
 
     private void AddBaseChain(string chain, string hook) => _text.Append($"add chain inet {Table} {chain} {{ {hook}; policy accept; }}\n");
 

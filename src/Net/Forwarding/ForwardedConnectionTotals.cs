@@ -44,6 +44,13 @@ internal sealed class ForwardedConnectionTotals
         _current = [];
     }
 
+    /// <summary>Forgets the totals of all other servers.</summary>
+    public void RetainServers(HashSet<(string Backend, string Server)> servers)
+    {
+        foreach (var former in _accumulated.Keys.Where(key => key.Group.Length > 0 && !servers.Contains(key)))
+            _accumulated.Remove(former);
+    }
+
     /// <summary>Assigns the counters f0, f1 … to frontends and s0, s1 … to servers.</summary>
     internal static Dictionary<(string Group, string Name), long> Parse(Dictionary<string, long> counters, ForwardScript script)
     {

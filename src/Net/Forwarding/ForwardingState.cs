@@ -11,12 +11,12 @@ namespace HaActors.Net.Forwarding;
 /// </summary>
 internal sealed class ForwardingState
 {
+    private static readonly WireAddress LoopbackV6 = WireAddress.From(IPAddress.IPv6Loopback);
+
     private readonly SortedDictionary<string, FrontendSettings> _frontends = new(StringComparer.Ordinal);
     private readonly HashSet<string> _open = [];
     private readonly Dictionary<string, ServerPool> _pools = [];
-    private readonly Dictionary<(string Backend, string Server), IPEndPoint> _lastEndpoints = [];
     private Dictionary<(byte Protocol, WireAddress Address, int Port), FrontendSettings> _binds = [];
-    private Dictionary<(string Backend, WireAddress Address, int Port), string> _servers = [];
 
     /// <summary>The frontends that accept new connections.</summary>
     public ImmutableArray<FrontendSettings> OpenFrontends => [.. _frontends.Values.Where(frontend => _open.Contains(frontend.Name))];
@@ -32,11 +32,10 @@ internal sealed class ForwardingState
 
     public IReadOnlyDictionary<string, ServerPool> Pools => _pools;
 
-    /// <summary>Every server that is, or has been, in a backend of these frontends.</summary>
-    public IReadOnlyCollection<(string Backend, string Server)> Servers => _lastEndpoints.Keys;
+    public ServerEndpoints Endpoints { get; } = new();
 
     /// <summary>The endpoints of the servers that still serve their existing clients.</summary>
-    public ImmutableHashSet<(string Backend, WireAddress Address, int Port)> Serving { get; private set; } = [];
+    public ImmutableHashSet<ServerEndpoint> Serving { get; private set; } = [];
 
     /// <summary>Opens a frontend, replacing any with the same name.</summary>
     /// <returns>An action that undoes the change.</returns>
@@ -100,7 +99,7 @@ internal sealed class ForwardingState
             return (null, "");
         }
 
-        return (frontend, _servers.GetValueOrDefault((frontend.Backend, connection.Server, connection.ServerPort), ""));
+        return (frontend, Endpoints.Find(new(frontend.Backend, connection.Server, connection.ServerPort)) ?? "");
     }
 
     /// <summary>
@@ -113,21 +112,27 @@ internal sealed class ForwardingState
 
     // A wildcard bind does not cover a connection to another machine, even if another program translates it. A connection to a VIP that
     // has moved away is recognized by its server.
-    private bool IsForAnyAddress(in TrackedConnection connection, FrontendSettings frontend) =>
-        LocalAddresses.Contains(connection.Destination)
+    private bool IsForAnyAddress(in TrackedConnection connection, FrontendSettings frontend)
+    {
+        if (IsLoopback(connection.Destination))
+            return false;
+        return LocalAddresses.Contains(connection.Destination)
             ? connection.IsTranslated || connection.IsRestartable
-            : connection.IsTranslated && _servers.ContainsKey((frontend.Backend, connection.Server, connection.ServerPort));
+            : connection.IsTranslated && Endpoints.Find(new(frontend.Backend, connection.Server, connection.ServerPort)) is not null;
+    }
+
+    private static bool IsLoopback(WireAddress address) => address.IsV4 ? address.V4 >> 24 == 127 : address == LoopbackV6;
 
     private void RebuildIndexes()
     {
-        var pools = _frontends.Values.Select(frontend => frontend.Backend).Distinct().Select(_pools.GetValueOrDefault).OfType<ServerPool>();
-        var serving = pools.SelectMany(pool => pool.Servers.Concat(pool.BoundOnly).Select(server => (pool.Name, Server: server))).ToArray();
-        foreach (var (backend, server) in serving)
-            _lastEndpoints[(backend, server.Name)] = server.Endpoint;
-        Serving = [.. serving.Select(pair => (pair.Name, WireAddress.From(pair.Server.Endpoint.Address), pair.Server.Endpoint.Port))];
-        _servers = _lastEndpoints.Select(entry =>
-            (Key: (entry.Key.Backend, WireAddress.From(entry.Value.Address), entry.Value.Port), entry.Key.Server))
-            .DistinctBy(entry => entry.Key).ToDictionary(entry => entry.Key, entry => entry.Server);
+        var pools = All.Select(frontend => frontend.Backend).Distinct().Select(_pools.GetValueOrDefault).OfType<ServerPool>().ToList();
+        Endpoints.Update(pools);
+        Serving =
+        [
+            .. from pool in pools
+               from server in pool.Servers.Concat(pool.BoundOnly)
+               select ServerEndpoint.Of(pool.Name, server.Endpoint),
+        ];
         _binds = _frontends.Values.OrderBy(frontend => !IsOpen(frontend.Name))
             .SelectMany(frontend => Binds(frontend).Select(bind => (Bind: bind, Frontend: frontend)))
             .DistinctBy(pair => pair.Bind).ToDictionary(pair => pair.Bind, pair => pair.Frontend);

@@ -9,7 +9,6 @@ using HaActors.Net.Native;
 using HaActors.Net.Status;
 using HaActors.Net.Steering.Flows;
 using HaActors.Net.Traffic.Stats;
-using HaActors.Net.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Net.Forwarding;
@@ -49,7 +48,7 @@ public sealed partial class KernelForwarding : IDisposable
     private readonly Thread _thread;
     private CrashGuard? _guard;
     private ForwardScript? _script;         // the active script
-    private ImmutableHashSet<(string, WireAddress, int)> _serving = [];     // the servers when stale flows were last deleted
+    private ImmutableHashSet<ServerEndpoint> _serving = [];     // the servers when stale flows were last deleted
     private string _loaded = "";            // the text of all active rules
     private bool _usesNat;                  // since the table was created; only NAT needs IP forwarding
     private bool _isStale;
@@ -381,7 +380,7 @@ public sealed partial class KernelForwarding : IDisposable
         var error = _nft.Run(counters);
         _states.ReportFeature(KernelFeature.PathCounters, error is null ? null : _nft.AddVersions(error));
         _loaded = error is null ? text + counters : text;
-        _direct.OnLoaded(direct);
+        _direct.OnLoaded(direct, _state.Pools);
         _paths.OnLoaded(_state.All);
         _counts.OnTableReplaced();
         return null;
@@ -399,20 +398,6 @@ public sealed partial class KernelForwarding : IDisposable
             WarnOnce("Cannot read the conntrack table, so forwarded connections are not counted and UDP flows may still go to a removed "
                 + $"server: {e.Message}");
         }
-    }
-
-    /// <summary>Deletes UDP flows and unanswered TCP connections to removed servers, so their next packets go to another server.</summary>
-    private void DeleteStaleFlows()
-    {
-        var serving = _state.Serving;
-        if (serving.SetEquals(_serving))
-            return;
-        _serving = serving;
-        _state.LocalAddresses = LocalAddresses.ReadAll();
-        TrackedConnections.DeleteEntries(connection =>
-            connection.IsRestartable
-            && _state.Find(connection).Frontend is { } frontend
-            && !serving.Contains((frontend.Backend, connection.Server, connection.ServerPort)));
     }
 
     private void RunMaintenance()
@@ -439,8 +424,9 @@ public sealed partial class KernelForwarding : IDisposable
         Volatile.Write(ref _nextPoll, start + MinPollInterval);
         _counts.Read(_nft, _script!, _direct.Active);
         _state.LocalAddresses = LocalAddresses.ReadAll();
+        MoveRequestedFlows();
         var bypassing = new List<(byte Family, byte[] Id)>();
-        _snapshot = ForwardingSnapshot.Capture(_state, _direct, _counts, bypassing);
+        _snapshot = ForwardingSnapshot.Capture(_state, _direct, _counts, isLoaded: !_isStale, bypassing);
         if (bypassing.Count > 0)
             TrackedConnections.DeleteEntries(bypassing);
         var end = Environment.TickCount64;
@@ -464,7 +450,7 @@ public sealed partial class KernelForwarding : IDisposable
         _monitor.Clear();
         _states.ReportFeature(KernelFeature.PathCounters, null);
         DeleteTables();
-        _direct.OnLoaded([]);
+        _direct.OnLoaded([], _state.Pools);
         _states.Remove(_forwarding.State.Description);
         _states.Remove(_liberal.State.Description);
         _states.Remove(TableState);

@@ -23,6 +23,10 @@ internal sealed class StickySet
     /// <summary>The text after "add set FAMILY TABLE".</summary>
     public string Declaration => $"{_name} {{ type {(_isV4 ? "ipv4_addr" : "ipv6_addr")}; flags dynamic,timeout; size {_stick.Size}; }}";
 
+    /// <summary>The command that forgets all clients.</summary>
+    /// <param name="table">The family and the name of the table.</param>
+    public string Flush(string table) => $"flush set {table} {_name}\n";
+
     /// <summary>Matches the packets of the server's clients.</summary>
     public string Match => $"{Client} @{_name}";
 

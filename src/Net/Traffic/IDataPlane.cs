@@ -46,6 +46,13 @@ public interface IDataPlane : IDisposable
     /// <returns>The number of sessions ended.</returns>
     Task<int> KillSessionsAsync(SessionFilter filter, SessionOutcome outcome = SessionOutcome.Killed);
 
+    /// <summary>
+    /// Sends the next datagrams of a server's UDP flows to other servers, unless it still gets new clients. The proxy has no such flows.
+    /// </summary>
+    void MoveUdpFlows(string backend, string server)
+    {
+    }
+
     /// <summary>Lists the matching open sessions.</summary>
     /// <param name="max">The maximum number to return.</param>
     Task<ImmutableArray<SessionInfo>> ListSessionsAsync(SessionFilter filter, int max);

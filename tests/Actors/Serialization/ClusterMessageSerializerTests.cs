@@ -60,6 +60,7 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
         { "HR1", new ClusterMessages.HealthReport("h1", 7, 8, "app", []) { Piece = new(2, 1) } },
         { "RP1", new ReplicationMessages.Page(7, 8, "{}\n"u8.ToArray()) },
         { "RA1", new ReplicationMessages.Ack(7, 8) },
+        { "MU1", new ServerMessages.MoveUdpFlows("app", "s1") },
         { "GR1", new TopMessages.GetRanking(TopSubject.Clients, TopOrder.Errors, "shop.test") },
         { "RK1", new TopMessages.NodeRanking("h1", [new("shop.test", "/cart", new(5, 4, 3, 2, 1))]) },
         { "AC1", new ClusterMessages.AskCluster("10.0.0.1:4053") },

@@ -221,6 +221,7 @@ public sealed class CheckReaderTests
     [InlineData("servers.s1.agent-port = 70000", "servers.s1.agent-port", "must be a whole number, 0-65535")]
     [InlineData("servers.s1.agent-addr = \"a b\"", "servers.s1.agent-addr", "must be an address or a host name")]
     [InlineData("servers.s1.slowstart = 2h", "servers.s1.slowstart", "must be a duration with a unit, 0s-1h")]
+    [InlineData("servers.s1.on-marked-up = kill", "servers.s1.on-marked-up", "must be one of: none, shutdown-backup-sessions")]
     [InlineData("servers.s1.on-marked-down = kill", "servers.s1.on-marked-down", "must be one of: none, shutdown-sessions")]
     [InlineData("servers.s1.init-state = on", "servers.s1.init-state", "must be one of: auto, down, fully-down, up, fully-up")]
     [InlineData("notify-up = [\"bin/up\"]", "notify-up[0]", "must be the absolute path of a program")]
@@ -317,7 +318,7 @@ public sealed class CheckReaderTests
     [InlineData(
         "type = smpt",
         "type",
-        "must be one of: tcp, tls, http, https, grpc, smtp, lmtp, pop3, imap, redis, postgresql, mysql, ldap, dns, icmp, "
+        "must be one of: tcp, tls, http, https, grpc, smtp, lmtp, pop3, imap, redis, postgresql, mysql, ldap, dns, icmp, udp, "
         + "send-expect, program")]
     [InlineData("type = tcp, uri = \"/\"", "uri", "must not be given for type tcp; it applies only to http, https")]
     [InlineData("type = mysql, tls = implicit", "tls", "must be none or starttls for type mysql")]

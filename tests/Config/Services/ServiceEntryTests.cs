@@ -36,7 +36,8 @@ public sealed class ServiceEntryTests
 
     [Theory]
     [InlineData("dns", "0.0.0.0:53, udp 0.0.0.0:53", typeof(DnsProbeSettings))]
-    [InlineData("udp, listen = 514", "udp 0.0.0.0:514", typeof(IcmpProbeSettings))]
+    [InlineData("udp, listen = 514", "udp 0.0.0.0:514", typeof(UdpProbeSettings))]
+    [InlineData("udp, listen = 514, check.addr = 10.0.0.9", "udp 0.0.0.0:514", typeof(IcmpProbeSettings))]
     public void Protocol_with_udp_is_forwarded_by_the_kernel_and_has_a_check(string protocol, string endpoints, Type probe)
     {
         var (frontend, backend) = Read($"protocol = {protocol}, to = 10.77.0.21", "ha.backend-defaults.balance = leastconn");

@@ -84,6 +84,7 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
             .ToHashSet();
         if (own.Count == 0)
             return null;
+        await new ServerConsole(console).MoveUdpFlowsAsync(own);
         var servers = await console.Ask<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance);
         var sessions = servers.Rows.Where(row => own.Contains((row.Backend, row.Server))).Sum(row => row.Sessions);
         return sessions == 0 ? null : $"{node}: {sessions} connections to its servers left";

@@ -120,6 +120,12 @@ internal sealed class ServerConsole(NodeConsole console)
         return CountSessions(await GetServersAsync(), [(backend, server)]);
     }
 
+    /// <summary>Moves the UDP flows of drained servers on all nodes. A sender that keeps its port would otherwise never leave.</summary>
+    public Task MoveUdpFlowsAsync(IEnumerable<(string Backend, string Server)> servers) => Task.WhenAll(
+        from each in servers
+        where console.Settings.Frontends.Any(frontend => frontend.Backend == each.Backend && frontend.Kernel is { UdpBinds.IsEmpty: false })
+        select console.Ask<AdminMessages.ChangeResult>(new ServerMessages.MoveAllUdpFlows(new(each.Backend, each.Server))));
+
     private static long CountSessions(AdminMessages.ServerTable table, HashSet<(string, string)> servers) =>
         table.Rows.Where(row => servers.Contains((row.Backend, row.Server))).Sum(row => row.Sessions);
 
@@ -145,6 +151,7 @@ internal sealed class ServerConsole(NodeConsole console)
         var watch = new IdleWatch(() => console.SettleAsync(), TimeProvider.System);
         while (await isDrained())
         {
+            await MoveUdpFlowsAsync(servers);
             var table = await GetServersAsync();
             var sessions = CountSessions(table, servers);
             if (sessions != last)

@@ -31,7 +31,7 @@ internal static class ServerPalette
                 + "Sends no new clients to its address or host, in all sites and backends and on all nodes.",
             [
                 Host,
-                Optional("wait", "yes: wait until it has no sessions.", "no", "yes"),
+                Optional("wait", "yes: move its UDP flows, and wait until it has no sessions.", "no", "yes"),
                 Optional("timeout", "Maximum time to wait, such as 5m.", "5m"),
                 AllowOutage,
             ],

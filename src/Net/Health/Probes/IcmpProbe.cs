@@ -11,7 +11,7 @@ namespace HaActors.Net.Health.Probes;
 /// Sends one ICMP echo request (RFC 792, RFC 4443). Uses a ping socket if net.ipv4.ping_group_range allows it, and otherwise a raw socket,
 /// which requires CAP_NET_RAW.
 /// </summary>
-internal sealed class IcmpProbe(CheckSettings check, ProbeTarget server, TimeProvider time) : TimedProbe(check, time)
+internal class IcmpProbe(CheckSettings check, ProbeTarget server, TimeProvider time) : TimedProbe(check, time)
 {
     private const byte Request4 = 8;
     private const byte Reply4 = 0;

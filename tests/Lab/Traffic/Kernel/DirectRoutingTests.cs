@@ -106,6 +106,29 @@ public sealed class DirectRoutingTests
     }
 
     [SkippableFact]
+    public void Renamed_server_has_the_connections_of_its_address_and_its_udp_flows_can_be_moved()
+    {
+        using var site = new DirectRoutingSite();
+        using var node = new Forwarder(site) { Stick = new StickSettings(StickKey.Source, "", 8, TimeSpan.FromHours(1)) };
+        node.SetServers([1], []);
+        var connection = site.Connect();
+        node.Prefix = "new";
+        node.SetServers([1], []);
+        var sender = site.Open("c", SocketType.Dgram);
+        site.Send(sender);
+
+        node.SetServers([2], [1]);
+        Assert.Equal("s1", site.Send(sender));
+        Poll.Until(() => node.Kernel.Read().Servers[("app", "new1")].Sessions == 2);
+        node.Kernel.MoveUdpFlows("app", "new1");
+        Poll.Until(() => node.Kernel.Read().Servers[("app", "new1")].Sessions == 1);
+
+        Assert.Equal("s2", site.Send(sender));
+        connection.Exchange();
+        Assert.Equal(1, node.Kernel.KillConnections(new(Server: "new1")));
+    }
+
+    [SkippableFact]
     public void Server_behind_a_gateway_is_reported_and_gets_traffic_once_it_is_on_the_local_network()
     {
         using var site = new DirectRoutingSite();
@@ -175,6 +198,8 @@ public sealed class DirectRoutingTests
 
         public ConcurrentQueue<string> Log { get; } = [];
 
+        public string Prefix { get; set; } = "s";
+
         public StickSettings? Stick { get; init; }
 
         /// <summary>Sets the servers by their numbers and waits for the new rules.</summary>
@@ -196,6 +221,6 @@ public sealed class DirectRoutingTests
 
         public void Dispose() => Kernel.Dispose();
 
-        private PoolServer Server(int number) => new($"s{number}", new IPEndPoint(_site.Address(20 + number), Port), 1);
+        private PoolServer Server(int number) => new($"{Prefix}{number}", new IPEndPoint(_site.Address(20 + number), Port), 1);
     }
 }

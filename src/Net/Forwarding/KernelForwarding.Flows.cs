@@ -1,0 +1,58 @@
+using HaActors.Net.Link;
+using HaActors.Net.Steering.Flows;
+
+namespace HaActors.Net.Forwarding;
+
+/// <summary>The part of kernel forwarding that moves flows away from a server.</summary>
+public sealed partial class KernelForwarding
+{
+    private readonly HashSet<(string Backend, string Server)> _flowsToMove = [];
+
+    /// <inheritdoc cref="Traffic.IDataPlane.MoveUdpFlows"/>
+    public void MoveUdpFlows(string backend, string server) => TryPost(() =>
+    {
+        // The next poll does the work, so that repeated requests cannot pile up behind a large conntrack table.
+        if (OpenFrontends.Any(frontend => frontend.Backend == backend && frontend.Kernel is { UdpBinds.IsEmpty: false }))
+            _flowsToMove.Add((backend, server));
+    });
+
+    /// <summary>Deletes UDP flows and unanswered TCP connections to removed servers, so their next packets go to another server.</summary>
+    private void DeleteStaleFlows()
+    {
+        var serving = _state.Serving;
+        if (serving.SetEquals(_serving))
+            return;
+        _serving = serving;
+        _state.LocalAddresses = LocalAddresses.ReadAll();
+        DeleteFlows(endpoint => !serving.Contains(endpoint));
+    }
+
+    private void MoveRequestedFlows()
+    {
+        if (_flowsToMove.Count == 0 || _isStale)
+            return;
+        var endpoints = new HashSet<ServerEndpoint>();
+        foreach (var pool in _state.Pools.Values)
+        {
+            foreach (var server in pool.BoundOnly.Where(server => _flowsToMove.Contains((pool.Name, server.Name))))
+            {
+                _direct.ForgetUdpFlows(pool, server);
+                if (!_state.OpenFrontends.Any(frontend => frontend.Backend == pool.Name))
+                    continue;
+                // A sticky client would return with its next datagram.
+                if (StickySet.Of(pool, server) is { } clients)
+                    _ = _nft.Run(clients.Flush($"inet {ForwardScript.Table}"));
+                endpoints.Add(ServerEndpoint.Of(pool.Name, server.Endpoint));
+            }
+        }
+
+        _flowsToMove.Clear();
+        if (endpoints.Count > 0)
+            DeleteFlows(endpoints.Contains);
+    }
+
+    private void DeleteFlows(Func<ServerEndpoint, bool> matches) => TrackedConnections.DeleteEntries(connection =>
+        connection.IsRestartable
+        && _state.Find(connection).Frontend is { } frontend
+        && matches(new ServerEndpoint(frontend.Backend, connection.Server, connection.ServerPort)));
+}
