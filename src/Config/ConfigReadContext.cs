@@ -6,6 +6,7 @@ using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Tls;
 
 namespace HaActors.Config;
 
@@ -47,6 +48,9 @@ internal sealed class ConfigReadContext
 
     /// <summary>The PEM text of each <c>acme.ca-file</c>. All sites may inherit one value, and parsing it takes a millisecond.</summary>
     public Dictionary<ConfigScalar, string> AcmeRoots { get; } = [];
+
+    /// <summary>The files of revocation lists that were read, by path.</summary>
+    public Dictionary<string, RevocationFile> RevocationFiles { get; } = [];
 
     /// <summary>Set before the frontends are read.</summary>
     public InternalCaReader? InternalCa { get; set; }

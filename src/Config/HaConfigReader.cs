@@ -237,6 +237,8 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Services = services with
             {
                 Fingerprint = SharedConfig.FingerprintOf(written, services, localKeys.ForPathsIn(asWritten)),
+                PageCertificate = settings.Admin.Http?.Certificate,
+                RevocationFiles = [.. reading.RevocationFiles.Values],
                 Vips = SyncGroups.MergeSettings(services.Vips),
                 Frontends = [.. services.Frontends.Where(frontend => !frontend.Disabled)],
                 Seeds = [.. settings.Cluster.Seeds.Where(seed => IPAddress.TryParse(seed.Host, out _)).Select(seed => $"{seed}")],

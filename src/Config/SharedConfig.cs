@@ -28,7 +28,7 @@ internal static class SharedConfig
             .Select(block => new WrittenValue($"{block.Path}.{OrderKey}", string.Join(' ', block.Names), ""));
         // Compare certificates by their host names, not their content, because each node loads renewed certificates at its own time,
         // without a reload.
-        var names = TlsCertificate.ListFileBased(settings).ToLookup(each => each.Fingerprint, each => string.Join(' ', each.Names));
+        var names = TlsCertificate.ListProxied(settings).ToLookup(each => each.Fingerprint, each => string.Join(' ', each.Names));
         written = written.Select(value => names.Contains(value.Value) ? value with { Value = names[value.Value].First() } : value);
         var values = written.Concat(orders).Where(value => !isLocal(value.Path)).ToList();
         var digests = values.Zip(Secrets.Hide(values), (value, shown) => (Value: value, IsSecret: value.Value != shown.Value))

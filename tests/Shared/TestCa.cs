@@ -61,7 +61,10 @@ internal sealed class TestCa : IDisposable
     }
 
     /// <summary>Writes a revocation list in PEM form and returns its path, which is the same each time.</summary>
-    public string Revoke(params IssuedCertificate[] certificates)
+    public string Revoke(params IssuedCertificate[] certificates) => Revoke(DateTimeOffset.UtcNow, certificates);
+
+    /// <summary>The list is valid from an hour before the given time until a day after it.</summary>
+    public string Revoke(DateTimeOffset now, params IssuedCertificate[] certificates)
     {
         var list = new CertificateRevocationListBuilder();
         foreach (var issued in certificates)
@@ -70,7 +73,6 @@ internal sealed class TestCa : IDisposable
             list.AddEntry(certificate);
         }
 
-        var now = DateTimeOffset.UtcNow;
         return Write("ca.crl", PemEncoding.WriteString(
             "X509 CRL", list.Build(_root, 1, now.AddDays(1), HashAlgorithmName.SHA256, null, now.AddHours(-1))));
     }

@@ -12,7 +12,7 @@ using HaActors.Net.Status;
 namespace HaActors.Actors.Events;
 
 /// <summary>
-/// Raises a problem for each of this node's certificates that expires soon or has expired, and logs it once. One per node,
+/// Raises a problem for each certificate or revocation list that expires soon or has expired, and logs it once. One per node,
 /// created by the guardian. It checks the loaded certificates, so a renewed file does not stop the warning until it is loaded.
 /// </summary>
 internal sealed class CertificateActor : ReceiveActor, IWithTimers
@@ -42,7 +42,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
         Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(BuildTable(InUse(), settings, time.GetUtcNow().UtcDateTime)));
 
         ImmutableArray<CertificateExpiry> InUse() =>
-            [.. CertificateExpiry.ListAll(settings, live.Resolve).Append(cluster).OfType<CertificateExpiry>()];
+            [.. CertificateExpiry.ListAll(settings, live.Resolve, live.Resolve).Append(cluster).OfType<CertificateExpiry>()];
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -77,7 +77,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
         ImmutableArray<CertificateExpiry> certificates, NodeConfiguration settings, DateTime now) =>
         new([.. certificates.Select(each => RowOf(each, now))])
         {
-            Sites = SiteCertificates.Find(settings, certificates)
+            Sites = SiteCertificates.Find(settings, certificates, now)
                 .ToImmutableDictionary(each => each.Site, each => RowOf(each.Certificate, now)),
         };
 
@@ -105,7 +105,7 @@ internal sealed class CertificateActor : ReceiveActor, IWithTimers
 
     private void OnCheckExpiry(ImmutableArray<CertificateExpiry> certificates, NodeProblems problems, DateTime now)
     {
-        var due = certificates.Where(certificate => certificate.WarnsFrom <= now).ToLookup(certificate => certificate.Time <= now);
+        var due = certificates.Where(certificate => certificate.WarnsFrom <= now).ToLookup(each => each.Time <= now && each.AffectsClients);
         Report(ProblemKind.Certificate, ProblemSeverity.Bad, [.. due[true]], problems, now);
         Report(ProblemKind.CertificateExpiring, ProblemSeverity.Warning, [.. due[false]], problems, now);
         if (certificates.IsEmpty)

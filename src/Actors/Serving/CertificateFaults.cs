@@ -30,6 +30,7 @@ internal sealed class CertificateFaults(IEnumerable<StatusMessages.ReportedProbl
         if (problem.Kind == ProblemKind.Certificate)
         {
             return subject.StartsWith(KeyPrefixOf(frontend), StringComparison.Ordinal)
+                && !subject.Contains(".tls.client-auth ", StringComparison.Ordinal)
                 && !(subject.Contains(".tls.acme-certificates.", StringComparison.Ordinal) && HasUsableCertificate(frontend));
         }
 

@@ -3,7 +3,6 @@ using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Net.Files;
 using HaActors.Net.Model.Tls;
-using HaActors.Proxy.Tls;
 
 namespace HaActors.Config.Tls;
 
@@ -67,10 +66,15 @@ internal static class ClientAuthReader
             return null;
         if (section.Reading.ReadFile(file, name => InputFile.ReadBytes(name, InputFile.MaxBytes)) is null)
             return file.Text;
-        if (TlsValidation.CheckRevocationLists(file.Text) is { } reason)
+        if (RevocationFiles.Load(file.Text, out _, out var reason) is not { } loaded)
+        {
             section.Reading.Fail(file, $"must contain revocation lists in PEM or DER format: {reason}");
-        else
-            section.Reading.RecordFile(file.Path, file.Text);
+            return file.Text;
+        }
+
+        section.Reading.RecordFingerprint(file.Path, loaded.Fingerprint, file.Text);
+        var original = section.Reading.Copies?[Path.GetFullPath(file.Text)].FirstOrDefault()?.Original;
+        section.Reading.RevocationFiles[file.Text] = loaded with { Original = original };
         return file.Text;
     }
 

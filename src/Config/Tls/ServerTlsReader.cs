@@ -6,7 +6,7 @@ namespace HaActors.Config.Tls;
 internal static class ServerTlsReader
 {
     /// <returns>The settings for traffic, or null if it does not use TLS; and the client certificate for checks in either case.</returns>
-    public static (TlsServerSettings? Traffic, PemPair? Certificate) Read(Section section)
+    public static (TlsServerSettings? Traffic, TlsCertificate? Certificate) Read(Section section)
     {
         var isEnabled = section.GetBool("enabled");
         var trust = TlsReader.ReadVerification(section);
@@ -26,7 +26,7 @@ internal static class ServerTlsReader
                 (isEnabled && trust.CaFile is not null ? ReadFingerprint(section) : "") + section.Reading.FingerprintOf(crlFile),
         };
         section.RejectUnknownKeys();
-        return (isEnabled ? settings : null, settings.Certificate?.Pem);
+        return (isEnabled ? settings : null, settings.Certificate);
     }
 
     private static string ReadFingerprint(Section section)

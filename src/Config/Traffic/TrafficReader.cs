@@ -256,7 +256,7 @@ internal static class TrafficReader
     }
 
     /// <summary>Reads a section's check, if any, and returns the defaults for checks nested in the section.</summary>
-    private static (CheckSettings? Check, Section DefaultsWithin) ReadCheck(Section section, Section defaults, PemPair? certificate)
+    private static (CheckSettings? Check, Section DefaultsWithin) ReadCheck(Section section, Section defaults, TlsCertificate? certificate)
     {
         if (section.GetBlock("check") is not { } block)
             return (null, defaults);
@@ -307,7 +307,7 @@ internal static class TrafficReader
     }
 
     /// <summary>Reads one server or, with <c>template</c>, several that share a name prefix.</summary>
-    private static IEnumerable<ServerSettings> ReadServers(string name, Section section, Section checkDefaults, PemPair? certificate)
+    private static IEnumerable<ServerSettings> ReadServers(string name, Section section, Section checkDefaults, TlsCertificate? certificate)
     {
         var count = section.Find("template") is null ? 0 : section.GetInt("template", 1, TemplateAssignment.MaxSize);
         var server = ReadServer(name, section, checkDefaults, certificate);
@@ -323,7 +323,7 @@ internal static class TrafficReader
                 .Select(number => server with { Name = $"{name}{number}", AddressPosition = number, TemplateSize = count });
     }
 
-    private static ServerSettings ReadServer(string name, Section section, Section checkDefaults, PemPair? certificate)
+    private static ServerSettings ReadServer(string name, Section section, Section checkDefaults, TlsCertificate? certificate)
     {
         var address = section.GetScalar("address");
         HostPort hostPort = default;

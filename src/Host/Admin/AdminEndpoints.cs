@@ -7,6 +7,7 @@ using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.StatsSocket;
 using HaActors.Host.Admin.Web;
+using HaActors.Net.Certificates;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Admin;
@@ -24,6 +25,9 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentHolder intent, Eve
     private (HaproxySocketSettings Settings, StatsSocketServer Server)? _socket;
     private StatusPages? _pages;
     private volatile ManagedNode? _inService;
+
+    /// <summary>Has the renewals of the page's certificate.</summary>
+    public LiveCertificates? Certificates { private get; init; }
 
     /// <summary>
     /// Opens, changes and closes listeners to match the settings. If it fails, the caller must call it again with the previous settings to
@@ -98,7 +102,10 @@ internal sealed class AdminEndpoints(Reloader reloader, IntentHolder intent, Eve
         try
         {
             var api = new RestApi(Palettes.All, () => _inService, _tags);
-            _pages = new StatusPages(settings, _name, tally, logs.CreateLogger("pages"), api) { Console = _inService?.Console };
+            _pages = new StatusPages(settings, _name, tally, logs.CreateLogger("pages"), api, Certificates)
+            {
+                Console = _inService?.Console,
+            };
         }
         catch (SocketException e)
         {

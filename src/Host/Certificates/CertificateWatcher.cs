@@ -9,68 +9,86 @@ using Microsoft.Extensions.Logging;
 namespace HaActors.Host.Certificates;
 
 /// <summary>
-/// Loads the certificate files of frontends and backends again when they change. It polls, because inotify does not follow the symbolic
+/// Loads the files of all certificates and revocation lists when they change. It polls, because inotify does not follow the symbolic
 /// links that certbot and Kubernetes replace. It never reads the configuration file, which an operator may be editing.
 /// </summary>
 internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProblems problems, TimeProvider time, ILogger logger)
 {
     private NodeConfiguration? _settings;
-    private List<WatchedCertificate> _watched = [];
+    private List<WatchedFiles<TlsCertificate>> _watched = [];
+    private List<WatchedFiles<RevocationFile>> _lists = [];
+    private HashSet<(string, string)> _proxied = [];
     private bool _hasChanges;
 
-    /// <summary>
-    /// Reloads the files that have changed. To avoid partly written files, a file is loaded only once it has stayed the same since the
-    /// previous call.
-    /// </summary>
+    /// <summary>Loads the files that have changed.</summary>
     public void Poll(NodeConfiguration settings)
     {
         if (!ReferenceEquals(settings, _settings))
-        {
-            _hasChanges |= _watched.Exists(each => each.Current != each.Configured);
-            (_settings, _watched) =
-                (settings, [.. TlsCertificate.ListFileBased(settings).DistinctBy(KeyOf).Select(each => new WatchedCertificate(each))]);
-            problems.Clear(ProblemKind.CertificateFile, _ => true);
-        }
-
-        foreach (var each in _watched)
-        {
-            var files = each.Configured.Origin ?? each.Configured;
-            var chain = VersionOf(files.ChainFile);
-            var version = (chain, files.KeyFile == files.ChainFile ? chain : VersionOf(files.KeyFile));
-            if (version != each.Version)
-            {
-                each.Version = version;
-                each.LoadAt = DateTime.MinValue;
-            }
-            else if (each.LoadAt <= time.GetUtcNow().UtcDateTime)
-            {
-                Load(each);
-            }
-        }
-
+            Watch(settings);
+        var now = time.GetUtcNow().UtcDateTime;
+        foreach (var certificate in _watched.Where(each => each.TryBeginLoad(now)))
+            Load(certificate, now);
         if (_hasChanges)
-            live.SetRenewedFiles(_watched.ToImmutableDictionary(each => KeyOf(each.Configured), each => each.Current));
+            live.SetRenewedFiles(ListCurrent(isProxied: true), ListCurrent(isProxied: false));
         _hasChanges = false;
+        foreach (var list in _lists.Where(each => each.TryBeginLoad(now)))
+            Load(list, now);
     }
 
     private static (string, string) KeyOf(TlsCertificate configured) => (configured.ChainFile, configured.Fingerprint);
 
-    private static FileVersion VersionOf(string path)
+    private void Watch(NodeConfiguration settings)
     {
-        try
-        {
-            using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
-            return new FileVersion(File.GetLastWriteTimeUtc(file), RandomAccess.GetLength(file));
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or NotSupportedException)
-        {
-            return default;
-        }
+        _hasChanges |= _watched.Exists(each => each.Current != each.Configured);
+        _settings = settings;
+        _proxied = [.. TlsCertificate.ListProxied(settings).Select(KeyOf)];
+        var all = TlsCertificate.ListFileBased(settings).Append(settings.PageCertificate).OfType<TlsCertificate>();
+        _watched =
+        [
+            .. from each in all.DistinctBy(KeyOf)
+               let files = each.Origin ?? each
+               select new WatchedFiles<TlsCertificate>(each, files.ChainFile, files.KeyFile),
+        ];
+        // A revision's copy never changes. The renewal of its original is published as a new revision.
+        var lists = settings.RevocationFiles.Where(each => each.Original is null);
+        _lists = [.. lists.Select(each => new WatchedFiles<RevocationFile>(each, each.Path))];
+        live.ClearRevocationFiles();
+        problems.Clear(ProblemKind.CertificateFile, _ => true);
     }
 
-    private void Load(WatchedCertificate watched)
+    private ImmutableDictionary<(string, string), TlsCertificate> ListCurrent(bool isProxied) => _watched
+        .Where(each => _proxied.Contains(KeyOf(each.Configured)) == isProxied)
+        .ToImmutableDictionary(each => KeyOf(each.Configured), each => each.Current);
+
+    private void Load(WatchedFiles<RevocationFile> watched, DateTime now)
     {
+        var file = watched.Configured.Path;
+        if (RevocationFiles.Load(file, out var content, out var reason) is not { } loaded)
+        {
+            Report(file, $"Cannot load the changed revocation list {file}: {reason}. The previous list stays in use.");
+            return;
+        }
+
+        problems.Clear(ProblemKind.CertificateFile, file);
+        if (loaded.Fingerprint == watched.Current.Fingerprint)
+            return;
+        if (loaded.FindDefect(watched.Current, now) is { } defect)
+        {
+            watched.LoadAt = loaded.Lists.Where(list => list.ThisUpdate > now).Max(list => (DateTime?)list.ThisUpdate);
+            Report(file, $"The changed revocation list {file} {defect}. The previous list stays in use.");
+            return;
+        }
+
+        // If the worker rejects the file, the next call tries again.
+        watched.LoadAt = now;
+        live.SetRevocationFile(watched.Configured, loaded, content);
         watched.LoadAt = null;
+        watched.Current = loaded;
+        LogLoadedList(logger, file);
+    }
+
+    private void Load(WatchedFiles<TlsCertificate> watched, DateTime now)
+    {
         if (watched.Configured.Origin is { } origin)
         {
             // A renewal is served here even while it cannot be published. Any other change takes effect only through a revision.
@@ -93,8 +111,9 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
             return;
         }
 
-        var now = time.GetUtcNow().UtcDateTime;
-        if (CertificateComparison.FindDefect(loaded, watched.Current, now) is { } defect)
+        // A reload does not notice the page's file, so it could not overrule a refusal.
+        var isOnlyForPage = ReferenceEquals(watched.Configured, _settings!.PageCertificate);
+        if (!isOnlyForPage && CertificateComparison.FindDefect(loaded, watched.Current, now) is { } defect)
         {
             watched.LoadAt = now < loaded.NotBefore ? loaded.NotBefore : watched.Current.NotAfter;
             Report(file, $"The changed certificate {file} {defect}. The previous certificate stays in use until a reload or restart.");
@@ -105,7 +124,7 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
         Replace(watched, loaded);
     }
 
-    private void Replace(WatchedCertificate watched, TlsCertificate loaded)
+    private void Replace(WatchedFiles<TlsCertificate> watched, TlsCertificate loaded)
     {
         if (loaded.Fingerprint == watched.Current.Fingerprint)
             return;
@@ -119,19 +138,8 @@ internal sealed partial class CertificateWatcher(LiveCertificates live, NodeProb
         problems.Raise(ProblemKind.CertificateFile, file, text);
     }
 
-    private readonly record struct FileVersion(DateTime Written, long Length);
-
-    private sealed class WatchedCertificate(TlsCertificate configured)
-    {
-        public TlsCertificate Configured { get; } = configured;
-
-        public TlsCertificate Current { get; set; } = configured;
-
-        public (FileVersion Chain, FileVersion Key)? Version { get; set; }
-
-        /// <summary>When to load this version of the files, UTC; null if that is done.</summary>
-        public DateTime? LoadAt { get; set; }
-    }
+    [LoggerMessage(LogLevel.Information, "Loaded the changed revocation list {File}.")]
+    private static partial void LogLoadedList(ILogger logger, string file);
 
     [LoggerMessage(LogLevel.Warning, "{Problem}")]
     private static partial void LogFailure(ILogger logger, string problem);

@@ -111,8 +111,9 @@ internal static partial class NodeProcess
             state.Attach(names.Templates);
             state.Attach(reloader.Members);
             var banFile = state.OpenBans();
+            var probes = new ProbeFactory(names, certificates: proxy.Certificates);
             var services = new NodeServices(
-                redundancy, dataPlane, handover, new ProbeFactory(names), checks, names, new RetainedClusterState(), TimeProvider.System)
+                redundancy, dataPlane, handover, probes, checks, names, new RetainedClusterState(), TimeProvider.System)
             {
                 Templates = names.Templates,
                 Discovered = state.OpenDiscoveredServers(),

@@ -81,7 +81,10 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
     public async Task<int> RunAsync(Action? awaitWorker, TextWriter errors)
     {
         // Bind the admin listeners first, so that a node that fails to bind them exits before it ever contacts the cluster.
-        await using var admin = new AdminEndpoints(reloader, services.Intent, services.Tally, services.Logs);
+        await using var admin = new AdminEndpoints(reloader, services.Intent, services.Tally, services.Logs)
+        {
+            Certificates = services.Certificates,
+        };
         if (admin.Configure(Settings.Admin) is { } unavailable)
         {
             errors.WriteLine($"haactors: {unavailable}");

@@ -32,7 +32,6 @@ internal static class ConfigWarnings
         .. FindCoveredNames(settings.Services),
         .. FindEqualWriters(settings.Services),
         .. AcmeWarnings.Find(settings.Services),
-        .. ExpiredRevocationLists.FindWarnings(settings.Services, now),
     ];
 
     /// <summary>The warning for a node that has neither a cluster key nor cluster certificates.</summary>
@@ -84,17 +83,6 @@ internal static class ConfigWarnings
         {
             using var certificate = tls.Load();
             all.Add(tls.ExpiryOf(certificate, settings.Services.Node.Name));
-        }
-
-        if (settings.Admin.Http?.Certificate is { } pages)
-        {
-            all.Add(
-                new CertificateExpiry(
-                    "ha.admin.http.certificate",
-                    settings.Services.Node.Name,
-                    pages.ChainFile,
-                    pages.NotAfter,
-                    "renew it; no reload is needed"));
         }
 
         return from certificate in all

@@ -37,7 +37,12 @@ internal sealed class FileChangeFinder(RevisionStore store)
             var local = inUse.Select(file => Path.GetFullPath(file)).Where(path => !copies[path].Any(inUse.Contains));
             foreach (var file in files.Values.ExceptBy(certificates.SelectMany(PathsOf).Concat(local), file => file.Path))
             {
-                if (file.State == OriginalState.Stale)
+                var lists = services.RevocationFiles.Where(copy => copy.Original == file.Path && file.State != OriginalState.InSync);
+                if (lists.Any(copy => RevocationFiles.HasRenewal(copy, DateTime.UtcNow)))
+                    changes.Renewed.Add(file);
+                else if (file.State is OriginalState.Stale or OriginalState.Diverged && lists.Any(RevocationFiles.HasOutdatedOriginal))
+                    changes.Stale.Add(file with { IsSuperseded = true });
+                else if (file.State == OriginalState.Stale)
                     changes.Stale.Add(file);
                 else if (file is { State: OriginalState.Diverged, Merged: null } && file.Kind.GrantsAccess())
                     changes.Conflicts.Add(file);

@@ -41,7 +41,7 @@ internal sealed record OriginalFile(string Path, OriginalState State, string Dig
     /// <summary>The key of a stale certificate, otherwise null.</summary>
     public string? KeyFile { get; init; }
 
-    /// <summary>True for a stale certificate if the cluster has a later one for the same names.</summary>
+    /// <summary>True for a stale certificate or revocation list if the cluster has a later one for the same names or CA.</summary>
     public bool IsSuperseded { get; init; }
 
     public bool IsChanged => State is OriginalState.Changed or OriginalState.Diverged;

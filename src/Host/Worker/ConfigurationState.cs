@@ -41,30 +41,15 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
         .ToDictionary());
 
     /// <inheritdoc cref="IDataPlane.ApplyAsync"/>
-    public ImmutableDictionary<string, string> Apply(ProxyConfiguration next, WorkerProcess? worker)
-    {
-        var files = SettingsFiles.Read(next);
-        var plan = listeners.Plan(next);
-        Grant(next);
-        try
-        {
-            listeners.Assign(plan, (endpoints, sockets) =>
-            {
-                RequireChangedBinds(next, plan);
-                worker?.Confirm(new WorkerRequest.Apply(next, files, endpoints), sockets);
-            });
-        }
-        catch (ListenException)
-        {
-            Grant(Active);
-            throw;
-        }
+    public ImmutableDictionary<string, string> Apply(ProxyConfiguration next, WorkerProcess? worker) =>
+        Apply(next, SettingsFiles.Read(next), worker);
 
-        _active = next;
-        _files = files;
-        HasStickTables = next.Pools.Values.Any(pool => pool.Balancing.Stick is not null);
-        listeners.Retain(plan.Binds, worker);
-        return plan.Failures.ToImmutableDictionary(failure => failure.Key, failure => failure.Value.Message);
+    /// <summary>Applies the active configuration with new content for one of its files. The other files are not read again.</summary>
+    /// <exception cref="ListenException">The worker has rejected the content.</exception>
+    public void ReplaceFile(string file, byte[] content, WorkerProcess? worker)
+    {
+        if (_files is not null && _files.Contents.ContainsKey(file))
+            Apply(Active, new FileSnapshot(new(_files.Contents) { [file] = content }), worker);
     }
 
     /// <inheritdoc cref="IDataPlane.OpenFrontendAsync"/>
@@ -100,6 +85,31 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
     public void Replay(WorkerProcess worker) => worker.Apply(new WorkerRequest.Apply(Active, _files ?? FileSnapshot.Empty, []));
 
     private static string?[] TrustFilesOf(ServerPool pool) => [pool.Tls?.CaFile, pool.Tls?.CrlFile];
+
+    private ImmutableDictionary<string, string> Apply(ProxyConfiguration next, FileSnapshot files, WorkerProcess? worker)
+    {
+        var plan = listeners.Plan(next);
+        Grant(next);
+        try
+        {
+            listeners.Assign(plan, (endpoints, sockets) =>
+            {
+                RequireChangedBinds(next, plan);
+                worker?.Confirm(new WorkerRequest.Apply(next, files, endpoints), sockets);
+            });
+        }
+        catch (ListenException)
+        {
+            Grant(Active);
+            throw;
+        }
+
+        _active = next;
+        _files = files;
+        HasStickTables = next.Pools.Values.Any(pool => pool.Balancing.Stick is not null);
+        listeners.Retain(plan.Binds, worker);
+        return plan.Failures.ToImmutableDictionary(failure => failure.Key, failure => failure.Value.Message);
+    }
 
     // A frontend that could not listen before either does not block other changes.
     private void RequireChangedBinds(ProxyConfiguration next, BindPlan plan)

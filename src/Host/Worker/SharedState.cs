@@ -25,6 +25,7 @@ internal sealed class SharedState
         Certificates.ChallengesChanged += () => control.Post(() => SendChallenges(current()));
         // The certificate service is not an actor, and must learn whether the worker rejects a certificate.
         Certificates.Changed += () => control.Run(() => SendCertificates(current()));
+        Certificates.RevocationFileChanging += (file, content) => control.Run(() => configuration.ReplaceFile(file, content, current()));
         // A reload or a peer sets thousands of bans in a row, so they are sent in batches, and the caller does not wait.
         Guard.Bans.Changed += (network, end) =>
         {

@@ -10,6 +10,8 @@ namespace HaActors.Net.Certificates;
 public sealed class LiveCertificates
 {
     private volatile ImmutableDictionary<(string, string), TlsCertificate> _renewedFiles = [];
+    private volatile ImmutableDictionary<(string, string), TlsCertificate> _nodeFiles = [];
+    private volatile ImmutableDictionary<(string, string), RevocationFile> _revocationFiles = [];
     private volatile ImmutableDictionary<string, TlsCertificate> _issued = [];
     private volatile ImmutableDictionary<string, TlsCertificate> _internal = [];
     private volatile Lazy<ILookup<string, TlsCertificate>> _byDomain = IndexByDomain([]);
@@ -21,6 +23,9 @@ public sealed class LiveCertificates
 
     /// <summary>Raised on the caller's thread after <see cref="Challenges"/> was set.</summary>
     public event Action? ChallengesChanged;
+
+    /// <summary>Raised on the caller's thread with the path and new content of revocation lists. A handler may reject them.</summary>
+    public event Action<string, byte[]>? RevocationFileChanging;
 
     /// <summary>
     /// The responses to open ACME challenges, which the event loops read. Null while no CA is expected to validate a name.
@@ -43,11 +48,30 @@ public sealed class LiveCertificates
     }
 
     /// <param name="renewed">The renewed certificates, keyed by the chain file and fingerprint of the configured one.</param>
-    public void SetRenewedFiles(ImmutableDictionary<(string, string), TlsCertificate> renewed)
+    /// <param name="nodeOnly">The same for the live page and health checks. The worker must not get their keys.</param>
+    public void SetRenewedFiles(
+        ImmutableDictionary<(string, string), TlsCertificate> renewed,
+        ImmutableDictionary<(string, string), TlsCertificate>? nodeOnly = null)
     {
         _renewedFiles = renewed;
+        _nodeFiles = nodeOnly ?? [];
         Changed?.Invoke();
     }
+
+    /// <summary>Puts renewed revocation lists into use.</summary>
+    public void SetRevocationFile(RevocationFile configured, RevocationFile renewed, byte[] content)
+    {
+        RevocationFileChanging?.Invoke(configured.Path, content);
+        _revocationFiles = _revocationFiles.SetItem((configured.Path, configured.Fingerprint), renewed);
+        Changed?.Invoke();
+    }
+
+    /// <summary>Forgets the renewed revocation lists, because a reload has read their files again.</summary>
+    public void ClearRevocationFiles() => _revocationFiles = [];
+
+    /// <summary>Returns the revocation lists that are in use for configured ones.</summary>
+    public RevocationFile Resolve(RevocationFile configured) =>
+        _revocationFiles.GetValueOrDefault((configured.Path, configured.Fingerprint), configured);
 
     /// <param name="issued">
     /// The issued certificates, including those of earlier configurations, keyed by <see cref="AcmeSettings.Id"/>.
@@ -82,8 +106,9 @@ public sealed class LiveCertificates
     {
         if (configured.InternalId is { } id)
             return _internal.GetValueOrDefault(id, configured);
+        var key = (configured.ChainFile, configured.Fingerprint);
         if (configured.Acme is not { } acme)
-            return _renewedFiles.GetValueOrDefault((configured.ChainFile, configured.Fingerprint), configured);
+            return _renewedFiles.GetValueOrDefault(key) ?? _nodeFiles.GetValueOrDefault(key, configured);
 
         var issued = FindIssued(acme);
         return issued is null ? configured : issued with { ChainFile = configured.ChainFile, Names = configured.Names, Acme = acme };

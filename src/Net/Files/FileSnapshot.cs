@@ -5,7 +5,7 @@ namespace HaActors.Net.Files;
 /// files, in another process or after they have changed.
 /// </summary>
 /// <param name="Contents">By path.</param>
-internal sealed record FileSnapshot(Dictionary<string, byte[]> Contents)
+public sealed record FileSnapshot(Dictionary<string, byte[]> Contents)
 {
     [ThreadStatic]
     private static FileSnapshot? _recording;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using HaActors.Net.Certificates;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Names;
@@ -18,11 +19,17 @@ internal sealed record ProbeTarget(string Host, int Port, ProxyHeader SendProxy,
     /// <summary>The name to resolve through <see cref="Names"/>.</summary>
     public string Lookup { get; init; } = Host;
 
+    /// <summary>Has the renewals of the check's client certificate; null if there are none.</summary>
+    public LiveCertificates? Certificates { get; init; }
+
     /// <summary>The Unix socket to connect to, unless a check or an agent has its own port; null for none.</summary>
     public string? SocketPath { get => Port == 0 ? field : null; init; }
 
     /// <summary>The detail for a probe that times out before the first lookup of the host completes.</summary>
     public string LookupTimeoutMessage => $"{Host} does not resolve: no answer yet";
+
+    /// <summary>Returns the target for another machine that the same probe queries.</summary>
+    public ProbeTarget ForOtherHost(string host, int port) => new(host, port, ProxyHeader.None, Names) { Certificates = Certificates };
 
     /// <summary>Formats host and port for a request (RFC 9112 section 3.2), with an IPv6 address in brackets.</summary>
     /// <param name="schemePort">The scheme's default port, which is omitted.</param>

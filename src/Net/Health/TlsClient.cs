@@ -1,9 +1,9 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using HaActors.Net.Certificates;
 using HaActors.Net.Common;
 using HaActors.Net.Files;
 using HaActors.Net.Model.Checks;
-using HaActors.Net.Model.Tls;
 
 namespace HaActors.Net.Health;
 
@@ -17,7 +17,7 @@ internal sealed class TlsClient
     private readonly TimeProvider _time;
     private readonly List<SslApplicationProtocol>? _protocols;
     private readonly Lazy<X509Certificate2Collection?> _caCertificates;
-    private readonly Lazy<SslStreamCertificateContext?> _ownCertificate;
+    private readonly StreamCertificate? _ownCertificate;
 
     /// <param name="protocol">The ALPN protocol to offer; null for none.</param>
     public TlsClient(TlsSettings tls, CheckSettings check, ProbeTarget server, TimeProvider time, SslApplicationProtocol? protocol = null)
@@ -25,7 +25,7 @@ internal sealed class TlsClient
         (_tls, _name, _time) = (tls, tls.Sni ?? server.Host, time);
         _protocols = protocol is { } only ? [only] : null;
         _caCertificates = new Lazy<X509Certificate2Collection?>(ReadCaFile, LazyThreadSafetyMode.PublicationOnly);
-        _ownCertificate = new(() => Load(check.ClientCertificate), LazyThreadSafetyMode.PublicationOnly);
+        _ownCertificate = check.ClientCertificate is { } own ? new StreamCertificate(own, server.Certificates ?? new()) : null;
     }
 
     /// <summary>Performs the handshake.</summary>
@@ -42,7 +42,7 @@ internal sealed class TlsClient
                 // An IP address is not a valid SNI name (RFC 6066 section 3), so .NET omits the extension for it.
                 TargetHost = _name,
                 ApplicationProtocols = _protocols,
-                ClientCertificateContext = _ownCertificate.Value,
+                ClientCertificateContext = _ownCertificate?.GetContext(),
                 CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
                 CertificateChainPolicy = ChainPolicy.Create(_tls.Verify ? _caCertificates.Value : null),
                 RemoteCertificateValidationCallback = (_, _, chain, errors) =>
@@ -65,15 +65,6 @@ internal sealed class TlsClient
             await stream.DisposeAsync().ConfigureAwait(false);
             throw;
         }
-    }
-
-    private static SslStreamCertificateContext? Load(PemPair? pem)
-    {
-        if (pem is null)
-            return null;
-        var chain = new X509Certificate2Collection();
-        chain.ImportFromPem(pem.Chain);
-        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(pem.Chain, pem.Key), chain, offline: true);
     }
 
     private string DescribeCertificateError(X509Chain? chain, SslPolicyErrors errors)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Net.Model.Alerts;
+using HaActors.Net.Model.Tls;
 using HaActors.Net.Model.Vips;
 
 namespace HaActors.Net.Model;
@@ -19,6 +20,12 @@ public sealed record NodeConfiguration(
     ImmutableArray<FrontendSettings> Frontends,
     ImmutableArray<BackendSettings> Backends)
 {
+    /// <summary>The certificate of the live page; null for none.</summary>
+    public TlsCertificate? PageCertificate { get; init; }
+
+    /// <summary>The revocation lists that frontends and backends name.</summary>
+    public ImmutableArray<RevocationFile> RevocationFiles { get; init; } = [];
+
     /// <summary>Damping for VIP moves.</summary>
     public PlacementSettings Placement { get; init; } = new();
 

@@ -251,6 +251,10 @@ public sealed record BackendSettings(
     public string Describe(string server) =>
         Servers.FirstOrDefault(each => each.Name == server) is { } known ? Describe(known) : $"{Title}/{server}";
 
+    /// <summary>Returns the client certificate that traffic or health checks present; null for none.</summary>
+    public TlsCertificate? FindClientCertificate() => Tls?.Certificate
+        ?? Servers.Select(CheckOf).Prepend(Check).FirstOrDefault(check => check is { Probe.UsesTls: true })?.ClientCertificate;
+
     /// <summary>The check that probes a server; null for none.</summary>
     public CheckSettings? CheckOf(ServerSettings server) => server.Health.Track.IsEmpty ? server.Health.Check ?? Check : null;
 

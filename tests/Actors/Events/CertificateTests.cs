@@ -21,7 +21,9 @@ public sealed class CertificateTests : VirtualTimeTest
 
         var warned = Expect<EventMessages.WarningRaised>();
         Assert.Equal("www", warned.Subject);
-        Assert.Equal($"the certificate soon.pem expires on {Today.AddDays(13):yyyy-MM-dd HH:mm} UTC; renew it and reload", warned.Text);
+        Assert.Equal(
+            $"the certificate soon.pem expires on {Today.AddDays(13):yyyy-MM-dd HH:mm} UTC; renew it, or delete it and reload",
+            warned.Text);
         var problem = Assert.Single(Services.Problems.Current);
         Assert.Equal(
             (ProblemKind.CertificateExpiring, ProblemSeverity.Warning, warned.Text), (problem.Kind, problem.Severity, problem.Text));
@@ -60,6 +62,29 @@ public sealed class CertificateTests : VirtualTimeTest
         Assert.Equal(
             ["blog.a.test all.pem", "shop.a.test shop.pem"],
             Expect<AdminMessages.CertificateTable>().Sites.Select(each => $"{each.Key} {each.Value.Certificate}").Order());
+    }
+
+    [Theory]
+    [InlineData(true, "expired")]
+    [InlineData(false, "valid")]
+    public void Expired_revocation_list_is_a_problem_and_fails_only_the_sites_that_require_it(bool isRequired, string state)
+    {
+        var tls = new TlsBindSettings([ExpiringIn("all.pem", 20) with { Names = ["*.a.test"] }], [], TlsVersion.Tls12, null, false)
+        {
+            ClientAuthByName = [new(["admin.a.test"], new("ca.pem", isRequired, "ca.crl"))],
+        };
+        var settings = Samples.Settings("h1", []) with
+        {
+            Frontends = [Samples.Frontend with { Name = SiteSettings.TlsFrontend, Tls = tls }],
+            Sites = [new(["admin.a.test"], true, []), new(["shop.a.test"], true, [])],
+            RevocationFiles = [new("ca.crl", "", [new("", Today.AddDays(-8), Today.AddDays(-1))])],
+        };
+
+        Start(CertificateActor.Props(settings, null, Services.Problems, Services.Time)).Tell(AdminMessages.GetCertificates.Instance);
+
+        var sites = Expect<AdminMessages.CertificateTable>().Sites;
+        Assert.Equal((state, "valid"), (sites["admin.a.test"].State, sites["shop.a.test"].State));
+        Assert.StartsWith("the revocation list ca.crl expired", Assert.Single(Services.Problems.Current).Text);
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class ConfigWarningsTests
         Assert.Equal(4, notes.Length);
         Assert.Matches(
             @"^ha\.frontends\.www\.tls\.certificates: the certificate .*/old\.bundle expired on \d{4}-\d\d-\d\d \d\d:\d\d UTC; "
-            + @"renew it and reload$", notes[0]);
+            + @"renew it, or delete it and reload$", notes[0]);
         Assert.Matches(@"^ha\.frontends\.www\.tls\.certificates: the certificate .*/soon\.bundle expires on ", notes[1]);
         Assert.Matches(@"^ha\.backends\.app\.tls\.certificate: the certificate .*/own\.bundle expires on ", notes[2]);
         Assert.Matches(@"^ha\.admin\.http\.certificate: the certificate .*/pages\.bundle expires on ", notes[3]);

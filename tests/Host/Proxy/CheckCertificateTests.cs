@@ -2,8 +2,11 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using HaActors.Host.Certificates;
+using HaActors.Net.Certificates;
 using HaActors.Net.Health.Factory;
 using HaActors.Tests.Shared;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Host.Tests.Proxy;
 
@@ -13,13 +16,13 @@ public sealed class CheckCertificateTests
     [InlineData("check.type = tls")]
     [InlineData("servers.s1.check.type = tls")]
     [InlineData("check.type = tls, tls.enabled = off")]
-    public async Task Check_presents_the_client_certificate_of_its_backend(string check)
+    public async Task Check_presents_the_latest_client_certificate_of_its_backend(string check)
     {
         using var ca = new TestCa();
         var own = ca.Issue("client.test");
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
-        var backend = TestConfig.ReadValid($$"""
+        var settings = TestConfig.ReadValid($$"""
             {{TestConfig.Node}}
             ha.backends.app {
               servers.s1.address = "{{listener.LocalEndpoint}}"
@@ -27,17 +30,29 @@ public sealed class CheckCertificateTests
               {{check}}
             }
             ha.check-defaults.timeout = 1m
-            """).Services.Backends[0];
-        var server = backend.Servers[0];
-
-        var probing = new ProbeFactory().Create("app", server.Health.Check ?? backend.Check!, server).RunAsync(default);
+            """).Services;
+        var backend = settings.Backends[0];
+        var live = new LiveCertificates();
+        var watcher = new CertificateWatcher(live, new(TimeProvider.System), TimeProvider.System, NullLogger.Instance);
+        var probe = new ProbeFactory(certificates: live).Create("app", backend.CheckOf(backend.Servers[0])!, backend.Servers[0]);
         using var certificate = TestCa.SelfSigned("server.test", TimeSpan.FromDays(100));
-        using var accepted = await listener.AcceptTcpClientAsync();
-        await using var tls = new SslStream(accepted.GetStream(), leaveInnerStreamOpen: false, (_, _, _, _) => true);
-        await tls.AuthenticateAsServerAsync(certificate, clientCertificateRequired: true, checkCertificateRevocation: false);
 
-        Assert.Equal("client.test", ((X509Certificate2?)tls.RemoteCertificate)?.GetNameInfo(X509NameType.DnsName, forIssuer: false));
-        Assert.True((await probing).Ok);
+        await AssertPresentsFileAsync();
+        ca.Issue("client.test");
+        watcher.Poll(settings);
+        watcher.Poll(settings);
+        await AssertPresentsFileAsync();
+
+        async Task AssertPresentsFileAsync()
+        {
+            var probing = probe.RunAsync(default);
+            using var accepted = await listener.AcceptTcpClientAsync();
+            await using var tls = new SslStream(accepted.GetStream(), leaveInnerStreamOpen: false, (_, _, _, _) => true);
+            await tls.AuthenticateAsServerAsync(certificate, clientCertificateRequired: true, checkCertificateRevocation: false);
+
+            Assert.Equal(File.ReadAllText(own.Certificate).Trim(), ((X509Certificate2?)tls.RemoteCertificate)?.ExportCertificatePem());
+            Assert.True((await probing).Ok);
+        }
     }
 
     [Theory]

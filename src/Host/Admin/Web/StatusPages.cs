@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using HaActors.Actors.Admin;
 using HaActors.Config;
 using HaActors.Host.Admin.Api;
@@ -6,7 +7,8 @@ using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.Web.Live;
-using HaActors.Net.Model.Tls;
+using HaActors.Net.Certificates;
+using HaActors.Net.Common;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -59,6 +61,8 @@ internal sealed partial class StatusPages : IAsyncDisposable
     private readonly Task<WebApplication?> _server = Task.FromResult<WebApplication?>(null);
     private readonly StatusPageSettings? _bound;
     private readonly RestApi? _api;
+    private readonly LiveCertificates _live;
+    private volatile StreamCertificate? _certificate;
     private volatile WebAccess? _access;
     private volatile string[] _aliases = [];
     private volatile NodeConsole? _console;
@@ -67,13 +71,17 @@ internal sealed partial class StatusPages : IAsyncDisposable
     /// <param name="node">Name of this node, for the heading.</param>
     /// <param name="tally">Counts rejected requests. May be null.</param>
     /// <exception cref="System.Net.Sockets.SocketException">The endpoint cannot be bound.</exception>
-    public StatusPages(StatusPageSettings? settings, string node, EventTally? tally = null, ILogger? logger = null, RestApi? api = null)
+    public StatusPages(
+        StatusPageSettings? settings, string node, EventTally? tally = null, ILogger? logger = null, RestApi? api = null,
+        LiveCertificates? certificates = null)
     {
+        _live = certificates ?? new LiveCertificates();
         (_node, _tally, _logger) = (node, tally ?? new EventTally(), logger ?? NullLogger.Instance);
         if (settings is null)
             return;
         (_bound, _api, _access) = (settings, api, new WebAccess(settings, node, _tally, _logger));
         _aliases = [.. settings.Aliases];
+        UseCertificate(settings);
         var port = _port = new PageListener(settings.Endpoint);
         Address = new Uri($"{(settings.Certificate is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps)}://{port.Endpoint}");
         LogAddress(_logger, Address);
@@ -97,6 +105,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
         if (!ListenerOf(next).Equals(ListenerOf(_bound)))
             return false;
         _aliases = [.. next.Aliases];
+        UseCertificate(next);
         if (!_access!.HasSameAccessRules(next))
             Interlocked.Exchange(ref _access, new WebAccess(next, _node, _tally, _logger)).Revoke();
         return true;
@@ -170,7 +179,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
             {
                 // Apply the connection limit before TLS, because a client may also stall during the handshake.
                 listener.Use(next => connection => limiter.AdmitAsync(connection, next));
-                ConfigureTls(listener, settings.Certificate);
+                ConfigureTls(listener);
             });
         });
         builder.WebHost.UseKestrelHttpsConfiguration();
@@ -235,12 +244,16 @@ internal sealed partial class StatusPages : IAsyncDisposable
         new PageCommands(() => _console, guard, _tally).MapEndpoints(app);
     }
 
-    private static void ConfigureTls(ListenOptions listener, TlsCertificate? files)
+    private void UseCertificate(StatusPageSettings settings) =>
+        _certificate = settings.Certificate is { } configured ? new StreamCertificate(configured, _live) : null;
+
+    private void ConfigureTls(ListenOptions listener)
     {
-        if (files is null)
-            return;
-        var certificate = new PageCertificate(files);
-        listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(certificate.Options) });
+        if (_certificate is not null)
+            listener.UseHttps(new TlsHandshakeCallbackOptions { OnConnection = _ => ValueTask.FromResult(CreateOptions()) });
+
+        SslServerAuthenticationOptions CreateOptions() =>
+            new() { ServerCertificateContext = _certificate!.GetContext(), CertificateChainPolicy = ChainPolicy.Create() };
     }
 
     private async Task ServeTableAsync(HttpContext context, PbmCommand table)

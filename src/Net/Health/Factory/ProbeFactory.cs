@@ -1,4 +1,5 @@
 using System.Net;
+using HaActors.Net.Certificates;
 using HaActors.Net.Health.Databases;
 using HaActors.Net.Health.Http;
 using HaActors.Net.Health.Mail;
@@ -17,7 +18,8 @@ namespace HaActors.Net.Health.Factory;
 /// <summary>Creates the probe for a check's type.</summary>
 /// <param name="names">Resolves server names; null to use a private instance.</param>
 /// <param name="time">The clock for timeouts; null for the system clock.</param>
-public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = null) : IProbeFactory
+/// <param name="certificates">Has the renewals of client certificates.</param>
+public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = null, LiveCertificates? certificates = null) : IProbeFactory
 {
     private readonly IHostNames _names = names ?? new HostNames();
     private readonly TimeProvider _time = time ?? TimeProvider.System;
@@ -57,6 +59,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
         LdapProbeSettings ldap => new LdapProbe(check, ldap, target, _time),
         DnsProbeSettings dns => new DnsProbe(check, dns, target, _time),
         IcmpProbeSettings => new IcmpProbe(check, target, _time),
+        UdpProbeSettings => new UdpProbe(check, target, _time),
         ScriptProbeSettings script => new ScriptProbe(check, script, target, _time),
         TcpProbeSettings => new TcpProbe(check, target, _time),
         _ => throw new ArgumentException($"no probe for {check.Probe.GetType().Name}", nameof(check)),
@@ -89,6 +92,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     private ProbeTarget TargetOf(ServerSettings server) => new(server.HostName, server.Port, server.SendProxy, _names)
     {
         Lookup = server.Lookup,
+        Certificates = certificates,
         SocketPath = server.IsUnixSocket ? server.Host : null,
     };
 }

@@ -27,7 +27,7 @@ internal sealed class SentinelProbe : IProbe
         _sentinels =
         [
             .. settings.Addresses.Select(address =>
-                new SentinelQuery(query, settings, new ProbeTarget(address.Host, address.Port, ProxyHeader.None, server.Names), time)),
+                new SentinelQuery(query, settings, server.ForOtherHost(address.Host, address.Port), time)),
         ];
     }
 

@@ -38,8 +38,8 @@ public sealed record CheckSettings(
     /// <summary>True if one probe at a time may continue after its timeout, to find out whether the server is only slow.</summary>
     public bool AwaitsLateResponses { get; init; }
 
-    /// <summary>The backend's client certificate, which a probe with TLS presents. Null for none.</summary>
-    public PemPair? ClientCertificate { get; init; }
+    /// <summary>The backend's client certificate, whose latest renewal a probe with TLS presents. Null for none.</summary>
+    public TlsCertificate? ClientCertificate { get; init; }
 
     /// <summary>Where probes connect; null: the server's own host (HAProxy <c>addr</c>).</summary>
     public string? Host { get; init; }

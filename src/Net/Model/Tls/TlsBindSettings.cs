@@ -87,8 +87,12 @@ public sealed record TlsCertificate(string ChainFile, string KeyFile, ImmutableA
     public bool Renews(TlsCertificate other) =>
         (NotBefore == other.NotBefore ? NotAfter > other.NotAfter : NotBefore > other.NotBefore) && !other.Names.Except(Names).Any();
 
-    /// <summary>The certificates of frontends and backends that come from files.</summary>
-    public static IEnumerable<TlsCertificate> ListFileBased(NodeConfiguration settings) =>
+    /// <summary>The certificates of frontends, backends and health checks that come from files.</summary>
+    public static IEnumerable<TlsCertificate> ListFileBased(NodeConfiguration settings) => ListProxied(settings)
+        .Concat(settings.Backends.Where(each => each.Tls is null).Select(each => each.FindClientCertificate()).OfType<TlsCertificate>());
+
+    /// <summary>The certificates from files that the proxy presents.</summary>
+    public static IEnumerable<TlsCertificate> ListProxied(NodeConfiguration settings) =>
         settings.Frontends.SelectMany(frontend => frontend.Tls?.Certificates ?? []).Where(certificate => certificate.IsFromFiles)
             .Concat(settings.Backends.Select(backend => backend.Tls?.Certificate).OfType<TlsCertificate>());
 }

@@ -38,6 +38,20 @@ public sealed class PublishedCertificateTests : IDisposable
         Assert.Equal([renewed], Published);
     }
 
+    [Theory]
+    [InlineData(0, 2)]
+    [InlineData(-2, 1)]
+    public async Task Only_a_newer_revocation_list_is_published_without_a_command(int hours, int revision)
+    {
+        var list = _ca.Revoke(DateTimeOffset.UtcNow.AddHours(-1));
+        await ApplyAsync($"ha.frontends.www.tls {{ client-ca = \"{_ca.CaFile}\", client-crl = \"{list}\" }}");
+        _ca.Revoke(DateTimeOffset.UtcNow.AddHours(hours));
+
+        await PollAsync();
+
+        Assert.Equal(revision, _cluster.Nodes[2].History.Head.Number);
+    }
+
     [Fact]
     public async Task Renewal_without_a_majority_is_reported_and_published_later()
     {

@@ -13,8 +13,10 @@ using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Web;
-using HaActors.Net.Model.Tls;
+using HaActors.Host.Certificates;
+using HaActors.Net.Certificates;
 using HaActors.Tests.Shared;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace HaActors.Host.Tests.Admin.Web;
 
@@ -300,20 +302,34 @@ public sealed class StatusPagesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Renewed_certificate_is_used_immediately()
+    public async Task Renewed_certificate_behind_a_link_is_used_without_a_reload()
     {
         using var ca = new TestCa();
         var (first, second) = (ca.Issue("first"), ca.Issue("second"));
         var (chain, key) = (Path.Combine(ca.Folder, "site.pem"), Path.Combine(ca.Folder, "site.pem.key"));
         Use(first);
-        await using var pages = new StatusPages(AnyPort with { Certificate = new TlsCertificate(chain, key, [], "") }, "h1");
+        var link = File.CreateSymbolicLink($"{chain}.link", chain).FullName;
+        var settings = TestConfig.ReadValid(
+            $$"""{{TestConfig.Node}}ha.admin.http { bind = "127.0.0.1:9000", certificate = "{{link}}", key = "{{key}}" }""").Services;
+        var live = new LiveCertificates();
+        var watcher = new CertificateWatcher(live, new(TimeProvider.System), TimeProvider.System, NullLogger.Instance);
+        await using var pages = new StatusPages(AnyPort with { Certificate = settings.PageCertificate }, "h1", certificates: live);
 
-        Assert.Equal("CN=first", await SubjectAsync(pages.Address!));
+        Assert.Equal("CN=first", await PollAsync());
         Use(second);
         File.SetLastWriteTimeUtc(chain, DateTime.UtcNow.AddMinutes(1));
-        Assert.Equal("CN=second", await SubjectAsync(pages.Address!));
+        Assert.Equal("CN=second", await PollAsync());
         File.WriteAllText(chain, "half a file");
-        Assert.Equal("CN=second", await SubjectAsync(pages.Address!));
+        Assert.Equal("CN=second", await PollAsync());
+        // The worker must not get the page's key.
+        Assert.Empty(live.Export().Renewed);
+
+        Task<string> PollAsync()
+        {
+            watcher.Poll(settings);
+            watcher.Poll(settings);
+            return SubjectAsync(pages.Address!);
+        }
 
         void Use(IssuedCertificate certificate)
         {
