@@ -1,3 +1,4 @@
+using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
@@ -62,10 +63,13 @@ public sealed class BackendReloadTests
         foreach (var each in cluster.RunningNodes)
             await ReloadAsync(each, 2, Samples.Backend, Other);
         await TestCluster.UntilAsync(async () => await HealthStatesAsync(node) == "h1 up, h2 up", "both have judged o1");
+        var checks = await node.System.ActorSelection($"/user/ha/health/{Other.Name}").ResolveOne(TestCluster.WaitTimeout);
 
         foreach (var each in cluster.RunningNodes)
             await ReloadAsync(each, 3, Samples.Backend);
         Assert.DoesNotContain("o1", await ServersAsync(node), StringComparison.Ordinal);
+        // A reload does not wait for the checks that it ends. Until then they still probe, and a fresh result rightly counts.
+        await checks.WatchAsync().WaitAsync(TestCluster.WaitTimeout);
         await ReloadAsync(
             node, 4, Samples.Backend, Other with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } });
 
