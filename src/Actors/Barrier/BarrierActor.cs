@@ -131,6 +131,7 @@ internal sealed class BarrierActor : ReceiveActor, IWithTimers
             return;
 
         barrier.IsPublishing = true;
+        StartTimer(barrier);
         barrier.Awaited.UnionWith(barrier.Asked.Keys.Intersect(barrier.Replied).Append(_node));
         foreach (var name in barrier.Awaited)
             barrier.Asked[name].Tell(new BarrierMessages.Publish(barrier.Id), Self);
@@ -154,7 +155,6 @@ internal sealed class BarrierActor : ReceiveActor, IWithTimers
         }
 
         // The other nodes still publish their counts.
-        StartTimer(barrier);
         foreach (var node in barrier.Awaited.ToList())
             Record(barrier, node, null);
     }

@@ -48,6 +48,29 @@ public sealed class BarrierActorTests : VirtualTimeTest
     }
 
     [Fact]
+    public void Peer_that_applies_just_in_time_is_confirmed()
+    {
+        Begin(Pair);
+        Advance(Timings.IntentWriteTimeout - Tick);
+        Send(new BarrierMessages.Applied(1, "h2", SettleOutcome.Settled));
+
+        Advance(Tick);
+
+        Assert.Empty(Send(new BarrierMessages.Published(1, "h2"))!.Unconfirmed);
+    }
+
+    [Fact]
+    public void Peer_that_falls_silent_between_the_phases_is_unconfirmed()
+    {
+        Begin(Pair);
+        Send(new BarrierMessages.Applied(1, "h2", SettleOutcome.Settled));
+
+        Advance(Timings.IntentWriteTimeout);
+
+        Assert.Equal("h2", Assert.Single(RunSteps()!.Unconfirmed));
+    }
+
+    [Fact]
     public void Peer_of_release_0_6_is_not_awaited_and_its_counts_may_lag() => Assert.True(
         Begin(Pair.Reporting("h2", report => report with { HasBarrier = false })) is { MayLag: true, Unconfirmed: [] });
 
