@@ -26,6 +26,12 @@ internal sealed class FileComparison
         _bases = [.. bases.Select(ReadEntries)];
     }
 
+    /// <summary>
+    /// True for a version that the cluster has left behind. It may have reached this machine late, so it adds no user and changes no hash.
+    /// Its deletions count, because deleting the newest user also produces such a version.
+    /// </summary>
+    public bool IsSuperseded { get; init; }
+
     public bool IsConflict => _kind.GrantsAccess() && (Restored.Any() || (_kind == FileKind.Passwords && Dropped.Any()));
 
     /// <summary>Whether a user has the same hash in both files. Hashes are salted, so the files then have a common origin.</summary>
@@ -33,7 +39,7 @@ internal sealed class FileComparison
 
     /// <summary>Includes a user with a new password, which is no decision to admit a user whom another node has deleted.</summary>
     public IEnumerable<string> Restored =>
-        _local.Keys.Where(entry => !_cluster.ContainsKey(entry) && _bases.Exists(earlier => earlier.ContainsKey(entry)));
+        _local.Keys.Where(entry => !_cluster.ContainsKey(entry) && (IsSuperseded || _bases.Exists(earlier => earlier.ContainsKey(entry))));
 
     private IEnumerable<string> Dropped =>
         _cluster.Keys.Where(entry => !_local.ContainsKey(entry) && _bases.Exists(earlier => !earlier.ContainsKey(entry)));
@@ -74,7 +80,7 @@ internal sealed class FileComparison
     {
         if (line.Trim().Split(':') is not [var user, var hash, .. var comment] || !_cluster.TryGetValue(user, out var current))
             return line;
-        var isUntouched = _bases.Exists(earlier => earlier.GetValueOrDefault(user) == hash);
+        var isUntouched = IsSuperseded || _bases.Exists(earlier => earlier.GetValueOrDefault(user) == hash);
         return isUntouched && hash != current ? string.Join(':', [user, current, .. comment]) : line;
     }
 

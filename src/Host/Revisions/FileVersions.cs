@@ -51,9 +51,8 @@ internal sealed class FileVersions(RevisionStore store)
         if ((store.SeenContents.Find(file.Seen) ?? FindContent(file.Path, file.Seen)) is not { } earlier)
             return null;
 
-        // A version that the cluster has left behind changes no user, even if it has reached this machine only now.
         var isSuperseded = file.Kind == FileKind.Passwords && FindRevision(file.Path, file.Digest) is not null;
-        return new FileComparison(file.Kind, local, cluster, [isSuperseded ? local : earlier]);
+        return new FileComparison(file.Kind, local, cluster, [earlier]) { IsSuperseded = isSuperseded };
     }
 
     /// <summary>A file that this machine did not have may come from any version, or from <c>htpasswd -c</c>.</summary>

@@ -64,6 +64,21 @@ public sealed partial class DivergedFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("al=0 bob=3", true, "al=0")]
+    [InlineData("al=3 bob=3", true, "al=3")]
+    [InlineData("al=0 bob=3 cy=3", false, "al=0 bob=3 cy=3")]
+    public async Task Deletion_that_recreates_an_earlier_version_affects_only_that_user(string other, bool isApplied, string expected)
+    {
+        await StartAsync(Users, "al=0");
+        await ReloadAsync(H1, "al=0 bob=1");
+        await ReloadAsync(H3, other);
+
+        Assert.Equal(isApplied, (await ReloadAsync(H1, "al=0")).Ok);
+
+        Assert.Equal(expected, InEffect);
+    }
+
+    [Theory]
     [InlineData(true, "al=7 bob=1")]
     [InlineData(false, "al=7")]
     public async Task Change_is_refused_if_its_earlier_content_is_unknown(bool isKnown, string expected)
