@@ -24,8 +24,14 @@ internal static class ReturningOwner
         var until = machine.LastAdvertAt + Math.Min(HeartbeatDelay, Ticks.From(machine.Vip.AdvertInterval) / 2);
         foreach (var peer in machine.Link.Peers)
         {
-            if (peer.HasAddress(machine.State.Master) && !peer.IsSilent(now / Ticks.PerMicrosecond))
-                until = (peer.HeardSince * Ticks.PerMicrosecond) + RecoveryTime;
+            if (!peer.HasAddress(machine.State.Master) || peer.IsSilent(now / Ticks.PerMicrosecond))
+                continue;
+
+            // An offer that began after the return shows a new fault.
+            var returnedAt = peer.HeardSince * Ticks.PerMicrosecond;
+            if (machine.LastHealthyAdvertAt > returnedAt - HeartbeatDelay)
+                return false;
+            until = returnedAt + RecoveryTime;
         }
 
         if (until <= now)

@@ -208,6 +208,9 @@ internal sealed class VipMachine
     /// </summary>
     public long ConflictSuspectedAt { get; set; }
 
+    /// <summary>Stopwatch time of the last advert with a priority above <see cref="OwnerPriority.Deaf"/>; 0 for none.</summary>
+    public long LastHealthyAdvertAt { get; set; }
+
     /// <summary>True from a reload that adds an address until this node, as Master, probes for another holder.</summary>
     public bool HasUnprobedAddress { get; set; }
 

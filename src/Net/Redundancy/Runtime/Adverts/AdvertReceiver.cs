@@ -177,6 +177,8 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
         if (machine.LastAdvertAt < machine.Since || now - machine.LastAdvertAt > Ticks.PerSecond)
             machine.ContestedSince = now;
         (machine.LastAdvertAt, machine.LastAdvertSource) = (now, advert.Source);
+        if (advert.Priority > OwnerPriority.Deaf)
+            machine.LastHealthyAdvertAt = now;
         stepper.Step(machine, advert);
 
         return DropReason.None;
