@@ -1,4 +1,4 @@
-# Sourced by ./ha package. Builds a self-contained Debian package and a tar.gz with the same files, or .NET tool packages.
+# Sourced by ./ha package. Builds a self-contained Debian or RPM package and a tar.gz with the same files, or .NET tool packages.
 number=$(sed -n 's/.*<Version>\(.*\)<\/Version>.*/\1/p' Directory.Build.props)
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 
@@ -20,16 +20,20 @@ if [ "${2:-}" = tool ]; then
 fi
 
 kind=debian
-if [ "${2:-}" = image ]; then kind=image; shift; fi
+case ${2:-} in image | rpm) kind=$2; shift ;; esac
 architecture=${2:-$(dpkg --print-architecture 2>/dev/null || uname -m)}
 case $architecture in
-amd64 | x86_64) architecture=amd64 runtime=linux-x64 ;;
-arm64 | aarch64) architecture=arm64 runtime=linux-arm64 ;;
-*) die "no package for $architecture: use amd64, arm64 or tool" ;;
+amd64 | x86_64) architecture=amd64 runtime=linux-x64 machine=x86_64 ;;
+arm64 | aarch64) architecture=arm64 runtime=linux-arm64 machine=aarch64 ;;
+*) die "no package for $architecture: use amd64, arm64, rpm, image or tool" ;;
 esac
 if [ $kind = image ]; then
     need_debian "the image" mmdebstrap=mmdebstrap /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || exit 1
+elif [ $kind = rpm ]; then
+    units=usr/lib/systemd/system
+    need_debian "the package" rpmbuild=rpm || exit 1
 else
+    units=lib/systemd/system
     need_debian "the package" dpkg-deb=dpkg xz=xz-utils || exit 1
 fi
 
@@ -44,7 +48,8 @@ need_sdk
 choose_packages
 work=$artifacts/package/$architecture
 rm -rf "$work"
-files=$work/deb/usr/lib/haactors/files
+tree=$work/deb
+files=$tree/usr/lib/haactors/files
 mkdir -p "$files"
 log=$work/log
 
@@ -66,50 +71,50 @@ find "$files" -type f -exec chmod 644 {} +
 chmod 755 "$files/haactors" "$files/pbm"
 if [ $kind = image ]; then . "$root/packaging/image.sh"; exit; fi
 
-place() { install -D -m "$1" "$2" "$work/deb/$3"; }
+# The files that both packages have.
+place() { install -D -m "$1" "$2" "$tree/$3"; }
 sed 's#/usr/local/bin/#/usr/bin/#g' systemd/haactors.service >"$work/unit"
-place 644 "$work/unit" lib/systemd/system/haactors.service
+place 644 "$work/unit" "$units/haactors.service"
+place 644 packaging/firewalld/haactors.xml usr/lib/firewalld/services/haactors.xml
 place 644 systemd/strict.conf usr/share/haactors/strict.conf
 for program in packaging/dns/*; do place 755 "$program" "usr/share/haactors/dns/${program##*/}"; done
 place 644 packaging/logrotate etc/logrotate.d/haactors
 place 644 packaging/example.conf etc/haactors/example.conf
 place 644 packaging/completion usr/share/bash-completion/completions/haactors
-ln -s haactors "$work/deb/usr/share/bash-completion/completions/pbm"
+ln -s haactors "$tree/usr/share/bash-completion/completions/pbm"
 place 644 hocon/reference.conf usr/share/doc/haactors/reference.conf
 # The manual with the alert rules, the dashboard and the examples, laid out as in the repository so that their links work.
 while IFS= read -r file; do
     place 644 "$file" "usr/share/doc/haactors/$file"
 done < <(find ./*.md docs hocon -type f)
 place 644 packaging/debian/copyright usr/share/doc/haactors/copyright
-place 644 packaging/debian/overrides usr/share/lintian/overrides/haactors
 for page in haactors.8 pbm.1; do
     place 644 "packaging/man/$page" "usr/share/man/man${page##*.}/$page"
-    gzip -9n "$work/deb/usr/share/man/man${page##*.}/$page"
+    gzip -9n "$tree/usr/share/man/man${page##*.}/$page"
 done
-mkdir -p "$work/deb/usr/share/doc/haactors" "$work/deb/usr/bin" "$work/deb/DEBIAN"
-printf 'haactors (%s) stable; urgency=medium\n\n  * See CHANGELOG.md.\n\n -- %s  %s\n' \
-    "$version" "$maintainer" "$(date -uR -d "@$SOURCE_DATE_EPOCH")" | gzip -9n >"$work/deb/usr/share/doc/haactors/changelog.gz"
-# Each version runs from its own folder of hard links; see postinst.
-ln -s ../lib/haactors/current/haactors ../lib/haactors/current/pbm "$work/deb/usr/bin/"
+# Each version runs from its own folder of hard links; see activate.sh.
+mkdir "$tree/usr/bin"
+ln -s ../lib/haactors/current/haactors ../lib/haactors/current/pbm "$tree/usr/bin/"
 
-sed -e "s/@VERSION@/$version/" -e "s/@MAINTAINER@/$maintainer/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@SIZE@/$(du -sk "$work/deb" | cut -f1)/" packaging/debian/control >"$work/deb/DEBIAN/control"
-(cd "$work/deb" && find etc -type f | sed 's#^#/#') >"$work/deb/DEBIAN/conffiles"
-(cd "$work/deb" && find . -path ./DEBIAN -prune -o -type f -printf '%P\0' | LC_ALL=C sort -z | xargs -0 md5sum) >"$work/deb/DEBIAN/md5sums"
-for script in postinst prerm postrm; do
-    sed "s/@VERSION@/$version/" "packaging/debian/$script" >"$work/deb/DEBIAN/$script"
-    chmod 755 "$work/deb/DEBIAN/$script"
-done
-deb=$artifacts/package/haactors_${version}_$architecture.deb
-# Keep only one version, so that haactors_*.deb matches one file.
-rm -f "$artifacts"/package/haactors*"_$architecture.deb" "$artifacts"/package/haactors*"-$architecture.tar.gz"
-# Set the compression explicitly: Debian 12 may not read the default of other distributions.
-patiently "packing" "$log" dpkg-deb --root-owner-group -Z"${DPKG_DEB_COMPRESSOR_TYPE:-xz}" --build "$work/deb" "$deb" || { cat "$log" >&2; die "dpkg-deb failed"; }
+# Keep only one version of each kind, so that haactors_*.deb matches one file.
+if [ $kind = rpm ]; then
+    place 644 LICENSE usr/share/licenses/haactors/LICENSE
+    package=$artifacts/package/haactors-$number-$revision.$machine.rpm
+    rm -f "$artifacts"/package/haactors-*".$machine.rpm"
+    patiently "packing" "$log" sh packaging/rpm/pack.sh "$tree" "$version" $machine "$artifacts/package" \
+        || { cat "$log" >&2; die "rpmbuild failed"; }
+else
+    package=$artifacts/package/haactors_${version}_$architecture.deb
+    rm -f "$artifacts"/package/haactors*"_$architecture.deb"
+    . "$root/packaging/debian/pack.sh"
+fi
 
 # The archive's top folder has the same name as the archive.
 whole=haactors-$version-$architecture tarball=$artifacts/package/$whole.tar.gz
+rm -f "$artifacts"/package/haactors*"-$architecture.tar.gz"
 mkdir "$work/$whole"
 cp -al "$files" "$work/$whole/haactors"
-cp -r hocon systemd packaging/dns "$work/$whole/"
+cp -r LICENSE ./*.md docs hocon systemd packaging/{completion,debian/copyright,dns,firewalld,logrotate,man} "$work/$whole/"
 tar --owner=0 --group=0 --mtime="@$SOURCE_DATE_EPOCH" --sort=name -C "$work" -czf "$tarball" "$whole"
 rm -rf "$work"
-for made in "$deb" "$tarball"; do say "made ${made#"$root"/}, $(($(stat -c %s "$made") / 1000000)) MB"; done
+for made in "$package" "$tarball"; do say "made ${made#"$root"/}, $(($(stat -c %s "$made") / 1000000)) MB"; done

@@ -42,10 +42,12 @@ prepare_release() {
     fi
     ! is_wanted Http3 || . "$root/tests/Lab/Http3/install.sh"
     ! is_wanted KernelMatrix || . "$root/tests/Lab/Platforms/install.sh"
+    ! is_wanted ManualSite || "$root/ha" docs
     if is_wanted Install; then
         need_debian "the package tests" wget=wget debootstrap=debootstrap \
             /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
         build_package "$(dpkg --print-architecture)"
+        HA_RPM_PAYLOAD=w1.gzdio "$root/ha" package rpm
         "$root/ha" package tool
         patiently "making a Debian tree" "$tests_log/debian-12.log" sh tests/Lab/Install/tree.sh "$artifacts/debian-12" \
             "$artifacts"/package/haactors_*_"$(dpkg --print-architecture)".deb || tail -n 5 "$tests_log/debian-12.log" >&2

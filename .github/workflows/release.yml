@@ -19,10 +19,11 @@ jobs:
       - name: Compare the tag with the version
         run: grep -F "<Version>${GITHUB_REF_NAME#v}</Version>" Directory.Build.props
       - run: ./ha package amd64 && ./ha package arm64 && ./ha package tool
+      - run: sudo apt-get install -y rpm && ./ha package rpm amd64 && ./ha package rpm arm64
       - name: Attach the packages to a draft release
         working-directory: artifacts/package
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
-          sha256sum -- *.deb *.tar.gz *.nupkg >SHA256SUMS
-          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." ./*.deb ./*.tar.gz ./*.nupkg SHA256SUMS
+          sha256sum -- *.deb *.rpm *.tar.gz *.nupkg >SHA256SUMS
+          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." ./*.deb ./*.rpm ./*.tar.gz ./*.nupkg SHA256SUMS

@@ -13,7 +13,7 @@ internal static class PackageBuild
 
     private static string Artifacts { get; } = Path.GetDirectoryName(Programs.Folder)!;
 
-    private static string Root { get; } = Path.GetDirectoryName(Artifacts)!;
+    public static string Root { get; } = Path.GetDirectoryName(Artifacts)!;
 
     public static string Docs { get; } = Path.Combine(Root, "docs");
 
@@ -25,6 +25,9 @@ internal static class PackageBuild
     /// <summary>Returns the Debian package and the tar.gz, or skips the calling test.</summary>
     public static (string Deb, string Tarball) FindPackages() =>
         (Assert.Single(Find($"*{DebianArchitecture}.deb")), Assert.Single(Find($"*{DebianArchitecture}.tar.gz")));
+
+    /// <summary>Returns the RPM, or skips the calling test.</summary>
+    public static string FindRpm() => Assert.Single(Find(DebianArchitecture == "arm64" ? "*.aarch64.rpm" : "*.x86_64.rpm"));
 
     /// <summary>Returns the packages for <c>dotnet tool install</c>, or skips the calling test.</summary>
     public static string[] FindTools() => Find("*.nupkg");

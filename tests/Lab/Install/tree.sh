@@ -1,7 +1,7 @@
 #!/bin/sh
-# tree.sh FOLDER [PACKAGE]: creates a minimal Debian 12 tree and downloads keepalived, HAProxy and the dependencies of PACKAGE into it,
-# without installing them. Its mounts are in a private namespace that ends with this script. A second call for the same folder waits for
-# the first.
+# tree.sh FOLDER [PACKAGE]: creates a minimal Debian 12 tree and downloads keepalived, HAProxy, rpm, firewalld and the dependencies of
+# PACKAGE into it, without installing them. Its mounts are in a private namespace that ends with this script. A second call for the same
+# folder waits for the first.
 set -eu
 folder=$1 package=${2:-}
 [ -n "${TREE_MOUNTS:-}" ] || TREE_MOUNTS=own exec flock --close "$folder.lock" unshare --mount --propagation private sh "$0" "$@"
@@ -30,7 +30,7 @@ cp /etc/resolv.conf "$folder/etc/resolv.conf"
 cp "$package" "$folder/package.deb"
 download() {
     chroot "$folder" apt-get install -qq -y --download-only /package.deb \
-        && chroot "$folder" apt-get install -qq -y --download-only --no-install-recommends keepalived haproxy
+        && chroot "$folder" apt-get install -qq -y --download-only --no-install-recommends keepalived haproxy rpm firewalld
 }
 download || { chroot "$folder" apt-get update -qq; download; }
 rm "$folder/package.deb"

@@ -1,0 +1,45 @@
+# The package manager replaces the previous version's files while its node is running. Each version therefore runs from its own folder of
+# hard links, so that a node keeps its files until it is upgraded or restarted, and a worker until its last connection ends.
+cd /usr/lib/haactors
+version=@VERSION@
+previous=$(readlink current) || true
+if [ ! -d "$version" ]; then
+    rm -rf new
+    cp -al files new
+    mv new "$version"
+fi
+ln -sfn "$version" current.new
+mv -T current.new current
+for old in */; do
+    old=$(basename "$old")
+    case $old in files | current | "$version") continue ;; esac
+    used=
+    for program in /proc/[0-9]*/exe; do
+        # The node has its own mount namespace, so in a chroot its path has a prefix.
+        case $(readlink "$program" 2>/dev/null) in *"/usr/lib/haactors/$old/"*) used=1 ;; esac
+    done
+    [ -n "$used" ] || rm -rf "$old"
+done
+
+# Members of the group have full access through pbm. One account runs check, track and notify programs, the other the proxy.
+getent group haactors >/dev/null || groupadd --system haactors
+for account in haactors_script haactors_worker; do
+    getent passwd $account >/dev/null || useradd --system --no-create-home --home-dir /nonexistent --shell /usr/sbin/nologin $account
+done
+
+if [ -d /run/systemd/system ]; then
+    systemctl --system daemon-reload >/dev/null || true
+    # The node may be older than the package that was replaced.
+    node=$(systemctl show --property=MainPID --value haactors) || true
+    running=$(readlink "/proc/$node/exe" | sed -n 's#.*/usr/lib/haactors/\([0-9][^/]*\)/haactors$#\1#p')
+    if [ -n "$running" ] && [ "$running" != "$version" ]; then
+        case $(($(echo "$version" | cut -d. -f2) - $(echo "$running" | cut -d. -f2))) in
+        -1 | 0 | 1) echo "haactors: the node still runs version $running; haactors upgrade starts this one" ;;
+        *)
+            echo "haactors: the node still runs version $running, so this skips a release. On a single machine, run systemctl restart haactors."
+            echo "haactors: upgrade a cluster one release at a time; see /usr/share/doc/haactors/docs/operations/upgrade.md"
+            ;;
+        esac
+    fi
+fi
+[ -n "$previous" ] || [ -e /etc/haactors/node.conf ] || echo "haactors: write your sites into /etc/haactors/node.conf; see example.conf there"
