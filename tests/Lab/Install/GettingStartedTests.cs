@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
-/// <summary>Runs the commands of the README and of Getting started as written. The only addition to the sites is the test CA.</summary>
+/// <summary>Runs the commands of the README and of the tutorial as written. The only addition to the sites is the test CA.</summary>
 [StartsFirst]
 public sealed class GettingStartedTests(ITestOutputHelper output)
 {
@@ -41,11 +41,11 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         WithoutFailures(shop, First, () => AddSecondNode(lb1, lb2));
         WithoutFailures(shop, Vip, () =>
         {
-            Join(lb3, Run(lb2, Step("Add more nodes")));
+            Join(lb3, Run(lb2, "haactors invite"));
             Edit(lb1, "one");
             Edit(lb2, "two");
             Edit(lb3, "three");
-            Run(lb1, Step("Move the VIP"));
+            Run(lb1, Step("Drain a node").Replace("lb2", "lb1"));
         });
 
         Run(lb1, "pbm vip move main lb1");
@@ -56,7 +56,7 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         WithoutFailures(shop, Vip, () =>
         {
             lb3.WaitFor("pbm status", "lb1 missing");
-            Join(lb4, Run(lb3, Step("Replace a machine")));
+            Join(lb4, Run(lb3, "haactors node forget lb1; haactors invite"));
         });
 
         lb4.WaitFor("pbm status --check", "OK: 5 of 5 sites served");
@@ -107,7 +107,7 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         lb1.Type("ha.clients.banned = [\"/etc/haactors/banned\"]");
         Run(lb1, "haactors edit");
 
-        Assert.Matches("(?s)lb1 has left the cluster.*its copies of /etc/haactors/banned", Run(lb1, Step("Retire a machine")));
+        Assert.Matches("(?s)lb1 has left the cluster.*its copies of /etc/haactors/banned", Run(lb1, "haactors leave"));
         Assert.Contains("was removed from its cluster", Fail(lb1, "STATE_DIRECTORY=/var/lib/haactors timeout 60 haactors node"));
         lb2.WaitFor("pbm status --check", "OK: ");
         lb2.Type("192.0.2.2");
@@ -115,7 +115,37 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         Assert.EndsWith("192.0.2.1\n192.0.2.2\n", Run(lb2, "cd /etc/haactors; haactors config fetch banned; cat banned"));
         Assert.Contains("pbm (", Run(lb2, "haactors config history"));
         Assert.Contains("not currently a cluster member", Fail(lb2, "pbm node undrain lb1"));
-        Assert.Contains("No other node is up", Fail(lb2, Step("Retire a machine")));
+        Assert.Contains("No other node is up", Fail(lb2, "haactors leave"));
+    }
+
+    [SkippableFact]
+    [Trait("Tier", "Release")]
+    public void Tutorial_works_in_its_order_on_two_machines()
+    {
+        using var hosts = LabFixture.Hosts(("lb1", $"{First}/24"), ("lb2", "10.0.0.12/24"), ("client", "10.0.0.50/24"));
+        GuideMachine lb1 = new("lb1"), lb2 = new("lb2"), client = new("client");
+        const string Fetch = $"curl -s -m 2 --noproxy '*' http://{Vip}/";
+
+        Run(lb1, Step("Install"));
+        lb1.Type(Blocks(Guide, "hocon")[0]);
+        Assert.EndsWith("hello\n", Run(lb1, Step("Serve a site").Replace("curl", "curl -s --noproxy '*'")));
+        AddSecondNode(lb1, lb2);
+        lb2.WaitFor("haactors status --check", "OK: ");
+        client.WaitFor(Fetch, "hello");
+
+        LabNetwork.SetCable("lb1", plugged: false);
+        client.WaitFor(Fetch, "docs");
+        lb2.WaitFor(Step("Break a node"), "lb1 unreachable");
+        Run(lb2, Step("Break a node"));
+        lb2.WaitFor(Step("Break a node"), "lb1 missing");
+        LabNetwork.SetCable("lb1", plugged: true);
+        lb2.WaitFor("haactors status --check", "OK: ");
+        client.WaitFor(Fetch, "docs");
+
+        Assert.Contains("lb1", Run(lb2, Step("Read the incident")));
+        Run(lb2, Step("Drain a node"));
+        client.WaitFor(Fetch, "hello");
+        Edit(lb2, "two");
     }
 
     private static string[] Blocks(string text, string language) =>
