@@ -89,9 +89,9 @@ public sealed partial class KeyReferencePageTests
         // "As in backend-defaults" means the key of the same name there.
         var key = mention.Groups["key"].Value;
         var block = key.Split('.')[0];
-        var target = Blocks[block].FirstOrDefault(entry => entry.Path == $"ha.{key}.{from.Name}")
+        var target = Blocks[block].FirstOrDefault(entry => key == block && entry.Path == $"ha.{key}.{from.Name}")
             ?? Blocks[block].FirstOrDefault(entry => entry.Path == $"ha.{key}");
-        if (target is null)
+        if (target is null || target == from)
             return mention.Value;
         var page = Pages.Single(each => each.Blocks.Contains(block));
         return $"[{mention.Value}]({page.Name}.md#{target.Path.Replace(".", "").ToLowerInvariant()})";
