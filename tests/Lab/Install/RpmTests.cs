@@ -51,7 +51,7 @@ public sealed class RpmTests
         Assert.Contains("write your sites", InstallAs($"{release}+1", rpm, machine));
         machine.Write("/etc/haactors/node.conf", Configuration);
         Assert.Contains("ha.vips.main: libpcap is not installed", machine.Run("! haactors check"));
-        machine.Run("apt-get install --no-install-recommends libpcap0.8 firewalld");
+        machine.Run("apt-get install --no-install-recommends libpcap0.8 firewalld netbase");
         machine.Run("haactors check && systemctl enable --now haactors firewalld");
 
         OpenFirewall(machine);

@@ -30,7 +30,7 @@ cp /etc/resolv.conf "$folder/etc/resolv.conf"
 cp "$package" "$folder/package.deb"
 download() {
     chroot "$folder" apt-get install -qq -y --download-only /package.deb \
-        && chroot "$folder" apt-get install -qq -y --download-only --no-install-recommends keepalived haproxy rpm firewalld
+        && chroot "$folder" apt-get install -qq -y --download-only --no-install-recommends keepalived haproxy rpm firewalld netbase
 }
 download || { chroot "$folder" apt-get update -qq; download; }
 rm "$folder/package.deb"
