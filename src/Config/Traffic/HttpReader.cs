@@ -57,6 +57,7 @@ internal static class HttpReader
             RequestTimeout = section.GetDuration("timeout-http-request", MinTimeout, MaxTimeout),
             KeepAliveTimeout = section.GetDuration("timeout-http-keep-alive", MinTimeout, MaxTimeout),
             RulesSeeChanges = section.GetBool("rules-see-changes"),
+            FollowsPriorities = section.GetBool("http-priorities"),
             NormalizesPath = section.GetChoice("path-matching", Matchings),
             NormalizesHost = section.GetChoice("host-matching", Matchings),
             RequestIdHeader = ReadRequestIdHeader(section),
