@@ -201,7 +201,10 @@ internal sealed class RolloutCoordinator(
         if (plan.Kept.Count > 0)
             options.Progress(FormatList("These files were published since and are kept; --files restores them too", plan.Kept));
         if (plan.DeletedUsers.Count > 0)
-            options.Progress(FormatList("These users were deleted since and stay deleted; --files restores them", plan.DeletedUsers));
+        {
+            var advice = $"config rollback --to {target.Number} --files restores them";
+            options.Progress(FormatList($"These users were deleted since and stay deleted; {advice}", plan.DeletedUsers));
+        }
 
         var comment = $"{Revision.RollbackComment}{target.Number}";
         var change = new Change(history, target.Bundle, options with { AllowsRemoval = true, Comment = comment });

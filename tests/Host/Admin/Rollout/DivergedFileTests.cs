@@ -186,6 +186,19 @@ public sealed partial class DivergedFileTests : IDisposable
         Assert.Equal(!expected.Contains("bob"), _cluster.Progress.Any(line => line.EndsWith($"{Named}: bob", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public async Task Rollback_names_the_command_that_restores_the_users_afterwards()
+    {
+        await StartAsync(Users, "al=1 bob=1");
+        await DeployAsync(H1, "cy=1", isExport: true);
+        await H1.Coordinator.RollBackAsync(null, _cluster.Options);
+        Assert.Contains(_cluster.Progress, line => line.Contains("config rollback --to 1 --files"));
+
+        Assert.True((await H1.Coordinator.RollBackAsync(1, _cluster.Options, restoresFiles: true)).Ok);
+
+        Assert.Equal("al=1 bob=1", InEffect);
+    }
+
     [GeneratedRegex(@"=(\d)")]
     private static partial Regex HashNumber();
 
