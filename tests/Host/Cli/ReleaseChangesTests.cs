@@ -5,6 +5,10 @@ namespace HaActors.Host.Tests.Cli;
 
 public sealed class ReleaseChangesTests
 {
+    private const string Vip = "ha.node.interface = elsewhere0, ha.vips.x { addresses = [\"10.9.0.100/24\"], ";
+    private const string Service = "ha.services.x { listen = 514, to = [10.9.0.6, 10.9.0.7], ";
+    private const string Site = "ha.sites.x { https = off, ";
+
     private const string Plain = """
         ha.node.interface = elsewhere0
         ha.frontends.db { bind = "*:6379", backend = db }
@@ -22,6 +26,26 @@ public sealed class ReleaseChangesTests
     [InlineData("0.5")]
     public void Older_release_is_sent_to_the_previous_one(string release) =>
         Assert.Contains("to 0.6 first", Check(Plain, "--since", release));
+
+    [Theory]
+    [InlineData(Vip, "drain-timeout = 5m", "drain-timeout = 0s", "VIP x: .*set drain-timeout = 0s")]
+    [InlineData(Vip, "home = lb1", "preempt = true", "VIP x: .*return-home")]
+    [InlineData(Service, "protocol = mysql, role = single-writer", "protocol = mysql", "backend x: Galera")]
+    [InlineData(Service, "protocol = udp", "protocol = udp, check.type = icmp", "backend x: .*empty datagram")]
+    [InlineData(Service, "protocol = udp", "protocol = tcp", "frontend x: .*UDP flows")]
+    [InlineData(Site, "to = [\"a:80\", \"b:80\"]", "to = \"a:80\"", "x: least-busy")]
+    [InlineData(Site, "to = \"a:80\"", "respond = 410", "x: .*health URL")]
+    [InlineData(Site, "root = /srv, php = \"127.0.0.1:9000\"", "root = /srv", "x: SERVER_SOFTWARE")]
+    [InlineData(
+        Site + "to = \"a:80\", ",
+        "paths { \"*.png\".allow = [], \"/*/admin\".allow = 10.0.0.1 }",
+        "paths { \"/*/admin\".allow = 10.0.0.1, \"*.png\".allow = [] }",
+        "x: an empty guard")]
+    public void Change_is_named_only_for_what_it_affects(string entry, string affected, string unaffected, string change)
+    {
+        Assert.Matches($"since 0.6: {change}", Check($"{entry}{affected} }}", "--since", "0.6"));
+        Assert.DoesNotMatch($"since 0.6: {change}", Check($"{entry}{unaffected} }}", "--since", "0.6"));
+    }
 
     private static string Check(string text, params string[] options)
     {
