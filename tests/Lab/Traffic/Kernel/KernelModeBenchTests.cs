@@ -49,7 +49,7 @@ public sealed class KernelModeBenchTests
             [$"s1 {Address}", $"s1 {Address}", $"s2 {Address}", $"s2 {Address}"],
             udpClients.Select(udpClient => udpClient.Query()).Order());
         var held = Enumerable.Range(0, 4).Select(_ => new LongConnection(Client, Address, Port)).ToArray();
-        Poll.Until(() => node.ShowTable("lb").All(row => row["sessions"] == "2"), "the open connections are shown");
+        Poll.Until(() => node.ShowTable("lb").All(row => row["sessions"] == "4"), "two connections and two UDP flows each are shown");
 
         // Drain a server: existing clients stay, new ones go to the other server.
         RunCommand("set-server", "-backend", "app", "-server", "s1", "-state", "drain");
