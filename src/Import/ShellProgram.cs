@@ -17,10 +17,12 @@ internal sealed partial class ShellProgram
     private const int MaxLineLength = 1000;
 
     private const string Name = @"(?<![\w/.-])(?<program>haproxy|keepalived)(?:\.service)?(?![\w/.-])";
-    private const string CommandStart = @"^(?:[\s({!]|\w+\)|(?:if|elif|then|else|do|exec|nohup|\S*sudo|\S*/env)\s)*";
+    private const string CaseLabel = @"(?:case\s+\S+\s+in\s+)?[\w""'*]+(?:\s*\|\s*[\w""'*]+)*\s*\)";
+    private const string CommandStart = @"^(?:[\s({!]|" + CaseLabel + @"|(?:if|elif|then|else|do|exec|nohup|\S*sudo|\S*/env)\s)*";
     private const string Word = @"[""']?(?<name>[A-Za-z][\w.@-]*)";
 
     private readonly Dictionary<string, string> _variables = [];
+    private readonly Dictionary<string, string> _loopItems = [];
     private readonly HashSet<string> _scripts = [];
     private readonly List<string> _lines = [];
     private readonly List<string> _commands = [];
@@ -38,7 +40,7 @@ internal sealed partial class ShellProgram
     }
 
     /// <summary>Returns the first command that starts, stops, reloads or signals keepalived or haproxy; null if there is none.</summary>
-    public string? FindControlOf(string program) => _commands.Find(command => Controls(command, program));
+    public string? FindControlOf(string program) => _commands.Find(command => Controls(Expand(command, _loopItems), program));
 
     /// <summary>Returns the keys of a track for what the program tests apart from keepalived and HAProxy; null if nothing shows.</summary>
     /// <param name="includesPorts">False if a test of a port is probably a test of HAProxy.</param>
@@ -66,6 +68,12 @@ internal sealed partial class ShellProgram
     private static string FormatScript(string test) =>
         $"type = script, command = \"/bin/sh\", arguments = [\"-c\", {HoconText.Quote(test)}], timeout = 5s, script-user = root";
 
+    private static string Expand(string text, Dictionary<string, string> values)
+    {
+        var expanded = VariablePattern().Replace(text, match => values.GetValueOrDefault(match.Groups["name"].Value, match.Value));
+        return expanded[..Math.Min(expanded.Length, MaxLineLength)].Trim();
+    }
+
     private static bool Controls(string command, string program) =>
         (Names(ManagerPattern(), command, program) && !QueryPattern().IsMatch(command))
         || (KillPattern().IsMatch(command) && Names(TargetPattern(), command, program))
@@ -83,9 +91,7 @@ internal sealed partial class ShellProgram
     {
         foreach (var written in text.Replace("\\\n", " ").Split('\n').Where(line => line.Length <= MaxLineLength))
         {
-            var line = VariablePattern().Replace(
-                NoisePattern().Replace(written, ""), match => _variables.GetValueOrDefault(match.Groups["name"].Value, match.Value));
-            line = line[..Math.Min(line.Length, MaxLineLength)].Trim();
+            var line = Expand(NoisePattern().Replace(written, ""), _variables);
             _lines.Add(line);
             foreach (var command in line.Split([";", "&&", "||"], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
                 AddCommand(command);
@@ -94,6 +100,8 @@ internal sealed partial class ShellProgram
 
     private void AddCommand(string command)
     {
+        if (LoopPattern().Match(command) is { Success: true } loop)
+            _loopItems[loop.Groups["name"].Value] = loop.Groups["items"].Value;
         if (AssignmentPattern().Match(command) is { Success: true } assignment)
         {
             var value = assignment.Groups["value"].Value;
@@ -140,6 +148,9 @@ internal sealed partial class ShellProgram
 
     [GeneratedRegex(@"^(?:(?:export|local|readonly)\s+)?(?<name>\w+)=(?<value>[""'`$].*|\S*)$")]
     private static partial Regex AssignmentPattern();
+
+    [GeneratedRegex(CommandStart + @"for\s+(?<name>\w+)\s+in\s+(?<items>.+)")]
+    private static partial Regex LoopPattern();
 
     [GeneratedRegex(CommandStart + @"(?:\S*/)?(?:echo|printf?|log\w*|mailx?)[\s(]")]
     private static partial Regex MessagePattern();
