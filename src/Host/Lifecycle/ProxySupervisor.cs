@@ -66,6 +66,8 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
             slots.Check(proxy.Counters);
         };
         jobs.Start(_stop.Task, new BackgroundJob("proxy", ProxyMonitor.Interval, check) { WaitsFirst = true });
+        var ports = new SharedPortMonitor(problems);
+        jobs.Start(_stop.Task, new BackgroundJob("ports", SharedPortMonitor.Interval, ports.Check) { WaitsFirst = true });
         if (Environment.GetEnvironmentVariable("WATCHDOG_USEC") is not null)
         {
             var systemd = SystemdNotifier.FromEnvironment(logger);

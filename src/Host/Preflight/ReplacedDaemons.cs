@@ -9,6 +9,8 @@ internal sealed class ReplacedDaemons(string processes = "/proc")
 {
     private const string DefaultKeepalivedFile = "/etc/keepalived/keepalived.conf";
 
+    private readonly ProcessFolder _self = new($"{processes}/self");
+
     /// <summary>Returns null unless one of them competes with a node. Either may stay in use for other addresses and ports.</summary>
     /// <param name="hasPortConflict">True if a port of the node is in use.</param>
     public string? FindError(IReadOnlyCollection<string> vips, bool hasPortConflict)
@@ -28,14 +30,12 @@ internal sealed class ReplacedDaemons(string processes = "/proc")
     public HashSet<int> FindHaproxyPorts()
     {
         const string Listening = "0A";
-        var descriptors = FindProcesses("haproxy")
-            .SelectMany(folder => TryRead(() => string.Join('\n', Directory.GetFileSystemEntries($"{folder}/fd"))).Split('\n'))
-            .Select(link => TryRead(() => new FileInfo(link).LinkTarget)).ToHashSet();
+        var descriptors = FindProcesses("haproxy").SelectMany(process => process.ListDescriptors()).ToHashSet();
         string[] tables = descriptors.Count == 0 ? [] : ["tcp", "tcp6"];
         return
         [
             .. from table in tables
-               from line in TryRead(() => File.ReadAllText($"{processes}/self/net/{table}")).Split('\n')
+               from line in _self.Read($"net/{table}").Split('\n')
                let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
                where fields.Length > 9 && fields[3] == Listening && descriptors.Contains($"socket:[{fields[9]}]")
                select Convert.ToInt32(fields[1].Split(':')[1], 16),
@@ -49,30 +49,12 @@ internal sealed class ReplacedDaemons(string processes = "/proc")
 
     // An address of virtual_ipaddress is the first word of its line, or follows the brace.
     private static bool MentionsAny(string file, IReadOnlyCollection<string> vips) =>
-        Regex.Matches(TryRead(() => File.ReadAllText(file)), @"(?m)^(?:[^#!\n]*\{)?\s*([0-9a-fA-F:.]+)")
+        Regex.Matches(ProcessFolder.TryRead(() => File.ReadAllText(file)), @"(?m)^(?:[^#!\n]*\{)?\s*([0-9a-fA-F:.]+)")
             .Any(match => IPAddress.TryParse(match.Groups[1].Value, out var address) && vips.Contains($"{address}"));
 
     private IEnumerable<string[]> FindCommandLines(string program) =>
-        FindProcesses(program).Select(folder => TryRead(() => File.ReadAllText($"{folder}/cmdline")).Split('\0'));
+        FindProcesses(program).Select(process => process.Read("cmdline").Split('\0'));
 
-    private IEnumerable<string> FindProcesses(string program) =>
-        from folder in Directory.GetDirectories(processes)
-        where TryRead(() => File.ReadAllText($"{folder}/comm")).TrimEnd() == program
-        where NetworkOf(folder) == NetworkOf($"{processes}/self")
-        select folder;
-
-    private static string NetworkOf(string folder) => TryRead(() => new FileInfo($"{folder}/ns/net").LinkTarget);
-
-    // A process may end at any time.
-    private static string TryRead(Func<string?> read)
-    {
-        try
-        {
-            return read() ?? "";
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            return "";
-        }
-    }
+    private IEnumerable<ProcessFolder> FindProcesses(string program) =>
+        ProcessFolder.List(processes).Where(process => process.Name == program && process.Network == _self.Network);
 }

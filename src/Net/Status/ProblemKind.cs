@@ -125,6 +125,7 @@ public enum ProblemKind
     CountersOld,
     InternalError,
     NoSlots,
+    SharedPort,
     Budget,
 
     /// <summary>The kind that reports workers from before an upgrade. It needs no operator, so the status shows it as wanted.</summary>

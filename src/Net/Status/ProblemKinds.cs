@@ -149,6 +149,7 @@ public static class ProblemKinds
         new(ProblemKind.CountersOld),
         new(ProblemKind.InternalError),
         new(ProblemKind.NoSlots),
+        new(ProblemKind.SharedPort),
         new(ProblemKind.Budget, "lb clients"),
         new(ProblemKind.OldWorkers) { Timing = AlertTiming.Never },
 
