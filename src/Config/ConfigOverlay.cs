@@ -8,6 +8,12 @@ namespace HaActors.Config;
 /// <param name="Folder">The folder of the file. Empty if the text is not from a file.</param>
 internal sealed record ConfigDocument(ConfigObject Root, string Folder)
 {
+    /// <summary>Marks the file of a joined node. It is a comment, because an earlier release would refuse a new key.</summary>
+    public const string JoinMark = "# Written by haactors join.";
+
+    /// <summary>True if the file has the <see cref="JoinMark"/>.</summary>
+    public bool IsFromJoin { get; init; }
+
     /// <summary>The full paths of the file and its includes.</summary>
     public IReadOnlyList<string> Files { get; init; } = [];
 

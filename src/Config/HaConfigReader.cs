@@ -129,6 +129,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         {
             Files = [.. text.Paths.Where(path => path.Length > 0)],
             StoredName = StoredName,
+            IsFromJoin = text.Files.Any(each => each.Text.Contains(ConfigDocument.JoinMark, StringComparison.Ordinal)),
         };
         if (file.Length > 0 && FindEnrollment?.Invoke(own) is { } enrollment)
             own = enrollment.ApplyTo(own);

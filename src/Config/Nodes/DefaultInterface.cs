@@ -76,7 +76,7 @@ internal static class DefaultInterface
     }
 
     /// <summary>True for the file of a joined node, which its cluster must reach even if the state folder is lost.</summary>
-    private static bool AwaitsCluster(ConfigDocument file) => ApplyReader.IsEnabledIn(file.Root) && !file.HasSharedKeys;
+    private static bool AwaitsCluster(ConfigDocument file) => file.IsFromJoin && ApplyReader.IsEnabledIn(file.Root);
 
     // The readers report invalid values.
     private static IEnumerable<IPAddress> AddressesIn(ConfigValue? value) => value switch

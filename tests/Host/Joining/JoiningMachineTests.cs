@@ -66,15 +66,17 @@ public sealed class JoiningMachineTests : IDisposable
     }
 
     [Theory]
-    [InlineData("", "ens3")]
-    [InlineData("ha.backends.b.servers.a.address = \"10.0.0.21:80\"", "lo")]
-    public void Only_a_joined_file_finds_its_interface_without_the_state_folder(string sharedKeys, string expected)
+    [InlineData(true, "ens3")]
+    [InlineData(false, "lo")]
+    public void Only_a_joined_file_finds_its_interface_without_the_state_folder(bool isJoined, string expected)
     {
         File.SetUnixFileMode(_files.Write("cluster.key", ClusterKey.GenerateFileText()), UnixFileMode.UserRead);
-        var file = _files.Write("node.conf", $"ha.admin.apply.enabled = on\n{sharedKeys}");
+        var machine = new Interfaces(Machine.ByName.Remove("ens4"));
+        var text = isJoined ? JoinCommand.WriteNodeFile("", "", "ens3", machine) : "ha.admin.apply.enabled = on\n";
 
-        var read = new HaConfigReader(new Interfaces(Machine.ByName.Remove("ens4")), "lb1").ReadFile(file, revision: 1);
+        var read = new HaConfigReader(machine, "lb1").ReadFile(_files.Write("node.conf", text), revision: 1);
 
+        Assert.DoesNotContain("interface", text);
         Assert.Equal(expected, read.Settings!.Services.Node.Interface);
     }
 

@@ -154,19 +154,20 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
         return (read.Settings!, differs);
 
         ConfigResult Read(string localKeys) =>
-            staged.Write(offer, WriteNodeFile(localKeys, link), key, members, new HaConfigReader(_interfaces, host));
+            staged.Write(offer, WriteNodeFile(localKeys, Name, link, _interfaces), key, members, new HaConfigReader(_interfaces, host));
     }
 
     private static ConfigObject? ValuesOf(ConfigResult read) =>
         read is { Overlay: { } overlay, Own: { } own } ? ConfigOverlay.Merge(overlay.Written, own.Root) : null;
 
     // With this file, the node follows its cluster again even after it has lost its state folder. It then finds only a sole interface.
-    private string WriteNodeFile(string localKeys, string link)
+    internal static string WriteNodeFile(string localKeys, string givenName, string link, Interfaces interfaces)
     {
-        var name = Name.Length > 0 ? $"ha.node.name = {HoconText.Quote(Name)}\n" : "";
-        var isFound = DefaultInterface.Find(_interfaces, nodes: [], vips: [])?.Interface == link;
+        var name = givenName.Length > 0 ? $"ha.node.name = {HoconText.Quote(givenName)}\n" : "";
+        var isFound = DefaultInterface.Find(interfaces, nodes: [], vips: [])?.Interface == link;
         var choice = isFound ? "" : $"ha.node.interface = {HoconText.Quote(link)}\n";
         return $"""
+            {ConfigDocument.JoinMark} Keep this line: it lets the cluster reach a node that has lost its state folder.
             # The settings of this machine. The cluster holds the sites and VIPs; change them with `haactors edit`.
             {localKeys}
             {name}{choice}ha.admin.apply.enabled = on
