@@ -139,6 +139,26 @@ public sealed class StatusReportTests
     }
 
     [Fact]
+    public void Blocked_cluster_port_is_the_cause_of_an_unreachable_node()
+    {
+        var status = StatusReport.Evaluate(Evaluate(Healthy).Observations with
+        {
+            Nodes = [new("h2", "", NodeStatus.Unreachable, 100, 0, false, 0, 0, 0, 0, 0, 0, "")],
+            Problems = [new(ProblemKind.ClusterPort, ProblemSeverity.Warning, "port 4053 is blocked", "") { Nodes = ["h2"] }],
+        });
+
+        Assert.Equal("port 4053 is blocked", Assert.Single(status.Causes).Text);
+    }
+
+    [Fact]
+    public void Returning_server_is_not_down_because_of_its_passed_check()
+    {
+        _server = _server with { State = HealthState.GoingUp, Last = new(ProbeCode.L4OK, "", default) };
+
+        Assert.Equal($"{FailedCheck.Returning} on h1", Assert.Single(Evaluate(Healthy).Causes).Evidence);
+    }
+
+    [Fact]
     public void Problem_of_a_later_release_keeps_its_name()
     {
         var snapshot = Healthy.Reporting("h2", report => report with { Problems = [new("new", "a", false, "", 0)] });

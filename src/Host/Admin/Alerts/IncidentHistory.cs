@@ -80,7 +80,7 @@ internal sealed class IncidentHistory
                 latest = run;
         }
 
-        if (!latest.IsOpen || Now - latest.End > RunRecorder.MaxPauseMilliseconds)
+        if (latest.End < Now && !runs.Exists(run => run.IsOpen && Now - run.End <= RunRecorder.MaxPauseMilliseconds))
             yield return DescribeGap(latest) with { IsOpen = true };
     }
 

@@ -185,9 +185,12 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         var entry = Describe(cause, StartOf(history.Since));
         if (_settings.MinLevel == AlertLevel.Bad)
             return entry.IsBad ? new(entry, _now - history.LevelSince, wait) : null;
+
+        // The time of a warning does not turn a restart in which no client has failed into an outage.
+        var age = _now - (entry.IsBad && history.Failed.Total == TimeSpan.Zero ? history.LevelSince : history.Since);
         var present = history.Present;
-        if (present.Total < Window / 4 || present.First >= history.Since || _now - history.Since >= wait)
-            return new(entry, _now - history.Since, wait);
+        if (present.Total < Window / 4 || present.First >= history.Since || age >= wait)
+            return new(entry, age, wait);
 
         // No series of deployments keeps a server away for this long, even if no client has failed.
         return new(entry with { IsBad = false, Text = Repeatedly + entry.Text, Since = StartOf(present.First) }, present.Total, Window / 4);

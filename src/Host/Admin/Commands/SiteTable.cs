@@ -10,7 +10,7 @@ namespace HaActors.Host.Admin.Commands;
 /// <summary>A row of <c>site show</c>.</summary>
 /// <param name="State">
 /// At the nodes where its clients arrive: up; degraded if a server is down, or if a path, one of the nodes or many requests fail; down if
-/// none of them can serve the site itself.
+/// none of them can serve the site itself, or all its requests fail.
 /// </param>
 /// <param name="Servers">Usable and configured server addresses, as in <c>1/2</c>. Empty if the site needs no server.</param>
 /// <param name="Rate">Requests in the last second, on all nodes.</param>

@@ -66,6 +66,16 @@ public sealed class IncidentHistoryTests
     }
 
     [Fact]
+    public void Peer_that_has_just_stopped_does_not_make_a_running_node_offline()
+    {
+        _clock.AdvanceSeconds(2);
+
+        _table.Merge([new(IncidentKind.Run, "", "h2", _table.Now - Minute, "") { End = _table.Now - 1000 }]);
+
+        Assert.Equal("", List(""));
+    }
+
+    [Fact]
     public void Outage_that_two_nodes_record_counts_once_and_only_for_its_sites()
     {
         Run(100);

@@ -135,6 +135,17 @@ public sealed class IncidentTrackerTests : AlertScenario
         Assert.Equal(alerts, Sent.Count(title => title == "h1 CRITICAL: repeatedly: a is down"));
     }
 
+    [Theory]
+    [InlineData(9, 0)]
+    [InlineData(15, 1)]
+    public void Warning_that_turns_into_an_outage_is_critical_once_no_request_can_be_held(int seconds, int alerts)
+    {
+        Run(27, Server);
+        Run(seconds, Outage with { About = SubjectKind.Server });
+
+        Assert.Equal(Enumerable.Repeat("CRITICAL", alerts), Cluster.Delivered.Select(each => each.Alert.Label));
+    }
+
     [Fact]
     public void Duration_includes_the_time_without_evidence()
     {

@@ -25,8 +25,10 @@ internal sealed class Headline(StatusReport status)
 
         var hosts = worst.Where(IsDeadServer).Select(HostOf).ToHashSet();
         var lost = hosts.Select(FindLostNode).OfType<string>().Select(AlertView.KeyOfNode).ToHashSet();
+        var keys = worst.Select(finding => finding.Key).ToHashSet();
         var covered = status.Findings.Where(finding => lost.Contains(finding.Key)).Union(worst)
-            .Union(status.Findings.Where(finding => IsDeadServer(finding) && hosts.Contains(HostOf(finding)))).ToList();
+            .Union(status.Findings.Where(each => keys.Contains(each.Key) || (IsDeadServer(each) && hosts.Contains(HostOf(each)))))
+            .ToList();
         var since = worst.Select(finding => finding.Since).Where(time => time.Length > 0).Min(StringComparer.Ordinal) ?? "";
         var text = $"{DescribeEffect(worst, level)}: {NameList.Format(ListCauses(worst), MaxCauses)}";
         var headline = new StatusLine(level, "headline", text, since, "")
