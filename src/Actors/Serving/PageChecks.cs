@@ -21,6 +21,7 @@ internal static class PageChecks
         var isSecure = site?.UsesTls ?? map.FrontendsOf(backend.Name).Any(frontend => frontend.Tls is not null);
         var headers = ListHeaders(backend, health, isSecure);
         var host = headers.Remove("Host", out var configured) ? configured : health?.Host ?? HostOf(site);
+        headers.TryAdd("X-Forwarded-Host", HostOf(site) ?? "");
         var tls = backend.Tls is { } used && !server.SkipsTls ? new TlsSettings(used.Sni, used.Verify, used.CaFile, TimeSpan.Zero) : null;
         var request = new HttpProbeSettings("GET", health?.Uri ?? "/", host, [new(100, 499)], tls)
         {
@@ -40,6 +41,7 @@ internal static class PageChecks
         {
             ["User-Agent"] = "haactors-status",
             ["X-Forwarded-For"] = "127.0.0.1",
+            ["X-Real-IP"] = "127.0.0.1",
             ["X-Forwarded-Proto"] = scheme,
             ["X-Forwarded-Prefix"] = backend.Http.Route?.StrippedPrefix ?? "",
             ["Forwarded"] = backend.Http.Forwarded ? $"proto={scheme};for=127.0.0.1" : "",

@@ -1,0 +1,31 @@
+using HaActors.Actors.Model;
+using HaActors.Actors.Serving;
+using HaActors.Net.Model.Checks;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Admin.Situations;
+
+public sealed class PageChecksTests
+{
+    [Theory]
+    [InlineData("", "/")]
+    [InlineData("health = /up", "/up")]
+    public void Probe_of_a_site_has_its_host_and_the_headers_of_its_visitors(string health, string uri)
+    {
+        var settings = TestConfig.ReadValid($$"""
+            ha.node { name = h1, interface = eth0 }
+            ha.sites."shop.test" { to = "10.0.0.21:80", https = off, request-headers.X-Tenant = a, {{health}} }
+            """).Services;
+        var backend = settings.Backends.Single(each => each.NeedsServers);
+
+        var request = ((PageProbeSettings)PageChecks.Create(ServiceMap.Of(settings), backend, backend.Servers[0]).Probe).Request;
+
+        Assert.Equal(("GET", "shop.test", uri, true), (request.Method, request.Host, request.Uri, PageChecks.ResemblesVisit(backend)));
+        Assert.Equal(
+            [
+                "User-Agent: haactors-status", "X-Forwarded-For: 127.0.0.1", "X-Forwarded-Host: shop.test", "X-Forwarded-Proto: http",
+                "X-Real-IP: 127.0.0.1", "X-Tenant: a",
+            ],
+            request.Headers.Order(StringComparer.Ordinal));
+    }
+}
