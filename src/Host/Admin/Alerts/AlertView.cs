@@ -20,6 +20,9 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
     /// <summary>If this node has lost its own network, the members that it misses. They may be running and serving.</summary>
     public IReadOnlyList<string> CutOffFrom { get; init; } = [];
 
+    /// <summary>True if this node has a fault of its network, and a member without one is still listed as up.</summary>
+    public bool HasBetterWitness { get; init; }
+
     public static AlertView From(StatusReport status)
     {
         var seen = status.Observations;
@@ -28,8 +31,9 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
         // An owner comes first, because a standby may have no route out.
         var senders = seen.Nodes.Where(row => row.Status == NodeStatus.Up && (row.Name != node || status.IsComplete))
             .OrderBy(row => row.Vips == 0).Select(row => row.Name).ToList();
-        var isCutOff = senders.TrueForAll(sender => sender == node)
-            && seen.Problems.Any(problem => problem.Kind is ProblemKind.Isolated or ProblemKind.CannotOwn && problem.Nodes.Contains(node));
+        var impaired = seen.Problems.Where(problem => problem.Kind is ProblemKind.Isolated or ProblemKind.CannotOwn)
+            .SelectMany(problem => problem.Nodes).ToHashSet();
+        var isCutOff = impaired.Contains(node) && senders.TrueForAll(sender => sender == node);
 
         // The end of a worker is reported as a notice instead.
         var causes = status.Causes.Where(cause => cause.Problem != ProblemKind.WorkerEnded)
@@ -38,6 +42,7 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
         {
             Unserved = [.. status.Entries.Where(entry => !entry.IsServed || entry.IsUnconfirmed).Select(entry => entry.Name)],
             Errors = CountErrors(status),
+            HasBetterWitness = impaired.Contains(node) && !impaired.IsSupersetOf(senders),
             CutOffFrom = isCutOff ? [.. seen.Nodes.Select(row => row.Name).Where(name => name != node)] : [],
         };
     }

@@ -22,11 +22,14 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
     // From the fourth outage in ten minutes on, one that follows closely continues the previous one.
     private const long SeriesMilliseconds = 600_000, ReturnMilliseconds = 60_000;
 
+    // After its network has returned, a node needs this long to learn what the others serve.
+    private const long RejoinMilliseconds = 15_000;
+
     private readonly ClientFailures _failures = new();
     private Dictionary<(IncidentKind Kind, string Key), Sighting> _seen = [];
     private StatusReport _status = null!;
     private AlertView _view = null!;
-    private long _now;
+    private long _now, _mayBeginAt;
 
     /// <summary>True while an incident may begin or end without a change of the cluster.</summary>
     public bool IsWaiting { get; private set; }
@@ -36,6 +39,8 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
     {
         (_status, _view, _now) = (status, view, table.Now);
         IsWaiting = true;
+        if (view.HasBetterWitness || view.CutOffFrom.Count > 0)
+            _mayBeginAt = _now + RejoinMilliseconds;
         if (!status.IsComplete || view.CutOffFrom.Count > 0)
         {
             _seen.Clear();
@@ -50,7 +55,7 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
         var unrecorded = _seen.Where(each => !known[each.Key].Any(entry => entry.IsOpen)).ToList();
         table.Write(
         [
-            .. unrecorded.Where(each => IsDue(each.Value, delay)).Select(each => Begin(each.Value, known[each.Key])),
+            .. unrecorded.Where(each => _now >= _mayBeginAt && IsDue(each.Value, delay)).Select(each => Begin(each.Value, known[each.Key])),
             .. open.Where(entry => entry.Node == node || !view.Senders.Contains(entry.Node)).Select(Review).OfType<Incident>(),
             .. UpdateCatalog(known[(IncidentKind.Catalog, "")].FirstOrDefault(entry => entry.Node == node)),
         ]);
