@@ -89,13 +89,6 @@ public abstract class ActorTest : IAsyncLifetime
         }
     }
 
-    protected static async Task UntilAsync(Func<bool> condition)
-    {
-        using var limit = new CancellationTokenSource(TestTimeout);
-        while (!condition())
-            await Task.Delay(10, limit.Token);
-    }
-
     /// <summary>A snapshot in which h1 to hN are members, have reported and own the VIPs that the plan assigns to them.</summary>
     protected static ClusterSnapshot CreateSnapshot(int nodes, Plan plan, int leader = 1) => Snapshots.Of(nodes, plan, leader);
 

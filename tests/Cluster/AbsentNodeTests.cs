@@ -1,5 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -53,7 +54,7 @@ public sealed class AbsentNodeTests
         (await node.AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;
 
     /// <param name="queriedNodes">The nodes to query; empty for all running nodes.</param>
-    private static Task WaitForNodeTableAsync(TestCluster cluster, string table, params string[] queriedNodes) => TestCluster.UntilAsync(
+    private static Task WaitForNodeTableAsync(TestCluster cluster, string table, params string[] queriedNodes) => Poll.UntilAsync(
         async () =>
         {
             var nodes = cluster.RunningNodes.Where(node => queriedNodes.Length == 0 || queriedNodes.Contains(node.Name));

@@ -1,6 +1,7 @@
 using System.Net;
 using Akka.Actor;
 using HaActors.Actors.Messages;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -18,7 +19,7 @@ public sealed class BanTests
         await cluster.AllUpAsync();
         foreach (var client in new[] { Kept, Lifted, Shortened })
             await BanAsync(cluster["h1"], client, TimeSpan.FromHours(1));
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster.RunningNodes.All(node => IsBanned(node, Kept) && IsBanned(node, Lifted) && IsBanned(node, Shortened)),
             "three bans everywhere");
         var expiries = await BansAsync(cluster["h1"]);
@@ -29,7 +30,7 @@ public sealed class BanTests
             await BanAsync(cluster["h3"], BannedOnMinority, TimeSpan.FromHours(3));
             await BanAsync(cluster["h1"], Shortened, TimeSpan.FromSeconds(1));
             Assert.True((await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new ClientMessages.RemoveBan(Network(Lifted)))).Accepted);
-            await TestCluster.UntilAsync(
+            await Poll.UntilAsync(
                 () => !IsBanned(cluster["h1"], Shortened) && !IsBanned(cluster["h1"], Lifted) && IsBanned(cluster["h2"], BannedOnMajority),
                 "what h1 and h2 agree on");
             Assert.True(
@@ -61,7 +62,7 @@ public sealed class BanTests
         Assert.Equal(before[Kept], bans[Kept]);
     }
 
-    private static Task SameEverywhereAsync(TestCluster cluster) => TestCluster.UntilAsync(
+    private static Task SameEverywhereAsync(TestCluster cluster) => Poll.UntilAsync(
         async () =>
         {
             var bans = await Task.WhenAll(cluster.RunningNodes.Select(BansAsync));

@@ -4,6 +4,7 @@ using HaActors.Net.Discovery;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -63,7 +64,7 @@ public sealed class BarrierTests : IAsyncLifetime
         plane.Resumed = new TaskCompletionSource().Task;
 
         var reply = _cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Drain, null));
-        await TestCluster.UntilAsync(() => plane.Pools["app"].Servers.Length == 1, "the worker is sent the pool");
+        await Poll.UntilAsync(() => plane.Pools["app"].Servers.Length == 1, "the worker is sent the pool");
         Assert.False(reply.IsCompleted);
         silence.SetResult();
 

@@ -5,6 +5,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model.Vips;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 using ClusterExtension = Akka.Cluster.Cluster;
 
 namespace HaActors.Cluster.Tests;
@@ -44,7 +45,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
 
         _nodes[0].Join(_nodes[1].Address);
 
-        await TestCluster.UntilAsync(() => _views.Any(view => view.SelfIsUp), "it is a member");
+        await Poll.UntilAsync(() => _views.Any(view => view.SelfIsUp), "it is a member");
         Assert.All(_views.Where(view => !view.Nodes.IsEmpty), view => Assert.Equal(["h1", "h2", "h3"], view.Nodes.Keys));
     }
 
@@ -54,7 +55,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
         await FormAsync(_nodes);
         var last = _nodes[2];
         Watch(last);
-        await TestCluster.UntilAsync(() => !_views.IsEmpty, "it is watched");
+        await Poll.UntilAsync(() => !_views.IsEmpty, "it is watched");
 
         ClusterExtension.Get(last.System).Down(last.Address);
 
@@ -69,11 +70,11 @@ public sealed class ClusterWatchTests : IAsyncLifetime
         await FormAsync(_nodes[..1]);
         var (system, address) = (_nodes[0].System, _nodes[0].Address);
         Watch(_nodes[0]);
-        await TestCluster.UntilAsync(() => !_views.IsEmpty, "it is watched");
+        await Poll.UntilAsync(() => !_views.IsEmpty, "it is watched");
 
         system.EventStream.Publish(new DisassociatedEvent(address, address, true));
 
-        await TestCluster.UntilAsync(() => !_disconnected.IsEmpty, "it is told");
+        await Poll.UntilAsync(() => !_disconnected.IsEmpty, "it is told");
     }
 
     private static async Task FormAsync(TestNode[] nodes)
@@ -81,7 +82,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
         foreach (var node in nodes)
             node.Join(nodes[0].Address);
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => nodes.All(node =>
                 ClusterExtension.Get(node.System).State.Members.Count(member => member.Status == Akka.Cluster.MemberStatus.Up)
                 == nodes.Length),

@@ -1,5 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -14,9 +15,9 @@ public sealed class DrainTests
 
         var reply = await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode("h3", true));
         Assert.True(reply.Accepted, reply.Text);
-        await TestCluster.UntilAsync(() => !cluster.Lan.Owners.Values.Contains("h3") && cluster.ImbalanceWithout("h3") <= 1, "h3 is empty");
+        await Poll.UntilAsync(() => !cluster.Lan.Owners.Values.Contains("h3") && cluster.ImbalanceWithout("h3") <= 1, "h3 is empty");
         await ShowsDrainedAsync(cluster, "h3");
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster["h3"].DataPlane.IsStopping == true && cluster["h2"].DataPlane.IsStopping == false, "the data planes know");
 
         cluster.Restart(await cluster.CrashAsync("h3"));
@@ -25,7 +26,7 @@ public sealed class DrainTests
 
         var leader = await cluster.LeaderAsync();
         await cluster.CrashAsync(leader == "h3" ? "h1" : leader);
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await NodesAsync(cluster.RunningNodes.First(node => node.Name != "h3")))
                 .Count(row => row.Status != NodeStatus.Down) == 3,
             "the lost one is given up");
@@ -34,8 +35,8 @@ public sealed class DrainTests
 
         reply = await cluster["h3"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode("h3", false));
         Assert.True(reply.Accepted, reply.Text);
-        await TestCluster.UntilAsync(() => cluster.Imbalance() == 0, "h3 has its share");
-        await TestCluster.UntilAsync(() => cluster["h3"].DataPlane.IsStopping == false, "its data plane knows");
+        await Poll.UntilAsync(() => cluster.Imbalance() == 0, "h3 has its share");
+        await Poll.UntilAsync(() => cluster["h3"].DataPlane.IsStopping == false, "its data plane knows");
     }
 
     [Fact]
@@ -65,7 +66,7 @@ public sealed class DrainTests
             await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode("h9", true)));
     }
 
-    private static Task ShowsDrainedAsync(TestCluster cluster, string drained) => TestCluster.UntilAsync(
+    private static Task ShowsDrainedAsync(TestCluster cluster, string drained) => Poll.UntilAsync(
         async () =>
         {
             var tables = await Task.WhenAll(cluster.RunningNodes.Select(NodesAsync));

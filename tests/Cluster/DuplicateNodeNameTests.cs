@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -16,7 +17,7 @@ public sealed class DuplicateNodeNameTests
             second.Join(first);
             foreach (var queried in new[] { cluster["h1"], cluster["h2"], second })
             {
-                await TestCluster.UntilAsync(
+                await Poll.UntilAsync(
                     async () =>
                         (await queried.AskAsync<EventMessages.EventTable>(new EventMessages.GetEvents(100, "h2", 0))).Rows.Any(row =>
                             row.Text.Contains("are both called h2", StringComparison.Ordinal)

@@ -2,6 +2,7 @@ using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -26,7 +27,7 @@ public sealed class GuardianTests
         Assert.NotEmpty((await node.AskAsync<AdminMessages.CounterTable>(AdminMessages.GetCounters.Instance)).Rows);
         Assert.Equal(vips, await ChildAsync(node, "vips"));
 
-        Task TablesAreCompleteAsync() => TestCluster.UntilAsync(
+        Task TablesAreCompleteAsync() => Poll.UntilAsync(
             async () =>
                 (await node.AskAsync<AdminMessages.ServerTable>(
                     AdminMessages.GetServers.Instance)).Rows.Count(row => row.State == "up") == 3
@@ -46,7 +47,7 @@ public sealed class GuardianTests
 
         node.System.Stop(child);
 
-        await TestCluster.UntilAsync(async () => !child.Equals(await ChildAsync(node, name)), $"{name} has a successor");
+        await Poll.UntilAsync(async () => !child.Equals(await ChildAsync(node, name)), $"{name} has a successor");
         Assert.Equal(isCritical, !vips.Equals(await ChildAsync(node, "vips")));
     }
 
@@ -82,7 +83,7 @@ public sealed class GuardianTests
     {
         IActorRef? child = null;
         var selection = node.System.ActorSelection($"/user/ha/{name}");
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => (child = (await selection.Ask<ActorIdentity>(new Identify(name), TestCluster.WaitTimeout)).Subject) is not null,
             $"{name} is running");
         return child!;

@@ -1,5 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -26,17 +27,17 @@ public sealed class HandoverDeathTests
 
         Assert.True((await cluster[commandNode].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip("v1", newOwner))).Accepted);
         if (step == "draining")
-            await TestCluster.UntilAsync(() => cluster.Lan.Owners["v1"] == newOwner, $"{newOwner} has v1");
+            await Poll.UntilAsync(() => cluster.Lan.Owners["v1"] == newOwner, $"{newOwner} has v1");
 
         await cluster.CrashAsync(ownerDies ? owner : newOwner);
         busy.Handover.Release();
         foreach (var node in cluster.RunningNodes)
             node.Handover.Connections = 0;
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster.RunningNodes.Any(node => node.Name == cluster.Lan.Owners.GetValueOrDefault("v1")), "v1 has a living owner");
         await cluster.WaitForHandoversAsync();
-        await TestCluster.UntilAsync(() => cluster.Imbalance() <= 1 && cluster.Lan.Owners.Count == 3, "all have one, even");
+        await Poll.UntilAsync(() => cluster.Imbalance() <= 1 && cluster.Lan.Owners.Count == 3, "all have one, even");
         await cluster.WaitForHandoversAsync();
     }
 
@@ -50,7 +51,7 @@ public sealed class HandoverDeathTests
         {
             // Move v1 off the leader first.
             Assert.True((await cluster[leader].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip("v1", others[0]))).Accepted);
-            await TestCluster.UntilAsync(() => cluster.Lan.Owners["v1"] == others[0], $"{others[0]} has v1");
+            await Poll.UntilAsync(() => cluster.Lan.Owners["v1"] == others[0], $"{others[0]} has v1");
             await cluster.WaitForHandoversAsync();
             return (others[0], others[1], leader);
         }

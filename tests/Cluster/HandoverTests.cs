@@ -1,5 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -19,8 +20,8 @@ public sealed class HandoverTests
         var moved = await cluster[from].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip("v1", to));
         Assert.True(moved.Accepted, moved.Text);
 
-        await TestCluster.UntilAsync(() => cluster.Lan.Owners["v1"] == to, $"{to} owns v1");
-        await TestCluster.UntilAsync(() => cluster[from].Handover.Plan.Moved.Contains("v1"), $"{from} drains v1");
+        await Poll.UntilAsync(() => cluster.Lan.Owners["v1"] == to, $"{to} owns v1");
+        await Poll.UntilAsync(() => cluster[from].Handover.Plan.Moved.Contains("v1"), $"{from} drains v1");
         cluster[from].Handover.Connections = 0;
         await cluster.WaitForHandoversAsync();
         Assert.Empty(cluster[from].HandoverCalls("v1"));
@@ -38,7 +39,7 @@ public sealed class HandoverTests
 
         await cluster[from].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip("v1", to));
 
-        await TestCluster.UntilAsync(() => cluster.Lan.Owners["v1"] == to, $"{to} owns v1");
+        await Poll.UntilAsync(() => cluster.Lan.Owners["v1"] == to, $"{to} owns v1");
     }
 
     [Fact]
@@ -52,7 +53,7 @@ public sealed class HandoverTests
         stopping.Handover.Connections = 1;
 
         var stop = stopping.AskAsync<GuardianMessages.StoppedGracefully>(new GuardianMessages.StopGracefully(TestCluster.WaitTimeout));
-        await TestCluster.UntilAsync(() => cluster.Lan.Owners[own] == "h1", "h1 owns it");
+        await Poll.UntilAsync(() => cluster.Lan.Owners[own] == "h1", "h1 owns it");
         Assert.True(cluster["h1"].Handover.Lists(stopping.Handover) && stopping.Handover.Holds(own));
         Assert.False(stop.IsCompleted);
         stopping.Handover.Connections = 0;

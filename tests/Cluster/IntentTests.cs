@@ -2,6 +2,7 @@ using System.Net;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -22,12 +23,12 @@ public sealed class IntentTests
             await SetAsync(cluster["h1"], "s2", AdminState.Drain, null);
         });
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster.RunningNodes.Select(node => node.Intent.Current.Overrides).All(servers =>
                 (servers.StateOf("app", "s1"), servers.WeightOf("app", "s1", 100), servers.StateOf("app", "s2"))
                 == (AdminState.Maint, 50, AdminState.Drain)),
             "all nodes have the commands of both sides");
-        await TestCluster.UntilAsync(async () => (await ConflictsAsync(cluster["h2"])).Any(), "the conflict is an event");
+        await Poll.UntilAsync(async () => (await ConflictsAsync(cluster["h2"])).Any(), "the conflict is an event");
         Assert.Contains("server-state app/s2: \"maint\" from h3 was discarded", Assert.Single(await ConflictsAsync(cluster["h2"])));
     }
 
@@ -41,7 +42,7 @@ public sealed class IntentTests
 
         cluster.Start("h3", intent: stored);
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster.Loads().GetValueOrDefault("h3") == 3 && !cluster.Loads().ContainsKey("h2"), "h2 is drained");
     }
 
@@ -56,7 +57,7 @@ public sealed class IntentTests
         await SetAsync(cluster["h3"], "s1", AdminState.Maint, null);
         await cluster.CrashAsync("h3");
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster.RunningNodes.All(node => node.Intent.Current.Overrides.StateOf("app", "s1") == AdminState.Maint),
             "the others have it");
     }

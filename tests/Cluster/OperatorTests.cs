@@ -7,6 +7,7 @@ using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Limits;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -22,8 +23,8 @@ public sealed class OperatorTests
 
         var reply = await cluster["h3"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip(moved, "h2"));
         Assert.True(reply.Accepted, reply.Text);
-        await TestCluster.UntilAsync(() => cluster.Lan.Owners[moved] == "h2", "the address is on h2");
-        await TestCluster.UntilAsync(() => cluster.Imbalance() == 0, "another took its place");
+        await Poll.UntilAsync(() => cluster.Lan.Owners[moved] == "h2", "the address is on h2");
+        await Poll.UntilAsync(() => cluster.Imbalance() == 0, "another took its place");
 
         reply = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.ReleaseVip(moved));
         Assert.True(reply.Accepted, reply.Text);
@@ -58,12 +59,12 @@ public sealed class OperatorTests
         await PoolsAreAsync(cluster, "s2");
 
         var crashed = await cluster.CrashAsync("h2");
-        await TestCluster.UntilAsync(() => cluster.Lan.Owners.Values.All(owner => owner != "h2"), "the others took over");
+        await Poll.UntilAsync(() => cluster.Lan.Owners.Values.All(owner => owner != "h2"), "the others took over");
         cluster.Restart(crashed);
         await PoolsAreAsync(cluster, "s2");
         await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "", AdminState.Ready, 7));
         await PoolsAreAsync(cluster, "s1 s2");
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster.RunningNodes.All(node => node.DataPlane.Pools["app"].Servers.All(server => server.Weight == 7)),
             "the weight everywhere");
     }
@@ -77,7 +78,7 @@ public sealed class OperatorTests
             .ToImmutableArray();
         await using var cluster = new TestCluster { Backend = Samples.Backend with { Check = null, Servers = servers } };
         await cluster.StartAsync(2);
-        await TestCluster.UntilAsync(() => cluster.RunningNodes.All(node => node.DataPlane.Pools.ContainsKey("app")), "the pools");
+        await Poll.UntilAsync(() => cluster.RunningNodes.All(node => node.DataPlane.Pools.ContainsKey("app")), "the pools");
 
         var reply = await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "", AdminState.Ready, 7));
 
@@ -87,7 +88,7 @@ public sealed class OperatorTests
         cluster.Restart(crashed);
         await WaitForWeightsAsync();
 
-        Task WaitForWeightsAsync() => TestCluster.UntilAsync(
+        Task WaitForWeightsAsync() => Poll.UntilAsync(
             () =>
                 cluster.RunningNodes.Count() == 2 && cluster.RunningNodes.All(node => node.DataPlane.Pools.TryGetValue("app", out var pool)
                     && pool.Servers.Length == servers.Length && pool.Servers.All(server => server.Weight == 7)),
@@ -122,16 +123,16 @@ public sealed class OperatorTests
         foreach (var entry in entries)
             cluster["h1"].DataPlane.PendingStickChanges.Enqueue(entry);
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster.RunningNodes.All(node => node.DataPlane.StickEntries.Count == entries.Length), "the entries everywhere");
 
         // Entries recorded on a node before it crashes survive on the others and return to it when it restarts.
         var crashed = await cluster.CrashAsync("h1");
         cluster["h2"].DataPlane.PendingStickChanges.Enqueue(entries[0] with { Server = "s9", UsedUnixMs = 5000 });
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster["h3"].DataPlane.StickEntries[("app", entries[0].Key)].Server == "s9", "a change while the node is away");
         cluster.Restart(crashed);
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster["h1"].DataPlane.StickEntries.Count == entries.Length, "the entries on the node that came back");
         Assert.Equal("s9", cluster["h1"].DataPlane.StickEntries[("app", entries[0].Key)].Server);
         Assert.Equal(
@@ -150,18 +151,18 @@ public sealed class OperatorTests
             cluster[node].DataPlane.Guard.Bans.Contains(IPAddress.Parse(address).GetAddressBytes());
 
         await BanAsync("h1", "192.0.2.0/24");
-        await TestCluster.UntilAsync(() => cluster.RunningNodes.All(node => IsBanned(node.Name, "192.0.2.7")), "the ban everywhere");
+        await Poll.UntilAsync(() => cluster.RunningNodes.All(node => IsBanned(node.Name, "192.0.2.7")), "the ban everywhere");
 
         var crashed = await cluster.CrashAsync("h1");
         await BanAsync("h2", "198.51.100.1/32");
         cluster.Restart(crashed);
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => IsBanned("h1", "192.0.2.7") && IsBanned("h1", "198.51.100.1"), "the bans on the node that came back");
 
         var lifted =
             await cluster["h3"].AskAsync<AdminMessages.ChangeResult>(new ClientMessages.RemoveBan(IPNetwork.Parse("192.0.2.0/24")));
         Assert.Equal("192.0.2.0/24 is no longer banned", lifted.Text);
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster.RunningNodes.All(node => !IsBanned(node.Name, "192.0.2.7")), "the end of the ban everywhere");
         Assert.Equal(
             "198.51.100.1",
@@ -189,7 +190,7 @@ public sealed class OperatorTests
                 table.Count(source, Environment.TickCount64, 1);
         }
 
-        await TestCluster.UntilAsync(() => tables.Keys.All(IsOver), "33 of 30 connections on every node");
+        await Poll.UntilAsync(() => tables.Keys.All(IsOver), "33 of 30 connections on every node");
         Assert.All(tables.Values, table => Assert.False(table.IsExceeded(other, Environment.TickCount64)));
     }
 
@@ -202,10 +203,10 @@ public sealed class OperatorTests
 
         cluster["h1"].DataPlane.PendingStickChanges.Enqueue(new StickEntry("app", "192.0.2.1", "s1", 1000));
         cluster["h1"].DataPlane.PendingStickChanges.Enqueue(new StickEntry("app", "192.0.2.2", "s1", 1000));
-        await TestCluster.UntilAsync(() => cluster["h2"].DataPlane.Refused > 0, "what h2 has no table for");
+        await Poll.UntilAsync(() => cluster["h2"].DataPlane.Refused > 0, "what h2 has no table for");
         cluster["h2"].DataPlane.HasStickTables = true;
 
-        await TestCluster.UntilAsync(() => cluster["h2"].DataPlane.StickEntries.Count == 2, "the entries");
+        await Poll.UntilAsync(() => cluster["h2"].DataPlane.StickEntries.Count == 2, "the entries");
         var shown = await cluster["h2"].AskAsync<AdminMessages.StickEntries>(new AdminMessages.GetStickEntries("app", "192.0.2.2", null));
         Assert.Equal(("192.0.2.2", "s1"), (Assert.Single(shown.Rows).Key, shown.Rows[0].Server));
         var none = await cluster["h2"].AskAsync<AdminMessages.StickEntries>(new AdminMessages.GetStickEntries("mail", null, null));
@@ -223,7 +224,7 @@ public sealed class OperatorTests
 
         foreach (var node in cluster.RunningNodes)
         {
-            await TestCluster.UntilAsync(
+            await Poll.UntilAsync(
                 async () => (await node.AskAsync<AdminMessages.ServerTable>(AdminMessages.GetServers.Instance)).Rows[0] is
                 { Sessions: 7, Total: 30, PerNode: "h1:3/10 h2:4/20" },
                 $"the sums on {node.Name}");
@@ -244,7 +245,7 @@ public sealed class OperatorTests
         Assert.Equal(new AdminMessages.ChangeResult(false, reason), reply);
     }
 
-    private static Task PoolsAreAsync(TestCluster cluster, string servers) => TestCluster.UntilAsync(
+    private static Task PoolsAreAsync(TestCluster cluster, string servers) => Poll.UntilAsync(
         () => cluster.RunningNodes.All(node => node.DataPlane.Pools.TryGetValue("app", out var pool)
             && string.Join(' ', pool.Servers.Select(server => server.Name)) == servers),
         $"pools of {servers} everywhere");
@@ -259,7 +260,7 @@ public sealed class OperatorTests
         Assert.All(vips.Rows, row => Assert.Equal(row.Owner, row.Ranking.Split(' ')[0]));
         foreach (var node in cluster.RunningNodes)
         {
-            await TestCluster.UntilAsync(
+            await Poll.UntilAsync(
                 async () =>
                 {
                     var nodes = await node.AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance);

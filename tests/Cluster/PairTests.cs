@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -29,7 +30,7 @@ public sealed class PairTests
 
         var before = cluster.Lan.Takeovers.Length;
         cluster.Restart(crashed);
-        await TestCluster.UntilAsync(() => cluster.Loads().GetValueOrDefault(lost) == 3, "the node that came back has its share");
+        await Poll.UntilAsync(() => cluster.Loads().GetValueOrDefault(lost) == 3, "the node that came back has its share");
         await cluster.AgreedVipsAsync();
         Assert.Equal(3, cluster.Lan.Takeovers.Length - before);
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model.Vips;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -15,12 +16,12 @@ public sealed class PlacementStabilityTests
         var others = cluster.RunningNodes.Select(node => node.Name).Where(name => name != leader).ToList();
         var pinned = (await cluster.AgreedVipsAsync()).Rows.First(row => row.Owner == others[0]).Name;
         Assert.True((await cluster[others[1]].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip(pinned, others[1]))).Accepted);
-        await TestCluster.UntilAsync(() => cluster.Lan.Owners[pinned] == others[1] && cluster.Imbalance() == 0, "the pin has taken effect");
+        await Poll.UntilAsync(() => cluster.Lan.Owners[pinned] == others[1] && cluster.Imbalance() == 0, "the pin has taken effect");
         await cluster.AgreedVipsAsync();
         var before = cluster.Lan.Takeovers.Length;
 
         await cluster.CrashAsync(leader);
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await cluster.AgreedVipsAsync()).Rows.All(row => !row.Ranking.Contains(leader)), "the new leader has planned");
 
         Assert.Equal(2, cluster.Lan.Takeovers.Length - before);
@@ -48,10 +49,10 @@ public sealed class PlacementStabilityTests
 
         cluster.Start("h3");
 
-        await TestCluster.UntilAsync(() => cluster.Imbalance() == 0, "the third has its share");
+        await Poll.UntilAsync(() => cluster.Imbalance() == 0, "the third has its share");
         Assert.Equal(["h3", "h3"], cluster.Lan.Takeovers.Skip(before).Select(takeover => takeover.Node));
         // A busy machine may need an extra plan for a move. Events from another node's plans arrive slightly later.
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () =>
                 (await PlansAfterAsync(cluster, planBefore)).Count(plan => plan.StartsWith("1 of 6", StringComparison.Ordinal)) >= 2,
             "there was a plan for each of the two moves");
@@ -65,14 +66,14 @@ public sealed class PlacementStabilityTests
         await cluster.StartAsync(3);
         var vip = (await cluster.AgreedVipsAsync()).Rows.First(row => row.Owner == "h3").Name;
         await cluster.CrashAsync("h3");
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await EventsAsync(cluster, "h1", "h3")).Any(row =>
                 row.Kind == "node" && row.Text.StartsWith("removed from the cluster (was at 127.0.0.1:", StringComparison.Ordinal)),
             "the loss is told");
 
         foreach (var node in cluster.RunningNodes)
         {
-            await TestCluster.UntilAsync(
+            await Poll.UntilAsync(
                 async () => (await EventsAsync(cluster, node.Name, vip)).Any(
                     row =>
                         row.Kind == "vip"

@@ -2,6 +2,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -30,18 +31,18 @@ public sealed class PlacementTests
         Assert.Equal([3, 3], cluster.Loads().Values);
         var afterCrash = cluster.Lan.Owners;
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await cluster["h1"].AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows.Any(row =>
                 row is { Name: "h3", Status: NodeStatus.Down }),
             "the crashed node is given up");
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await cluster.AgreedVipsAsync()).Rows.All(row => !row.Ranking.Contains("h3")),
             "the plan no longer ranks it");
         Assert.Equal(afterCrash, cluster.Lan.Owners);
 
         var takeoversBefore = cluster.Lan.Takeovers.Length;
         cluster.Restart(crashed);
-        await TestCluster.UntilAsync(() => cluster.Loads().GetValueOrDefault("h3") == 2, "the returned node has its share");
+        await Poll.UntilAsync(() => cluster.Loads().GetValueOrDefault("h3") == 2, "the returned node has its share");
         await cluster.AgreedVipsAsync();
         Assert.Equal([2, 2, 2], cluster.Loads().Values);
         Assert.Equal(["h3", "h3"], cluster.Lan.Takeovers.Skip(takeoversBefore).Select(takeover => takeover.Node));
@@ -56,7 +57,7 @@ public sealed class PlacementTests
         // This transport reports no abrupt close.
         await cluster.CrashAsync("h3");
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => cluster.RunningNodes.All(node => Akka.Cluster.Cluster.Get(node.System).State.Members.Count == 2), "h3 is removed");
         Assert.All(cluster.RunningNodes, node => Assert.Empty(node.Engine.Suspected));
     }
@@ -73,10 +74,10 @@ public sealed class PlacementTests
         foreach (var server in new[] { "s1", "s2" })
             cluster["h1"].Probes.Set(server, ProbeCode.L4CON);
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => new[] { "v1", "v2", "v3" }.All(vip => cluster.Lan.Owners[vip] != "h1") && cluster.Imbalance() <= 1,
             "h1 holds none of the addresses that require app, and the rest is even");
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await cluster["h2"].AskAsync<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance)).Rows
                 .Where(row => row.State == "down").Select(row => row.Node).Distinct().SequenceEqual(["h1"]),
             "h2 shows h1's viewpoint");

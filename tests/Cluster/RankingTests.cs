@@ -1,4 +1,5 @@
 using HaActors.Actors.Messages;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -14,7 +15,7 @@ public sealed class RankingTests
         foreach (var node in cluster.RunningNodes)
             node.DataPlane.TopSamples.Enqueue(new([new("shop.test", "/cart", new(2, 0, 0, 0, 0))], []));
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => await QueryAsync(cluster["h1"]) is { Entries: [{ Counts.Requests: 6 }], Missing: [] }, "all nodes are included");
 
         await cluster.PartitionAsync("h3", async () =>

@@ -2,6 +2,7 @@ using Akka.Actor;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
 using HaActors.Proxy.Limits;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -18,7 +19,7 @@ public sealed class ReplicationTests
         var clients = Enumerable.Range(0, 20_000).Select(i => new LimitSource((UInt128)i, 0)).ToList();
         LimitTable AddLimit(string node) => cluster[node].DataPlane.Limits.UpdateLimits("www", [limit]).Single();
         Task AllOverAsync(LimitTable table, string what) =>
-            TestCluster.UntilAsync(() => clients.TrueForAll(client => table.IsExceeded(client, Environment.TickCount64)), what);
+            Poll.UntilAsync(() => clients.TrueForAll(client => table.IsExceeded(client, Environment.TickCount64)), what);
         var (first, second) = (AddLimit("h1"), AddLimit("h2"));
 
         cluster["h1"].Guardian.Tell(new EventMessages.CommandExecuted("marker", "before the crash"));
@@ -33,7 +34,7 @@ public sealed class ReplicationTests
         await AllOverAsync(second, "the counts still on h2");
     }
 
-    private static Task HasEventAsync(TestNode node, string subject) => TestCluster.UntilAsync(
+    private static Task HasEventAsync(TestNode node, string subject) => Poll.UntilAsync(
         async () => (await node.AskAsync<EventMessages.EventTable>(new EventMessages.GetEvents(10, subject, 0))).Rows.Length == 1,
         $"the event {subject} on {node.Name}");
 }

@@ -1,6 +1,7 @@
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -12,7 +13,7 @@ public sealed class SharedChecksTests
         await using var cluster = new TestCluster { Backend = Samples.Backend with { Check = Samples.Check with { ProbedBy = 1 } } };
         await cluster.StartAsync(3);
         var prober = "";
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () =>
             {
                 var s1 = await ViewsAsync(cluster, "h1");
@@ -25,14 +26,14 @@ public sealed class SharedChecksTests
 
         // All nodes act on the prober's result.
         cluster[prober].Probes.Set("s1", ProbeCode.L7STS);
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await ViewsAsync(cluster, "h1")).All(row => row.State == "down")
                 && cluster.RunningNodes.All(node => node.DataPlane.Pools["app"].Servers is [{ Name: "s2" }]),
             "nobody uses s1");
 
         await cluster.CrashAsync(prober);
         var survivor = cluster.RunningNodes.First().Name;
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => await ViewsAsync(cluster, survivor) is { Length: 2 } views && views.All(row => row.State == "up")
                 && views.Count(row => row.Check != nameof(ProbeCode.Unknown)) == 1,
             "another one probes s1, and finds it well");
@@ -46,7 +47,7 @@ public sealed class SharedChecksTests
         await WaitForSingleProberAsync(cluster, "s1");
         cluster.Start("h4");
         cluster.Start("h5");
-        await TestCluster.UntilAsync(async () => (await ViewsAsync(cluster, "h1")).Length == 5, "five nodes tell of s1");
+        await Poll.UntilAsync(async () => (await ViewsAsync(cluster, "h1")).Length == 5, "five nodes tell of s1");
 
         var prober = await WaitForSingleProberAsync(cluster, "s1");
 
@@ -54,7 +55,7 @@ public sealed class SharedChecksTests
         // prober's reports. If all five probed, there would be 160 more.
         var others = cluster.RunningNodes.Where(node => node.Name != prober).ToArray();
         var (before, othersBefore) = (cluster[prober].Probes.CountOf("s1"), others.Sum(node => node.Probes.CountOf("s1")));
-        await TestCluster.UntilAsync(() => cluster[prober].Probes.CountOf("s1") >= before + 40, "forty probes");
+        await Poll.UntilAsync(() => cluster[prober].Probes.CountOf("s1") >= before + 40, "forty probes");
         Assert.InRange(others.Sum(node => node.Probes.CountOf("s1")) - othersBefore, 0, 10);
     }
 
@@ -66,13 +67,13 @@ public sealed class SharedChecksTests
         foreach (var node in cluster.RunningNodes)
             node.Probes.Set("s1", ProbeCode.L7STS);
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => await ViewsAsync(cluster, "h1") is { Length: 2 } views && views.All(row => row.State == "down"), "s1 is down");
 
         // This node would not run its own check for an hour.
         cluster.Start("h3", Samples.Backend with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } });
         var started = cluster["h3"].DataPlane;
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => started.Pools.TryGetValue("app", out var pool) && pool.Servers is [{ Name: "s2" }],
             "h3 hears that s1 is down and s2 is not");
 
@@ -80,14 +81,14 @@ public sealed class SharedChecksTests
         foreach (var node in cluster.RunningNodes)
             node.Probes.Set("s1", ProbeCode.L7OK);
 
-        await TestCluster.UntilAsync(() => started.Pools["app"].Servers.Length == 2, "h3 hears that s1 is back");
+        await Poll.UntilAsync(() => started.Pools["app"].Servers.Length == 2, "h3 hears that s1 is back");
     }
 
     /// <summary>Waits until all nodes have a health state and only one has its own check result.</summary>
     private static async Task<string> WaitForSingleProberAsync(TestCluster cluster, string server)
     {
         string[] probers = [];
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () =>
             {
                 var rows = (await cluster[cluster.RunningNodes.First().Name].AskAsync<AdminMessages.HealthTable>(

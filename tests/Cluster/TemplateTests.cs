@@ -1,5 +1,6 @@
 using System.Net;
 using HaActors.Net.Names;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -16,7 +17,7 @@ public sealed class TemplateTests
         Assert.Equal(IPAddress.Parse("10.0.0.22"), (await late.FindAsync("app/1/2")).Address);
         await early.FindAsync("app/1/2");
 
-        await TestCluster.UntilAsync(() => IPAddress.Parse("10.0.0.22").Equals(late.Find("app/2/2").Address), "h2 follows h1");
+        await Poll.UntilAsync(() => IPAddress.Parse("10.0.0.22").Equals(late.Find("app/2/2").Address), "h2 follows h1");
         Assert.Null(late.Find("app/1/2").Address);
     }
 }

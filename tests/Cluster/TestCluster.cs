@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model;
@@ -55,7 +54,7 @@ public sealed class TestCluster : IAsyncDisposable
             node.Join(seed);
 
         await AllUpAsync();
-        await UntilAsync(() => Loads().Count == nodes && Imbalance() <= 1, "the addresses are spread");
+        await Poll.UntilAsync(() => Loads().Count == nodes && Imbalance() <= 1, "the addresses are spread");
     }
 
     /// <summary>Terminates a node without notifying its peers.</summary>
@@ -87,7 +86,7 @@ public sealed class TestCluster : IAsyncDisposable
             Task.WhenAll(others.SelectMany(other => new[] { other.CutAsync(_nodes[name], isCut), _nodes[name].CutAsync(other, isCut) }));
 
         await CutAsync(true);
-        await UntilAsync(
+        await Poll.UntilAsync(
             () => Unreachable(_nodes[name]) == others.Count && others.All(other => Unreachable(other) == 1),
             $"{name} and the others miss each other");
         await action();
@@ -111,7 +110,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// Waits until every running node sees exactly the running nodes as members, up and in their current incarnation. A joining node known
     /// only to the leader would be forgotten if the leader crashed.
     /// </summary>
-    public Task AllUpAsync() => UntilAsync(
+    public Task AllUpAsync() => Poll.UntilAsync(
         () =>
         {
             var clusters = _nodes.Values.Select(node => Akka.Cluster.Cluster.Get(node.System)).ToList();
@@ -126,7 +125,7 @@ public sealed class TestCluster : IAsyncDisposable
     public async Task<string> LeaderAsync()
     {
         var leader = "";
-        await UntilAsync(
+        await Poll.UntilAsync(
             () =>
             {
                 var leaders = _nodes.Values.Select(node => Akka.Cluster.Cluster.Get(node.System).State.Leader).Distinct().ToList();
@@ -155,7 +154,7 @@ public sealed class TestCluster : IAsyncDisposable
     public async Task<AdminMessages.VipTable> AgreedVipsAsync()
     {
         var tables = new List<AdminMessages.VipTable>();
-        await UntilAsync(
+        await Poll.UntilAsync(
             async () =>
             {
                 tables =
@@ -177,23 +176,11 @@ public sealed class TestCluster : IAsyncDisposable
     public async Task WaitForHandoversAsync()
     {
         await AgreedVipsAsync();
-        await UntilAsync(() => RunningNodes.All(node => HoldsOwnVips(node) && ListsPeers(node)), "every move is done with");
+        await Poll.UntilAsync(() => RunningNodes.All(node => HoldsOwnVips(node) && ListsPeers(node)), "every move is done with");
 
         bool HoldsOwnVips(TestNode node) => node.Handover.Plan.Held.All(vip => Lan.Owners.GetValueOrDefault(vip.Name) == node.Name);
 
         bool ListsPeers(TestNode node) => RunningNodes.All(peer => peer == node || node.Handover.Lists(peer.Handover));
-    }
-
-    public static Task UntilAsync(Func<bool> condition, string description) => UntilAsync(() => Task.FromResult(condition()), description);
-
-    public static async Task UntilAsync(Func<Task<bool>> condition, string description)
-    {
-        var waiting = Stopwatch.StartNew();
-        while (!await condition())
-        {
-            Assert.True(waiting.Elapsed < WaitTimeout, $"within {WaitTimeout.TotalSeconds} s: {description}");
-            await Task.Delay(20);
-        }
     }
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(_nodes.Values.Select(node => node.System.Terminate()));

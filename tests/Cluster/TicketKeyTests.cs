@@ -1,6 +1,7 @@
 using System.Net;
 using HaActors.Actors.Messages;
 using HaActors.Net.Traffic;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests;
 
@@ -12,11 +13,11 @@ public sealed class TicketKeyTests
         await using var cluster = new TestCluster { IsAuthenticated = _ => true };
         await cluster.StartAsync(2);
         var (first, second) = (cluster["h1"].DataPlane.TicketKeys.Current, cluster["h2"].DataPlane.TicketKeys.Current);
-        await TestCluster.UntilAsync(() => Has(cluster["h2"], first) && Has(cluster["h1"], second), "the exchange of keys");
+        await Poll.UntilAsync(() => Has(cluster["h2"], first) && Has(cluster["h1"], second), "the exchange of keys");
 
         cluster.Restart(await cluster.CrashAsync("h1"));
 
-        await TestCluster.UntilAsync(() => Has(cluster["h1"], first) && Has(cluster["h1"], second), "the keys on the restarted node");
+        await Poll.UntilAsync(() => Has(cluster["h1"], first) && Has(cluster["h1"], second), "the keys on the restarted node");
         Assert.NotEqual(first.Id, cluster["h1"].DataPlane.TicketKeys.Current.Id);
     }
 
@@ -29,10 +30,10 @@ public sealed class TicketKeyTests
         await using var cluster = new TestCluster { IsAuthenticated = node => node != "h2" };
         await cluster.StartAsync(3);
         TicketKey KeyOf(string node) => cluster[node].DataPlane.TicketKeys.Current;
-        await TestCluster.UntilAsync(() => Has(cluster["h1"], KeyOf("h3")) && Has(cluster["h3"], KeyOf("h1")), "the exchange of keys");
+        await Poll.UntilAsync(() => Has(cluster["h1"], KeyOf("h3")) && Has(cluster["h3"], KeyOf("h1")), "the exchange of keys");
         await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new ClientMessages.AddBan(
             IPNetwork.Parse("192.0.2.1/32"), TimeSpan.FromHours(1), ""));
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await cluster["h1"].AskAsync<ClientMessages.BanTable>(ClientMessages.GetBans.Instance)).Rows.Length == 1,
             "a later entry from h2");
 

@@ -101,11 +101,7 @@ internal sealed class ProxyFixture : IDisposable
     }
 
     /// <summary>Waits for a condition. The loops update their counters only after sending the last byte.</summary>
-    public static void WaitUntil(Func<bool> condition, string description)
-    {
-        if (!Poll.TryUntil(condition, TestTimeout))
-            Assert.Fail($"never happened: {description}");
-    }
+    public static void WaitUntil(Func<bool> condition, string description) => Poll.Until(condition, TestTimeout, description);
 
     public void Dispose()
     {

@@ -9,6 +9,9 @@ internal static class Poll
     /// <summary>Long, because a busy machine can stall any program for seconds. Only a failing test waits for it.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromMinutes(2);
 
+    // Some cluster tests rely on failing before a periodic resend repairs the state.
+    private static readonly TimeSpan AsyncTimeout = TimeSpan.FromMinutes(1);
+
     private const int MaxPauseMilliseconds = 100;
 
     public static void Until(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string description = "") =>
@@ -48,8 +51,8 @@ internal static class Poll
         var waited = Stopwatch.StartNew();
         while (!await condition())
         {
-            if (waited.Elapsed > DefaultTimeout)
-                throw CreateTimeout(DefaultTimeout, description);
+            if (waited.Elapsed > AsyncTimeout)
+                throw CreateTimeout(AsyncTimeout, description);
             await Task.Delay(PauseAfter(waited.Elapsed));
         }
     }

@@ -3,6 +3,7 @@ using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Actors.Tests.Health;
 
@@ -14,7 +15,7 @@ public sealed class OwnFrontendTests : ActorTest
     {
         StartRefusedCheck("127.0.0.1", 80);
 
-        await UntilAsync(() => Probes.CountOf("s") > 1);
+        await Poll.UntilAsync(() => Probes.CountOf("s") > 1);
         Probes.Set("s", ProbeCode.L4OK);
 
         Assert.Equal(HealthState.Up, Expect<HealthMessages.ServerChecked>().State);

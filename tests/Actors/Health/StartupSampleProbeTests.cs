@@ -7,6 +7,7 @@ using HaActors.Net.Health;
 using HaActors.Net.Health.Schedule;
 using HaActors.Net.Model;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Actors.Tests.Health;
 
@@ -25,7 +26,7 @@ public sealed class StartupSampleProbeTests : ActorTest
         Assert.True(Expect<HealthMessages.ServerChecked>() is { Server: "s0", State: HealthState.Up, IsSample: true });
 
         health.Tell(Snapshots.Of(2).Owning("h2", "v1"));
-        await UntilAsync(() => Probes.CountOf("s0") > 1);
+        await Poll.UntilAsync(() => Probes.CountOf("s0") > 1);
         Assert.Equal(0, Probes.CountOf("s1"));
 
         health.Tell(Snapshots.Of(2).Owning("h2", "v1").WithExternalMaster("h1", "v2", "10.77.0.9"));

@@ -1,6 +1,7 @@
 using HaActors.Actors.Events;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health.Programs;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Actors.Tests.Monitoring;
 
@@ -19,6 +20,6 @@ public sealed class NotifyProblemTests : ActorTest
         Assert.Equal(["web", "web notify"], Services.Problems.Current.Select(problem => problem.Subject));
 
         queues.Run("web", "notify-backup", ["/bin/true"], [], TestTimeout);
-        await UntilAsync(() => Services.Problems.Current is [{ Subject: "web notify" }]);
+        await Poll.UntilAsync(() => Services.Problems.Current is [{ Subject: "web notify" }]);
     }
 }

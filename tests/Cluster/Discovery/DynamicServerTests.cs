@@ -107,7 +107,7 @@ public sealed class DynamicServerTests
         node.Probes.Set("s1", ProbeCode.L7ROLE);
 
         await PoolAsync("s2:8082", node);
-        await TestCluster.UntilAsync(() => node.DataPlane.KillRequests.Any(kill => kill.Which.Server == "s1"), "its sessions are closed");
+        await Poll.UntilAsync(() => node.DataPlane.KillRequests.Any(kill => kill.Which.Server == "s1"), "its sessions are closed");
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class DynamicServerTests
 
         first.DataPlane.KillRequests.Clear();
         await ReloadAsync(first, backend with { Balance = BalanceAlgorithm.First });
-        await TestCluster.UntilAsync(() => first.DataPlane.KillRequests.Any(kill => kill.Which.Server == "s1"), "s1 is rejected again");
+        await Poll.UntilAsync(() => first.DataPlane.KillRequests.Any(kill => kill.Which.Server == "s1"), "s1 is rejected again");
         await PoolAsync("s2:8082", first, second);
     }
 
@@ -152,12 +152,12 @@ public sealed class DynamicServerTests
         Assert.Null((await node.AskAsync<GuardianMessages.Reconfigured>(new GuardianMessages.Reconfigure(next))).Failure);
     }
 
-    private static Task PoolAsync(string expected, params TestNode[] nodes) => TestCluster.UntilAsync(
+    private static Task PoolAsync(string expected, params TestNode[] nodes) => Poll.UntilAsync(
         () => nodes.All(node => node.DataPlane.Pools.TryGetValue("app", out var pool)
             && string.Join(' ', pool.Servers.Select(server => $"{server.Name}:{server.Port}")) == expected),
         $"the pool is '{expected}'");
 
-    private static Task ProblemAsync(TestNode node, string text) => TestCluster.UntilAsync(
+    private static Task ProblemAsync(TestNode node, string text) => Poll.UntilAsync(
         async () => (await node.AskAsync<StatusMessages.ProblemTable>(StatusMessages.GetProblems.Instance)).Rows
             .Any(row => row.Text.Contains(text, StringComparison.Ordinal)),
         $"status reports '{text}'");

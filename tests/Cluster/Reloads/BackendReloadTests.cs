@@ -4,6 +4,7 @@ using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests.Reloads;
 
@@ -44,9 +45,9 @@ public sealed class BackendReloadTests
 
         await ReloadAsync(node, 2, Samples.Backend, Other);
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => await ServersAsync(node) == "s1 up, s2 up, o1 up", "h1 shows the old servers and the new one");
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () =>
                 (await cluster["h2"].AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows.Select(row => row.Revision)
                     .SequenceEqual([2, 1]),
@@ -62,7 +63,7 @@ public sealed class BackendReloadTests
         var node = cluster["h1"];
         foreach (var each in cluster.RunningNodes)
             await ReloadAsync(each, 2, Samples.Backend, Other);
-        await TestCluster.UntilAsync(async () => await HealthStatesAsync(node) == "h1 up, h2 up", "both have judged o1");
+        await Poll.UntilAsync(async () => await HealthStatesAsync(node) == "h1 up, h2 up", "both have judged o1");
         var checks = await node.System.ActorSelection($"/user/ha/health/{Other.Name}").ResolveOne(TestCluster.WaitTimeout);
 
         foreach (var each in cluster.RunningNodes)
@@ -73,7 +74,7 @@ public sealed class BackendReloadTests
         await ReloadAsync(
             node, 4, Samples.Backend, Other with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } });
 
-        await TestCluster.UntilAsync(async () => await HealthStatesAsync(node) == "h1 starting", "no verdict of before counts");
+        await Poll.UntilAsync(async () => await HealthStatesAsync(node) == "h1 starting", "no verdict of before counts");
     }
 
     [Fact]
@@ -83,11 +84,11 @@ public sealed class BackendReloadTests
         await cluster.StartAsync(2);
         await ReloadAsync(cluster["h2"], 2, Samples.Backend, Other);
         await ReloadAsync(cluster["h1"], 2, Samples.Backend, Other);
-        await TestCluster.UntilAsync(async () => await HealthStatesAsync(cluster["h1"]) == "h1 up, h2 up", "both have judged o1");
+        await Poll.UntilAsync(async () => await HealthStatesAsync(cluster["h1"]) == "h1 up, h2 up", "both have judged o1");
 
         await ReloadAsync(cluster["h2"], 3, Samples.Backend);
 
-        await TestCluster.UntilAsync(async () => await HealthStatesAsync(cluster["h1"]) == "h1 up", "h1 relies on no word of h2");
+        await Poll.UntilAsync(async () => await HealthStatesAsync(cluster["h1"]) == "h1 up", "h1 relies on no word of h2");
     }
 
     /// <summary>The periodic resend, one backend per three reports, would take longer than this test waits.</summary>
@@ -103,7 +104,7 @@ public sealed class BackendReloadTests
         await using var cluster = new TestCluster();
         await cluster.StartAsync(2);
         var node = cluster["h1"];
-        Task HasAllAsync() => TestCluster.UntilAsync(
+        Task HasAllAsync() => Poll.UntilAsync(
             async () =>
                 (await node.AskAsync<AdminMessages.HealthTable>(AdminMessages.GetHealth.Instance)).Rows.Count(row =>
                     row is { Node: "h2", Server: "o1", State: "up" }) == 120,
@@ -123,7 +124,7 @@ public sealed class BackendReloadTests
         await using var cluster = new TestCluster { AwaitsAllNodes = true };
         await cluster.StartAsync(1);
         var node = cluster["h1"];
-        await TestCluster.UntilAsync(async () => await ServersAsync(node) == "s1 up, s2 up", "both servers are checked");
+        await Poll.UntilAsync(async () => await ServersAsync(node) == "s1 up, s2 up", "both servers are checked");
 
         var command = node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Maint, null));
         await ReloadAsync(node, 2, Samples.Backend, Other);
@@ -131,7 +132,7 @@ public sealed class BackendReloadTests
         Assert.True(node.DataPlane.Pools["app"].Servers is [{ Name: "s2" }], "s1 gets nothing");
 
         node.Probes.Set("s2", ProbeCode.L4CON);
-        await TestCluster.UntilAsync(() => node.DataPlane.Pools["app"].Servers.IsEmpty, "s2 gets nothing");
+        await Poll.UntilAsync(() => node.DataPlane.Pools["app"].Servers.IsEmpty, "s2 gets nothing");
     }
 
     [Fact]
@@ -144,7 +145,7 @@ public sealed class BackendReloadTests
         Assert.True(node.DataPlane.Frontends.IsEmpty, "www is closed");
         node.DataPlane.ListenError = new ListenException("the port is taken", 98);
         await node.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetFrontend("www", AdminState.Ready));
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await node.AskAsync<EventMessages.EventTable>(new EventMessages.GetEvents(2000, "", 0))).Rows.Any(row =>
                 row.Text.Contains("the port is taken", StringComparison.Ordinal)),
             "www cannot listen");

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using HaActors.Actors.Messages;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 using ClusterExtension = Akka.Cluster.Cluster;
 
 namespace HaActors.Cluster.Tests.Reloads;
@@ -23,13 +24,13 @@ public sealed class ReloadReportTests
         {
             peer.ActorOf(Props.Create(() => new Guardian(reports)), "ha");
             ClusterExtension.Get(peer).Join(node.Address);
-            await TestCluster.UntilAsync(() => !reports.IsEmpty, "h2 hears h1");
+            await Poll.UntilAsync(() => !reports.IsEmpty, "h2 hears h1");
 
             for (var revision = 2; revision < 7; revision++)
             {
                 await node.AskAsync<GuardianMessages.Reconfigured>(
                     new GuardianMessages.Reconfigure(Samples.Settings("h1", cluster.Vips) with { Revision = revision }));
-                await TestCluster.UntilAsync(() => reports.Last().Revision == revision, "h2 hears h1 after the reload");
+                await Poll.UntilAsync(() => reports.Last().Revision == revision, "h2 hears h1 after the reload");
             }
 
             Assert.All(reports, report => Assert.Equal(cluster.Vips.Length, report.Owned.Length));

@@ -5,6 +5,7 @@ using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests.Reloads;
 
@@ -42,7 +43,7 @@ public sealed class ReloadTests
         var before = await NodeEventsAsync(leader);
 
         await ReloadAsync(leader, Samples.Settings(leader.Name, cluster.Vips) with { Revision = 2 });
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () =>
                 (await leader.AskAsync<AdminMessages.NodeTable>(
                     AdminMessages.GetNodes.Instance)).Rows.Count(row => row.Status == NodeStatus.Up) == 2,
@@ -62,9 +63,9 @@ public sealed class ReloadTests
         foreach (var node in cluster.RunningNodes)
             await ReloadAsync(node, Samples.Settings(node.Name, kept.Add(Samples.Vip("v7", 7))) with { Revision = 2 });
 
-        await TestCluster.UntilAsync(() => !cluster.Lan.Owners.ContainsKey("v1"), "v1 has no owner");
-        await TestCluster.UntilAsync(() => cluster.Lan.Owners.ContainsKey("v7"), "v7 has an owner");
-        await TestCluster.UntilAsync(() => cluster.Imbalance() == 0, "the addresses are spread");
+        await Poll.UntilAsync(() => !cluster.Lan.Owners.ContainsKey("v1"), "v1 has no owner");
+        await Poll.UntilAsync(() => cluster.Lan.Owners.ContainsKey("v7"), "v7 has an owner");
+        await Poll.UntilAsync(() => cluster.Imbalance() == 0, "the addresses are spread");
         Assert.Equal(["v2", "v3", "v4", "v5", "v6", "v7"], (await cluster.AgreedVipsAsync()).Rows.Select(row => row.Name));
         Assert.All(stayed, vip => Assert.Equal(vip.Value, cluster.Lan.Owners[vip.Key]));
     }
@@ -94,8 +95,8 @@ public sealed class ReloadTests
 
         await ReloadAsync(from, Samples.Settings(from.Name, cluster.Vips.RemoveAt(0)) with { Revision = 2 });
 
-        await TestCluster.UntilAsync(() => from.HandoverCalls("v1").Contains("abort v1"), "the former owner ends them");
-        await TestCluster.UntilAsync(() => !from.Handover.Holds("v1") && to.Handover.Holds("v1"), "only the new owner holds it");
+        await Poll.UntilAsync(() => from.HandoverCalls("v1").Contains("abort v1"), "the former owner ends them");
+        await Poll.UntilAsync(() => !from.Handover.Holds("v1") && to.Handover.Holds("v1"), "only the new owner holds it");
     }
 
     [Fact]
@@ -139,23 +140,23 @@ public sealed class ReloadTests
         var s3 = Samples.Backend.Servers[0] with { Name = "s3", Port = 8083 };
         var known = Samples.Backend with { Servers = Samples.Backend.Servers.Add(s3) };
         await ReloadAsync(second, With(second, 2, known));
-        await TestCluster.UntilAsync(async () => await StateAsync(second, "h2", "s3") == "down", "s3 is down");
+        await Poll.UntilAsync(async () => await StateAsync(second, "h2", "s3") == "down", "s3 is down");
 
         // h1 would not run its own check for an hour.
         var never = Samples.Check with { StartDelay = TimeSpan.FromHours(1) };
         var own = ServerHealthSettings.None with { Check = never };
         await ReloadAsync(first, With(first, 2, known with { Servers = known.Servers.SetItem(2, s3 with { Health = own }) }));
-        await TestCluster.UntilAsync(async () => await StateAsync(first, "h1", "s3") == "down", "h1 goes by the other's word");
+        await Poll.UntilAsync(async () => await StateAsync(first, "h1", "s3") == "down", "h1 goes by the other's word");
 
         Assert.Equal(0, first.Probes.CountOf("s3"));
         Assert.DoesNotContain(first.DataPlane.AllPools, pool => pool.Servers.Any(server => server.Name == "s3"));
         second.Probes.Set("s3", ProbeCode.L7OK);
-        await TestCluster.UntilAsync(() => first.DataPlane.Pools["app"].Servers.Length == 3, "h1 hears that s3 is up");
+        await Poll.UntilAsync(() => first.DataPlane.Pools["app"].Servers.Length == 3, "h1 hears that s3 is up");
         // The peer's result does not apply once a reload points the name s3 at a different endpoint.
         await ReloadAsync(
             first, With(first, 3, known with { Servers = known.Servers.SetItem(2, s3 with { Port = 8084, Health = own }) }));
-        await TestCluster.UntilAsync(async () => await StateAsync(first, "h1", "s3") == "starting", "s3 is unknown");
-        await TestCluster.UntilAsync(() => first.DataPlane.Pools["app"].Servers.Length == 2, "s3 gets nothing");
+        await Poll.UntilAsync(async () => await StateAsync(first, "h1", "s3") == "starting", "s3 is unknown");
+        await Poll.UntilAsync(() => first.DataPlane.Pools["app"].Servers.Length == 2, "s3 gets nothing");
         Assert.DoesNotContain(first.DataPlane.AllPools, pool => pool.Servers.Any(server => server is { Name: "s3", Endpoint.Port: 8084 }));
     }
 
@@ -171,7 +172,7 @@ public sealed class ReloadTests
         var later = Samples.Backend with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } };
         await ReloadAsync(node, With(node, 3, later));
 
-        await TestCluster.UntilAsync(async () => await StateAsync(node, "h1", "s1") == "starting", "s1 is unknown");
+        await Poll.UntilAsync(async () => await StateAsync(node, "h1", "s1") == "starting", "s1 is unknown");
         // s2 was never removed.
         Assert.Equal("up", await StateAsync(node, "h1", "s2"));
         Assert.Equal("s2", Assert.Single(node.DataPlane.Pools["app"].Servers).Name);
@@ -193,7 +194,7 @@ public sealed class ReloadTests
                 "app", "s1", HealthState.Down, new ProbeResult(ProbeCode.L4CON, "", TimeSpan.Zero), DateTimeOffset.UnixEpoch), health);
 
         Assert.Null((await reply).Failure);
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => node.DataPlane.Pools.TryGetValue("other", out var pool) && pool.Servers.Length == 2, "the new backend serves");
     }
 
@@ -208,14 +209,14 @@ public sealed class ReloadTests
         var backend = Samples.Backend with { Servers = Samples.Backend.Servers.SetItem(0, withAgent) };
         node.Probes.Agents["s1"] = "maint";
         await ReloadAsync(node, With(node, 2, backend));
-        await TestCluster.UntilAsync(() => node.DataPlane.Pools["app"].Servers is [{ Name: "s2" }], "the agent is heard");
+        await Poll.UntilAsync(() => node.DataPlane.Pools["app"].Servers is [{ Name: "s2" }], "the agent is heard");
 
         // The agent is now unreachable.
         node.Probes.Agents.Clear();
         node.DataPlane.AllPools.Clear();
         await ReloadAsync(node, With(node, 3, backend with { Balance = BalanceAlgorithm.First }));
 
-        await TestCluster.UntilAsync(() => !node.DataPlane.AllPools.IsEmpty, "the new actors have made a pool");
+        await Poll.UntilAsync(() => !node.DataPlane.AllPools.IsEmpty, "the new actors have made a pool");
         Assert.All(node.DataPlane.AllPools, pool => Assert.Equal("s2", Assert.Single(pool.Servers).Name));
     }
 
@@ -245,7 +246,7 @@ public sealed class ReloadTests
         node.DataPlane.AllPools.Clear();
         await ReloadAsync(node, With(node, 3, backend) with { Backends = [backend, trackers with { Balance = BalanceAlgorithm.First }] });
 
-        await TestCluster.UntilAsync(() => node.DataPlane.AllPools.Any(pool => pool.Name == "app-tls"), "the new actors have made a pool");
+        await Poll.UntilAsync(() => node.DataPlane.AllPools.Any(pool => pool.Name == "app-tls"), "the new actors have made a pool");
         Assert.All(node.DataPlane.AllPools, pool => Assert.Equal(2, pool.Servers.Length));
     }
 
@@ -271,8 +272,8 @@ public sealed class ReloadTests
         from.Handover.Connections = 1;
         var counts = from.Handover.CountCalls;
         Assert.True((await from.AskAsync<AdminMessages.ChangeResult>(new AdminMessages.MoveVip("v1", to.Name))).Accepted);
-        await TestCluster.UntilAsync(() => cluster.Lan.Owners["v1"] == to.Name, $"{to.Name} owns v1");
-        await TestCluster.UntilAsync(() => from.Handover.CountCalls > counts, $"{from.Name} counts what it keeps");
+        await Poll.UntilAsync(() => cluster.Lan.Owners["v1"] == to.Name, $"{to.Name} owns v1");
+        await Poll.UntilAsync(() => from.Handover.CountCalls > counts, $"{from.Name} counts what it keeps");
         return (from, to);
     }
 
@@ -284,7 +285,7 @@ public sealed class ReloadTests
         };
 
     /// <summary>Waits for check results, because the pool of a new backend contains its servers before they are checked.</summary>
-    private static Task AllUpAsync(TestNode node, int servers) => TestCluster.UntilAsync(
+    private static Task AllUpAsync(TestNode node, int servers) => Poll.UntilAsync(
         async () =>
             (await node.AskAsync<AdminMessages.ServerTable>(
                 AdminMessages.GetServers.Instance)).Rows.Count(row => row.State == "up") == servers,

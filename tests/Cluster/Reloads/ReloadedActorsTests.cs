@@ -38,7 +38,7 @@ public sealed class ReloadedActorsTests : IAsyncLifetime
         await AssertBecomeEqualAsync(fresh, reloaded, settings);
         // Only the checks that are still running notice this.
         _nodes.ForEach(node => node.Probes.Set("s1", ProbeCode.L4CON));
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             async () => (await DescribeAsync(fresh, settings)).Contains("app s1 127.0.0.1:8081 down"), "the fresh node finds s1 down");
         await AssertBecomeEqualAsync(fresh, reloaded, settings);
         Assert.Equal(children, ChildrenOf(reloaded.Guardian));
@@ -98,7 +98,7 @@ public sealed class ReloadedActorsTests : IAsyncLifetime
     private static async Task AssertBecomeEqualAsync(TestNode fresh, TestNode reloaded, NodeConfiguration settings)
     {
         var (expected, actual) = ("", "");
-        var timeout = await Record.ExceptionAsync(() => TestCluster.UntilAsync(
+        var timeout = await Record.ExceptionAsync(() => Poll.UntilAsync(
             async () => (expected = await DescribeAsync(fresh, settings)) == (actual = await DescribeAsync(reloaded, settings)), "equal"));
         Assert.True(timeout is null, $"{timeout?.Message}\nfresh:\n{expected}\nreloaded:\n{actual}");
     }

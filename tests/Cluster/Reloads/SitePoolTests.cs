@@ -2,6 +2,7 @@ using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Cluster.Tests.Reloads;
 
@@ -21,7 +22,7 @@ public sealed class SitePoolTests
 
         node.Probes.Set("s1", ProbeCode.L4CON);
 
-        await TestCluster.UntilAsync(
+        await Poll.UntilAsync(
             () => node.DataPlane.Pools.GetValueOrDefault("other")?.Servers is [{ Name: "o-s2" }], "the other site drops the server");
         Assert.Equal(0, node.Probes.CountOf("o-s1") + node.Probes.CountOf("o-s2"));
     }

@@ -61,7 +61,7 @@ public sealed class FolderFailureTests : WorkerTest
         Assert.Contains($"{Files.Folder} does not respond", Assert.Single(_problems.Current).Text);
     }
 
-    private static Task TickUntilAsync(FolderMonitor monitor, Func<bool> condition) => UntilAsync(() =>
+    private static Task TickUntilAsync(FolderMonitor monitor, Func<bool> condition) => Poll.UntilAsync(() =>
     {
         monitor.Tick();
         return condition();

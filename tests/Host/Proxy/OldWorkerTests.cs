@@ -24,7 +24,7 @@ public sealed class OldWorkerTests : WorkerTest
         var held = await HoldAndReplaceWorkerAsync(settings);
 
         var waiting = GetAsync();
-        await UntilAsync(() => Proxy.ReadCounters().Backends.Single(backend => backend.Backend == "app").Waiting == 1);
+        await Poll.UntilAsync(() => Proxy.ReadCounters().Backends.Single(backend => backend.Backend == "app").Waiting == 1);
 
         Assert.Equal("app", await EndRequestAsync(held));
         Assert.Equal("app", await waiting);
@@ -50,10 +50,10 @@ public sealed class OldWorkerTests : WorkerTest
     {
         var held = await HoldAndReplaceWorkerAsync(Line + "ha.frontends.line.limits.one { over = \"src conn-cur 1\", then = reject }");
 
-        await UntilAsync(async () => !(await Proxy.Limits.TakeChangedCountsAsync()).IsEmpty);
+        await Poll.UntilAsync(async () => !(await Proxy.Limits.TakeChangedCountsAsync()).IsEmpty);
         await AssertClosedAsync(_line);
 
-        await UntilAsync(async () => (await Proxy.Limits.ReadLimitsAsync()).Single().Refused == 1);
+        await Poll.UntilAsync(async () => (await Proxy.Limits.ReadLimitsAsync()).Single().Refused == 1);
         Assert.Equal("app", await EndRequestAsync(held));
     }
 
@@ -71,15 +71,15 @@ public sealed class OldWorkerTests : WorkerTest
         Proxy.OldWorkersChanged += old => Volatile.Write(ref reported, old);
         Configure(settings, backend: "pages");
         Assert.Equal("page", await GetAsync());
-        await UntilAsync(() => ReadCache().StoredObjects == 1);
+        await Poll.UntilAsync(() => ReadCache().StoredObjects == 1);
         var first = Proxy.WorkerId!.Value;
 
         var held = await HoldAndReplaceWorkerAsync(settings, backend: "pages");
 
-        await UntilAsync(() => Volatile.Read(ref reported) is { Sessions: 1, Ids: [var id] } && id == first);
+        await Poll.UntilAsync(() => Volatile.Read(ref reported) is { Sessions: 1, Ids: [var id] } && id == first);
         Assert.Equal((0, 1), (ReadCache().StoredObjects, ReadCache().Misses));
         await EndRequestAsync(held);
-        await UntilAsync(() => Volatile.Read(ref reported)!.Ids.Count == 0);
+        await Poll.UntilAsync(() => Volatile.Read(ref reported)!.Ids.Count == 0);
 
         CacheCounters ReadCache() => Proxy.ReadCounters().Backends.Single(backend => backend.Backend == "pages").Cache!;
     }
@@ -88,7 +88,7 @@ public sealed class OldWorkerTests : WorkerTest
     {
         Configure(settings, backend);
         var held = await BeginRequestAsync(endpoint: _line);
-        await UntilAsync(() => Proxy.ReadCounters().Backends.Single(each => each.Backend == "app").Servers.Single().Sessions == 1);
+        await Poll.UntilAsync(() => Proxy.ReadCounters().Backends.Single(each => each.Backend == "app").Servers.Single().Sessions == 1);
         var first = Proxy.WorkerId;
         Configure(settings + NewWorker, backend);
         Assert.NotEqual(first, Proxy.WorkerId);

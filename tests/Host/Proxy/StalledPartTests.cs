@@ -25,7 +25,7 @@ public sealed class StalledPartTests : WorkerTest
             ha.backends.local.servers.a.address = "unix:{{socket}}"
             ha.backends.site.root = "{{Path.GetDirectoryName(Files.Write("site/index.html", "page"))}}"
             """, backend: "site");
-        await UntilAsync(() => Proxy.StandbyId is not null);
+        await Poll.UntilAsync(() => Proxy.StandbyId is not null);
         // The standby may have started between two backends. It gets the other grants a moment later.
         await Task.Delay(1000);
 
@@ -44,17 +44,17 @@ public sealed class StalledPartTests : WorkerTest
         Assert.Null(Proxy.StandbyId);
         var root = Path.GetDirectoryName(Files.Write("site/index.html", "page"));
         Configure($"ha.backends.site.root = \"{root}\"", backend: "site");
-        await UntilAsync(() => Proxy.StandbyId is not null);
+        await Poll.UntilAsync(() => Proxy.StandbyId is not null);
         var first = Proxy.StandbyId!.Value;
 
         Signal("KILL", first);
-        await UntilAsync(() => !Directory.Exists($"/proc/{first}"));
+        await Poll.UntilAsync(() => !Directory.Exists($"/proc/{first}"));
 
         Assert.Equal("page", await GetAsync());
-        await UntilAsync(() => Proxy.StandbyId is { } id && id != first);
+        await Poll.UntilAsync(() => Proxy.StandbyId is { } id && id != first);
         var second = Proxy.StandbyId;
         Configure();
-        await UntilAsync(() => !Directory.Exists($"/proc/{second}"));
+        await Poll.UntilAsync(() => !Directory.Exists($"/proc/{second}"));
     }
 
     [Fact]
@@ -62,13 +62,13 @@ public sealed class StalledPartTests : WorkerTest
     {
         Configure();
         await GetAsync();
-        await UntilAsync(() => Proxy.Counters.Frontends is [{ Total: 1 }]);
+        await Poll.UntilAsync(() => Proxy.Counters.Frontends is [{ Total: 1 }]);
 
         await KillWorkerAsync();
         await RestartWorkerAsync();
         await GetAsync();
 
-        await UntilAsync(() => Proxy.Counters.Frontends is [{ Total: 2 }]);
+        await Poll.UntilAsync(() => Proxy.Counters.Frontends is [{ Total: 2 }]);
         Assert.NotNull(Proxy.TakeHealth());
     }
 
@@ -100,7 +100,7 @@ public sealed class StalledPartTests : WorkerTest
     {
         Configure();
         var held = await BeginRequestAsync();
-        await UntilAsync(() => Proxy.ReadCounters().Frontends.Single().Sessions == 1);
+        await Poll.UntilAsync(() => Proxy.ReadCounters().Frontends.Single().Sessions == 1);
         var old = Proxy.WorkerId!.Value;
         Assert.Equal(SettleOutcome.Settled, await Proxy.SettleAsync());
         Configure("""ha.backends.other { source-client = true, servers.s1.address = "10.77.0.21:80" }""");
@@ -121,7 +121,7 @@ public sealed class StalledPartTests : WorkerTest
         Assert.Single(await sessions);
         await Proxy.ResetPeaksAsync();
         Assert.Equal("app", await EndRequestAsync(held));
-        await UntilAsync(() => new FileInfo(log).Length > 0);
+        await Poll.UntilAsync(() => new FileInfo(log).Length > 0);
     }
 
     [SkippableFact]
@@ -161,7 +161,7 @@ public sealed class StalledPartTests : WorkerTest
     private static Task StopAsync(int process)
     {
         Signal("STOP", process);
-        return UntilAsync(() =>
+        return Poll.UntilAsync(() =>
             Directory.GetDirectories($"/proc/{process}/task").All(task => File.ReadAllText($"{task}/stat").Contains(") T")));
     }
 

@@ -19,7 +19,7 @@ public sealed class WorkerReplacementTests : WorkerTest
         var rules = $"""ha.backends.app.rules = ["set-header X-Note %[host,map({map})]"]""";
         Configure(rules);
         Assert.Equal("app-applied", await GetAsync());
-        await UntilAsync(() => Proxy.ReadCounters().Frontends.Single() is { Total: 1, Sessions: 0 });
+        await Poll.UntilAsync(() => Proxy.ReadCounters().Frontends.Single() is { Total: 1, Sessions: 0 });
         File.WriteAllText(map, "a.example -edited");
 
         await KillWorkerAsync();
@@ -91,12 +91,12 @@ public sealed class WorkerReplacementTests : WorkerTest
         using (var stop = Process.Start("sh", ["-c", $"kill -STOP {worker.Id}"]))
             await stop.WaitForExitAsync();
         var reload = Task.Run(() => Configure("""ha.frontends.www.rules = ["set-header X-Note 2"]"""));
-        await UntilAsync(() => Proxy.OpenSteps == 3 && Proxy.Silence.IsCompleted);
+        await Poll.UntilAsync(() => Proxy.OpenSteps == 3 && Proxy.Silence.IsCompleted);
 
         worker.Kill();
 
         Assert.Contains("while it loaded the configuration", (await Assert.ThrowsAsync<ListenException>(() => reload)).Message);
-        await UntilAsync(() => Proxy.Worker.Failure is not null);
+        await Poll.UntilAsync(() => Proxy.Worker.Failure is not null);
         Proxy.Worker.Restart();
         Assert.Equal("app", await GetAsync());
     }
@@ -134,7 +134,7 @@ public sealed class WorkerReplacementTests : WorkerTest
         Configure(sticky);
         await GetAsync();
         var open = await BeginRequestAsync();
-        await UntilAsync(() => Proxy.ReadCounters().Frontends.Single() is { Total: 2, Sessions: 1 });
+        await Poll.UntilAsync(() => Proxy.ReadCounters().Frontends.Single() is { Total: 2, Sessions: 1 });
         var first = Proxy.WorkerId;
 
         Configure(sticky + """ha.backends.other { source-client = true, servers.s1.address = "10.77.0.21:80" }""");
@@ -142,12 +142,12 @@ public sealed class WorkerReplacementTests : WorkerTest
         Assert.NotEqual(first, Proxy.WorkerId);
         Assert.Equal("s1", Assert.Single((await Proxy.ReadStickEntriesAsync("app", StickCursor.Start, 10)).Entries).Server);
         var other = await BeginRequestAsync();
-        await UntilAsync(() => Proxy.ReadCounters().Frontends.Single().Sessions == 2);
+        await Poll.UntilAsync(() => Proxy.ReadCounters().Frontends.Single().Sessions == 2);
         var sessions = await Proxy.ListSessionsAsync(new SessionFilter(), 10);
         Assert.Equal(1, await Proxy.KillSessionsAsync(new SessionFilter(sessions[1].Id)));
         other.Dispose();
         Assert.Equal("app", await EndRequestAsync(open));
-        await UntilAsync(() => Proxy.ReadCounters().Frontends.Single().Total == 3 && Proxy.RetiredWorkers == 0);
+        await Poll.UntilAsync(() => Proxy.ReadCounters().Frontends.Single().Total == 3 && Proxy.RetiredWorkers == 0);
     }
 
     [Theory]

@@ -4,6 +4,7 @@ using System.Text;
 using HaActors.Host.Worker;
 using HaActors.Net.Model;
 using HaActors.Proxy.Log;
+using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Tests.Proxy;
@@ -40,7 +41,7 @@ public sealed class WorkerResourceTests : WorkerTest
         Configure("ha.frontends.www.log-format = \"%HU\"");
         File.Move(file, $"{file}.1");
         await GetAsync("/before");
-        await UntilAsync(() => File.ReadAllText($"{file}.1") == "/before\n");
+        await Poll.UntilAsync(() => File.ReadAllText($"{file}.1") == "/before\n");
 
         Proxy.ReopenLog();
         Directory.Move(Path.GetDirectoryName(file)!, moved);
@@ -77,7 +78,7 @@ public sealed class WorkerResourceTests : WorkerTest
         await GetAsync();
         await Record.ExceptionAsync(() => GetAsync());
 
-        await UntilAsync(async () => (await Proxy.Limits.ReadLimitsAsync()).Single().Refused == 1);
+        await Poll.UntilAsync(async () => (await Proxy.Limits.ReadLimitsAsync()).Single().Refused == 1);
         var hit = Assert.Single(await Proxy.Limits.TakeHitsAsync(10));
         Assert.Equal((IPNetwork.Parse("127.0.0.1/32"), new LimitAction.Ban(TimeSpan.FromHours(1))), (hit.Network, hit.Limit.Then));
         Assert.Equal("fast", Assert.Single(await Proxy.Limits.ReadCountsAsync().ToListAsync()).Limit);

@@ -45,15 +45,6 @@ public abstract class WorkerTest : IAsyncLifetime
         await App.DisposeAsync();
     }
 
-    private protected static Task UntilAsync(Func<bool> condition) => UntilAsync(() => Task.FromResult(condition()));
-
-    private protected static async Task UntilAsync(Func<Task<bool>> condition)
-    {
-        using var timeout = new CancellationTokenSource(Patience);
-        while (!await condition())
-            await Task.Delay(20, timeout.Token);
-    }
-
     /// <summary>Completes the request of <see cref="BeginRequestAsync"/>, and returns the body of the response.</summary>
     private protected static async Task<string> EndRequestAsync(TcpClient client)
     {

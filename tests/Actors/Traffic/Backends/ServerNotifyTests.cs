@@ -6,6 +6,7 @@ using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 using static HaActors.Actors.Tests.Traffic.Backends.ServerTransitionTrackerTests;
 
 namespace HaActors.Actors.Tests.Traffic.Backends;
@@ -72,10 +73,10 @@ public sealed class ServerNotifyTests : ActorTest
         backend.Tell(CheckResult("s2", HealthState.Up));
         backend.Tell(CheckResult("s2", HealthState.Up));
 
-        await UntilAsync(() => File.Exists(log) && File.ReadAllLines(log).Length == 2);
+        await Poll.UntilAsync(() => File.Exists(log) && File.ReadAllLines(log).Length == 2);
         Assert.Equal(["s1 down", "s2 up"], File.ReadAllLines(log).Order());
         backend.Tell(CheckResult("s1", HealthState.Up));
-        await UntilAsync(() => File.ReadAllLines(log).Length == 3);
+        await Poll.UntilAsync(() => File.ReadAllLines(log).Length == 3);
         Assert.Equal("s1 up", File.ReadAllLines(log)[2]);
     }
 
@@ -96,8 +97,8 @@ public sealed class ServerNotifyTests : ActorTest
         backend.Tell(CheckResult("s1", HealthState.Up));
 
         Assert.Equal("notify-down failed: PROCTOUT timed out after 3000 ms; ended by SIGKILL", Expect<EventMessages.NotifyFailed>().Text);
-        await UntilAsync(() => File.Exists(done));
-        await UntilAsync(() => !IsAlive(File.ReadAllText(child).Trim()));
+        await Poll.UntilAsync(() => File.Exists(done));
+        await Poll.UntilAsync(() => !IsAlive(File.ReadAllText(child).Trim()));
     }
 
     [Fact]
@@ -110,14 +111,14 @@ public sealed class ServerNotifyTests : ActorTest
         backend.Tell(CheckResult("s1", HealthState.Up));
         Expect<HealthMessages.BackendChanged>(changed => changed.Servers[0].State == HealthState.Up);
         backend.Tell(CheckResult("s1", HealthState.Down));
-        await UntilAsync(() => File.Exists(began));
+        await Poll.UntilAsync(() => File.Exists(began));
         backend.Tell(CheckResult("s1", HealthState.Up));
         Expect<HealthMessages.BackendChanged>(changed => changed.Servers[0].State == HealthState.Up);
 
         await backend.GracefulStop(TestTimeout);
         File.WriteAllText(goOn, "");
 
-        await UntilAsync(() => File.Exists(log) && File.ReadAllLines(log).Length == 2);
+        await Poll.UntilAsync(() => File.Exists(log) && File.ReadAllLines(log).Length == 2);
         Assert.Equal(["down", "up"], File.ReadAllLines(log));
     }
 
@@ -135,7 +136,7 @@ public sealed class ServerNotifyTests : ActorTest
 
         StartBackend(S1, notify);
 
-        await UntilAsync(() => File.Exists(ran));
+        await Poll.UntilAsync(() => File.Exists(ran));
     }
 
     [Fact]
@@ -173,7 +174,7 @@ public sealed class ServerNotifyTests : ActorTest
 
     private async Task<ServerPool> PoolAsync(Func<ServerPool, bool> condition)
     {
-        await UntilAsync(() => DataPlane.Pools.TryGetValue("app", out var pool) && condition(pool));
+        await Poll.UntilAsync(() => DataPlane.Pools.TryGetValue("app", out var pool) && condition(pool));
         return DataPlane.Pools["app"];
     }
 
