@@ -1,7 +1,6 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
-using HaActors.Actors.Model;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 

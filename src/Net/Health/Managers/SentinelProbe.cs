@@ -1,5 +1,4 @@
 using HaActors.Net.Common;
-using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 
 namespace HaActors.Net.Health.Managers;
