@@ -134,7 +134,9 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
     private void OnClusterTraffic(TrafficMessages.ClusterTraffic traffic)
     {
         _clusterTraffic = traffic;
+        var self = _settings.Node.Name;
         _status.Requests.Recoveries.OnTraffic(TrafficResults.Read(traffic));
+        _status.Requests.Suspects.OnPeerTraffic((backend, server) => TrafficResults.CountPeerSuccesses(traffic, self, backend, server));
     }
 
     private void SendPings()

@@ -15,6 +15,10 @@ internal static class TrafficResults
         let entries = pages.SelectMany(page => page.Servers).Where(entry => entry.Server is "" or TrafficCounts.VisitsEntry)
         select new BackendResults(pages.Key.Node, pages.Key.Backend, entries.Sum(CountSuccesses), entries.Sum(CountFailures));
 
+    public static long CountPeerSuccesses(TrafficMessages.ClusterTraffic traffic, string self, string backend, string server) =>
+        traffic.Reports.Where(report => report.Node != self && report.Backend == backend)
+            .SelectMany(report => report.Servers).Where(entry => entry.Server == server).Sum(CountSuccesses);
+
     // Release 0.5 reports only the servers' responses. In mode tcp, a session has a latency only if it has reached a server.
     private static long CountSuccesses(ClusterMessages.ServerSessions entry)
     {

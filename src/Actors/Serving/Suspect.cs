@@ -7,6 +7,7 @@ namespace HaActors.Actors.Serving;
 internal sealed class Suspect(ServerSettings server, ServerCounters first, long since)
 {
     private bool _hasSucceeded;
+    private long? _peerSuccesses;
 
     public ServerSettings Server => server;
 
@@ -34,6 +35,13 @@ internal sealed class Suspect(ServerSettings server, ServerCounters first, long 
             _hasSucceeded = false;
         Fault = read.Suspicion ?? Fault;
         Read = read;
+    }
+
+    /// <param name="total">The server's successful responses to the other nodes so far.</param>
+    public void SetPeerSuccesses(long total)
+    {
+        _hasSucceeded |= total > _peerSuccesses;
+        _peerSuccesses = total;
     }
 
     private static long CountSuccesses(ServerCounters read) => read.Exchanges.Answers[1] + read.Exchanges.Answers[2];

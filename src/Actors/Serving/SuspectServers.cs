@@ -55,6 +55,14 @@ public sealed class SuspectServers(IProbeFactory probes, TimeProvider time)
         ];
     }
 
+    /// <summary>After a move of the VIP, only another node can see a suspect succeed.</summary>
+    /// <param name="countSuccesses">Takes a backend and a server. See <see cref="Suspect.SetPeerSuccesses"/>.</param>
+    public void OnPeerTraffic(Func<string, string, long> countSuccesses)
+    {
+        foreach (var ((backend, server), suspect) in _suspects)
+            suspect.SetPeerSuccesses(countSuccesses(backend, server));
+    }
+
     private static bool IsUsable(ServerCounters read, IReadOnlyDictionary<string, HealthMessages.BackendChanged> health) =>
         health.TryGetValue(read.Backend, out var backend)
         && backend.Servers.Any(server => server.Server == read.Server && server.Condition == ServerCondition.Usable);

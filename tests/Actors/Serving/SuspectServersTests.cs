@@ -1,6 +1,7 @@
 using HaActors.Actors.Admin;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Serving;
+using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using HaActors.Net.Traffic;
@@ -38,6 +39,25 @@ public sealed class SuspectServersTests
         Assert.False(ended.IsSuspect);
         Assert.EndsWith("so far: 8.", ended.Text);
         Assert.Empty(_problems.Current);
+    }
+
+    [Fact]
+    public void Warning_of_a_former_owner_ends_when_the_server_succeeds_for_another_node()
+    {
+        HealthMessages.BackendServer server = new("s1", "10.0.0.21:80", 1, HealthState.Up, new(ProbeCode.L4OK, "", default), default);
+        var health = Backends.ToDictionary(name => name, name => new HealthMessages.BackendChanged(name, false, [server]));
+        Update(Read(ServerFault.Errors, saved: 2));
+
+        Assert.True(WarnsAfter(peerSuccesses: 7));
+        Assert.True(WarnsAfter(peerSuccesses: 7));
+        Assert.False(WarnsAfter(peerSuccesses: 8));
+
+        bool WarnsAfter(long peerSuccesses)
+        {
+            _suspects.OnPeerTraffic((_, _) => peerSuccesses);
+            _suspects.Update(Settings, Read(null, saved: 2), health, _problems);
+            return _problems.Current.Any();
+        }
     }
 
     [Fact]
