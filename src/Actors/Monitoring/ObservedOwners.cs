@@ -21,10 +21,10 @@ internal static class ObservedOwners
         ImmutableArray<AdminMessages.VipRow> rows, ClusterObservation observation)
     {
         var others = CatalogComparison.From(observation.Snapshot).Vips.ExceptBy(rows.Select(row => row.Name), vip => vip.Name)
-            .Select(vip => RowOf(vip, observation.Snapshot));
+            .Select(vip => RowOf(vip, observation.Snapshot)).ToList();
         return
         [
-            .. rows.Concat(others)
+            .. rows.Select(row => WithRenamedOwner(row, others)).Concat(others.Select(row => WithRenamedOwner(row, rows)))
                 .Select(row => row.Owner.Length > 0 ? row : WithObservedOwner(row, observation))
                 .OrderBy(row => row.Name, StringComparer.Ordinal),
         ];
@@ -40,6 +40,16 @@ internal static class ObservedOwners
         && observation.FindSendingNode(owner.Address) is null
             ? owner.Address
             : null;
+
+    /// <summary>Until a rename has reached all nodes, the VIP has two rows, and its owner reports only one of the names.</summary>
+    private static AdminMessages.VipRow WithRenamedOwner(AdminMessages.VipRow row, IEnumerable<AdminMessages.VipRow> candidates)
+    {
+        if (row.Owner.Length > 0)
+            return row;
+        var addresses = row.Addresses.Split(' ');
+        var same = candidates.FirstOrDefault(each => each.Owner.Length > 0 && each.Addresses.Split(' ').Intersect(addresses).Any());
+        return same is null ? row : row with { Owner = same.Owner, Cause = $"its owner calls it {same.Name}" };
+    }
 
     private static AdminMessages.VipRow WithObservedOwner(AdminMessages.VipRow row, ClusterObservation observation)
     {

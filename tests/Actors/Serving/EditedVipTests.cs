@@ -1,6 +1,9 @@
+using HaActors.Actors.Admin;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Monitoring;
 using HaActors.Actors.Serving;
+using HaActors.Net.Status;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Actors.Tests.Serving;
@@ -19,6 +22,12 @@ public sealed class EditedVipTests
             .Reporting("h2", report => report with { CatalogHash = "2", Catalog = ServiceCatalog.From(peer, _ => true) });
 
         Assert.Equal(isServed, !new ServiceCheck(own, snapshot).FindUnserved().Any());
+        Assert.All([own, peer], settings =>
+        {
+            var rows = ClusterTables.BuildVipTable(settings, snapshot, new Dictionary<string, VipMessages.VipStateChanged>()).Rows;
+            rows = ObservedOwners.CompleteRows(rows, new(settings, snapshot, SegmentSnapshot.Empty, new ManualClock()));
+            Assert.Equal(["h2", isServed ? "h2" : ""], rows.Select(row => row.Owner));
+        });
     }
 
     [Theory]
