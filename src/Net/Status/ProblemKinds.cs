@@ -148,7 +148,7 @@ public static class ProblemKinds
         new(ProblemKind.WorkerSilent),
         new(ProblemKind.CountersOld),
         new(ProblemKind.InternalError),
-        new(ProblemKind.NoSlots),
+        new(ProblemKind.NoSlots, "lb clients", SubjectKind.Frontend),
         new(ProblemKind.SharedPort),
         new(ProblemKind.Budget, "lb clients"),
         new(ProblemKind.OldWorkers) { Timing = AlertTiming.Never },
