@@ -19,6 +19,7 @@ usage: ./ha COMMAND
 
   build                     builds artifacts/bin/haactors and artifacts/bin/pbm
   test                      the quick tier: the in-process tests that do not wait, and one failover; needs no root
+  test gate                 what CI adds to the quick tier: the other in-process tests, and the main lab tests
   test full                 every functional test; installs real servers to test against
   test rest                 the full tier without the quick one
   test release              packages, the previous release, other kernels, heavy counterparts, the explorer and time limits
@@ -140,7 +141,7 @@ build_programs() {
     publish src/Pbm pbm "$(fingerprint src/Pbm src/PbmProtocol)"
 }
 
-build_lab() { publish lab lab "$(fingerprint lab systemd hocon docs/servers/mail.md)"; }
+build_lab() { publish lab lab "$(fingerprint lab tests/Shared/Poll.cs systemd hocon docs/servers/mail.md)"; }
 
 # fingerprint PATH...: a hash of these sources and of the settings that every build uses.
 fingerprint() {
