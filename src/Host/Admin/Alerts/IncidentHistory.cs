@@ -66,7 +66,7 @@ internal sealed class IncidentHistory
 
     private bool IsSame(Incident last, Incident next) => next.Kind == IncidentKind.Edit
         ? next.Start - last.Start < SameEditMilliseconds && !last.Nodes.Contains(next.Node)
-        : next.Start < EndOf(last);
+        : next.Start <= EndOf(last);
 
     private IEnumerable<Incident> FindGaps(List<Incident> runs)
     {

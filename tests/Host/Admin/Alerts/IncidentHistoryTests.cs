@@ -154,6 +154,15 @@ public sealed class IncidentHistoryTests
     public void Since_is_a_duration_or_a_time(string text, long? minutesAgo) =>
         Assert.Equal(minutesAgo, (_table.Now - IncidentCommands.ParseSince(text, _table.Now)) / Minute);
 
+    [Fact]
+    public void Outage_that_another_node_continues_is_one_row()
+    {
+        Run(10);
+        _table.Write(Outage("h1", 8, 5), Outage("h2", 5, 4));
+
+        Assert.Equal(240, Assert.Single(IncidentCommands.ListRows(History, "shop", 0)).Seconds);
+    }
+
     private Incident Outage(string node, int fromMinutesAgo, int toMinutesAgo)
     {
         var span = new IncidentSpan("shop", _table.Now - (fromMinutesAgo * Minute), _table.Now - (toMinutesAgo * Minute));
