@@ -142,7 +142,9 @@ public sealed class GettingStartedTests(ITestOutputHelper output)
         lb2.WaitFor("haactors status --check", "OK: ");
         client.WaitFor(Fetch, "docs");
 
-        Assert.Contains("lb1", Run(lb2, Step("Read the incident")));
+        var incidents = Run(lb2, Step("Read the incident"));
+        Assert.Contains("lb2 took over main", incidents);
+        Assert.DoesNotContain("outage", incidents);
         Run(lb2, Step("Drain a node"));
         client.WaitFor(Fetch, "hello");
         Edit(lb2, "two");
