@@ -11,9 +11,10 @@ internal static class ClusterTraits
 {
     private const int MaxSeeds = 4;
 
-    public static ImmutableArray<string> Of(HostSettings settings)
+    /// <param name="incoming">The settings of the reload that adds the first VIP, or null.</param>
+    public static ImmutableArray<string> Of(HostSettings settings, HostSettings? incoming)
     {
-        var vips = settings.Services.Vips.SelectMany(vip => vip.Addresses).Select(prefix => prefix.Address)
+        var vips = (incoming ?? settings).Services.Vips.SelectMany(vip => vip.Addresses).Select(prefix => prefix.Address)
             .Where(address => !address.IsIPv6LinkLocal).Select(address => $"{address}").Order(StringComparer.Ordinal).ToList();
         var nodes = settings.Cluster.Seeds.IsEmpty ? settings.Services.Seeds.Select(HostPort.Parse) : settings.Cluster.Seeds;
         var seeds = nodes.Select(seed => seed.Host).Order(StringComparer.Ordinal).Take(MaxSeeds);

@@ -270,7 +270,7 @@ internal static partial class NodeProcess
                 KeptOpen = keptOpen,
                 Inherited = inherited?.Redundancy,
                 Cluster = reloader.Current.Cluster.Name,
-                Traits = ClusterTraits.Of(reloader.Current),
+                Traits = ClusterTraits.Of(reloader.Current, reloader.Incoming),
                 SourceOn = SourceOn,
                 NodeEnded = handover.FailOverSlots,
                 Logger = logger,

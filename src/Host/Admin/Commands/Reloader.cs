@@ -63,6 +63,9 @@ internal sealed partial class Reloader
 
     public HostSettings Current => _current;
 
+    /// <summary>The settings that a reload is applying, before they become <see cref="Current"/>. Null at other times.</summary>
+    public HostSettings? Incoming { get; private set; }
+
     public NodeLoader Loader { get; }
 
     public MemberRoster Members { get; init; }
@@ -224,11 +227,16 @@ internal sealed partial class Reloader
         GuardianMessages.Reconfigured outcome;
         try
         {
+            Incoming = next;
             outcome = ConfigureAdmin(next.Admin) is { } error ? GuardianMessages.Reconfigured.Refused(error) : await apply(next.Services);
         }
         catch (RejoiningException)
         {
             return ConfigureAdmin(_current.Admin) is { } error ? CreateRejection([RejoiningException.Unavailable, error]) : Rejoining;
+        }
+        finally
+        {
+            Incoming = null;
         }
 
         if (outcome.IsRefused)
