@@ -50,8 +50,8 @@ internal sealed class FileChangeFinder(RevisionStore store)
                     AddNewCertificate(changes, file);
                 else if (file.State != OriginalState.InSync)
                     changes.Edited.Add(file);
-                else if (file is { Digest: "", Seen: not "" } && File.Exists(file.Path))
-                    changes.Refusals.Add($"{file.Path} cannot be read, so the cluster keeps its earlier version. Check its permissions.");
+                else if (file.Digest.Length == 0)
+                    AddIfUnreadable(changes, file);
             }
 
             return changes;
@@ -64,15 +64,37 @@ internal sealed class FileChangeFinder(RevisionStore store)
     {
         var reading = new ConfigReadContext();
         if (CertificateFiles.Load(reading, new ConfigScalar("", "", chain.Path), key: null) is not { } found)
-            Refuse(changes, $"{chain.Path}: {reading.Errors[0].Rule}");
+            Refuse(changes, chain.Path, $"{chain.Path}: {reading.Errors[0].Rule}");
         else if (CertificateComparison.FindInvalidity(found, DateTime.UtcNow) is { } invalidity)
-            Refuse(changes, $"{chain.Path} {invalidity}");
+            Refuse(changes, chain.Path, $"{chain.Path} {invalidity}");
         else
             changes.Edited.AddRange(chain, chain with { Path = found.KeyFile, Digest = "" });
     }
 
-    private static void Refuse(FileChanges changes, string reason) =>
-        changes.Refusals.Add($"Cannot publish the certificate {reason.TrimEnd('.')}. Correct the file; the cluster keeps what it has.");
+    private static void Refuse(FileChanges changes, string path, string reason) =>
+        changes.Refusals[path] = $"Cannot publish the certificate {reason.TrimEnd('.')}. Correct the file; the cluster keeps what it has.";
+
+    private static void AddIfUnreadable(FileChanges changes, OriginalFile file)
+    {
+        var reason = $"{file.Path} cannot be read, so the cluster keeps its earlier version. Check its permissions.";
+        if (file.Seen.Length > 0 && (File.Exists(file.Path) || IsInClosedFolder(file.Path)))
+            changes.Refusals[file.Path] = reason;
+        else if (file.Kind.GrantsAccess() && File.Exists(file.Path))
+            changes.NeverRead[file.Path] = reason;
+    }
+
+    private static bool IsInClosedFolder(string path)
+    {
+        try
+        {
+            _ = File.GetAttributes(path);
+            return false;
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            return e is UnauthorizedAccessException;
+        }
+    }
 
     /// <summary>Sets <see cref="OriginalFile.Merged"/> for a diverged password file or allow list, unless it is in conflict.</summary>
     private OriginalFile Merge(OriginalFile file, ConfigOverlay running)
@@ -118,9 +140,9 @@ internal sealed class FileChangeFinder(RevisionStore store)
         else if (isOldCopy || !pair.Exists(file => file.IsChanged))
             changes.Stale.Add(pair[0] with { KeyFile = copy.KeyFile, IsSuperseded = isSuperseded });
         else if (found is null)
-            Refuse(changes, reason);
+            Refuse(changes, copy.ChainFile, reason);
         else if (CertificateComparison.FindInvalidity(found, now) is { } invalidity)
-            Refuse(changes, $"{copy.ChainFile} {invalidity}");
+            Refuse(changes, copy.ChainFile, $"{copy.ChainFile} {invalidity}");
         else if (found.NotBefore >= copy.NotBefore && CertificateComparison.IsSafeReplacement(found, copy, now))
             changes.Renewed.AddRange(pair);
         else if (pair.Exists(file => file.State == OriginalState.Diverged) && CertificateComparison.IsPlaceholder(found, copy))

@@ -24,8 +24,11 @@ internal sealed class FileChanges
     /// <summary>The files whose change began from another version than the cluster's, and must not undo that one.</summary>
     public List<OriginalFile> Conflicts { get; } = [];
 
-    /// <summary>A sentence for each changed certificate that must not be published.</summary>
-    public List<string> Refusals { get; } = [];
+    /// <summary>A sentence for each invalid changed certificate and each file that has become unreadable, by path.</summary>
+    public Dictionary<string, string> Refusals { get; } = [];
+
+    /// <summary>The same for password files and allow lists that this node could never read. They fail only a deployment.</summary>
+    public Dictionary<string, string> NeverRead { get; } = [];
 
     /// <summary>The next value of <see cref="RevisionStore.SeenFiles"/>.</summary>
     public Dictionary<string, string> Seen => All.ToDictionary(file => file.Path, file => file.Seen);
@@ -35,7 +38,7 @@ internal sealed class FileChanges
     /// <summary>What needs the operator's attention, or null.</summary>
     public string? Message => Edited.Count > 0
         ? $"Changed but not in effect: {NamesOf(Edited)}. Run haactors reload on this node."
-        : Refusals.FirstOrDefault();
+        : Refusals.Values.FirstOrDefault();
 
     /// <summary>Null if there are no conflicts.</summary>
     public string? ConflictMessage => Conflicts.Count == 0
@@ -44,7 +47,7 @@ internal sealed class FileChanges
             + "Run haactors config fetch FILE and repeat the change, or replace the cluster's version with haactors config publish FILE.";
 
     /// <summary>The reasons for which a reload fails.</summary>
-    public List<string> Errors => [.. Refusals.Append(ConflictMessage).OfType<string>()];
+    public List<string> Errors => [.. Refusals.Values.Append(ConflictMessage).OfType<string>()];
 
     public static string NamesOf(IEnumerable<OriginalFile> files) => NameList.Format(files.Select(file => file.Path), MaxListed);
 
@@ -71,6 +74,15 @@ internal sealed class FileChanges
             var comparison = versions.Compare(file, local, cluster) ?? new FileComparison(file.Kind, local, cluster, [[]]);
             return file with { Undone = comparison.Describe() };
         }
+    }
+
+    /// <summary>The reasons for which a deployment of the bundle would leave out a file of this node.</summary>
+    public IEnumerable<string> ListRefusalsFor(ConfigBundle bundle)
+    {
+        var named = bundle.References.Values.SelectMany(reference => reference.Names.Values).ToList();
+        return from refusal in Refusals.Concat(NeverRead)
+               where named.Exists(path => path == refusal.Key || ConfigBundle.IsInFolder(refusal.Key, path))
+               select refusal.Value;
     }
 
     /// <summary>Returns the bundle with the present content of the given files.</summary>

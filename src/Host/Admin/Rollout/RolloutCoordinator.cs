@@ -154,6 +154,9 @@ internal sealed class RolloutCoordinator(
         if (isEdit)
             changes = LeaveOutChangedFiles(changes, current, options);
         var built = await agent.WithoutPruningAsync(() => origin is null ? BuildBundle(text) : BuildExportedBundle(text, changes, current));
+        // Any other text has just been validated with this node's own files.
+        if (origin is not null)
+            RevisionException.ThrowIfAny(changes.ListRefusalsFor(built));
         var files = new AppliedFiles(Store.Versions, current, isExport: origin is not null, isForced: options.AllowsRemoval);
         var bundle = files.Choose(built, changes);
         // A script that applies the same values again changes nothing, even if a generated comment differs.
@@ -175,7 +178,7 @@ internal sealed class RolloutCoordinator(
             Supplied = WithOwnDigests(origin is null ? built.ListDigests() : FindNewFiles(bundle), files.Taken),
             UndoneFiles = DescribeUndone(files.Taken),
         });
-        return result.Ok ? AddWarnings(result, [files.Warning, .. origin is null ? [] : changes.Refusals]) : result;
+        return result.Ok ? AddWarnings(result, files.Warning) : result;
     }
 
     private async Task<CommandResult> RollBackOnceAsync(int? number, bool restoresFiles, RolloutOptions options)

@@ -105,7 +105,7 @@ public sealed class ExportTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Export_is_identical_on_a_machine_without_the_certificate_and_password_file_of_a_site(bool namesFolder)
+    public async Task Export_fails_with_an_invalid_certificate_but_is_identical_on_a_machine_without_the_files(bool namesFolder)
     {
         using var certificate = TestCa.SelfSigned("shop.test", TimeSpan.FromDays(1));
         using var key = System.Security.Cryptography.X509Certificates.ECDsaCertificateExtensions.GetECDsaPrivateKey(certificate)!;
@@ -118,6 +118,9 @@ public sealed class ExportTests : IDisposable
             ha.sites."shop.test" { to = "10.0.0.21:80", password-file = "{{users}}" }
             """);
         Assert.True(applied.Ok, applied.Text);
+        File.WriteAllText(pem, "truncated");
+        var error = await Assert.ThrowsAsync<RevisionException>(() => ApplyAsync(0, Export(0)));
+        Assert.Contains("Cannot publish the certificate", error.Message);
         Directory.Delete(Path.GetDirectoryName(users)!, recursive: true);
 
         Assert.Contains("is identical", (await ApplyAsync(1, Export(1))).Text);

@@ -117,6 +117,29 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
         Assert.Equal(left, Users);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Export_fails_with_an_unreadable_file_but_not_with_an_absent_one(bool wasReadable)
+    {
+        File.Delete(UserFile);
+        if (!wasReadable)
+            H1.Agent.Follower.Store.SaveSeenFiles([]);
+        Assert.True((await ApplyExportAsync(text => text + "# Absent\n")).Ok);
+
+        // Not even root can read a link to itself.
+        File.CreateSymbolicLink(UserFile, UserFile);
+        var error = await Assert.ThrowsAsync<RevisionException>(() => ApplyExportAsync(text => text));
+
+        Assert.Contains($"{UserFile} cannot be read", error.Message);
+        Assert.Equal(!wasReadable, (await H1.ReloadAsync()).Ok);
+        Assert.True((await ApplyExportAsync(text => text.Replace(UserFile, _cluster.Files.Write("other", Format("alice"))))).Ok);
+        Assert.Equal("alice", Users);
+
+        Task<CommandResult> ApplyExportAsync(Func<string, string> edit) =>
+            H1.Coordinator.ApplyAsync(() => ConfigLoader.FromText("export", edit(H1.Coordinator.Export())), _cluster.Options);
+    }
+
     [Fact]
     public async Task Edit_that_names_the_file_under_another_key_uses_the_version_of_the_cluster()
     {
