@@ -161,7 +161,7 @@ internal static class NodeActors
 
         yield return new ChildSpec("barrier", settings => BarrierActor.Props(settings.Node.Name, timings.IntentWriteTimeout))
             .AsCritical()
-            .Handles<BarrierMessages.Settle>()
+            .Handles<IBarrierQuery>()
             .Receives<BarrierStep.Done>()
             .Receives<GossipMessages.UnchangedSnapshot>(quiet => quiet.Snapshot)
             .Receives<ClusterSnapshot>();
@@ -264,14 +264,14 @@ internal static class NodeActors
             .Receives<SettingsChanged>();
 
         yield return new ChildSpec("incidents", settings => IncidentActor.Props(Replication(settings), services.Incidents))
-            .Handles<IncidentMessages.GetHistory>()
+            .Handles<IIncidentQuery>()
             .Receives<ClusterSnapshot>()
             .Receives<EventMessages.CommandExecuted>()
             .Receives<SettingsChanged>();
 
         yield return new ChildSpec(
                 "alerts", settings => AlertActor.Props(Replication(settings), services.Alerts, services.Incidents, active))
-            .Handles<IncidentMessages.GetSilences>()
+            .Handles<IAlertQuery>()
             .Receives<ClusterSnapshot>()
             .Receives<VipMessages.VipStateChanged>();
 

@@ -14,7 +14,7 @@ public static class BarrierMessages
     /// read after that. The reply is <see cref="Settled"/>.
     /// </summary>
     /// <param name="Id">Returned in the reply.</param>
-    public sealed record Settle(long Id = 0) : INodeQuery
+    public sealed record Settle(long Id = 0) : IBarrierQuery
     {
         /// <summary>The operator intent that each node merges first.</summary>
         public ImmutableArray<IntentEntry> Entries { get; init; } = [];

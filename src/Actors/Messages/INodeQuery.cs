@@ -52,3 +52,12 @@ public interface ICertificateQuery : INodeQuery;
 
 /// <summary>A request that concerns ACME orders.</summary>
 public interface IAcmeQuery : INodeQuery;
+
+/// <summary>Handled by the barrier actor.</summary>
+public interface IBarrierQuery : INodeQuery;
+
+/// <summary>Handled by the alert actor.</summary>
+public interface IAlertQuery : INodeQuery;
+
+/// <summary>Handled by the incident actor.</summary>
+public interface IIncidentQuery : INodeQuery;

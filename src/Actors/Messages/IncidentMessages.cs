@@ -8,14 +8,14 @@ namespace HaActors.Actors.Messages;
 public static class IncidentMessages
 {
     /// <summary>Asks for <see cref="History"/>.</summary>
-    public sealed record GetHistory : INodeQuery;
+    public sealed record GetHistory : IIncidentQuery;
 
     /// <summary>The whole table of incidents.</summary>
     /// <param name="Now">Unix milliseconds.</param>
     public sealed record History(ImmutableArray<Incident> Entries, long Now) : INodeMessage;
 
     /// <summary>Asks for <see cref="SilenceList"/>.</summary>
-    public sealed record GetSilences : INodeQuery;
+    public sealed record GetSilences : IAlertQuery;
 
     /// <summary>The silences that are active.</summary>
     public sealed record SilenceList(ImmutableArray<AlertEntry> Entries) : INodeMessage;

@@ -60,7 +60,7 @@ internal sealed record ParsedLine(string? Address, string[] Words, ParseResult R
         ["--version"] => ["version"],
         ["--help", "--all"] or ["help", "all"] => ["help", "--all"],
         ["help", [not '-', ..], ..] => ReplaceSynonyms([.. words[1..], "--help"]),
-        ["status", "show", ..] => ["status", .. words[2..]],
+        ["status" or "incidents", "show", ..] => [words[0], .. words[2..]],
         ["node", ['-' or '@', ..] option, ..] when !IsHelp(option) && !IsOutput(option) => ["run", .. words[1..]],
         _ => words,
     };
