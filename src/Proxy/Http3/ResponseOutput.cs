@@ -127,7 +127,7 @@ internal sealed class ResponseOutput(Http3LoopState shared, Http3Stream stream)
         _end = BodyEnd.More;
     }
 
-    // Without priorities, nghttp3 gets all data, and lets the streams take turns by itself.
+    // Without priorities, nghttp3 gets all data, and lets the streams take turns.
     private void OfferBody()
     {
         if (!Queue.HasPriorities || Queue.TryBypass(stream.Ticket, _body.Unsent - _granted))

@@ -109,7 +109,7 @@ internal sealed class RealServerCheckImport(KeepalivedBlock server, KeepalivedBl
                 break;
             case "UDP_CHECK":
                 check.Set("type", "icmp");
-                warnings.AddBlocker(checker.Head, "imported as a ping, which does not test the port. Use a check of type dns or program.");
+                warnings.AddBlocker(checker.Head, "imported as a ping, which does not test the port. Use type udp, dns or program.");
                 break;
             default:
                 warnings.AddBlocker(
