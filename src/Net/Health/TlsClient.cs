@@ -1,6 +1,5 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using HaActors.Net.Certificates;
 using HaActors.Net.Common;
 using HaActors.Net.Files;
 using HaActors.Net.Model.Checks;

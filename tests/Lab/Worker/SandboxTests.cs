@@ -79,6 +79,7 @@ public sealed class SandboxTests : IDisposable
     }
 
     [SkippableFact]
+    [Trait("Tier", "Gate")]
     public void Worker_has_all_libraries_of_the_proxy_although_it_cannot_read_the_program() =>
         Assert.Equal("True", Run(Root, "load")["libraries"]);
 

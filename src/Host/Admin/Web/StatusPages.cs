@@ -9,6 +9,7 @@ using HaActors.Host.Admin.Management;
 using HaActors.Host.Admin.Web.Live;
 using HaActors.Net.Certificates;
 using HaActors.Net.Common;
+using HaActors.Net.Health;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;

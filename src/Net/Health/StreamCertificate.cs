@@ -1,10 +1,12 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using HaActors.Net.Certificates;
 using HaActors.Net.Model.Tls;
 
-namespace HaActors.Net.Certificates;
+namespace HaActors.Net.Health;
 
 /// <summary>Provides the latest renewal of a configured certificate to <see cref="SslStream"/>. Thread-safe.</summary>
+/// <remarks>Only the node can use it, because the worker does not load System.Net.Security.</remarks>
 /// <param name="configured">Must have its <see cref="TlsCertificate.Pem"/>.</param>
 public sealed class StreamCertificate(TlsCertificate configured, LiveCertificates live)
 {
