@@ -13,7 +13,9 @@ public sealed class LabCluster(params IEnumerable<LabNode> nodes) : IDisposable
     public const int Port = 4053;
 
     /// <summary>Settings with which a stall of the machine marks no server down and no member unreachable.</summary>
-    public const string SlowTimers = "ha.check-defaults.timeout = 20s, ha.cluster.acceptable-pause = 8s";
+    public const string SlowTimers = $"{SlowChecks}, ha.cluster.acceptable-pause = 8s";
+
+    private const string SlowChecks = "ha.check-defaults.timeout = 20s";
 
     /// <summary>The path of the cluster key, next to the nodes' files. A change takes effect at a node's next start.</summary>
     public static string KeyFile => Path.Combine(LabNetwork.StateFolder, "cluster.key");
@@ -87,9 +89,11 @@ public sealed class LabCluster(params IEnumerable<LabNode> nodes) : IDisposable
     public void Start(string settings, Func<LabNode, string>? own = null, bool slowTimers = true)
     {
         File.WriteAllText(SharedConfig, settings);
+        // A cluster setting would open the cluster port of a single node.
+        var timers = Nodes.Length > 1 ? SlowTimers : SlowChecks;
         foreach (var node in Nodes)
         {
-            node.Defaults = slowTimers ? SlowTimers : "";
+            node.Defaults = slowTimers ? timers : "";
             node.WriteConfig(SharedConfig, own?.Invoke(node) ?? "");
             node.Start();
         }

@@ -50,7 +50,8 @@ public sealed class GeneratedClientTests
     [SkippableFact]
     public void Generated_client_drains_a_node_adds_a_server_and_applies_a_configuration()
     {
-        using var site = new SiteUnderTest(nodes: 2, addresses: 1);
+        // A rollout watches each node for as long as its checks may take, and cannot change the timers of the cluster.
+        using var site = new SiteUnderTest(nodes: 2, addresses: 1, slowTimers: false);
         var nodes = site.Nodes("h1", "h2");
         var configuration = File.ReadAllText(Path.Combine(LabNetwork.StateFolder, "cluster.conf"))
             + "ha.backends.app.servers.applied.address = \"10.77.0.11:8082\"";

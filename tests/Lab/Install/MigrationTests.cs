@@ -147,7 +147,10 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
         Poll.Until(() => _machines[Lb2].Try("haactors status").Output.Contains("migration"), WaitTimeout, "status names the stage");
         var token = Regex.Match(invitation, @"(?m)^haactors join \S+ (\S+)$").Groups[1].Value;
         var check = Step("Join the other machine").Replace("TOKEN", token, StringComparison.Ordinal);
-        Assert.Contains("configuration matches", Run(Lb1, check));
+        // Each machine has its own certificate, and nothing else differs.
+        var verdict = Run(Lb1, check);
+        Assert.StartsWith("- /etc/haproxy/certs/shop.pem differs", Assert.Single(verdict.Split('\n'), line => line.StartsWith('-')));
+        Assert.Contains("This machine can join.", verdict);
         var join = Step("Join the other machine", block: 1).Replace("TOKEN", token, StringComparison.Ordinal);
         Assert.All(Lines(join), line => Assert.Contains(line, invitation));
 
