@@ -196,7 +196,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         };
         return survey.Build() with
         {
-            Kept = FormerOwnerProblems.ListKept(snapshot),
+            Kept = FormerOwnerProblems.ListKept(Observe(snapshot)),
             CutOff = CutOff,
             Trends = _status.Requests.Trends,
         };

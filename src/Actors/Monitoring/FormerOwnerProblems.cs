@@ -11,17 +11,21 @@ namespace HaActors.Actors.Monitoring;
 internal static class FormerOwnerProblems
 {
     public static IEnumerable<StatusMessages.ProblemRow> Find(ClusterObservation observation) =>
-        observation.CurrentReports.SelectMany(report => Describe(report.Node, KeptBy(report))).Concat(FindFlapping(observation));
+        observation.CurrentReports.SelectMany(report => Describe(report.Node, KeptBy(report, observation)))
+            .Concat(FindFlapping(observation));
 
     /// <summary>By node.</summary>
-    public static ImmutableDictionary<string, KeptConnections> ListKept(ClusterSnapshot snapshot) =>
-        snapshot.Reports.Values.Where(report => snapshot.HasCurrentReport(report.Node)).ToImmutableDictionary(each => each.Node, KeptBy);
+    public static ImmutableDictionary<string, KeptConnections> ListKept(ClusterObservation observation) =>
+        observation.Snapshot.Reports.Values.Where(report => observation.Snapshot.HasCurrentReport(report.Node))
+            .ToImmutableDictionary(report => report.Node, report => KeptBy(report, observation));
 
-    private static KeptConnections KeptBy(ClusterMessages.NodeReport report)
+    private static KeptConnections KeptBy(ClusterMessages.NodeReport report, ClusterObservation observation)
     {
-        if (report is not { Kept: { } vips, Connections: { } counts })
+        if (report is not { Kept: { } kept, Connections: { } counts })
             return KeptConnections.None;
 
+        // A foreign router relays nothing, so the sockets that remain for its VIPs serve no client.
+        var vips = kept.RemoveAll(vip => ObservedOwners.ForeignOwnerOf(vip, observation) is not null);
         return new KeptConnections([.. counts.Where(each => each.Count > 0 && vips.Contains(each.Vip))], report.ResetConnections)
         {
             IsIncomplete = vips.Except(counts.Select(each => each.Vip)).Any(),

@@ -112,6 +112,20 @@ public sealed class ObservedProblemsTests
         }
     }
 
+    [Theory]
+    [InlineData("10.0.0.3", 1)]
+    [InlineData("10.0.0.9", 0)]
+    public void Former_owner_keeps_connections_only_behind_a_node_of_this_cluster(string owner, int connections)
+    {
+        _wire = _wire with { Owners = _wire.Owners.SetItem("v3", new(owner)) };
+        _clock.Advance(TimeSpan.FromSeconds(10));
+
+        var seen = Observe(Healthy.Reporting("h1", report => report with { Kept = ["v3"], Connections = [new("v3", 1)] }));
+
+        Assert.Equal(connections, FormerOwnerProblems.ListKept(seen)["h1"].Count);
+        Assert.Equal(connections, FormerOwnerProblems.Find(seen).Count());
+    }
+
     [Fact]
     public void Another_cluster_of_the_same_name_is_a_problem_only_if_it_owns_a_VIP()
     {
