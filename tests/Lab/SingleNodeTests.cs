@@ -48,6 +48,7 @@ public sealed class SingleNodeTests
         Assert.DoesNotContain(":4053", ListenersOf(first));
         Assert.DoesNotContain("has no key", StatusOf(first));
 
+        second.Defaults = first.Defaults;
         second.WriteConfig(Programs.SharedConfig, """ha.cluster.seeds = ["10.77.0.11:4053"]""");
         second.Start();
 
