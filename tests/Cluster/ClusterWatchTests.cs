@@ -74,7 +74,7 @@ public sealed class ClusterWatchTests : IAsyncLifetime
 
         system.EventStream.Publish(new DisassociatedEvent(address, address, true));
 
-        await Poll.UntilAsync(() => !_disconnected.IsEmpty, "it is told");
+        await Poll.UntilAsync(() => !_disconnected.IsEmpty);
     }
 
     private static async Task FormAsync(TestNode[] nodes)

@@ -9,20 +9,20 @@ public sealed class DrainTests
     [Fact]
     public async Task Drained_node_gets_no_vips_after_a_restart_and_a_leader_crash()
     {
-        await using var cluster = new TestCluster();
+        await using var cluster = new TestCluster { AwaitsAllNodes = true };
         await cluster.StartAsync(4);
         await cluster.AgreedVipsAsync();
 
         var reply = await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode("h3", true));
         Assert.True(reply.Accepted, reply.Text);
+        Assert.True(await ShowsDrainedAsync(cluster, "h3"));
+        Assert.True(cluster["h3"].DataPlane.IsStopping);
+        Assert.False(cluster["h2"].DataPlane.IsStopping);
         await Poll.UntilAsync(() => !cluster.Lan.Owners.Values.Contains("h3") && cluster.ImbalanceWithout("h3") <= 1, "h3 is empty");
-        await ShowsDrainedAsync(cluster, "h3");
-        await Poll.UntilAsync(
-            () => cluster["h3"].DataPlane.IsStopping == true && cluster["h2"].DataPlane.IsStopping == false, "the data planes know");
 
         cluster.Restart(await cluster.CrashAsync("h3"));
         await cluster.AllUpAsync();
-        await ShowsDrainedAsync(cluster, "h3");
+        await Poll.UntilAsync(() => ShowsDrainedAsync(cluster, "h3"));
 
         var leader = await cluster.LeaderAsync();
         await cluster.CrashAsync(leader == "h3" ? "h1" : leader);
@@ -42,13 +42,13 @@ public sealed class DrainTests
     [Fact]
     public async Task Last_node_keeps_its_vips_although_it_is_drained()
     {
-        await using var cluster = new TestCluster();
+        await using var cluster = new TestCluster { AwaitsAllNodes = true };
         await cluster.StartAsync(2);
         foreach (var node in new[] { "h1", "h2" })
         {
             var reply = await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode(node, true));
             Assert.True(reply.Accepted, reply.Text);
-            await ShowsDrainedAsync(cluster, node);
+            Assert.True(await ShowsDrainedAsync(cluster, node));
         }
 
         await cluster.AgreedVipsAsync();
@@ -66,13 +66,11 @@ public sealed class DrainTests
             await cluster["h1"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.DrainNode("h9", true)));
     }
 
-    private static Task ShowsDrainedAsync(TestCluster cluster, string drained) => Poll.UntilAsync(
-        async () =>
-        {
-            var tables = await Task.WhenAll(cluster.RunningNodes.Select(NodesAsync));
-            return tables.All(rows => rows.Any(row => row.Name == drained && row.Drained));
-        },
-        $"every node shows {drained} as drained");
+    private static async Task<bool> ShowsDrainedAsync(TestCluster cluster, string drained)
+    {
+        var tables = await Task.WhenAll(cluster.RunningNodes.Select(NodesAsync));
+        return tables.All(rows => rows.Any(row => row.Name == drained && row.Drained));
+    }
 
     private static async Task<IEnumerable<AdminMessages.NodeRow>> NodesAsync(TestNode node) =>
         (await node.AskAsync<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;

@@ -49,14 +49,14 @@ public sealed class OperatorTests
     [Fact]
     public async Task Drained_server_stays_drained_on_all_nodes_after_a_node_crash()
     {
-        await using var cluster = new TestCluster();
+        await using var cluster = new TestCluster { AwaitsAllNodes = true };
         await cluster.StartAsync(3);
         await PoolsAreAsync(cluster, "s1 s2");
 
         var reply =
             await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "s1", AdminState.Drain, null));
         Assert.True(reply.Accepted, reply.Text);
-        await PoolsAreAsync(cluster, "s2");
+        Assert.All(cluster.RunningNodes, node => Assert.Equal("s2", Assert.Single(node.DataPlane.Pools["app"].Servers).Name));
 
         var crashed = await cluster.CrashAsync("h2");
         await Poll.UntilAsync(() => cluster.Lan.Owners.Values.All(owner => owner != "h2"), "the others took over");
@@ -76,23 +76,21 @@ public sealed class OperatorTests
         var servers = Enumerable.Range(0, 5000)
             .Select(i => new ServerSettings($"{i:D4}{new string('s', 59)}", "127.0.0.1", 8081, 100, false))
             .ToImmutableArray();
-        await using var cluster = new TestCluster { Backend = Samples.Backend with { Check = null, Servers = servers } };
+        var backend = Samples.Backend with { Check = null, Servers = servers };
+        await using var cluster = new TestCluster { Backend = backend, AwaitsAllNodes = true };
         await cluster.StartAsync(2);
         await Poll.UntilAsync(() => cluster.RunningNodes.All(node => node.DataPlane.Pools.ContainsKey("app")), "the pools");
 
         var reply = await cluster["h2"].AskAsync<AdminMessages.ChangeResult>(new AdminMessages.SetServer("app", "", AdminState.Ready, 7));
 
         Assert.True(reply.Accepted, reply.Text);
-        await WaitForWeightsAsync();
+        Assert.All(cluster.RunningNodes, node => Assert.True(HasWeights(node)));
         var crashed = await cluster.CrashAsync("h2");
         cluster.Restart(crashed);
-        await WaitForWeightsAsync();
+        await Poll.UntilAsync(() => HasWeights(cluster["h1"]) && HasWeights(cluster["h2"]));
 
-        Task WaitForWeightsAsync() => Poll.UntilAsync(
-            () =>
-                cluster.RunningNodes.Count() == 2 && cluster.RunningNodes.All(node => node.DataPlane.Pools.TryGetValue("app", out var pool)
-                    && pool.Servers.Length == servers.Length && pool.Servers.All(server => server.Weight == 7)),
-            "the weight of every server everywhere");
+        bool HasWeights(TestNode node) => node.DataPlane.Pools.TryGetValue("app", out var pool)
+            && pool.Servers.Length == servers.Length && pool.Servers.All(server => server.Weight == 7);
     }
 
     [Fact]
@@ -142,7 +140,7 @@ public sealed class OperatorTests
     [Fact]
     public async Task Ban_applies_on_all_nodes_including_a_restarted_node_until_it_is_lifted()
     {
-        await using var cluster = new TestCluster();
+        await using var cluster = new TestCluster { AwaitsAllNodes = true };
         await cluster.StartAsync(3);
         Task<AdminMessages.ChangeResult> BanAsync(string node, string network) =>
             cluster[node].AskAsync<AdminMessages.ChangeResult>(
@@ -151,7 +149,7 @@ public sealed class OperatorTests
             cluster[node].DataPlane.Guard.Bans.Contains(IPAddress.Parse(address).GetAddressBytes());
 
         await BanAsync("h1", "192.0.2.0/24");
-        await Poll.UntilAsync(() => cluster.RunningNodes.All(node => IsBanned(node.Name, "192.0.2.7")), "the ban everywhere");
+        Assert.All(cluster.RunningNodes, node => Assert.True(IsBanned(node.Name, "192.0.2.7")));
 
         var crashed = await cluster.CrashAsync("h1");
         await BanAsync("h2", "198.51.100.1/32");

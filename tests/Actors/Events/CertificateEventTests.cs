@@ -3,6 +3,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Net.Model.Tls;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Actors.Tests.Events;
 
@@ -16,11 +17,10 @@ public sealed class CertificateEventTests : ActorTest
         var node = System.ActorOf(
             NodeGuardian.Props(new ActiveSettings(Samples.Settings("h1", [])), Services with { ClusterCertificate = ended }, Timings));
 
-        using var limit = new CancellationTokenSource(TestTimeout);
-        while (!(await node.Ask<EventMessages.EventTable>(new EventMessages.GetEvents(100, "h1", 0), TestTimeout)).Rows.Any(row =>
-            row.Kind == "warning"))
+        await Poll.UntilAsync(async () =>
         {
-            await Task.Delay(10, limit.Token);
-        }
+            var events = await node.Ask<EventMessages.EventTable>(new EventMessages.GetEvents(100, "h1", 0), TestTimeout);
+            return events.Rows.Any(row => row.Kind == "warning");
+        });
     }
 }

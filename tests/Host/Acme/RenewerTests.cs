@@ -226,8 +226,7 @@ public sealed class RenewerTests : AcmeTest
         var script = Files.Write("dns", $"echo $1 >> {Files.Folder}/calls");
         var renewer = new Renewer(Node with { Time = TimeProvider.System });
         var order = renewer.RunAsync(Configure($"dns-program = [/bin/sh, \"{script}\"], dns-wait = 1h"), default);
-        for (var i = 0; i < 6000 && !File.Exists($"{Files.Folder}/calls"); i++)
-            await Task.Delay(10);
+        await Poll.UntilAsync(() => File.Exists($"{Files.Folder}/calls"));
 
         await renewer.RunAsync(Settings with { Frontends = [] }, default);
         await order.WaitAsync(FromMinutes(2));

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using HaActors.Lab.Network;
 using HaActors.Tests.Shared;
 
@@ -58,11 +57,13 @@ internal sealed class GuideMachine
     /// <summary>Repeats a command until its output has the text.</summary>
     public void WaitFor(string command, string text)
     {
-        var waited = Stopwatch.StartNew();
-        while (Try(command).Output is var output && !output.Contains(text, StringComparison.Ordinal))
+        var output = "";
+        Poll.Until(HasText, WaitTimeout / 2, () => $"{_name}: {command} prints {text}:\n{output}\n{Log}");
+
+        bool HasText()
         {
-            Assert.True(waited.Elapsed < WaitTimeout / 2, $"{_name}: {command} does not print {text}:\n{output}\n{Log}");
-            Thread.Sleep(TimeSpan.FromSeconds(1));
+            output = Try(command).Output;
+            return output.Contains(text, StringComparison.Ordinal);
         }
     }
 

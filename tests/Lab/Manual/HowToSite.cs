@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.RegularExpressions;
 using HaActors.Lab.Network;
 using HaActors.Tests.Shared;
@@ -88,11 +87,13 @@ internal sealed partial class HowToSite : IDisposable
     /// <summary>Repeats a step until it matches, because health checks, logs and counters follow a change with a delay.</summary>
     public void Follow(HowToStep step)
     {
-        var watch = Stopwatch.StartNew();
-        while (Run(step.Command) is var (status, output) && !(status == 0 && step.Matches(output)))
+        var last = (Status: 0, Output: "");
+        Poll.Until(Matches, StepTimeout, () => $"{step.Command} exited with {last.Status} and printed:\n{last.Output}");
+
+        bool Matches()
         {
-            Assert.True(watch.Elapsed < StepTimeout, $"{step.Command} exited with {status} and printed:\n{output}");
-            Thread.Sleep(300);
+            last = Run(step.Command);
+            return last.Status == 0 && step.Matches(last.Output);
         }
     }
 

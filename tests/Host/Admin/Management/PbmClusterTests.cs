@@ -2,6 +2,7 @@ using System.Text.Json;
 using Akka.Cluster;
 using HaActors.Host.Admin.Management;
 using HaActors.PbmProtocol.Client;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Management;
 
@@ -20,9 +21,7 @@ public sealed class PbmClusterTests
         var cluster = Cluster.Get(node.System);
         cluster.Join(cluster.SelfAddress);
         // The commands read Cluster.State, which may be updated after the callbacks of RegisterOnMemberUp have run.
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
-        while (!cluster.State.Members.Any(member => member.Status == MemberStatus.Up))
-            await Task.Delay(10, timeout.Token);
+        await Poll.UntilAsync(() => cluster.State.Members.Any(member => member.Status == MemberStatus.Up));
         return node;
     }
 

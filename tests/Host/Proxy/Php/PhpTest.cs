@@ -52,13 +52,12 @@ public abstract class PhpTest : SiteProxyTest, IDisposable
     private protected async Task LaunchAsync(IPEndPoint endpoint, string program, params string[] arguments)
     {
         _programs.Add(Process.Start(program, arguments));
-        using var limit = new CancellationTokenSource(Timeout);
-        while (true)
+        await Poll.UntilAsync(IsListeningAsync, $"{program} listens");
+
+        async Task<bool> IsListeningAsync()
         {
             using var client = new TcpClient();
-            if (await Record.ExceptionAsync(() => client.ConnectAsync(endpoint)) is null)
-                return;
-            await Task.Delay(20, limit.Token);
+            return await Record.ExceptionAsync(() => client.ConnectAsync(endpoint)) is null;
         }
     }
 

@@ -49,7 +49,7 @@ public sealed class DirectRoutingClusterTests
 
         // The hash no longer selects s1, so only the previous owner knows where its connections go.
         RunCommand(a, "lb", "set-server", "-backend", "app", "-server", "s1", "-state", "drain");
-        AwaitOnly("s2");
+        Assert.True(IsOnlyServer("s2"));
         Move(b, a);
         AwaitOnly("s2");
         Assert.All(held, connection => connection.Exchange());
@@ -78,8 +78,9 @@ public sealed class DirectRoutingClusterTests
 
         bool Holds(LabNode node) => LabNetwork.ReadAddresses(node.Name).Contains($"{site.Vip}");
 
-        void AwaitOnly(string server) =>
-            Poll.Until(() => Enumerable.Range(0, 30).All(_ => ProbeServer() == server), $"only {server} gets new connections");
+        bool IsOnlyServer(string server) => Enumerable.Range(0, 30).All(_ => ProbeServer() == server);
+
+        void AwaitOnly(string server) => Poll.Until(() => IsOnlyServer(server), $"only {server} gets new connections");
 
         string ProbeServer()
         {

@@ -3,6 +3,7 @@ using Akka.Actor;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Admin.Web.Live;
 using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.Web.Live;
 
@@ -90,8 +91,7 @@ public sealed class LiveFeedTests : IAsyncLifetime
             await viewer.MoveNextAsync();
         Assert.Equal(0, _feed.Viewers);
         _time.AdvanceSeconds(1);
-        while (_time.HasTimers)
-            await Task.Delay(10, _timeout.Token);
+        await Poll.UntilAsync(() => !_time.HasTimers);
         var readings = Volatile.Read(ref _state.PollCount);
 
         await using var next = _feed.FollowAsync(_timeout.Token).GetAsyncEnumerator();
