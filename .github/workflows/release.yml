@@ -19,7 +19,8 @@ jobs:
       - name: Compare the tag with the version
         run: grep -F "<Version>${GITHUB_REF_NAME#v}</Version>" Directory.Build.props
       - run: ./ha package amd64 && ./ha package arm64 && ./ha package tool
-      - run: sudo apt-get install -y rpm && ./ha package rpm amd64 && ./ha package rpm arm64
+      - run: sudo apt-get update && sudo apt-get install -y rpm
+      - run: ./ha package rpm amd64 && ./ha package rpm arm64
       - name: Attach the packages to a draft release
         working-directory: artifacts/package
         env:
