@@ -117,6 +117,11 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     {
     }
 
+    /// <summary>Lets the streams of this connection outlast its close, because one of them has yet to reach its PHP script.</summary>
+    public virtual void KeepStreamsUntil(long deadline)
+    {
+    }
+
     /// <summary>Closes a connection that waits for its next request, unless a response is still being delivered.</summary>
     public virtual bool TryCloseIdle() => false;
 

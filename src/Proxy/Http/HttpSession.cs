@@ -50,7 +50,7 @@ internal class HttpSession : Session, IPipelineClient
     // The idle timeout of a site's clients during a drain. An active client sends a request earlier, and is told to close in the response.
     private const long DrainIdleMilliseconds = 4500;
 
-    // How long a request to PHP outlasts its HTTP/2 connection, to reach its script.
+    // How long a request to PHP outlasts its HTTP/2 or HTTP/3 connection, to reach its script.
     private const long ScriptStartMilliseconds = 1000;
 
     private enum Phase : byte
@@ -67,7 +67,7 @@ internal class HttpSession : Session, IPipelineClient
     private readonly HttpTransaction _transaction;
     private Tunnel? _tunnel;                // created on first use
     private Http2ClientConnection? _streams;        // set for HTTP/2
-    private HttpSession? _connection;       // the session that carries this HTTP/2 stream
+    private Session? _connection;           // the session that carries this stream
     private Phase _phase;
     private int _requests;
     private bool _headBegun;
@@ -140,7 +140,7 @@ internal class HttpSession : Session, IPipelineClient
     {
         Client.Attach(stream, owner.Client);
         Begin(owner);
-        _connection = owner as HttpSession;
+        _connection = owner;
         Exchange.Reuse!.Private = owner.Exchange.Reuse!.Private;
         AwaitFirstRequest();
     }
@@ -419,6 +419,12 @@ internal class HttpSession : Session, IPipelineClient
         return false;
     }
 
+    public override void KeepStreamsUntil(long deadline)
+    {
+        if (_phase == Phase.Streams)
+            _deadline = deadline;
+    }
+
     private void OnHttp2Closed(SessionOutcome outcome)
     {
         _outcome = outcome;
@@ -456,8 +462,8 @@ internal class HttpSession : Session, IPipelineClient
     {
         if (!_transaction.Process())
         {
-            if (_connection is { _phase: Phase.Streams } && _transaction.AwaitsScript)
-                _connection._deadline = Loop.Now + ScriptStartMilliseconds;
+            if (_connection is not null && _transaction.AwaitsScript)
+                _connection.KeepStreamsUntil(Loop.Now + ScriptStartMilliseconds);
             return false;
         }
 

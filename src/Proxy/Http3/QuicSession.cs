@@ -39,6 +39,7 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
     private Shutdown _shutdown;
     private long _graceDeadline;
     private long _timerDeadline;
+    private long _streamsDeadline;
     private bool _isValidated;
     private bool _isFlushScheduled;
 
@@ -103,6 +104,7 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
         frontend.Pending.Add(this);
         _shutdown = Shutdown.None;
         _timerDeadline = long.MaxValue;
+        _streamsDeadline = long.MinValue;
         _isValidated = initial.Original is not null;
         _streams.Begin();
         if (_isValidated && !TryAdmit(default))
@@ -117,7 +119,10 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
     {
         Quic.Read(datagram, path);
         var state = Quic.State;
-        if (TryContinue())
+        // The requests that arrived just before the close have not begun yet.
+        if (state == QuicState.ClosedByPeer)
+            Process();
+        if (Listener is not null && TryContinue())
             ScheduleResume();
         return state;
     }
@@ -132,6 +137,8 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
     }
 
     public override void CloseWhenIdle() => BeginShutdown();
+
+    public override void KeepStreamsUntil(long deadline) => _streamsDeadline = deadline;
 
     public override void FollowReload(HashSet<LoopFrontend> needed)
     {
@@ -173,6 +180,12 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
         Quic.Write(Listener.Sender);
         if (!TryContinue())
             return;
+        if (Quic.State == QuicState.ClosedByPeer)
+        {
+            Loop.Wheel.Set(this, _timerDeadline = _streamsDeadline);
+            return;
+        }
+
         if (Quic.Pacer is { IsExhausted: true, NeedsFineTimer: true })
             _shared.Pacing.Add(this);
         // Like that of an HttpSession, the timer only moves to an earlier time.
@@ -268,6 +281,7 @@ internal sealed class QuicSession : Session, IBatchedOutput, IExchangeOwner
             QuicState.TimedOut => TimeoutOutcome,
             QuicState.NeedsRetry => SessionOutcome.ClientClosed,
             _ when !Quic.IsEstablished => SessionOutcome.HandshakeFailed,
+            QuicState.ClosedByPeer when _streams.Requests > 0 && Loop.Now < _streamsDeadline => null,
             QuicState.ClosedByPeer => _streams.Requests > 0 ? SessionOutcome.ClientReset : SessionOutcome.ClientClosed,
             _ => SessionOutcome.BadRequest,
         };
