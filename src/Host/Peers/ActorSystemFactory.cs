@@ -2,6 +2,7 @@ using System.Reflection;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
+using Akka.DistributedData;
 using Akka.Remote;
 using HaActors.Actors.Logging;
 using HaActors.Config;
@@ -28,6 +29,8 @@ internal static class ActorSystemFactory
             config = ConfigurationFactory.ParseString(WheelScheduler).WithFallback(config);
         if (settings.Akka.Length > 0)
             config = own.WithFallback(config);
+        // Peers write to a restarted node before its replicator has started and added its serializers.
+        config = config.WithFallback(DistributedData.DefaultConfig());
 
         var setup = ActorSystemSetup.Create([new LoggingSetup(logs), .. observers]);
         if (identity is not null)
