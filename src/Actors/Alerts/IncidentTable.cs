@@ -33,6 +33,13 @@ public sealed class IncidentTable(TimeProvider time)
             return [.. _entries.Values.Select(each => each.Entry)];
     }
 
+    /// <summary>True if a run of any node has begun in this period.</summary>
+    public bool HasRunBegun(long after, long until)
+    {
+        lock (_lock)
+            return _entries.Keys.Any(id => id.Kind == IncidentKind.Run && id.Start > after && id.Start <= until);
+    }
+
     /// <summary>Signals that the status may have changed, so that an idle node need not compute it.</summary>
     public void OnClusterChanged() => Volatile.Write(ref _hasClusterChanged, true);
 

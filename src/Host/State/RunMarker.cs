@@ -4,7 +4,7 @@ namespace HaActors.Host.State;
 
 /// <summary>
 /// An empty file that exists while the node runs, so that the next start can tell a crash from a planned stop. Backups omit empty files.
-/// Thread-safe.
+/// A planned stop can delete it even on a full disk. Thread-safe.
 /// </summary>
 /// <param name="path">Null if the node has no state folder.</param>
 /// <param name="isUpgraded">True if an upgrade started this program.</param>
@@ -14,20 +14,16 @@ internal sealed class RunMarker(string? path, bool isUpgraded)
 
     private readonly Lock _lock = new();
     private bool _exists = File.Exists(path);
-    private bool _isWanted;
     private bool _isLeaving;
 
     /// <summary>True if the previous process ended without a planned stop.</summary>
     public bool WasLeftBehind { get; } = !isUpgraded && File.Exists(path);
 
-    /// <summary>Only a node that sends alerts needs the file. Repeated calls retry a failed write.</summary>
-    public void SetWanted(bool isWanted)
+    /// <summary>Creates the file unless the node is leaving. Repeated calls retry a failed write.</summary>
+    public void Refresh()
     {
         lock (_lock)
-        {
-            _isWanted = isWanted;
             Update();
-        }
     }
 
     /// <summary>Set when a stop or an upgrade begins. The next program may be of a release that would leave the file behind.</summary>
@@ -42,7 +38,7 @@ internal sealed class RunMarker(string? path, bool isUpgraded)
 
     private void Update()
     {
-        var mustExist = _isWanted && !_isLeaving;
+        var mustExist = !_isLeaving;
         if (path is null || mustExist == _exists)
             return;
 

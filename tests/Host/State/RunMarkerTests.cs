@@ -17,9 +17,9 @@ public sealed class RunMarkerTests : IDisposable
     public void Only_a_process_that_did_not_stop_or_upgrade_has_crashed(bool hasStopped, bool isUpgraded, bool hasCrashed)
     {
         var marker = Open(isUpgraded: false);
-        marker.SetWanted(true);
+        marker.Refresh();
         marker.SetLeaving(hasStopped);
-        marker.SetWanted(true);
+        marker.Refresh();
 
         Assert.False(marker.WasLeftBehind);
         Assert.Equal(hasCrashed, Open(isUpgraded).WasLeftBehind);
@@ -28,7 +28,7 @@ public sealed class RunMarkerTests : IDisposable
     [Fact]
     public void Backup_of_a_running_node_restores_no_crash()
     {
-        Open(isUpgraded: false).SetWanted(true);
+        Open(isUpgraded: false).Refresh();
 
         Assert.Single(Directory.GetFiles(_files.Folder));
         Assert.Empty(BackupCollector.ListState(_files.Folder));

@@ -31,7 +31,7 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
     private AlertView? _view;
     private long _viewedAt;
 
-    public RunRecorder Runs { get; } = new(node, services.Incidents, services.IsUpgraded);
+    public RunRecorder Runs { get; } = new(node, services.Incidents, services.IsUpgraded, marker.WasLeftBehind);
 
     /// <summary>Polls once, and waits until the next poll is due.</summary>
     public async Task PollAsync()
@@ -40,7 +40,7 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
         if (_ping.IsCompleted)
             _ping = PingIfDueAsync(settings);
         AddNotices(settings);
-        marker.SetWanted(settings.HasTargets);
+        marker.Refresh();
         var hasChanged = services.Incidents.TakeClusterChange();
         var isDue = settings.HasTargets || hasChanged || _recorder.IsWaiting || services.Time.GetElapsedTime(_viewedAt) >= IdleInterval;
         var view = isDue || _view is null ? await ObserveAsync(settings) : _view;
@@ -53,13 +53,12 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
         await Task.Delay(new[] { settings.Delay / 10, settings.PingInterval, interval }.Min(), services.Time);
     }
 
-    // A member that returns must learn that this node has run in its absence.
     private void RecordRun(AlertView view)
     {
         if (view.CutOffFrom.Count > 0)
             Runs.Interrupt();
         else
-            Runs.Continue(mustSave: view.Senders.Count != _view?.Senders.Count);
+            Runs.Continue();
         _view = view;
     }
 

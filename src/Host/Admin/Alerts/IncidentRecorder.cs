@@ -37,7 +37,9 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
     /// <param name="delay">How long a warning must last.</param>
     public void Update(StatusReport status, AlertView view, TimeSpan delay)
     {
-        (_status, _view, _now) = (status, view, table.Now);
+        _status = status;
+        _view = view;
+        _now = table.Now;
         IsWaiting = true;
         if (view.HasBetterWitness || view.CutOffFrom.Count > 0)
             _mayBeginAt = _now + RejoinMilliseconds;

@@ -5,7 +5,8 @@ namespace HaActors.Host.Admin.Alerts;
 
 /// <summary>Records when this node runs, so that the history can tell a quiet night from a power cut. Thread-safe.</summary>
 /// <param name="isUpgraded">True if an upgrade started this program. The old worker has served meanwhile.</param>
-internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgraded)
+/// <param name="hasCrashed">True if the previous process ended without a planned stop. A full disk also leaves its run open.</param>
+internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgraded, bool hasCrashed)
 {
     /// <summary>How often an idle node stores its run.</summary>
     public const long SaveMilliseconds = 600_000;
@@ -18,8 +19,7 @@ internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgra
     private long _savedAt;
     private bool _hasStarted;
 
-    /// <param name="mustSave">True to store and replicate the run now.</param>
-    public void Continue(bool mustSave)
+    public void Continue()
     {
         lock (_lock)
         {
@@ -30,7 +30,8 @@ internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgra
                 Interrupt();
             var run = _run ?? new Incident(IncidentKind.Run, "", node, now, "");
             _run = run with { End = Math.Max(run.End, now), IsOpen = true };
-            if (mustSave || !run.IsOpen || now - _savedAt >= SaveMilliseconds)
+            // A member that returns must learn that this node has run in its absence.
+            if (!run.IsOpen || now - _savedAt >= SaveMilliseconds || table.HasRunBegun(after: _savedAt, until: now))
                 Save(_run);
             else
                 table.Extend(_run);
@@ -60,11 +61,10 @@ internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgra
     private void ReviewLastRun(long now)
     {
         _hasStarted = true;
-        if (table.Read().Where(entry => entry.Kind == IncidentKind.Run && entry.Node == node).MaxBy(run => run.End) is not { } last)
-            return;
-        if (isUpgraded && now - last.End < SaveMilliseconds)
+        var last = table.Read().Where(entry => entry.Kind == IncidentKind.Run && entry.Node == node).MaxBy(run => run.End);
+        if (isUpgraded && last is not null && now - last.End < SaveMilliseconds)
             _run = last with { End = now, IsOpen = false };
-        else if (last.IsOpen)
+        if (hasCrashed)
             table.Write(Incident.At(IncidentKind.Crash, $"node {node}", node, now, $"{node} started after a crash or a power cut", []));
     }
 

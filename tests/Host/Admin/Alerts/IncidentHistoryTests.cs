@@ -28,7 +28,7 @@ public sealed class IncidentHistoryTests
         other.Changed += _table.Merge;
         _writes = 0;
 
-        Run(60, new RunRecorder("h2", other, isUpgraded: false));
+        Run(60, new RunRecorder("h2", other, isUpgraded: false, hasCrashed: false));
 
         Assert.Equal(6, _writes);
     }
@@ -42,7 +42,7 @@ public sealed class IncidentHistoryTests
         if (stopsCleanly)
             _runs.End();
         _clock.Advance(TimeSpan.FromHours(1));
-        Start();
+        Start(hasCrashed: !stopsCleanly);
         Run(24);
 
         Assert.Equal(rows, List("shop"));
@@ -63,6 +63,31 @@ public sealed class IncidentHistoryTests
             _table.Merge([new(IncidentKind.Run, "", "h2", _table.Now - (2 * Minute), "") { End = _table.Now, IsOpen = true }]);
 
         Assert.Equal(rows, List(""));
+    }
+
+    [Fact]
+    public void Restart_between_two_polls_of_a_peer_leaves_no_gap()
+    {
+        var other = new IncidentTable(_clock);
+        other.Changed += entries => _table.Merge(entries);
+        var peer = new RunRecorder("h2", other, isUpgraded: false, hasCrashed: false);
+        Run(1, peer);
+        _runs.End();
+        _clock.AdvanceSeconds(2);
+        Start();
+        other.Merge(_table.Read());
+
+        peer.Continue();
+
+        Assert.Equal("", List(""));
+    }
+
+    [Fact]
+    public void Planned_stop_that_could_not_be_stored_is_no_crash()
+    {
+        Start(hasCrashed: false);
+
+        Assert.Equal("", List(""));
     }
 
     [Fact]
@@ -177,7 +202,7 @@ public sealed class IncidentHistoryTests
 
     private AvailabilityStrip BuildStrip(string name) => new AvailabilityStrips(History, TimeSpan.FromMinutes(30), 6).Build(name);
 
-    private void Start(bool isUpgraded = false)
+    private void Start(bool isUpgraded = false, bool hasCrashed = false)
     {
         _table = new IncidentTable(_clock);
         _table.Merge(new IncidentFormat().Decode(_file));
@@ -186,8 +211,8 @@ public sealed class IncidentHistoryTests
             _file = new IncidentFormat().Encode([.. _table.Read()]);
             _writes++;
         };
-        _runs = new RunRecorder("h1", _table, isUpgraded);
-        _runs.Continue(mustSave: false);
+        _runs = new RunRecorder("h1", _table, isUpgraded, hasCrashed);
+        _runs.Continue();
     }
 
     private void Run(int minutes, RunRecorder? peer = null)
@@ -195,8 +220,8 @@ public sealed class IncidentHistoryTests
         for (var i = 0; i < 20 * minutes; i++)
         {
             _clock.AdvanceSeconds(3);
-            _runs.Continue(mustSave: false);
-            peer?.Continue(mustSave: false);
+            _runs.Continue();
+            peer?.Continue();
         }
     }
 }
