@@ -147,17 +147,20 @@ internal sealed class ServerConsole(NodeConsole console)
         CancellationToken stop)
     {
         var start = Stopwatch.GetTimestamp();
-        var last = -1L;
+        var last = "";
         var watch = new IdleWatch(() => console.SettleAsync(), TimeProvider.System);
         while (await isDrained())
         {
             await MoveUdpFlowsAsync(servers);
             var table = await GetServersAsync();
             var sessions = CountSessions(table, servers);
-            if (sessions != last)
-                progress($"Draining {title}: {sessions} sessions");
-            last = sessions;
             var unknown = table.CutOff.Union(watch.Unconfirmed).ToList();
+            var state = $"{sessions} sessions";
+            if (unknown.Count > 0)
+                state += $"; waiting for unreachable {string.Join(", ", unknown)}";
+            if (state != last)
+                progress($"Draining {title}: {state}");
+            last = state;
             var isIdle = sessions == 0 && unknown.Count == 0;
             if (watch.Confirm(isIdle))
                 break;

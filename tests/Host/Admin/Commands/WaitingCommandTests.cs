@@ -57,9 +57,11 @@ public sealed class WaitingCommandTests : IAsyncLifetime
     public async Task Server_is_not_called_idle_while_a_node_is_cut_off()
     {
         var console = CreateConsole();
+        List<string> progress = [];
 
-        var removal = await new ServerConsole(console).DrainAndRemoveAsync("app", "s1", "yes", "1ms", _ => { }, default);
+        var removal = await new ServerConsole(console).DrainAndRemoveAsync("app", "s1", "yes", "1ms", progress.Add, default);
 
+        Assert.Contains("Draining app/s1: 0 sessions; waiting for unreachable h3", progress);
         Assert.StartsWith("app/s1 may still have sessions on unreachable h3", removal.Text);
         Assert.Contains("h3", (await console.ShowAsync("lb", "json")).Warning);
     }
