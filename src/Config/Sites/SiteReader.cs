@@ -41,8 +41,8 @@ internal static class SiteReader
     }
 
     // A name without quotes is parsed as nested blocks, and a label of it may be "name".
-    private static bool IsSite(string key, ConfigObject block) => key.Contains('.') || RouteReader.HasTarget(block)
-        || block.Find("paths") is not null || block.Find("name") is ConfigScalar;
+    private static bool IsSite(string key, ConfigObject block) => key.AsSpan().ContainsAny(".:*") || key == "localhost"
+        || RouteReader.HasTarget(block) || block.Find("paths") is not null || block.Find("name") is ConfigScalar;
 
     private static Site ReadSite(string name, ConfigObject block, Section defaults, AccessReader access)
     {

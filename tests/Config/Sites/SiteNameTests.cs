@@ -31,6 +31,18 @@ public sealed class SiteNameTests
     }
 
     [Theory]
+    [InlineData("\"*\"", "did you mean respond")]
+    [InlineData("\":8080\"", "did you mean respond")]
+    [InlineData("localhost", "did you mean respond")]
+    [InlineData("www.example.com", "must be a host name in quotes")]
+    public void Misspelled_key_is_distinguished_from_a_name_without_quotes(string name, string rule)
+    {
+        var result = TestConfig.Text($"{TestConfig.Node}\nha.sites.{name} {{ https = off, respnd = 200 }}");
+
+        Assert.Contains(result.Errors, error => error.Rule.Contains(rule, StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("name = \"\"", "must be a host name")]
     [InlineData("name = [a, b]", "single value")]
     [InlineData("name = a.test", "is already served")]
