@@ -172,6 +172,10 @@ public sealed record ClusterSnapshot(
     /// <summary>Whether the node only gives up its VIPs and its membership for an upgrade, and keeps serving.</summary>
     public bool IsPaused(string node) => Reports.GetValueOrDefault(node) is { IsPaused: true };
 
+    /// <summary>Unlike <see cref="Drains"/>, follows a command whose plan has not arrived yet, as the proxy does.</summary>
+    public bool IsDrainedByOperator(string node) =>
+        (Intent.Entries.ContainsKey(new IntentKey(IntentKey.Drain, node)) ? Intent.Drains : Drains).Contains(node);
+
     /// <summary>Whether the node should own no VIPs, because it is drained or stopping.</summary>
     public bool IsDrainedOrStopping(string node) => Drains.Contains(node) || IsStopping(node);
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using HaActors.Actors.Admin;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Gossip;
+using HaActors.Actors.Intent;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Net.Redundancy;
@@ -11,6 +12,21 @@ namespace HaActors.Actors.Tests.Admin;
 
 public sealed class NodeTableTests
 {
+    [Theory]
+    [InlineData(OperatorIntent.Drained, false, true)]
+    [InlineData("", true, false)]
+    [InlineData(null, true, true)]
+    public void Drain_shows_as_soon_as_its_command_or_its_plan_has_arrived(string? command, bool isPlanned, bool isDrained)
+    {
+        var snapshot = Snapshots.Of(2) with
+        {
+            Intent = command is null ? OperatorIntent.Empty : OperatorIntent.Empty.With(IntentKey.Drain, "h2", command),
+            Plan = Plan.None with { Epoch = 1, Drains = isPlanned ? ["h2"] : [] },
+        };
+
+        Assert.Equal(isDrained, Rows(snapshot).Single(row => row.Name == "h2").Drained);
+    }
+
     [Fact]
     public void Node_table_shows_the_late_wake_ups_of_a_peers_redundancy_thread()
     {
