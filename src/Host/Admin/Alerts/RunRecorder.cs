@@ -43,8 +43,9 @@ internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgra
     {
         lock (_lock)
         {
-            if (_run is { IsOpen: true })
-                Save(_run with { IsOpen = false });
+            if (_run is { IsOpen: true } && table.Now - _run.End is > 0 and <= MaxPauseMilliseconds)
+                _run = _run with { End = table.Now };
+            Close();
         }
     }
 
@@ -53,9 +54,15 @@ internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgra
     {
         lock (_lock)
         {
-            End();
+            Close();
             _run = null;
         }
+    }
+
+    private void Close()
+    {
+        if (_run is { IsOpen: true })
+            Save(_run with { IsOpen = false });
     }
 
     private void ReviewLastRun(long now)

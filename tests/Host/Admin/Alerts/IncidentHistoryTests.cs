@@ -82,6 +82,19 @@ public sealed class IncidentHistoryTests
         Assert.Equal("", List(""));
     }
 
+    [Theory]
+    [InlineData(2, "offline 1m 0s")]
+    [InlineData(60, "offline 2m 0s")]
+    public void Run_lasts_until_its_stop_unless_the_machine_was_suspended(int secondsSincePoll, string rows)
+    {
+        _clock.AdvanceSeconds(secondsSincePoll);
+        _runs.End();
+        _clock.AdvanceSeconds(60);
+        Start();
+
+        Assert.Equal(rows, List(""));
+    }
+
     [Fact]
     public void Planned_stop_that_could_not_be_stored_is_no_crash()
     {
