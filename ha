@@ -11,7 +11,7 @@ build_options=(-c Release -v minimal -tl:off -p:RunAnalyzers=false)
 # numbers are hexadecimal.
 short_run=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableWriteXorExecute=0)
 # A rolling upgrade must work from this commit.
-previous_release=4dc2ca93
+previous_release=9954447d
 
 usage() {
     cat <<'TEXT'
