@@ -10,8 +10,9 @@ build_options=(-c Release -v minimal -tl:off -p:RunAnalyzers=false)
 # Runtime settings for compilers and test hosts, which run for minutes at most and would spend much of that in the JIT or spinning. The
 # numbers are hexadecimal.
 short_run=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableWriteXorExecute=0)
-# A rolling upgrade must work from this commit.
+# A rolling upgrade must work from these commits.
 previous_release=9954447d
+oldest_release=4dc2ca93
 
 usage() {
     cat <<'TEXT'

@@ -14,7 +14,7 @@ install_full() {
         '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' '/usr/lib/postgresql/*/bin/postgres=postgresql' \
         /usr/lib/python3/dist-packages/grpc/__init__.py=python3-grpcio hatop=hatop prometheus=prometheus \
         prometheus-haproxy-exporter=prometheus-haproxy-exporter script=bsdutils logrotate=logrotate systemd-analyze=systemd \
-        '/usr/sbin/php-fpm*=php-fpm' curl=curl pebble=pebble \
+        '/usr/sbin/php-fpm*=php-fpm' curl=curl pebble=pebble strace=strace \
         caddy=caddy chromium=chromium /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
     "$root/tests/Lab/Platforms/quic-libraries.sh" </dev/null >&2 || say "the libraries for the HTTP/3 tests could not be installed"
     ! is_chosen Lab || "$root/tests/Lab/Platforms/oldest-nftables.sh" "$artifacts/oldest-nftables" </dev/null || true
@@ -36,9 +36,13 @@ prepare_release() {
     build_programs
     ! is_wanted Counterparts || . "$root/tests/Lab/Counterparts/install.sh"
     # A shallow clone lacks the commit. The upgrade tests then skip themselves.
-    if is_wanted PreviousRelease && git cat-file -e "$previous_release^{commit}" 2>/dev/null; then
+    if { is_wanted PreviousRelease || is_wanted ReleaseRoundTrip; } && git cat-file -e "$previous_release^{commit}" 2>/dev/null; then
         build_earlier "$previous_release"
         export HA_PREVIOUS_RELEASE=$earlier
+    fi
+    if is_wanted ReleaseRoundTrip && git cat-file -e "$oldest_release^{commit}" 2>/dev/null; then
+        build_earlier "$oldest_release"
+        export HA_OLDEST_RELEASE=$earlier
     fi
     ! is_wanted Http3 || . "$root/tests/Lab/Http3/install.sh"
     ! is_wanted KernelMatrix || . "$root/tests/Lab/Platforms/install.sh"

@@ -104,12 +104,12 @@ internal static class CheckCommand
 
     private static void ReportChanges(ConfigResult result, string? since, TextWriter errors)
     {
-        if (!ReleaseChanges.Releases.Contains(since))
+        if (since is null || !ReleaseChanges.Releases.Contains(since))
             return;
-        if (since != ReleaseChanges.Previous)
-            errors.WriteLine($"warning: upgrade all nodes to {ReleaseChanges.Previous} first; its check names the changes since {since}");
-        foreach (var change in new ReleaseChanges(result).Describe())
-            errors.WriteLine($"changed since {ReleaseChanges.Previous}: {change}");
+        if (ReleaseChanges.IsTooOld(since))
+            errors.WriteLine($"warning: upgrade all nodes to {ReleaseChanges.Oldest} first; its check names the changes since {since}");
+        foreach (var change in ReleaseChanges.DescribeSince(since, result))
+            errors.WriteLine(change);
         errors.WriteLine($"note: CHANGELOG.md lists all changes since {since}, including those of commands, status and logs");
     }
 

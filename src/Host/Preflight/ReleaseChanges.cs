@@ -1,4 +1,3 @@
-using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
@@ -6,101 +5,50 @@ using HaActors.Net.Model.Vips;
 
 namespace HaActors.Host.Preflight;
 
-/// <summary>The upgrade steps of CHANGELOG.md that depend on the configuration, in the same order: the most urgent come first.</summary>
-internal sealed class ReleaseChanges(ConfigResult read)
+/// <summary>One release's upgrade steps from CHANGELOG.md that depend on the configuration.</summary>
+/// <param name="previous">The release before it.</param>
+internal abstract class ReleaseChanges(string previous, ConfigResult read)
 {
-    /// <summary>The release with which this one is compared.</summary>
-    public const string Previous = "0.6";
+    /// <summary>The oldest release from which a cluster can upgrade to this one.</summary>
+    public const string Oldest = "0.6";
 
     /// <summary>The values of <c>check --since</c>, including those that earlier releases accepted.</summary>
-    public static readonly string[] Releases = ["0.3", "0.4", "0.5", Previous];
+    public static readonly string[] Releases = ["0.3", "0.4", "0.5", Oldest, "0.7"];
 
     private const int MaxSubjects = 3;
 
-    private readonly NodeConfiguration _services = read.Settings!.Services;
+    protected NodeConfiguration Services => read.Settings!.Services;
 
-    /// <summary>Returns one line for each change that applies, with the first sites, backends or VIPs that it affects.</summary>
-    public IEnumerable<string> Describe() =>
-        from change in ListSecurityFixes().Concat(ListDisruptiveChanges()).Concat(ListOtherChanges())
+    protected IEnumerable<string> SharedFiles => read.Overlay?.Files.Select(file => file.Original) ?? [];
+
+    private string Previous => previous;
+
+    public static bool IsTooOld(string release) => Version.Parse(release) < Version.Parse(Oldest);
+
+    /// <summary>Returns one line for each later change that applies, with the first sites, backends or VIPs that it affects.</summary>
+    public static IEnumerable<string> DescribeSince(string since, ConfigResult read) =>
+        from release in new ReleaseChanges[] { new ChangesSince06(read), new ChangesSince07(read) }
+        where Version.Parse(release.Previous) >= Version.Parse(since)
+        from change in release.ListChanges()
         let subjects = change.Subjects.Distinct().ToList()
         where subjects.Count > 0
         let others = subjects.Count > MaxSubjects ? $" and {subjects.Count - MaxSubjects} more" : ""
-        select $"{string.Join(", ", subjects.Take(MaxSubjects))}{others}: {change.Text}";
+        select $"changed since {release.Previous}: {string.Join(", ", subjects.Take(MaxSubjects))}{others}: {change.Text}";
 
-    private Change[] ListSecurityFixes() =>
-    [
-        new(
-            read.Overlay?.Files.Select(file => file.Original) ?? [],
-            "config apply of an export left out changed files; if this is a password file, check it with haactors edit FILE"),
-        new(
-            _services.Sites.Where(HasRestoredGuard).Select(site => site.Name),
-            "an empty guard in a pattern no longer lifts that of a later pattern, unless it lies inside that pattern"),
-    ];
+    /// <summary>The most urgent come first.</summary>
+    protected abstract Change[] ListChanges();
 
-    private Change[] ListDisruptiveChanges() =>
-    [
-        new(
-            Vips(vip => vip.IsRelayed && !HasFrontend(vip)),
-            "other programs keep their connections on a previous owner, and status now warns; for a single writer, set drain-timeout = 0s"),
-        new(
-            Vips(vip => vip is { Home: not null, Preempt: true, AddressOwner: false } && !_services.Placement.ReturnHome),
-            "after a short outage of its home, the VIP may stay on the successor; set placement.return-home to get it back"),
-        new(
-            Backends(backend => backend.Check?.Probe is MysqlProbeSettings { Role.Required: DatabaseRole.Primary }),
-            "Galera's single writer stays while it is desynchronized or full; to move the writes, drain it"),
-        new(
-            Checks(check => check.Probe is UdpProbeSettings),
-            "the check also sends an empty datagram, and fails if the port is closed; check.type = icmp only pings"),
-        new(
-            Frontends(frontend => frontend.Kernel is { UdpBinds.IsEmpty: false }),
-            "a drain with --wait moves UDP flows to other servers; omit --wait to let calls finish"),
-        new(
-            _services.RevocationFiles.Select(file => file.Original ?? file.Path),
-            "a newer revocation list takes effect without a reload, and an expired one makes the status bad"),
-    ];
+    protected IEnumerable<string> Vips(Func<VipSettings, bool> isAffected) =>
+        Services.Vips.Where(isAffected).Select(vip => $"VIP {vip.Name}");
 
-    private Change[] ListOtherChanges() =>
-    [
-        new(
-            Backends(backend => backend.Http.Php is not null),
-            "SERVER_SOFTWARE no longer names nginx; WordPress needs a filter to offer permalinks without /index.php"),
-        new(
-            Backends(backend => backend is { Balance: BalanceAlgorithm.LeastBusy, Servers.Length: > 1 }),
-            "least-busy no longer counts downloads, and with unequal weights gives no server more than twice its share"),
-        new(
-            Backends(backend => backend.Http.Route?.Target == RouteTarget.Servers),
-            "after failed requests, the node fetches the health URL or / for the status; set health if / is expensive"),
-        new(
-            Frontends(frontend => frontend is { HasDefaultMaxConnections: true, Http.Sites.IsEmpty: false }),
-            "the default maxconn of sites grows with the machine; maxconn = 10000 keeps the former limit"),
-    ];
+    protected IEnumerable<string> Frontends(Func<FrontendSettings, bool> isAffected) =>
+        Services.Frontends.Where(isAffected).Select(frontend => $"frontend {frontend.Name}");
 
-    private static bool HasRestoredGuard(SiteSettings site)
-    {
-        var patterns = site.Paths.Where(path => path.Pattern is not null).ToList();
-        foreach (var (index, open) in patterns.Index())
-        {
-            if (patterns.Skip(index + 1).Any(later => (open.Lifts & later.Guards) != 0 && !open.ExemptFrom.Contains(later.Backend)))
-                return true;
-        }
+    protected IEnumerable<string> Backends(Func<BackendSettings, bool> isAffected) =>
+        Services.Backends.Where(isAffected).Select(backend => backend.Site ?? $"backend {backend.Name}");
 
-        return false;
-    }
-
-    private bool HasFrontend(VipSettings vip) =>
-        _services.Frontends.SelectMany(ServiceMap.Of(_services).VipsOf).Any(used => used.Name == vip.Name);
-
-    private IEnumerable<string> Vips(Func<VipSettings, bool> isAffected) =>
-        _services.Vips.Where(isAffected).Select(vip => $"VIP {vip.Name}");
-
-    private IEnumerable<string> Frontends(Func<FrontendSettings, bool> isAffected) =>
-        _services.Frontends.Where(isAffected).Select(frontend => $"frontend {frontend.Name}");
-
-    private IEnumerable<string> Backends(Func<BackendSettings, bool> isAffected) =>
-        _services.Backends.Where(isAffected).Select(backend => backend.Site ?? $"backend {backend.Name}");
-
-    private IEnumerable<string> Checks(Func<CheckSettings, bool> isAffected) =>
+    protected IEnumerable<string> Checks(Func<CheckSettings, bool> isAffected) =>
         Backends(backend => backend.Servers.Select(backend.CheckOf).Append(backend.Check).OfType<CheckSettings>().Any(isAffected));
 
-    private sealed record Change(IEnumerable<string> Subjects, string Text);
+    protected sealed record Change(IEnumerable<string> Subjects, string Text);
 }

@@ -24,7 +24,7 @@ public sealed class ReleaseChangesTests
     [InlineData("0.3")]
     [InlineData("0.4")]
     [InlineData("0.5")]
-    public void Older_release_is_sent_to_the_previous_one(string release) =>
+    public void Older_release_is_sent_to_the_oldest_supported_one(string release) =>
         Assert.Contains("to 0.6 first", Check(Plain, "--since", release));
 
     [Theory]

@@ -14,7 +14,7 @@ internal sealed class ClusterUpgradeSite(ITestOutputHelper log) : IDisposable
 {
     private readonly SiteUnderTest _site = new(nodes: 3, addresses: 3);
     private readonly string _folder = Path.GetFullPath(Path.Combine(Programs.Folder, "..", $"installed-{LabNetwork.Name}"));
-    private readonly string _program = Shell.Run("realpath", Programs.Find("haactors")).Trim();
+    private string _program = Shell.Run("realpath", Programs.Find("haactors")).Trim();
 
     public LabSite Lab => _site.Lab;
 
@@ -22,14 +22,15 @@ internal sealed class ClusterUpgradeSite(ITestOutputHelper log) : IDisposable
     public string Upgraded => string.Join(
         ' ', Lab.Nodes.Where(node => new FileInfo($"/proc/{node.ProcessId}/exe").LinkTarget == _program).Select(node => node.Name));
 
-    public void Start(string settings = "")
+    /// <param name="earlier">The folder with the programs of a release that the nodes start with, instead of the copy.</param>
+    public void Start(string settings = "", string? earlier = null)
     {
         Directory.CreateDirectory(_folder);
         Shell.Run("cp", "--archive", "--link", Path.GetDirectoryName(_program)!, $"{_folder}/old");
         foreach (var node in Lab.Nodes)
         {
             node.Programs = Directory.CreateDirectory($"{_folder}/{node.Name}").FullName;
-            Link(node.Name, $"{_folder}/old/haactors");
+            Link(node.Name, Path.Combine(earlier ?? $"{_folder}/old", "haactors"));
         }
 
         LabSite.AppendSharedConfig($"{ClusterUpgradeTraffic.Settings}\n{settings}");
@@ -39,6 +40,14 @@ internal sealed class ClusterUpgradeSite(ITestOutputHelper log) : IDisposable
     }
 
     public void Install(string node) => Link(node, _program);
+
+    /// <summary>Installs the release in this folder on all nodes. It is the new program from then on.</summary>
+    public void InstallRelease(string programs)
+    {
+        _program = Shell.Run("realpath", Path.Combine(programs, "haactors")).Trim();
+        foreach (var node in Lab.Nodes)
+            Install(node.Name);
+    }
 
     /// <summary>Installs a shell script, in which <c>$real</c> is haactors.</summary>
     public void InstallScript(string node, string script)
