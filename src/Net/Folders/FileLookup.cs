@@ -73,7 +73,9 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     /// <param name="path">The path of a request, not decoded.</param>
     public static FileLookup ForPath(StaticFolder folder, string path)
     {
-        var segments = path.Split('/', StringSplitOptions.RemoveEmptyEntries).Select(Uri.UnescapeDataString).ToArray();
+        var names = Array.ConvertAll(path.Split('/'), Uri.UnescapeDataString);
+        // apt requests /./Packages from a flat repository.
+        var segments = Array.FindAll(names, name => name is not ("" or "."));
         // The path after a script's name belongs to the script, and may have hidden names.
         if (folder.RunsPhp && !segments.All(IsPublic) && Array.FindIndex(segments, PhpFiles.IsScript) is >= 0 and var script
             && segments[..(script + 1)].All(IsPublic))
@@ -81,7 +83,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
             return new FileLookup(folder, string.Join('/', segments[..(script + 1)]), IsFolder: true);
         }
 
-        return new FileLookup(folder, segments.All(IsPublic) ? string.Join('/', segments) : null, IsFolder: path.EndsWith('/'));
+        return new FileLookup(folder, segments.All(IsPublic) ? string.Join('/', segments) : null, IsFolder: names is [_, .., "" or "."]);
     }
 
     /// <summary>Reads a request to the broker; null if it is not valid.</summary>
