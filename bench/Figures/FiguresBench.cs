@@ -10,7 +10,7 @@ internal static class FiguresBench
     [
         new("failover", 3, FailoverFigures.Measure),
         new("servers", 3, ServerFigures.Measure),
-        new("visitors", 8, VisitorFigures.Measure),
+        new("visitors", 12, VisitorFigures.Measure),
         new("proxy", 3, ProxyFigures.Measure),
         new("reloads", 2, ReloadFigures.Measure),
         new("idle", 2, IdleFigures.Measure),

@@ -10,7 +10,8 @@ internal static class VisitorFigures
         var results = VisitorBench.Measure(programs, VisitorBench.DefaultVisits);
         SummaryRow[] summary =
         [
-            Row($"a synthetic page is usable in Chromium, at {ShopSite.Megabits} Mbit/s", result => result.Hinted.Usable),
+            Row($"the main photo of a WordPress post in Chromium, at {ShopSite.Megabits} Mbit/s", result => result.Post.MainPhoto),
+            Row("a synthetic page with scripts is usable on that link", result => result.Hinted.Usable),
             Row("a small request beside a download on that link", result => result.Click),
         ];
         return new SectionResult(Format(results, VisitorBench.DefaultVisits), summary);
@@ -19,7 +20,7 @@ internal static class VisitorFigures
             label,
             $"{time(results[VisitorBench.Ours]):N0} ms",
             $"{time(results[VisitorBench.Haproxy]):N0} ms",
-            $"{time(results[VisitorBench.Nginx]):N0} ms");
+            $"{time(results[VisitorBench.Nginx]):N0} ms; tuned: {time(results[VisitorBench.TunedNginx]):N0} ms");
     }
 
     /// <summary>Prints the table, and changes no page. Returns the exit status: 1 if a target is missed.</summary>
@@ -38,7 +39,11 @@ internal static class VisitorFigures
             ["ms", "usable", "main photo", "complete", "no hint: usable", "main photo", "complete", "request beside a download"];
         var rows = results.Select(each =>
             (string[])[each.Key.Name, .. Cells(each.Value.Hinted), .. Cells(each.Value.Plain), $"{each.Value.Click:N0}"]);
-        return $"{Markdown.Table(header, rows)}\n\nVisits per figure: {visits}. Chromium {Setup.ReadVersion("chromium", "--version")}, "
+        string[] ordinaryHeader = ["ms", "WordPress: first paint", "main photo", "deferred script: usable", "main photo", "complete"];
+        var ordinaryRows = results.Select(each => (string[])
+            [each.Key.Name, $"{each.Value.Post.FirstPaint:N0}", $"{each.Value.Post.MainPhoto:N0}", .. Cells(each.Value.Deferred)]);
+        return $"{Markdown.Table(ordinaryHeader, ordinaryRows)}\n\n{Markdown.Table(header, rows)}\n\n"
+            + $"Visits per figure: {visits}. Chromium {Setup.ReadVersion("chromium", "--version")}, "
             + $"HAProxy {Setup.ReadVersion("haproxy", "-v")}, Caddy {Setup.ReadVersion("caddy", "version")}.";
 
         static string[] Cells(PageTimes page) => [$"{page.Usable:N0}", $"{page.MainPhoto:N0}", $"{page.Loaded:N0}"];

@@ -14,8 +14,8 @@ internal static class Browser
     /// <summary>Returns the times that the page reports, in milliseconds.</summary>
     public static Dictionary<string, double> Visit(int port, string page, bool usesHttp3)
     {
-        var origin = $"{ShopSite.Name}:{port}";
-        var url = $"https://{origin}/{page}";
+        // The URL is the same for all proxies, because WordPress writes it into its pages.
+        var url = $"https://{ShopSite.Name}/{page}";
         var profile = Directory.CreateDirectory(ShopSite.PathOf($"profile-{Guid.NewGuid()}")).FullName;
         // The delay keeps the browser's start out of the measurement.
         File.WriteAllText($"{profile}/start.html", $"<meta http-equiv=refresh content='2;url={url}'>");
@@ -24,9 +24,9 @@ internal static class Browser
             ShopSite.PathOf("chromium.log"), "ip", "netns", "exec", LabNetwork.NamespaceOf(ShopSite.VisitorHost), "env", $"HOME={profile}",
             "chromium", "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--no-proxy-server", "--remote-debugging-port=0",
             "--disable-background-networking", "--disable-component-update", $"--user-data-dir={profile}",
-            $"--host-resolver-rules=MAP {ShopSite.Name} {ShopSite.Address}, MAP * ~NOTFOUND",
+            $"--host-resolver-rules=MAP {ShopSite.Name} {ShopSite.Address}:{port}, MAP * ~NOTFOUND",
             $"--ignore-certificate-errors-spki-list={HashPublicKey()}",
-            usesHttp3 ? $"--origin-to-force-quic-on={origin}" : "--disable-quic", $"file://{profile}/start.html");
+            usesHttp3 ? $"--origin-to-force-quic-on={ShopSite.Name}:443" : "--disable-quic", $"file://{profile}/start.html");
         try
         {
             var values = AwaitReport(url).Split('&').Select(pair => pair.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]);

@@ -10,6 +10,11 @@ internal static class ShopPages
     /// <summary>The shop with <c>fetchpriority</c> on its main photo, the shop without it, and small requests beside a download.</summary>
     public const string Hinted = "hinted.html", Plain = "plain.html", Clicks = "clicks.html";
 
+    /// <summary>The photos without a hint, and a deferred script in place of the two. It is usable once that script has run.</summary>
+    public const string Deferred = "deferred.html";
+
+    private const string Module = "type=module src=/app.js";
+
     private const int Photos = 24;
 
     // A GIF of one pixel. Browsers ignore the bytes that follow it.
@@ -25,15 +30,17 @@ internal static class ShopPages
         File.WriteAllBytes(PathOf("small.bin"), new byte[500]);
         File.WriteAllText(PathOf("app.js"), "import('/route.js');".PadLeft(60_000));
         File.WriteAllText(PathOf("route.js"), "download('/small.bin').then(markUsable);".PadLeft(120_000));
-        File.WriteAllText(PathOf(Hinted), Shop("fetchpriority=high"));
-        File.WriteAllText(PathOf(Plain), Shop(""));
+        File.WriteAllText(PathOf(Hinted), Shop(Module, "fetchpriority=high"));
+        File.WriteAllText(PathOf(Plain), Shop(Module, ""));
+        File.WriteAllText(PathOf("bundle.js"), "markUsable();".PadLeft(180_000));
+        File.WriteAllText(PathOf(Deferred), Shop("defer src=/bundle.js", ""));
         File.WriteAllText(PathOf(Clicks), Page("measureClicks", ""));
 
         string PathOf(string file) => Path.Combine(folder, file);
     }
 
-    private static string Shop(string hint) => Page("measurePage", $"""
-        <script type=module src=/app.js></script>
+    private static string Shop(string script, string hint) => Page("measurePage", $"""
+        <script {script}></script>
         <img width=780 height=580 {hint} src=/photo.gif>
         {string.Concat(Enumerable.Range(1, Photos - 1).Select(number => $"<p><img width=400 height=300 src=/photo.gif?{number}>"))}
         """);

@@ -28,12 +28,13 @@ internal static class ShopSite
             "-addext", $"subjectAltName=DNS:{Name}", "-keyout", Certificate, "-out", Certificate);
         StartLink();
         StartPeers();
+        StartProgram("wordpress", WordPress.Command);
         using var cluster = new LabCluster([new LabNode(ProxyHost, NodeAddress, programs)]);
         cluster.Start($$"""ha.sites."{{Name}}" { to = "{{Origin}}", certificate = "{{Certificate}}", http3 = on }""");
         foreach (var port in new[] { NodePort, NginxPort, HaproxyPort, CaddyPort })
         {
-            Run(VisitorHost, "curl", "-fksS", "--noproxy", "*", "--retry", "50", "--retry-delay", "1", "--retry-all-errors",
-                "--resolve", $"{Name}:{port}:{Address}", $"https://{Name}:{port}/photo.gif");
+            Run(VisitorHost, "curl", "-fksS", "--noproxy", "*", "--retry", "200", "--retry-delay", "1", "--retry-all-errors",
+                "--resolve", $"{Name}:{port}:{Address}", $"https://{Name}:{port}/{WordPress.Post}");
         }
     }
 
@@ -67,11 +68,13 @@ internal static class ShopSite
     {
         // With no-transform, every proxy sends the same bytes.
         StartNginx("origin", $$"""
-            types { text/html html; text/javascript js; image/gif gif; application/octet-stream bin; }
+            include /etc/nginx/mime.types;
+            fastcgi_cache_path {{PathOf("pages")}} keys_zone=pages:1m use_temp_path=off;
             log_format query $args;
             server {
                 listen {{Origin}}; root {{PathOf("www")}}; add_header Cache-Control no-transform;
                 location = /report { access_log {{Reports}} query; return 204; }
+                {{WordPress.Locations}}
             }
             """);
         StartNginx("nginx", $$"""
@@ -110,8 +113,11 @@ internal static class ShopSite
     {
         var file = PathOf($"{name}.conf");
         File.WriteAllText(file, $"{configuration}\n");
-        Shell.Start(PathOf($"{name}.log"), "ip", ["netns", "exec", LabNetwork.NamespaceOf(ProxyHost), .. command, file]).Dispose();
+        StartProgram(name, [.. command, file]);
     }
+
+    private static void StartProgram(string name, string[] command) =>
+        Shell.Start(PathOf($"{name}.log"), "ip", ["netns", "exec", LabNetwork.NamespaceOf(ProxyHost), .. command]).Dispose();
 
     private static void Run(string host, params string[] command) =>
         Shell.Run("ip", ["netns", "exec", LabNetwork.NamespaceOf(host), .. command]);

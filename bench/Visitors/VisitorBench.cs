@@ -8,8 +8,11 @@ internal sealed record VisitedProxy(string Name, int Port, bool UsesHttp3 = fals
 /// <summary>The milliseconds from the start of the connection.</summary>
 internal sealed record PageTimes(double Usable, double MainPhoto, double Loaded);
 
+/// <inheritdoc cref="PageTimes"/>
+internal sealed record PostTimes(double FirstPaint, double MainPhoto);
+
 /// <param name="Click">The milliseconds of a small request beside a download.</param>
-internal sealed record VisitorResult(PageTimes Hinted, PageTimes Plain, double Click);
+internal sealed record VisitorResult(PageTimes Hinted, PageTimes Plain, PageTimes Deferred, PostTimes Post, double Click);
 
 /// <summary>How long a visitor on a slow link waits behind each proxy.</summary>
 internal static class VisitorBench
@@ -19,20 +22,24 @@ internal static class VisitorBench
     private const double MaxUsableShare = 0.8, MaxClickMilliseconds = 200;
 
     // Repeated visits to one proxy differ by this much.
-    private const double MaxLoadedShare = 1.02;
+    private const double MaxLoadedShare = 1.02, MaxPartShare = 1.15;
 
     public static readonly (string File, string Package)[] Requirements =
-        [("chromium", "chromium"), ("caddy", "caddy"), ("nginx", "nginx"), ("haproxy", "haproxy"), ("curl", "curl"), ("cc", "gcc")];
+    [
+        ("chromium", "chromium"), ("caddy", "caddy"), ("nginx", "nginx"), ("haproxy", "haproxy"), ("curl", "curl"), ("cc", "gcc"),
+        .. WordPress.Requirements,
+    ];
 
     public static readonly VisitedProxy Ours = new("HaActors", ShopSite.NodePort);
     public static readonly VisitedProxy Nginx = new("nginx", ShopSite.NginxPort);
+    public static readonly VisitedProxy TunedNginx = new("nginx, `tcp_notsent_lowat = 16384`", ShopSite.NginxPort, UsesSysctl: true);
     public static readonly VisitedProxy Haproxy = new("HAProxy", ShopSite.HaproxyPort);
 
     private static readonly VisitedProxy[] Proxies =
     [
         Ours,
         Nginx,
-        new("nginx, `tcp_notsent_lowat = 16384`", ShopSite.NginxPort, UsesSysctl: true),
+        TunedNginx,
         Haproxy,
         new("Caddy", ShopSite.CaddyPort),
         new("HaActors, HTTP/3", ShopSite.NodePort, UsesHttp3: true),
@@ -69,16 +76,29 @@ internal static class VisitorBench
                 yield return $"{proxy.Name}: a page is not usable within {MaxUsableShare} of nginx's time";
             if (ours.Hinted.Loaded > MaxLoadedShare * nginx.Hinted.Loaded || ours.Plain.Loaded > MaxLoadedShare * nginx.Plain.Loaded)
                 yield return $"{proxy.Name}: a page is complete later than behind nginx";
+            if (ours.Deferred.Usable > MaxPartShare * nginx.Deferred.Usable)
+                yield return $"{proxy.Name}: a deferred script runs later than behind nginx";
+            if (MainPhotos(ours).Zip(MainPhotos(nginx)).Any(times => times.First > MaxPartShare * times.Second))
+                yield return $"{proxy.Name}: a main photo arrives later than behind nginx";
             if (ours.Click > MaxClickMilliseconds)
                 yield return $"{proxy.Name}: a small request beside a download takes more than {MaxClickMilliseconds} ms";
         }
     }
 
+    private static double[] MainPhotos(VisitorResult result) =>
+        [result.Hinted.MainPhoto, result.Plain.MainPhoto, result.Deferred.MainPhoto, result.Post.MainPhoto];
+
     private static VisitorResult Measure(VisitedProxy proxy, int visits)
     {
         Console.Error.WriteLine($"bench: visiting {proxy.Name}");
         ShopSite.LimitUnsent(proxy.UsesSysctl);
-        return new VisitorResult(MeasurePage(ShopPages.Hinted), MeasurePage(ShopPages.Plain), Visit(ShopPages.Clicks)["click"]);
+        var post = Visit(WordPress.Post);
+        return new VisitorResult(
+            MeasurePage(ShopPages.Hinted),
+            MeasurePage(ShopPages.Plain),
+            MeasurePage(ShopPages.Deferred),
+            new PostTimes(post["paint"], post["photo"]),
+            Visit(ShopPages.Clicks)["click"]);
 
         PageTimes MeasurePage(string page)
         {

@@ -28,6 +28,18 @@ async function measurePage() {
   await report({ usable: usableAt - start, photo: photo.responseEnd - start, loaded: loadedAt - start });
 }
 
+// WordPress loads photos lazily, so they may outlast the load event.
+async function measurePost() {
+  const main = document.images[0];
+  await main.decode();
+  let paint;
+  while (!(paint = performance.getEntriesByName('first-contentful-paint')[0]))
+    await sleep(50);
+  const start = navigation().connectStart;
+  const photo = performance.getEntriesByName(main.currentSrc)[0];
+  await report({ paint: paint.startTime - start, photo: photo.responseEnd - start });
+}
+
 async function measureClicks() {
   const clicks = 5;
   download('/large.bin', { priority: 'low' });
