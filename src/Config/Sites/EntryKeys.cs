@@ -25,7 +25,7 @@ internal static class EntryKeys
     private static readonly string[] PortableKeys =
     [
         "cache", "timeout", "buffer-requests", "compress", "backend.cache", "backend.compression", "backend.timeout-server",
-        "backend.timeout-tunnel", "backend.buffer-requests", "backend.request-buffer-size",
+        "backend.timeout-tunnel", "backend.buffer-requests", "backend.request-buffer-size", "buffer-responses", "backend.buffer-responses",
     ];
 
     public static ImmutableArray<EntryKey> List(ConfigObject block) =>

@@ -31,7 +31,7 @@ internal sealed partial class RouteReader(
     [
         ("health", "to"), ("sticky", "to"), ("cache", "to"), ("timeout", "to"), ("request-headers", "to"), ("index", "root"),
         ("fallback", "root"), ("buffer-requests", "to"), ("link-targets", "root"), ("php-root", "php"), ("php-env", "php"),
-        ("php-scripts", "php"),
+        ("php-scripts", "php"), ("buffer-responses", "to"),
     ];
 
     public static readonly (string[] Key, GuardKinds Kind)[] GuardKeys =
@@ -44,7 +44,7 @@ internal sealed partial class RouteReader(
 
     // The keys of a backend that do not affect how its servers are used.
     private static readonly string[] RequestKeys =
-        ["rules", "response-rules", "acls", "max-body-size", "compression", "buffer-requests", "request-buffer-size"];
+        ["rules", "response-rules", "acls", "max-body-size", "compression", "buffer-requests", "request-buffer-size", "buffer-responses"];
 
     public bool Responds => Target is not null || block.Find("rules") is not null;
 
@@ -275,6 +275,8 @@ internal sealed partial class RouteReader(
             backend.Set("timeout-server", section.Find("timeout"));
         if (section.Find("buffer-requests") is { } buffers && !ReferenceConf.IsDefault(buffers))
             backend.Set("buffer-requests", buffers);
+        if (section.Find("buffer-responses") is { } spools && !ReferenceConf.IsDefault(spools))
+            backend.Set("buffer-responses", spools);
         var check = new BlockBuilder(block).Set("type", "tcp");
         if (section.GetScalar("health") is { Text.Length: > 0 } uri)
             check.Set("type", encrypts ? "https" : "http").Set("uri", uri).Set("host", CheckHost());

@@ -85,6 +85,7 @@ internal static class HttpReader
         UsesHttp2 = section.GetChoice("proto", Protocols),
         ServerClose = section.GetBool("http-server-close"),
         RequestBufferSize = ReadRequestBufferSize(section),
+        BuffersResponses = ReadBuffersResponses(section),
         IdleTimeout = section.GetDuration("pool-purge-delay", MinTimeout, MaxTimeout),
         MaxIdle = section.GetInt("pool-max-conn", 0, 100_000),
         RetryStatuses = ReadRetryStatuses(section),
@@ -106,6 +107,12 @@ internal static class HttpReader
             ResponseRules = RuleReader.Read(section, "response-rules", acls, RuleKind.Response),
             ErrorFiles = ErrorPages.Read(section),
         });
+
+    private static bool? ReadBuffersResponses(Section section)
+    {
+        var isOn = section.GetBool("buffer-responses");
+        return ReferenceConf.IsDefault(section.Find("buffer-responses")) ? null : isOn;
+    }
 
     private static int ReadRequestBufferSize(Section section)
     {

@@ -18,10 +18,14 @@ internal sealed class GrantTable(TimeProvider time)
     public event Action<BrokerGrants>? Changed;
 
     public BrokerGrants All =>
-        new([.. _byOwner.Values.SelectMany(each => each.Sockets)], [.. _byOwner.Values.SelectMany(each => each.Folders)]);
+        new([.. _byOwner.Values.SelectMany(each => each.Sockets)], [.. _byOwner.Values.SelectMany(each => each.Folders)])
+        {
+            BuffersResponses = _byOwner.Values.Any(each => each.BuffersResponses),
+        };
 
-    /// <summary>True if a folder runs PHP, whose bodies may need temporary files.</summary>
-    public bool AllowsTemporaryFiles => _items.Any(item => item.Key is StaticFolder { RunsPhp: true } && !HasExpired(item.Value));
+    /// <summary>True if a backend buffers responses, or a folder runs PHP, whose uploads may need temporary files.</summary>
+    public bool AllowsTemporaryFiles =>
+        Allows(BrokerGrants.Spool) || _items.Any(item => item.Key is StaticFolder { RunsPhp: true } && !HasExpired(item.Value));
 
     /// <param name="item">The path of a socket, or a folder.</param>
     public bool Allows(object item) => _items.TryGetValue(item, out var revoked) && !HasExpired(revoked);

@@ -72,13 +72,22 @@ public sealed record BrokerGrants(ImmutableArray<string> Sockets, ImmutableArray
 {
     internal static readonly BrokerGrants None = new([], []);
 
-    internal IEnumerable<object> Items => Sockets.Concat<object>(Folders);
+    /// <summary>The item that stands for <see cref="BuffersResponses"/>.</summary>
+    internal static readonly object Spool = new();
+
+    /// <summary>True if a backend needs temporary files for its responses.</summary>
+    public bool BuffersResponses { get; init; }
+
+    internal IEnumerable<object> Items => Sockets.Concat<object>(Folders).Concat(BuffersResponses ? [Spool] : []);
 
     internal static BrokerGrants Of(IEnumerable<ServerPool> pools)
     {
         var servers = pools.SelectMany(pool => pool.Members.Concat(pool.Servers).Concat(pool.BoundOnly));
         return new(
             [.. servers.Where(server => server.IsUnixSocket).Select(server => server.Host).Distinct()],
-            [.. pools.Select(pool => pool.Http.Folder).OfType<StaticFolder>().Distinct()]);
+            [.. pools.Select(pool => pool.Http.Folder).OfType<StaticFolder>().Distinct()])
+        {
+            BuffersResponses = pools.Any(pool => pool.Http.BuffersResponses == true),
+        };
     }
 }

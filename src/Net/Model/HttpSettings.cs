@@ -114,6 +114,12 @@ public sealed record HttpPoolSettings : HttpRuleSettings
     /// <summary>The bytes of a request body that are received before a server is selected, up to 1 GiB; 0 streams the body.</summary>
     public int RequestBufferSize { get; init; }
 
+    /// <summary>
+    /// Reads responses at the server's pace, and spools what the client is not ready for (nginx <c>proxy_buffering</c>). Null does so only
+    /// for <see cref="Php"/>, which has few processes.
+    /// </summary>
+    public bool? BuffersResponses { get; init; }
+
     /// <summary>Each connection to a server carries one request (HAProxy <c>option http-server-close</c>).</summary>
     public bool ServerClose { get; init; }
 

@@ -39,7 +39,8 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     private long _earlyBytes;       // received from the client before a server was connected
     private ushort _attempts;       // a small type, like other fields, to reduce the memory of idle sessions
     private bool _isCounted;        // counted as a session of the server
-    private bool _isLongLived;
+    private ServerWork _work;
+    private bool _hasWorkExpired;
     private bool _usesFailover;
     private bool _wasRefused;       // a server has refused a stream of this request
     private SessionOutcome _lastFailure;    // reported if server-failover finds no other server
@@ -148,12 +149,13 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         State = other.State;
         HasSlot = other.HasSlot;
         _isCounted = other._isCounted;
-        _isLongLived = other._isLongLived;
+        _work = other._work;
         Connection!.MoveTo(this);
         if (Connection.Codec is not null)
             Connection.UseFastCgi(Errors = new ErrorStream());
         other.Connection = null;
-        other.HasSlot = other._isCounted = other._isLongLived = false;
+        other.HasSlot = other._isCounted = other._hasWorkExpired = false;
+        other._work = ServerWork.Request;
     }
 
     /// <summary>Makes one attempt to open a new connection, without a slot, a timeout or counters.</summary>
@@ -199,6 +201,13 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         if (Loop.Now < _deadline)
         {
             Loop.Wheel.Set(this, _deadline);
+            return;
+        }
+
+        if (State == ExchangeState.Open)
+        {
+            SetWork(ServerWork.None);
+            _hasWorkExpired = true;
             return;
         }
 
@@ -271,14 +280,18 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         TryAgain(AttemptFailure.Refused, SessionOutcome.NoServer);
     }
 
-    /// <summary>Notes that the response has begun. How long a download or a stream lasts does not show how busy its server is.</summary>
-    public void MarkLongLived()
+    /// <summary>Sets how the slot counts for <c>least-busy</c>.</summary>
+    public void SetWork(ServerWork work)
     {
-        if (!HasSlot || _isLongLived)
+        if (work == _work || !HasSlot || _hasWorkExpired)
             return;
-        _isLongLived = true;
-        Server!.Load.AddLongLived(1);
+        Server!.Load.CountWork(_work, -1);
+        Server.Load.CountWork(work, 1);
+        _work = work;
     }
+
+    /// <summary>Makes the slot of an open exchange count as <see cref="ServerWork.None"/> after this time.</summary>
+    public void LimitWork(int milliseconds) => SetTimer(milliseconds);
 
     /// <summary>Counts bytes from and to the client.</summary>
     public void CountBytes(long bytesIn, long bytesOut)
@@ -590,9 +603,9 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     {
         if (!HasSlot)
             return;
-        if (_isLongLived)
-            Server!.Load.AddLongLived(-1);
-        HasSlot = _isCounted = _isLongLived = false;
-        Server!.ReleaseSlot();
+        Server!.Load.CountWork(_work, -1);
+        _work = ServerWork.Request;
+        HasSlot = _isCounted = _hasWorkExpired = false;
+        Server.ReleaseSlot();
     }
 }

@@ -89,6 +89,8 @@ internal sealed class LoopServer : BalancedServer
 
     public override long ActiveRequests => Load.Active;
 
+    public override long ActivePages => Load.Pages;
+
     public override bool HasFreeSlot => Load.Open < MaxConnections;
 
     public override bool MayTakeOtherTurns => FailoverPolicy.HasNoRecentFailure(Record, Backend.Loop.Now);

@@ -15,7 +15,8 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     public const int NoLimit = int.MaxValue;
 
     private long _open;
-    private long _longLived;
+    private long _inactive;
+    private long _pages;
     private long _oldSessions;
     private long _peak;
     private bool _wasUsed;
@@ -60,8 +61,11 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     /// <summary>The slots in use without those of old workers. Read it under the data plane's lock.</summary>
     public long OwnSessions => Open - _oldSessions;
 
-    /// <summary>The slots of requests whose response has not begun.</summary>
-    public long Active => Math.Max(0, Open - Volatile.Read(ref _longLived));
+    /// <summary>The slots of requests that wait for the server.</summary>
+    public long Active => Math.Max(0, Open - Volatile.Read(ref _inactive));
+
+    /// <summary>Those of the <see cref="Active"/> slots that wait for a page.</summary>
+    public long Pages => Volatile.Read(ref _pages);
 
     /// <summary>The peak number of slots in use.</summary>
     public long Peak => Volatile.Read(ref _peak);
@@ -100,12 +104,18 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     public void AddOldSessions(long change)
     {
         _oldSessions += change;
-        AddLongLived(change);
+        CountWork(ServerWork.None, change);
         Interlocked.Add(ref _open, change);
     }
 
-    /// <summary>Takes slots out of <see cref="Active"/> or, if negative, ends that.</summary>
-    public void AddLongLived(long change) => Interlocked.Add(ref _longLived, change);
+    /// <summary>Counts slots in use as this kind of work or, if negative, ends that. Any other slot counts as a request.</summary>
+    public void CountWork(ServerWork work, long change)
+    {
+        if (work == ServerWork.None)
+            Interlocked.Add(ref _inactive, change);
+        else if (work == ServerWork.Page)
+            Interlocked.Add(ref _pages, change);
+    }
 
     // Returns the new count, or 0 if there is no free slot.
     private long IncrementIfBelow(int max)

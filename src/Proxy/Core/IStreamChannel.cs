@@ -19,6 +19,9 @@ internal interface IStreamChannel
     /// <summary>Marks the response as a WebSocket or a stream of events, whose messages must not wait for other responses.</summary>
     void MarkInteractive();
 
+    /// <summary>Call it before the body of a response is sent.</summary>
+    void Describe(in ResponseTraits response);
+
     void ShutdownSend();
 
     void Close(bool abort);

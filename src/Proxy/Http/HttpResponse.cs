@@ -7,6 +7,7 @@ using HaActors.Proxy.FastCgi;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
+using HaActors.Proxy.Scheduling;
 
 namespace HaActors.Proxy.Http;
 
@@ -55,11 +56,8 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     // The interim responses to process before yielding to other sessions. A server could send them endlessly.
     private const int TurnsBeforeYield = 8;
 
-    // The output of a script that may wait for its client. The default of nginx's fastcgi_max_temp_file_size.
-    private const long MaxSpooledBytes = 1L << 30;
-
     private PendingInput _pending = new(session.Client.Loop);
-    private BodyBuffer? _spool;         // created for the first response of a script
+    private ResponseSpool? _spool;
 
     /// <summary>Forwards the body.</summary>
     public Pump Body { get; } = new();
@@ -78,6 +76,11 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
 
     /// <summary>True if a tunnel timeout is configured and the response is a stream of gRPC messages or server-sent events.</summary>
     public bool IsStreaming { get; private set; }
+
+    /// <summary>True if the body is HTML that did not arrive with its head.</summary>
+    public bool IsPage { get; private set; }
+
+    private ResponseSpool Spool => _spool ??= new ResponseSpool(session, Body);
 
     private EventLoop Loop => session.Client.Loop;
 
@@ -152,9 +155,6 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             session.ScheduleResume();
         if (Body.IsDone)
             _spool?.Clear();
-        // A process of PHP-FPM is free only when its connection has closed.
-        else if (Body.Buffer is not null && exchange.Connection is not null && request.Upstream.IsDone && Body.TryReleaseSource())
-            ReleaseServer();
         return state;
     }
 
@@ -252,6 +252,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         }
 
         Release();
+        session.Client.Channel?.Describe(new ResponseTraits(ResponseUse.Other, body.Length + content.Length, ReadAhead: null));
         Body.BeginContent(content, session.Client);
         Body.IsLast = !ClientKeepAlive;
         Body.Deliver(body, head);
@@ -381,8 +382,8 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         Body.Begin(upgrades ? BodyKind.UntilClose : head.Body, head.ContentLength, server, session.Client);
         Body.SetOutput(framing, Context.ResponseFilters);
         Body.IsLast = !ClientKeepAlive && request.Upstream.IsDone;
-        if (server.Codec is FastCgiProtocol)
-            Body.ReadAheadInto(_spool ??= CreateSpool());
+        if (IsBuffered(server, head, bytes))
+            Spool.HoldAll();
         var data = Body.ConsumeInput(LoopMemory.BufferMargin + head.Length, bytes.Length - head.Length);
         if (Body.State == PumpState.Malformed)
             return ReportBadResponse(server, MalformedChunk);
@@ -392,13 +393,26 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         ServerKeepAlive &= Body.ExcessLength == 0;
         if (!Body.IsAllRead && session.Client.Channel is { } stream && (upgrades || StreamingContent.IsStreamingResponse(head, bytes)))
             stream.MarkInteractive();
+        IsPage = !Body.IsAllRead && BrowserContent.IsPage(head, bytes);
         Body.Deliver(data, response.Writer.Written);
         exchange.CountBytes(0, head.Length + Body.TakeByteCount());
         return upgrades ? ResponseState.Upgraded : ResponseState.Started;
     }
 
-    private BodyBuffer CreateSpool() =>
-        new(Loop, readsAhead: true) { Resume = session.ScheduleResume, Capacity = BodyFile.ChunkSize, FileCapacity = MaxSpooledBytes };
+    // The sender of a stream of messages relies on backpressure. A PHP script cannot react to it, and only keeps its process.
+    private bool IsBuffered(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes) =>
+        (Context.BackendRules?.BuffersResponses ?? exchange.Backend!.Settings.Http.BuffersResponses == true)
+        && (server.Codec is FastCgiProtocol || (head.Status != 101 && !StreamingContent.IsStreamingResponse(head, bytes)));
+
+    private void DescribeToStream(ResponseHead head, ReadOnlySpan<byte> bytes, BodyKind framing, bool hasServer)
+    {
+        if (session.Client.Channel is not { } stream)
+            return;
+        var length = framing == BodyKind.Length ? head.ContentLength : 0;
+        var isSmall = framing == BodyKind.None || length is > 0 and <= SendQueue.SmallSize;
+        var use = isSmall ? ResponseUse.Other : BrowserContent.UseOf(Context, head, bytes);
+        stream.Describe(new ResponseTraits(use, length, hasServer && !isSmall ? Spool.ReadAhead : null));
+    }
 
     private void StartFinisher(Pump? upload) =>
         new ScriptFinisher(Loop, upload, accounting.DescribeOrigin(Context.Id.GetOrCreate()))
@@ -412,6 +426,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     {
         RunStages(server, ref response);
         var framing = SelectFraming(ref response);
+        DescribeToStream(response.Head, response.Bytes, framing, hasServer: server is not null);
         ClientKeepAlive = framing != BodyKind.UntilClose && CanKeepClient;
         return TryCompleteHead(server, ref response) ? framing : null;
     }

@@ -29,6 +29,9 @@ namespace HaActors.Proxy.Http;
 /// </remarks>
 internal sealed class HttpTransaction : IExchangeOwner
 {
+    // HTML that is still open this long after its head is taken for a stream, such as a live log.
+    private const int MaxPageMilliseconds = 10_000;
+
     private readonly HttpSession _session;
     private readonly ConnectionReuse _reuse = new();
     private readonly ServerAttempts _attempts;
@@ -177,6 +180,8 @@ internal sealed class HttpTransaction : IExchangeOwner
             ForwardResponse();
         if (HasClientLeft())
             Abort(SessionOutcome.ClientReset);
+        if (_phase is TransactionPhase.AwaitingResponse or TransactionPhase.Responding)
+            Exchange.SetWork(DetermineWork());
         return _phase == TransactionPhase.Ended;
     }
 
@@ -293,6 +298,20 @@ internal sealed class HttpTransaction : IExchangeOwner
         }
 
         return _departure.HasLeft(Client.HungUp, Client.Loop.Now) && (Server is not null || _phase == TransactionPhase.Connecting);
+    }
+
+    private ServerWork DetermineWork()
+    {
+        if (_phase == TransactionPhase.Responding)
+        {
+            var awaitsServer = Response.Body is { IsAllRead: false, IsBlocked: false, Buffer: not { Count: > 0 } };
+            return Response.IsPage && awaitsServer ? ServerWork.Page : ServerWork.None;
+        }
+
+        if (!Request.Upstream.IsDone && Deadlines.AwaitsUpload && !Request.AwaitsContinue)
+            return ServerWork.None;
+        var isPage = Exchange.Backend is { ServerCount: > 1 } && !Request.IsSubrequest && BrowserContent.RequestsPage(Context);
+        return isPage ? ServerWork.Page : ServerWork.Request;
     }
 
     private void Route()
@@ -434,13 +453,12 @@ internal sealed class HttpTransaction : IExchangeOwner
         switch (Response.ReadHead(Server!))
         {
             case ResponseState.Started:
-                // A complete response releases its slot at once.
-                if (!Response.Body.IsDone)
-                    Exchange.MarkLongLived();
+                if (Response.IsPage)
+                    Exchange.LimitWork(MaxPageMilliseconds);
                 OnResponseStarted();
                 break;
             case ResponseState.Upgraded:
-                Exchange.MarkLongLived();
+                Exchange.SetWork(ServerWork.None);
                 _phase = TransactionPhase.Ended;
                 Next = AfterTransaction.Tunnel;
                 ReleaseRequest();
@@ -484,6 +502,12 @@ internal sealed class HttpTransaction : IExchangeOwner
     private void ForwardResponse()
     {
         var state = Response.Forward();
+        if (Response.Body is { IsDone: false, Buffer: not null } body && Server is not null && Request.Upstream.IsDone
+            && body.TryReleaseSource())
+        {
+            ReleaseServer(keepsClient: Client.Protocol.IsPersistent ? Response.ClientKeepAlive : !Client.IsBroken);
+        }
+
         switch (state)
         {
             // A response may end before its request. HAProxy also forwards the rest of the upload (http_ana.c).

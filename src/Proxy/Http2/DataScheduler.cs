@@ -59,7 +59,7 @@ internal sealed class DataScheduler(EventLoop loop, Http2Sender sender) : IResum
                 return;
             }
 
-            _current = Queue.Dequeue(loop.Now)!;
+            _current = Queue.Dequeue(loop.Now, loop.Memory.Budget.Pressure != MemoryPressure.None)!;
             _turnEnd = _current.Sent + TurnSize;
             ((Http2Stream)_current.Stream).Wake();
             _current = null;

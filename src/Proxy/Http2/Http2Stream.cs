@@ -243,6 +243,8 @@ internal sealed class Http2Stream(StreamMemory memory, IStreamOwner owner)
 
     public void MarkInteractive() => Ticket.IsInteractive = true;
 
+    public void Describe(in ResponseTraits response) => Ticket.Describe(response);
+
     /// <summary>Adjusts the send window. Returns false if it would overflow.</summary>
     public bool TryIncreaseWindow(int increment)
     {

@@ -161,6 +161,8 @@ internal sealed class Http3Stream : MessageProtocol, IStreamChannel
 
     public void MarkInteractive() => Ticket.IsInteractive = true;
 
+    public void Describe(in ResponseTraits response) => Ticket.Describe(response);
+
     public void ShutdownSend()
     {
         if (!IsBroken && _output.IsTunnel)
@@ -170,7 +172,7 @@ internal sealed class Http3Stream : MessageProtocol, IStreamChannel
     public void Close(bool abort)
     {
         _request = null;
-        Ticket.Client = null;
+        Ticket.Detach();
         Parent.RemoveRequest();
         if (!abort)
             ShutdownSend();

@@ -158,7 +158,7 @@ internal sealed class RequestStreams(Http3LoopState shared, QuicSession session)
 
     long? IQuicHandler.StartNextTurn()
     {
-        if (Queue.Dequeue(shared.Loop.Now)?.Stream is not Http3Stream stream)
+        if (Queue.Dequeue(shared.Loop.Now, shared.IsMemoryShort)?.Stream is not Http3Stream stream)
             return null;
         _priorityUpdates.EarnTokens(2);
         stream.StartTurn();

@@ -8,12 +8,18 @@ namespace HaActors.Proxy.Relay;
 /// The older part of a <see cref="BodyBuffer"/>, queued in a temporary file. A disk thread runs one read or write at a time, with a buffer
 /// that is not from the loop's pool, because it may outlast the request. All else happens on the loop's thread.
 /// </summary>
+/// <remarks>
+/// An optional file that cannot grow becomes a ring. Its server would otherwise wait until the client has read all of it, and time out.
+/// </remarks>
 /// <param name="isOptional">See <see cref="SpoolSpace.TryOpen"/>.</param>
 /// <param name="resume">Called after each read or write, until <see cref="Release"/>.</param>
 internal sealed class BodyFile(EventLoop loop, bool isOptional, Action resume)
 {
     /// <summary>The size of a read or write, unless memory is short.</summary>
     public const int ChunkSize = 128 * 1024;
+
+    /// <summary>The largest optional file. The default of nginx's proxy_max_temp_file_size.</summary>
+    public const long MaxOptionalLength = 1L << 30;
 
     private readonly SpoolSpace _space = loop.Layers.Get<SpoolSpace>();
 
@@ -24,16 +30,20 @@ internal sealed class BodyFile(EventLoop loop, bool isOptional, Action resume)
 
     private SafeFileHandle? _file;
     private long _reserved;
+    private long _ringLength = long.MaxValue;       // the offsets wrap around here
+    private bool _cannotWrite;
     private bool _isBusy;
     private bool _isReleased;
 
     public long Count => _output.Count + (_writeOffset - _readOffset) + _input.Count;
 
-    /// <summary>True once a write has failed. Nothing is lost, but nothing more can be stored.</summary>
-    public bool IsFull { get; private set; }
+    /// <summary>True if nothing more can be stored now. Nothing is lost.</summary>
+    public bool IsFull => _cannotWrite || _writeOffset - _readOffset + _input.Count > _ringLength;
 
     /// <summary>True once a read has failed.</summary>
     public bool HasFailed { get; private set; }
+
+    private bool IsRing => _ringLength != long.MaxValue;
 
     /// <summary>Takes a chunk from the queue, unless the disk is busy.</summary>
     public void Store(ref SegmentQueue source)
@@ -42,8 +52,14 @@ internal sealed class BodyFile(EventLoop loop, bool isOptional, Action resume)
             return;
         if (_readOffset == _writeOffset)
             _readOffset = _writeOffset = 0;
-        _input = Rent(Math.Min(source.Count, ChunkSize));
-        source.Dequeue(_input);
+        if (_input.Count == 0)
+        {
+            _input = Rent(Math.Min(source.Count, ChunkSize));
+            source.Dequeue(_input);
+        }
+
+        if (IsFull)
+            return;
         _isBusy = true;
         if (!_space.Queue.TryRun(Write))
             OnWritten(isWritten: false);
@@ -84,10 +100,12 @@ internal sealed class BodyFile(EventLoop loop, bool isOptional, Action resume)
         }
 
         var size = loop.Memory.Budget.Pressure == MemoryPressure.None ? ChunkSize : loop.Memory.BufferSize;
-        var buffer = Rent((int)Math.Min(size, _writeOffset - _readOffset));
+        var buffer = Rent(LengthBeforeWrap(_readOffset, Math.Min(size, _writeOffset - _readOffset)));
         _isBusy = true;
         _space.Queue.Run(() => Read(buffer));
     }
+
+    private int LengthBeforeWrap(long offset, long length) => (int)Math.Min(length, _ringLength - (offset % _ringLength));
 
     private void Write()
     {
@@ -98,21 +116,37 @@ internal sealed class BodyFile(EventLoop loop, bool isOptional, Action resume)
     private bool TryWrite()
     {
         _file ??= _space.TryOpen(isOptional);
-        var growth = Math.Max(_writeOffset + _input.Count - _reserved, 0);
-        if (_file is null || !_space.TryReserve(_file, growth, isOptional))
+        if (_file is null || (!IsRing && !TryGrow(_file, _writeOffset + _input.Count)))
+            return false;
+        var first = LengthBeforeWrap(_writeOffset, _input.Count);
+        RandomAccess.Write(_file, _input.AsSpan(0, first), _writeOffset % _ringLength);
+        RandomAccess.Write(_file, _input.AsSpan(first), 0);
+        return true;
+    }
+
+    private bool TryGrow(SafeFileHandle file, long length)
+    {
+        var growth = Math.Max(length - _reserved, 0);
+        if ((isOptional && length > MaxOptionalLength) || !_space.TryReserve(file, growth, isOptional))
             return false;
         _reserved += growth;
-        RandomAccess.Write(_file, _input.AsSpan(), _writeOffset);
         return true;
     }
 
     private void OnWritten(bool isWritten)
     {
-        IsFull = !isWritten;
         if (isWritten)
         {
             _writeOffset += _input.Count;
             Return(ref _input);
+        }
+        else if (isOptional && !IsRing && _writeOffset > 0)
+        {
+            _ringLength = _writeOffset;
+        }
+        else
+        {
+            _cannotWrite = true;
         }
 
         EndOperation();
@@ -120,7 +154,7 @@ internal sealed class BodyFile(EventLoop loop, bool isOptional, Action resume)
 
     private void Read(ArraySegment<byte> buffer)
     {
-        var isRead = Attempt(() => RandomAccess.Read(_file!, buffer.AsSpan(), _readOffset) == buffer.Count);
+        var isRead = Attempt(() => RandomAccess.Read(_file!, buffer.AsSpan(), _readOffset % _ringLength) == buffer.Count);
         loop.PostUnlessStopped(_ => OnRead(buffer, isRead));
     }
 

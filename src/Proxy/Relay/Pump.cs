@@ -38,6 +38,7 @@ internal sealed class Pump
     private int _moved;
     private bool _promisedMore;         // the sink holds bytes back for the next read
     private bool _isEndBuffered;        // the end was read into the Buffer, perhaps without data
+    private bool _isFailureBuffered;    // the source failed while the pump was reading ahead
 
     public PumpState State { get; private set; }
 
@@ -98,7 +99,7 @@ internal sealed class Pump
         _isOutputChunked = kind == BodyKind.Chunked;
         _fullReads = kind == BodyKind.Length ? BulkAfterFullReads : 0;
         _moved = ExcessLength = 0;
-        _promisedMore = _isEndBuffered = false;
+        _promisedMore = _isEndBuffered = _isFailureBuffered = false;
         Replay = null;
         Buffer = null;
         State = PumpState.Waiting;
@@ -173,13 +174,17 @@ internal sealed class Pump
         return true;
     }
 
-    /// <summary>Keeps reading while the sink is full. The source must not use chunked coding.</summary>
-    public void ReadAheadInto(BodyBuffer buffer) => Buffer = buffer;
+    /// <summary>Keeps reading while the sink is full. If the sink uses chunked coding, call it before any input is consumed.</summary>
+    public void ReadAheadInto(BodyBuffer buffer)
+    {
+        Buffer = buffer;
+        _input.DecodeChunks();
+    }
 
-    /// <summary>Lets go of a source whose message has been read completely. Returns false if it has not.</summary>
+    /// <summary>Lets go of a source whose message has been read completely. Returns false if it has not, or holds trailers.</summary>
     public bool TryReleaseSource()
     {
-        if (!_input.IsAllRead || _input.End != MessageEnd.Complete)
+        if (!_input.IsAllRead || _input.End != MessageEnd.Complete || !_input.Trailers.IsEmpty)
             return false;
         ReleaseSource();
         return true;
@@ -348,9 +353,9 @@ internal sealed class Pump
                 break;
             }
 
-            if (_input.IsAllRead)
+            if (_input.IsAllRead || _isFailureBuffered)
             {
-                State = ForwardEnd();
+                State = _isFailureBuffered ? PumpState.SourceBroken : ForwardEnd();
                 break;
             }
 
@@ -481,10 +486,10 @@ internal sealed class Pump
             OnEmptyRead(0);
     }
 
-    /// <summary>Reads once while the sink is full, if that is wanted. A failure of the source shows again at the next read.</summary>
+    /// <summary>Reads once while the sink is full, if that is wanted. A failure of the source is reported after its data.</summary>
     private bool TryReadAhead()
     {
-        if (_input.IsAllRead || !Source.Readable)
+        if (_input.IsAllRead || _isFailureBuffered || !Source.Readable)
             return false;
         // A copy may go on without the sink, so it must have seen all that was read.
         var ahead = _filters?.ReadAhead is { IsCopying: true } copying ? copying : null;
@@ -492,8 +497,13 @@ internal sealed class Pump
             return false;
         var received = Source.Receive(Memory.Input[..Memory.BufferSize]);
         if (received < 0 && Connection.WouldBlock())
+        {
             Source.Readable = false;
-        if (received < 0 || (received == 0 && _input.Framing != BodyFraming.Frames))
+            return false;
+        }
+
+        _isFailureBuffered = received < 0 || (received == 0 && _input.Framing is not (BodyFraming.Frames or BodyFraming.UntilClose));
+        if (_isFailureBuffered)
             return false;
         var data = ConsumeInput(LoopMemory.BufferMargin, received);
         _input.IsAllRead |= received == 0;

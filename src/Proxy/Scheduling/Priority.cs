@@ -12,4 +12,7 @@ internal readonly record struct Priority(byte Urgency, bool IsIncremental)
 
     /// <summary>For a request without a priority. With the RFC's default, the calls of a gRPC client would wait for each other.</summary>
     public static Priority Unspecified => new(3, IsIncremental: true);
+
+    /// <summary>True for the priorities of the scripts, styles and fonts without which a browser cannot show a page.</summary>
+    public bool IsBlocking => !IsIncremental && Urgency < Default.Urgency;
 }

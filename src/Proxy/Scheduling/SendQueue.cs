@@ -1,21 +1,27 @@
+using HaActors.Proxy.Core;
+
 namespace HaActors.Proxy.Scheduling;
 
 /// <summary>
 /// Orders the streams of an HTTP/2 or HTTP/3 connection that have data to send. They take turns, but the turn of a ranked stream goes to
-/// the most urgent ranked one. A download or a WebSocket therefore has the same share as without priorities. Times are loop time.
+/// the most urgent ranked one, within the limits of its <see cref="FairShare"/>. A download or a WebSocket has the same share as without
+/// priorities. Times are loop time.
 /// </summary>
 internal sealed class SendQueue
 {
     /// <summary>The bytes of a turn: one HTTP/2 frame or TLS record.</summary>
     public const int TurnSize = 16 * 1024;
 
-    /// <summary>Streams that first waited this long ago share one of <see cref="TurnsPerOverdueTurn"/> turns, so none starves.</summary>
-    public const int OverdueMilliseconds = 2000;
-
+    /// <summary>Overtaken streams that are late or have long been silent share one of this many turns.</summary>
     public const int TurnsPerOverdueTurn = 8;
 
-    // About a packet. Less is not worth queueing, and is too little to show that a client reads.
-    private const int SmallSize = 1400;
+    /// <summary>A client may give up on a response that makes no progress.</summary>
+    public const int LongSilenceMilliseconds = 5000;
+
+    /// <summary>About a packet. Less is not worth queueing, and is too little to show that a client reads.</summary>
+    public const int SmallSize = 1400;
+
+    private const int MaxCallSize = 4 * TurnSize;
 
     // As many as a client may have streams (RFC 9218 section 7).
     private const int MaxEarlyUpdates = 100;
@@ -24,6 +30,8 @@ internal sealed class SendQueue
     private Dictionary<long, Priority>? _earlyUpdates;
     private long _turns;
     private long _lastOverdueTurn;
+    private long _lastTurnAt;
+    private long _unshared;     // bytes that have not been added to the streams' shares
     private int _bypassed;      // bytes since the last turn
     private long _progress;     // bytes since the timeouts were last restarted
     private long _restartedAt;
@@ -70,7 +78,10 @@ internal sealed class SendQueue
     {
         if (ticket.IsQueued)
             return;
+        if (Count == 0)
+            _unshared = 0;
         ticket.FirstQueuedAt ??= now;
+        ticket.QueuedAt = now;
         _waiting.AddLast(ticket.Node);
     }
 
@@ -81,15 +92,18 @@ internal sealed class SendQueue
     }
 
     /// <summary>Removes the stream whose turn it is. If it has more data after its turn, it must be queued again.</summary>
-    public SendTicket? Dequeue(long now)
+    /// <param name="isMemoryShort">True if nothing can be read ahead, so that a response may be overtaken only briefly.</param>
+    public SendTicket? Dequeue(long now, bool isMemoryShort = false)
     {
         if (_waiting.First?.Value is not { } first)
             return null;
         _turns++;
         _bypassed = 0;
-        var next = HasPriorities && first.IsRanked ? SelectRanked(first, now) : first;
+        if (HasPriorities)
+            AddShares();
+        var keepsTurn = !HasPriorities || !first.IsRanked || (isMemoryShort && HasWaited(first, now));
+        var next = keepsTurn ? first : SelectRanked(first, now);
         _waiting.Remove(next.Node);
-        next.LastTurn = _turns;
         return next;
     }
 
@@ -106,6 +120,7 @@ internal sealed class SendQueue
     public void OnProgress(int count, long now)
     {
         _progress += count;
+        _unshared += count;
         if (_progress < SmallSize || now == _restartedAt)
             return;
         _progress = 0;
@@ -114,61 +129,104 @@ internal sealed class SendQueue
             ticket.Client?.LastActive = now;
     }
 
+    private static bool HasWaited(SendTicket ticket, long now) => now - ticket.FirstQueuedAt >= FairShare.BriefWaitMilliseconds;
+
+    private static bool GivesWay(SendTicket ticket, SendTicket other) => ticket.Share.GivesWay(ticket, other);
+
+    // A call to an API is not kept waiting as a page's photos and scripts are.
+    private static bool IsLate(SendTicket ticket, long now) =>
+        ticket.Share.IsLate(ticket) && (ticket.Response.Use == ResponseUse.Other || HasWaited(ticket, now));
+
+    private void AddShares()
+    {
+        int sharing = 0, certain = 0;
+        foreach (var ticket in _waiting)
+        {
+            sharing += ticket.Share.IsComplete(ticket) ? 0 : 1;
+            certain += ticket.Share.IsLate(ticket) ? 0 : 1;
+        }
+
+        var bytes = _unshared / Math.Max(sharing, 1);
+        var upperBound = Math.Min(_unshared / Math.Max(certain, 1), 2 * bytes);
+        _unshared = 0;
+        foreach (var ticket in _waiting)
+            ticket.Share.Add(ticket, bytes, upperBound);
+    }
+
     private SendTicket SelectRanked(SendTicket first, long now)
     {
-        var best = FindMostUrgent(first);
+        var ranking = new Ranking(_waiting);
+        var urgent = ranking.FindMostUrgent(first);
+        var best = urgent.IsImage ? ranking.FindInPlaceOf(urgent) : urgent;
+        if (!GivesWay(urgent, best))
+            best = urgent;
+        // A script must not wait behind a response to which the others no longer give way.
+        if (!GivesWay(first, best) && ranking.FindScript() is { Priority.IsBlocking: true } script && GivesWay(first, script))
+            best = script;
+        CountDelays(best, now);
+        var givesWay = GivesWay(first, best);
         if (_turns - _lastOverdueTurn >= TurnsPerOverdueTurn)
         {
             _lastOverdueTurn = _turns;
-            if (FindOverdue(best, now) is { } overdue)
+            if ((givesWay ? FindOverdue(best, now) : FindNewCall()) is { } overdue)
                 return overdue;
         }
 
-        // The first stream has used its turn, even if another one gets it.
-        _waiting.RemoveFirst();
-        _waiting.AddLast(first.Node);
+        if (!givesWay)
+            return first;
+
+        // These streams have used their turns, even if another one gets them.
+        MoveToEnd(first);
+        if (urgent.IsImage)
+            MoveToEnd(urgent);
         return best;
     }
 
-    private SendTicket FindMostUrgent(SendTicket first)
+    private void MoveToEnd(SendTicket ticket)
     {
-        var best = first;
-        foreach (var ticket in _waiting)
-        {
-            if (ticket.IsRanked && ticket.Precedes(best))
-                best = ticket;
-        }
-
-        // A single incremental response, such as a page's main photo, keeps its place among the equally urgent ones.
-        return FindSingle(best.Priority with { IsIncremental = true }) is { } single && single.Id < best.Id ? single : best;
+        _waiting.Remove(ticket.Node);
+        _waiting.AddLast(ticket.Node);
     }
 
-    private SendTicket? FindSingle(Priority priority)
+    private void CountDelays(SendTicket best, long now)
     {
-        SendTicket? found = null;
         foreach (var ticket in _waiting)
         {
-            if (!ticket.IsRanked || ticket.Priority != priority)
-                continue;
-            if (found is not null)
-                return null;
-            found = ticket;
+            if (HasWaited(ticket, now))
+                ticket.Share.ReadAhead(ticket);
+            if (ticket.IsOvertakenBy(best))
+                ticket.Share.OnOvertaken(ticket, best, now - Math.Max(_lastTurnAt, ticket.QueuedAt), now);
         }
 
-        return found;
+        _lastTurnAt = now;
     }
 
+    /// <summary>A short call need not wait until all the responses that no longer give way have had their turns.</summary>
+    private SendTicket? FindNewCall()
+    {
+        foreach (var ticket in _waiting)
+        {
+            if (ticket.Response is { Use: ResponseUse.Other, Length: <= MaxCallSize } && ticket.Sent < MaxCallSize)
+                return ticket;
+        }
+
+        return null;
+    }
+
+    /// <summary>Returns the late stream that has been silent longest, or else any stream that has long been silent.</summary>
     private SendTicket? FindOverdue(SendTicket best, long now)
     {
-        SendTicket? found = null;
+        SendTicket? late = null, silent = null;
         foreach (var ticket in _waiting)
         {
-            var isOvertaken = ticket.Priority != best.Priority || best.Precedes(ticket);
-            var isOverdue = ticket.IsRanked && isOvertaken && now - ticket.FirstQueuedAt >= OverdueMilliseconds;
-            if (isOverdue && (found is null || ticket.LastTurn < found.LastTurn))
-                found = ticket;
+            if (!ticket.IsOvertakenBy(best))
+                continue;
+            if (IsLate(ticket, now) && (late is null || ticket.QueuedAt < late.QueuedAt))
+                late = ticket;
+            if (now - ticket.QueuedAt >= LongSilenceMilliseconds && (silent is null || ticket.QueuedAt < silent.QueuedAt))
+                silent = ticket;
         }
 
-        return found;
+        return late ?? silent;
     }
 }

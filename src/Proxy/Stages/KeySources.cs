@@ -17,7 +17,8 @@ internal static class KeySources
         ["backend.rules"] = GuardKinds.BackendRules,
     };
 
-    private static readonly string[] ServerKeys = ["health", "sticky", "cache", "timeout", "request-headers", "buffer-requests"];
+    private static readonly string[] ServerKeys =
+        ["health", "sticky", "cache", "timeout", "request-headers", "buffer-requests", "buffer-responses"];
 
     /// <summary>Adds a step for each entry that supplies a key, in the order in which the entries apply.</summary>
     public static void Describe(PathMatches matches, RouteTrace trace)

@@ -43,6 +43,7 @@ internal sealed record KeyGuide(string Page, string Example)
         ["forward-auth-headers"] = Site("web/logins.md#login-services", To, Login, "forward-auth-headers = [Remote-User]"),
         ["timeout"] = Site("web/recipes.md", To, "timeout = 5m"),
         ["buffer-requests"] = Site("web/http.md#request-buffering", To, "buffer-requests = on"),
+        ["buffer-responses"] = Site("web/http.md#response-buffering", To, "buffer-responses = on"),
         ["compress"] = Site("web/sites.md#add-a-site", To, "compress = on"),
         ["request-headers"] = Site("web/route-requests.md#redirects-and-headers", To, "request-headers { X-Tenant = shop }"),
         ["password-file"] = Site("web/logins.md#passwords", To, "password-file = \"/etc/haactors/users\""),

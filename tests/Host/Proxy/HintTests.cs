@@ -88,6 +88,7 @@ public sealed partial class HintTests : SiteProxyTest
         new(Backend, "ip_hash", Pool(backend => backend.Balance), "Source"),
         new(Site, "least_conn", Pool(backend => backend.Balance), "Least.*"),
         new(Backend, "least_conn", Pool(backend => backend.Balance), "Least.*"),
+        new(Site, "proxy_buffering", Pool(backend => backend.Http.BuffersResponses == true), "True"),
         new(Site, "proxy_request_buffering", Pool(backend => backend.Http.RequestBufferSize > 0), "True"),
         new(Site, "proxy_read_timeout", Pool(backend => backend.Timeouts.Server), "00:05:00"),
         new(Backend, "proxy_read_timeout", Pool(backend => backend.Timeouts.Server), "00:05:00"),

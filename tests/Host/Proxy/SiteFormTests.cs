@@ -189,6 +189,12 @@ public sealed class SiteFormTests : SiteProxyTest
     }
 
     [Fact]
+    public void Path_inherits_response_buffering_and_can_turn_it_off() => Assert.Equal(
+        ["a.test", "a.test/a"],
+        Read("\"a.test\" { to = @A, buffer-responses = on, paths { \"/a\".to = @B, \"/b\".buffer-responses = off } }").Backends
+            .Where(backend => backend.Http.BuffersResponses == true).Select(each => each.Title).Order());
+
+    [Fact]
     public void Path_inherits_buffering_and_can_turn_it_off()
     {
         const string Site = "\"a.test\" { to = @A, paths { \"/a\".to = @B, \"/b\".buffer-requests = off } }";

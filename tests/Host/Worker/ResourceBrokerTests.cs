@@ -69,12 +69,14 @@ public sealed class ResourceBrokerTests : IDisposable
         Assert.StartsWith("The link", found.Reason);
     }
 
-    [Fact]
-    public void Temporary_file_needs_a_folder_that_runs_php()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Temporary_file_needs_php_or_buffered_responses(bool runsPhp)
     {
         Assert.Null(_client.Call(BrokerRequest.TemporaryFile, [], out _));
 
-        _broker.Grants.Set("php", new BrokerGrants([], [_site with { RunsPhp = true }]));
+        _broker.Grants.Set("php", new BrokerGrants([], [_site with { RunsPhp = runsPhp }]) { BuffersResponses = !runsPhp });
 
         _client.Call(BrokerRequest.TemporaryFile, [], out var file);
         Assert.EndsWith("(deleted)", new FileInfo($"/proc/self/fd/{file}").LinkTarget);

@@ -29,7 +29,7 @@ public sealed class WholeSessionTests
     [MemberData(nameof(Seeds))]
     public async Task Clients_receive_only_their_own_bytes_and_every_buffer_returns(int seed)
     {
-        // Six consecutive seeds cover mode tcp, HTTP/1 servers and HTTP/2 servers, each with and without TLS. The next six buffer requests.
+        // Six consecutive seeds cover mode tcp, HTTP/1 servers and HTTP/2 servers, each with and without TLS. The next six buffer bodies.
         var isTcp = seed % 3 == 0;
         using var authority = new TestCa();
         var issued = authority.Issue("localhost");
@@ -67,7 +67,7 @@ public sealed class WholeSessionTests
             if (seed % 3 == 2)
                 pool = pool with { Servers = [new PoolServer("s1", http2Server.Endpoint, 100)], Http = new() { UsesHttp2 = true } };
             if (seed % 12 >= 6)
-                pool = pool with { Http = pool.Http with { RequestBufferSize = 40_000 } };
+                pool = pool with { Http = pool.Http with { RequestBufferSize = 40_000, BuffersResponses = true } };
             proxy.Plane.ReplacePool(pool);
             proxy.Plane.RunOnEveryLoop((_, _) => { });
             http2Server.Plane.RunOnEveryLoop((_, _) => { });

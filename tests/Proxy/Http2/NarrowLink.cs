@@ -55,6 +55,11 @@ internal sealed class NarrowLink : IDisposable
         Assert.StartsWith("HEADERS ", Client.Next());
     }
 
+    /// <summary>Like <see cref="Get"/>, for three turns' worth of a media type.</summary>
+    public void GetAs(string type, params string[] fields) =>
+        Open($"200 OK\r\nConnection: close\r\nContent-Type: {type}\r\nContent-Length: {3 * SendQueue.TurnSize}", fields)
+            .SendText(new string('x', 3 * SendQueue.TurnSize));
+
     /// <summary>Sends a request whose server sends only a head. Returns that server.</summary>
     public Socket Open(string head, params string[] fields)
     {

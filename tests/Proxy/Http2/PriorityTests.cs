@@ -42,6 +42,48 @@ public sealed class PriorityTests
     }
 
     [Fact]
+    public void First_photo_precedes_a_deferred_script_and_then_the_other_photos_follow_in_order()
+    {
+        using var link = new NarrowLink();
+        for (var i = 0; i < 3; i++)
+            link.GetAs("image/jpeg", "priority=u=2, i");
+        link.GetAs("text/javascript");
+
+        Assert.Equal("aaadddbbbccc", link.TakeTurns(12));
+    }
+
+    [Theory]
+    [InlineData("application/json", "priority=i")]
+    [InlineData("application/json", "accept=*/*")]
+    [InlineData("image/jpeg", "sec-fetch-dest=empty")]
+    public void Call_keeps_its_turns_beside_photos(string type, string field)
+    {
+        using var link = new NarrowLink();
+        link.GetAs("image/jpeg", "priority=i");
+        link.GetAs("image/jpeg", "priority=i");
+        link.GetAs(type, field);
+
+        Assert.Equal("aaca", link.TakeTurns(4));
+    }
+
+    [Fact]
+    public void Server_of_an_overtaken_response_is_read_as_if_the_response_had_its_turns()
+    {
+        using var link = new NarrowLink();
+        link.Get("u=1", 20 * SendQueue.TurnSize);
+        var server = link.Open($"200 OK\r\nConnection: close\r\nContent-Length: {8 * SendQueue.TurnSize}", "priority=u=5");
+        server.SendText(new string('x', 8 * SendQueue.TurnSize));
+        link.Clock.Advance(FairShare.BriefWaitMilliseconds);
+
+        Assert.Equal(new string('a', 15), link.TakeTurns(15));
+
+        // The proxy closes the connection once it has the whole response.
+        server.Receive(new byte[1024]);
+        server.ExpectReset();
+        Assert.Equal(8, link.TakeTurns(13).Count('b'));
+    }
+
+    [Fact]
     public void Update_overrides_the_header_before_or_after_its_request_unless_it_is_malformed()
     {
         using var link = new NarrowLink(isLocal: true);

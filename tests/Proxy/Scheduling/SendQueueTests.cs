@@ -24,14 +24,23 @@ public sealed class SendQueueTests
     }
 
     [Fact]
-    public void Overdue_streams_share_every_eighth_turn()
+    public void Silent_streams_share_every_eighth_turn()
     {
         Add("u=0");
         Add("u=3");
         Add("u=7");
 
-        Assert.Equal(new string('a', 16), TakeTurns(16, SendQueue.OverdueMilliseconds - 1));
-        Assert.Matches("^(a{7}ba{7}c){2}$|^(a{7}ca{7}b){2}$", TakeTurns(32, SendQueue.OverdueMilliseconds));
+        Assert.Equal(new string('a', 16), TakeTurns(16, SendQueue.LongSilenceMilliseconds - 1));
+        Assert.Matches("^a{7}(ba{7}c|ca{7}b)a{16}$", TakeTurns(32, SendQueue.LongSilenceMilliseconds));
+    }
+
+    [Fact]
+    public void Stream_is_overtaken_only_briefly_while_memory_is_short()
+    {
+        var photo = Add("u=7");
+        Add("u=0");
+
+        Assert.Same(photo, _queue.Dequeue(FairShare.BriefWaitMilliseconds, isMemoryShort: true));
     }
 
     [Fact]

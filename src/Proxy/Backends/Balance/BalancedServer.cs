@@ -15,8 +15,11 @@ internal abstract class BalancedServer
     /// <summary>The slots in use, across all loops.</summary>
     public abstract long OpenSessions { get; }
 
-    /// <summary>Those of the <see cref="OpenSessions"/> that still wait for their response, in this worker.</summary>
+    /// <summary>Those of the <see cref="OpenSessions"/> that wait for the server, in this worker.</summary>
     public virtual long ActiveRequests => OpenSessions;
+
+    /// <summary>Those of the <see cref="ActiveRequests"/> that are for pages, and so are not long polls.</summary>
+    public virtual long ActivePages => 0;
 
     public abstract bool HasFreeSlot { get; }
 

@@ -3,10 +3,14 @@ namespace HaActors.Proxy.Backends.Balance;
 /// <summary>
 /// Gives turns by weight, like <see cref="RoundRobin"/>. A server leaves its turn to the least busy one if that would then still be no
 /// busier, relative to the weights. Unequal weights state the shares that the operator wants, as for a canary. A server then takes at most
-/// one other turn for each of its own, because the others may only be holding long polls.
+/// one other turn for each of its own, because the others may only be holding long polls. Only a canary keeps that limit if
+/// they hold pages.
 /// </summary>
 internal sealed class LeastBusy(BalancedServer[] servers, int next) : Balancer
 {
+    // A server counts as a canary beside one that has at least this many times its weight.
+    private const int CanaryRatio = 4;
+
     private readonly RoundRobin _turns = new(servers);
     private readonly bool _limitsShares = servers.DistinctBy(server => server.Weight).Count() > 1;
     private int _start = servers.Length == 0 ? 0 : next % servers.Length;     // rotates the substitutes that are equally busy
@@ -25,7 +29,7 @@ internal sealed class LeastBusy(BalancedServer[] servers, int next) : Balancer
             var server = servers[i];
             var load = server.ActiveRequests + 1;
             var excess = (load * best.Weight) - (bestLoad * server.Weight);
-            if ((excess < 0 || (excess == 0 && best == inTurn)) && IsEligible(server, failed) && MaySubstitute(server))
+            if ((excess < 0 || (excess == 0 && best == inTurn)) && IsEligible(server, failed) && MaySubstitute(server, inTurn))
             {
                 best = server;
                 bestLoad = load;
@@ -37,5 +41,9 @@ internal sealed class LeastBusy(BalancedServer[] servers, int next) : Balancer
         return best;
     }
 
-    private bool MaySubstitute(BalancedServer server) => !(_limitsShares && server.HasSubstituted) && server.MayTakeOtherTurns;
+    private static bool RelievesOfPages(BalancedServer server, BalancedServer inTurn) =>
+        CanaryRatio * server.Weight > inTurn.Weight && (server.ActiveRequests + 1) * inTurn.Weight <= inTurn.ActivePages * server.Weight;
+
+    private bool MaySubstitute(BalancedServer server, BalancedServer inTurn) =>
+        (!_limitsShares || !server.HasSubstituted || RelievesOfPages(server, inTurn)) && server.MayTakeOtherTurns;
 }

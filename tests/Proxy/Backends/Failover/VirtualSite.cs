@@ -26,6 +26,7 @@ internal sealed class VirtualSite : IDisposable
         _proxy = new ProxyFixture(loops: 1, timeouts: new(timeout, timeout, timeout), http: new HttpSettings());
         _clock = new LoopClock(_proxy);
         var listeners = Array.ConvertAll(workers, _ => _proxy.Listen());
+        Array.ForEach(listeners, listener => listener.NoDelay = true);
         Servers = [.. workers.Select((count, i) => new VirtualServer($"s{i + 1}", listeners[i], count, Visits))];
         _proxy.Plane.ReplacePool(configure(ProxyFixture.Pool(0, listeners) with
         {
@@ -79,7 +80,7 @@ internal sealed class VirtualSite : IDisposable
     {
         var socket = _proxy.Connect();
         var cookie = visit.Home is null ? "" : $"Cookie: S={visit.Home}\r\n";
-        socket.SendText($"{visit.Method} /{Visits.Count} HTTP/1.1\r\nHost: a\r\n{cookie}\r\n");
+        socket.SendText($"{visit.Method} /{Visits.Count} HTTP/1.1\r\nHost: a\r\n{cookie}{visit.Fields}\r\n");
         Visits.Add(visit);
         _waiting.Add((visit, socket, _clock.Now + visit.Timeout));
     }
@@ -90,7 +91,7 @@ internal sealed class VirtualSite : IDisposable
             server.Tick(_clock.Now);
         _waiting.RemoveAll(each =>
         {
-            if (TryReadWords(each.Socket) is [_, var status, ..])
+            if (each.Visit.EarlyHead is null && TryReadWords(each.Socket) is [_, var status, ..])
                 each.Visit.Status = int.Parse(status, CultureInfo.InvariantCulture);
             else if (_clock.Now < each.Deadline)
                 return false;
@@ -107,6 +108,12 @@ internal sealed class Visit
 
     /// <summary>The server in the client's cookie.</summary>
     public string? Home { get; init; }
+
+    /// <summary>More header lines of the request.</summary>
+    public string Fields { get; init; } = "";
+
+    /// <summary>The header lines of a head that is sent before the work. The client then stays until its timeout.</summary>
+    public string? EarlyHead { get; init; }
 
     /// <summary>How long the request occupies a worker.</summary>
     public int Work { get; init; } = 40;
@@ -130,6 +137,7 @@ internal sealed class VirtualServer(string name, Socket listener, int workers, L
     private readonly long[] _freeAt = new long[workers];
     private readonly List<Socket> _idle = [];
     private readonly PriorityQueue<Socket, long> _responses = new();
+    private readonly HashSet<Socket> _begun = [];
 
     public string Name => name;
 
@@ -155,7 +163,8 @@ internal sealed class VirtualServer(string name, Socket listener, int workers, L
         _idle.RemoveAll(socket => TryReceive(socket, now));
         while (_responses.TryPeek(out var socket, out var due) && due <= now)
         {
-            socket.Send(Encoding.ASCII.GetBytes($"HTTP/1.1 {Status} X\r\nContent-Length: 0\r\n\r\n"), SocketFlags.None, out _);
+            var rest = _begun.Remove(socket) ? "0\r\n\r\n" : $"HTTP/1.1 {Status} X\r\nContent-Length: 0\r\n\r\n";
+            socket.Send(Encoding.ASCII.GetBytes(rest), SocketFlags.None, out _);
             _idle.Add(_responses.Dequeue());
         }
     }
@@ -179,6 +188,8 @@ internal sealed class VirtualServer(string name, Socket listener, int workers, L
             case [_, var target, ..]:
                 var visit = visits[int.Parse(target[1..], CultureInfo.InvariantCulture)];
                 visit.Runs.Add(name);
+                if (visit.EarlyHead is { } fields && _begun.Add(socket))
+                    socket.SendText($"HTTP/1.1 200 OK\r\n{fields}\r\nTransfer-Encoding: chunked\r\n\r\n");
                 _responses.Enqueue(socket, HangsOnPages ? long.MaxValue : Schedule(visit, now));
                 break;
             default:

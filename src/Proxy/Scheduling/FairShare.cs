@@ -1,0 +1,84 @@
+using HaActors.Proxy.Core;
+
+namespace HaActors.Proxy.Scheduling;
+
+/// <summary>
+/// Estimates how far a response would have come if all streams took turns. Its server is read at that pace. Once the response would be
+/// complete, it is late: it gives way for a few more seconds, and then keeps its turns. So it takes about twice as long at most.
+/// </summary>
+internal struct FairShare
+{
+    /// <summary>A shorter wait harms no server, so a page on a fast link needs no memory for reading ahead.</summary>
+    public const int BriefWaitMilliseconds = 2000;
+
+    // The milliseconds for which a late response gives way. Each limit leaves some time for the more important responses of the next.
+    private const int MaxDelayByPeer = 2000, MaxDelayByUrgent = 4000, MaxDelayByBlocking = 6000;
+
+    // On a slow link, a page's scripts take longer than that. So a late response also gives way to 2 MB of blocking scripts.
+    private const int MaxTurnsForScripts = (2 << 20) / SendQueue.TurnSize;
+
+    // The bytes by which a response may fall behind. They limit the memory for reading ahead.
+    private const int MaxLag = 1 << 20, MaxLagByBlocking = 2 << 20;
+
+    private long _bytes;
+    private long _serverBytes;
+    private long _readUpTo;     // the position in the body up to which reading ahead was requested; 0 before the first request
+    private long _delay;
+    private long _lastDelayedAt;
+    private int _turnsForScripts;
+
+    /// <summary>True if the response would no longer use the link.</summary>
+    public readonly bool IsComplete(SendTicket ticket) => ticket.Response.Length > 0 && _bytes >= ticket.Response.Length;
+
+    /// <summary>A response of unknown length may end with its next turn.</summary>
+    public readonly bool IsLate(SendTicket ticket) =>
+        ticket.Response.Length > 0 ? IsComplete(ticket) : _bytes - ticket.Sent >= SendQueue.TurnSize;
+
+    /// <summary>True if the response lets the other one have its turn.</summary>
+    public readonly bool GivesWay(SendTicket ticket, SendTicket other)
+    {
+        var isBlocking = other.Priority.IsBlocking;
+        if (_bytes - ticket.Sent >= (isBlocking ? MaxLagByBlocking : MaxLag))
+            return false;
+        // A blocking response that has begun to overtake may finish, because a part of it is useless.
+        return HasTimeFor(ticket, other) || (isBlocking && other.FirstQueuedAt <= _lastDelayedAt);
+    }
+
+    /// <summary>Adds the response's part of the bytes that the connection has sent.</summary>
+    /// <param name="upperBound">Its part if the late responses of unknown length would have ended.</param>
+    public void Add(SendTicket ticket, long bytes, long upperBound)
+    {
+        _serverBytes = Math.Max(_serverBytes + upperBound, ticket.Sent);
+        if (!IsComplete(ticket))
+            _bytes = Math.Max(_bytes + bytes, ticket.Sent);
+        if (_readUpTo > 0)
+            ReadAhead(ticket);
+    }
+
+    /// <summary>From now on, keeps the response's server as far as it would have come.</summary>
+    public void ReadAhead(SendTicket ticket)
+    {
+        if (_serverBytes < _readUpTo)
+            return;
+        _readUpTo = _serverBytes + SendQueue.TurnSize;
+        ticket.Response.ReadAhead?.Invoke((int)Math.Clamp(_readUpTo - ticket.Sent, 0, MaxLagByBlocking));
+    }
+
+    /// <param name="elapsed">The milliseconds since the previous turn.</param>
+    public void OnOvertaken(SendTicket ticket, SendTicket other, long elapsed, long now)
+    {
+        if (!IsLate(ticket) || !HasTimeFor(ticket, other))
+            return;
+        _delay += elapsed;
+        _lastDelayedAt = now;
+        if (other.Priority.IsBlocking)
+            _turnsForScripts++;
+    }
+
+    private readonly bool HasTimeFor(SendTicket ticket, SendTicket other)
+    {
+        if (other.Priority.IsBlocking)
+            return _delay < MaxDelayByBlocking || (other.Response.Use == ResponseUse.Script && _turnsForScripts < MaxTurnsForScripts);
+        return _delay < (other.Priority.Urgency < ticket.Priority.Urgency ? MaxDelayByUrgent : MaxDelayByPeer);
+    }
+}
