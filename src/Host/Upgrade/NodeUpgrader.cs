@@ -30,6 +30,9 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
 
     private ClusterFounding? _founding;
 
+    // Release 0.6 opens listeners as root, so it could not add one to a port whose listeners belong to another account.
+    private bool _needsRootListeners;
+
     public string[] StartCommand => startCommand;
 
     /// <summary>Completes only if this program continues, with the reason. Calls must not overlap.</summary>
@@ -41,6 +44,7 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
             await call.ReportAsync($"The node runs {OwnProgram.Description}.");
             await call.ReportAsync($"Testing {call.Program[^1]} with the node's configuration.");
             var trial = await TryAsync(call.Program, call.Release);
+            _needsRootListeners = trial.Program?.StartsWith("haactors 0.6.", StringComparison.Ordinal) == true;
             failure = trial.Failure ?? await ReloadAsync(call) ?? await parts.Reloader.WithoutReloadsAsync(() => SwitchAsync(call));
         }
         catch (Exception e) when (e is LinuxException or IOException or TimeoutException)
@@ -113,6 +117,8 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
     {
         try
         {
+            if (_needsRootListeners)
+                parts.Proxy.SetListenerOwner(_ => 0);
             var handoff = parts.Detach(call.Client, paused) with
             {
                 StartCommand = startCommand,
@@ -124,6 +130,8 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
         finally
         {
             parts.Reattach();
+            if (_needsRootListeners)
+                parts.Proxy.SetListenerOwner(ListenerAccount.For);
         }
     }
 

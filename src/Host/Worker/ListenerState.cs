@@ -59,10 +59,14 @@ internal sealed partial class ListenerState(int loops, ImmutableArray<HeldListen
     public void CloseInherited()
     {
         if (_inherited.Count > 0)
-            ListenSockets.Reserve([.. Binds.All, .. _inherited.Select(each => new Bind("", each.Key, each.Value))]);
+            SetOwner(ListenerAccount.For);
         FileDescriptor.CloseAll(_inherited.Values.SelectMany(sockets => sockets));
         _inherited.Clear();
     }
+
+    /// <inheritdoc cref="ListenSockets.SetOwner"/>
+    public void SetOwner(Func<IPEndPoint, uint> ownerOf) =>
+        ListenSockets.SetOwner([.. Binds.All, .. _inherited.Select(each => new Bind("", each.Key, each.Value))], ownerOf);
 
     public ImmutableArray<HeldListener> Hold() =>
     [
@@ -99,7 +103,9 @@ internal sealed partial class ListenerState(int loops, ImmutableArray<HeldListen
     private ImmutableArray<int> OpenSockets(FrontendSettings frontend, IPEndPoint endpoint, bool isOwn) =>
         _inherited.TryGetValue(endpoint, out var sockets)
             ? [.. sockets.Select(socket => FileDescriptor.Duplicate(socket, 0))]
-            : ListenSockets.Open(frontend, endpoint, loops, isOwn || _inherited.Keys.Any(endpoint.Overlaps), FindSibling(endpoint));
+            : ListenSockets.Open(
+                frontend, endpoint, loops, isOwn || _inherited.Keys.Any(endpoint.Overlaps), ListenerAccount.For(endpoint),
+                FindSibling(endpoint));
 
     private int? FindSibling(IPEndPoint endpoint) =>
         Binds.All.Where(bind => bind.Endpoint.Port == endpoint.Port).SelectMany(bind => bind.Sockets)

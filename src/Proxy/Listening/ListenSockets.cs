@@ -16,11 +16,13 @@ internal static class ListenSockets
 
     /// <summary>Opens one socket per loop for an endpoint. The kernel distributes new connections among them by hash.</summary>
     /// <param name="isOwn">True if this process already listens on the port, on the same address or the wildcard.</param>
+    /// <param name="owner">The user ID of the sockets, unless they have a sibling.</param>
     /// <param name="sibling">A listener of this process on the same port. Only sockets with its owner can share the port.</param>
     /// <exception cref="ListenException">The endpoint cannot be bound. No socket is left open.</exception>
-    public static ImmutableArray<int> Open(FrontendSettings frontend, IPEndPoint endpoint, int loops, bool isOwn, int? sibling = null)
+    public static ImmutableArray<int> Open(
+        FrontendSettings frontend, IPEndPoint endpoint, int loops, bool isOwn, uint owner = ListenerOwner.Unchanged, int? sibling = null)
     {
-        var owner = (sibling is { } other ? ListenerOwner.Of(other) : null) ?? ListenerOwner.Reserved;
+        owner = (sibling is { } other ? ListenerOwner.Of(other) : null) ?? owner;
         var name = new SocketName(endpoint);
         var sockets = new List<int>(loops);
         var errno = isOwn ? 0 : CheckPortIsFree(name);
@@ -43,15 +45,15 @@ internal static class ListenSockets
         throw new ListenException($"ha.frontends.{frontend.Name}.bind = {FormatEndpoint(endpoint)}: {DescribeErrno(errno)}", errno);
     }
 
-    /// <summary>Gives the listeners that an earlier release has opened to <see cref="ListenerOwner.Reserved"/>, if permitted.</summary>
-    public static void Reserve(IEnumerable<Bind> binds)
+    /// <summary>Changes the user ID of open listeners, if permitted.</summary>
+    public static void SetOwner(IEnumerable<Bind> binds, Func<IPEndPoint, uint> ownerOf)
     {
-        var changed = binds.Where(bind => bind.Sockets.All(socket => ListenerOwner.TrySet(socket, ListenerOwner.Reserved))).ToList();
+        var changed = binds.Where(bind => bind.Sockets.All(socket => ListenerOwner.TrySet(socket, ownerOf(bind.Endpoint)))).ToList();
 
         // The kernel admits the user of a port's latest bind without a check (inet_csk_update_fastreuse).
         foreach (var bind in changed)
         {
-            if (TryOpen(new SocketName(bind.Endpoint), ListenerOwner.Reserved, listens: false, out var socket) == 0)
+            if (TryOpen(new SocketName(bind.Endpoint), ownerOf(bind.Endpoint), listens: false, out var socket) == 0)
                 _ = FileDescriptor.Close(socket);
         }
     }

@@ -11,6 +11,8 @@ namespace HaActors.Proxy.Sandbox;
 /// <param name="LandlockVersion">0 without Landlock.</param>
 internal sealed record Confinement(string UserName, (uint User, uint Group)? Account, ulong KeptCapabilities, int LandlockVersion)
 {
+    public const string OwnAccount = "haactors_worker";
+
     // Masks of linux/capability.h.
     public const ulong ReadAnyFile = (1 << 1) | (1 << 2);           // CAP_DAC_OVERRIDE, CAP_DAC_READ_SEARCH
     public const ulong ChangeUser = (1 << 6) | (1 << 7);            // CAP_SETGID, CAP_SETUID
@@ -60,11 +62,11 @@ internal sealed record Confinement(string UserName, (uint User, uint Group)? Acc
     private static ulong ChooseTransparentCapability(ulong available) =>
         (available & NetRaw) != 0 ? NetRaw : available & Capabilities.NetAdmin;
 
-    private static (string Name, (uint User, uint Group) Account) FindAccount()
+    public static (string Name, (uint User, uint Group) Account) FindAccount()
     {
-        const string own = "haactors_worker", shared = "nobody";
-        if (Accounts.Find(own) is { User: not 0 } account)
-            return (own, account);
+        const string shared = "nobody";
+        if (Accounts.Find(OwnAccount) is { User: not 0 } account)
+            return (OwnAccount, account);
         return (shared, Accounts.Find(shared) ?? (OverflowId, OverflowId));
     }
 

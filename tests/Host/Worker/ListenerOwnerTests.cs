@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using HaActors.Host.Worker;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Proxy.Listening;
@@ -9,6 +10,8 @@ namespace HaActors.Host.Tests.Worker;
 
 public sealed class ListenerOwnerTests
 {
+    private const uint Worker = 998;
+
     private static readonly FrontendSettings Frontend = new("www", [], "app", 1, new TrafficTimeouts(default, default, default));
 
     [SkippableFact]
@@ -16,7 +19,7 @@ public sealed class ListenerOwnerTests
     {
         Needs.NetworkNamespaces();
         var endpoint = new IPEndPoint(IPAddress.Loopback, TestPorts.Next());
-        var sockets = ListenSockets.Open(Frontend, endpoint, loops: 2, isOwn: false);
+        var sockets = ListenSockets.Open(Frontend, endpoint, loops: 2, isOwn: false, ListenerAccount.For(endpoint));
 
         Assert.Throws<SocketException>(() => ListenShared(endpoint));
         FileDescriptor.CloseAll(sockets);
@@ -29,12 +32,33 @@ public sealed class ListenerOwnerTests
         var endpoint = new IPEndPoint(IPAddress.Loopback, TestPorts.Next());
         using var inherited = ListenShared(endpoint);
         var descriptor = (int)inherited.Handle;
-        FileDescriptor.CloseAll(ListenSockets.Open(Frontend, endpoint, loops: 1, isOwn: true, descriptor));
+        FileDescriptor.CloseAll(ListenSockets.Open(Frontend, endpoint, loops: 1, isOwn: true, Worker, descriptor));
 
-        ListenSockets.Reserve([new Bind("www", endpoint, [descriptor])]);
+        ListenSockets.SetOwner([new Bind("www", endpoint, [descriptor])], _ => Worker);
 
         Assert.Throws<SocketException>(() => ListenShared(endpoint));
-        FileDescriptor.CloseAll(ListenSockets.Open(Frontend, endpoint, loops: 1, isOwn: true, descriptor));
+        FileDescriptor.CloseAll(ListenSockets.Open(Frontend, endpoint, loops: 1, isOwn: true, Worker, descriptor));
+    }
+
+    [Theory]
+    [InlineData("haactors_worker", 8080, Worker)]
+    [InlineData("nobody", 443, Worker)]
+    [InlineData("nobody", 8080, 65535)]
+    public void Listener_belongs_to_the_worker_unless_other_programs_could_share_it(string account, int port, uint expected) =>
+        Assert.Equal(expected, ListenerAccount.Choose(account, Worker, port));
+
+    [SkippableFact]
+    public void Listener_that_is_returned_to_root_lets_an_old_release_change_its_bind()
+    {
+        Needs.NetworkNamespaces();
+        var endpoint = new IPEndPoint(IPAddress.Loopback, TestPorts.Next());
+        var sockets = ListenSockets.Open(Frontend, endpoint, loops: 2, isOwn: false, Worker);
+
+        ListenSockets.SetOwner([new Bind("www", endpoint, sockets)], _ => 0);
+
+        using var added = ListenShared(endpoint);
+        Assert.True(added.IsBound);
+        FileDescriptor.CloseAll(sockets);
     }
 
     // On Linux, .NET's ReuseAddress also sets SO_REUSEPORT.

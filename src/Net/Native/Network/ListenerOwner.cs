@@ -3,15 +3,16 @@ using System.Runtime.InteropServices;
 namespace HaActors.Net.Native.Network;
 
 /// <summary>
-/// Linux lets the sockets of one user share a port with SO_REUSEPORT (socket(7)). Listeners therefore belong to a user ID without an
-/// account, so that another program, such as HAProxy under root, cannot take a share of their clients.
+/// Linux lets the sockets of one user share a port with SO_REUSEPORT (socket(7)). Listeners therefore do not belong to root,
+/// so that another program, such as HAProxy under root, cannot take a share of their clients.
 /// </summary>
 internal static partial class ListenerOwner
 {
     /// <summary>Never given to an account, because it is -1 in 16 bits, yet mapped in a container with the usual 65,536 IDs.</summary>
     public const uint Reserved = 65535;
 
-    private const uint Unchanged = uint.MaxValue;
+    /// <summary>Stands for the account of this process.</summary>
+    public const uint Unchanged = uint.MaxValue;
 
     public static uint? Of(int socket) => FileOwner.Of($"/proc/self/fd/{socket}")?.User;
 
