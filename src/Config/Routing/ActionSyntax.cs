@@ -18,6 +18,12 @@ internal sealed partial record ActionSyntax(
     public string ValidateTemplate(string text, bool hasGroups = false)
     {
         ValidatePrintable(MapPath().Replace(text, ""));
+        return ValidateVariables(text, hasGroups);
+    }
+
+    /// <summary>Like <see cref="ValidateTemplate"/>, for a body, which may contain any character.</summary>
+    public string ValidateVariables(string text, bool hasGroups = false)
+    {
         var format = TextFormat.Parse(text, hasGroups);
         if (format.NeedsRequest && Kind == RuleKind.Response)
             throw new FormatException("response-rules cannot read the request; use set-var in rules and then %[var(NAME)]");

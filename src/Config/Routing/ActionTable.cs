@@ -47,8 +47,8 @@ internal static class ActionTable
             Requests,
             ResponseActions.ParseDeny),
         new(
-            "return STATUS [TYPE TEXT|TYPE file FILE] [hdr NAME TEXT]...",
-            "Responds with a literal text, or with a file of up to 1 MB that each reload reads again.",
+            "return STATUS [TYPE TEXT|TYPE lf-string TEXT|TYPE file FILE] [hdr|lf-hdr NAME TEXT]...",
+            "Responds with a text, or with a file of up to 1 MB that each reload reads again.",
             "return 200 text/plain file /etc/haactors/robots.txt if { path /robots.txt }",
             Requests,
             ResponseActions.ParseReturn),

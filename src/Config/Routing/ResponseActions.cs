@@ -1,3 +1,4 @@
+using System.Text;
 using HaActors.Net.Model;
 using HaActors.Proxy.Rules;
 
@@ -32,20 +33,29 @@ internal static class ResponseActions
     {
         if (call.Arguments is not [var status, .. var rest])
             return null;
-        var bodyWords = rest switch { [not "hdr", "file", not "hdr", ..] => 3, [not "hdr", _, ..] => 2, _ => 0 };
+        var bodyWords = rest switch
+        {
+            [] or [_] or ["hdr" or "lf-hdr", ..] => 0,
+            [_, "file" or "lf-string", not ("hdr" or "lf-hdr"), ..] => 3,
+            _ => 2,
+        };
         var reply = new HttpAction.Return(
             RuleTokenizer.ParseNumber(status, 200, 599), bodyWords > 0 ? ActionSyntax.ValidatePrintable(rest[0]) : "text/plain", "");
         if (reply.Status == 304 || (reply.Status == 204 && bodyWords > 0))
             throw new FormatException($"{status}: return does not support 304, or 204 with a body");
-        foreach (var field in rest.Skip(bodyWords).Chunk(3))
+        var fields = rest.Skip(bodyWords).Chunk(3).ToArray();
+        foreach (var field in fields)
         {
-            if (field is not ["hdr", var name, var text])
+            if (field is not ["hdr" or "lf-hdr", var name, var text])
                 return null;
             reply = reply with
             {
                 Fields = $"{reply.Fields}{ActionSyntax.ValidateHeader(name)}: {ActionSyntax.ValidatePrintable(text)}\r\n"
             };
         }
+
+        if (rest[..bodyWords] is [_, "lf-string", _] || fields.Any(field => field[0] == "lf-hdr"))
+            return reply with { Template = BuildTemplate(call, rest[..bodyWords], fields) };
 
         switch (bodyWords)
         {
@@ -67,6 +77,26 @@ internal static class ResponseActions
         int.TryParse(text, out var status) && ErrorResponses.Statuses.Contains(status)
             ? status
             : throw new FormatException($"{text}: must be one of {string.Join(", ", ErrorResponses.Statuses)}");
+
+    private static string BuildTemplate(ActionSyntax call, string[] body, string[][] fields)
+    {
+        var text = body switch
+        {
+            [] => "",
+            [_, "lf-string", var format] => format,
+            [not "file", var literal] => Escape(literal),
+            _ => throw new FormatException("lf-hdr: not available with a file; use hdr, or a response rule with always"),
+        };
+        var type = body is [] ? "" : $"Content-Type: {Escape(body[0])}\r\n";
+        var lines = fields.Select(field => $"{Escape(field[1])}: {(field[0] == "hdr" ? Escape(field[2]) : field[2])}")
+            .Select(line => $"{call.ValidateTemplate(line)}\r\n");
+        var bytes = Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));
+        if (bytes.Length > MaxTextLength)
+            throw new FormatException($"the text is longer than {MaxTextLength} bytes; return a file instead");
+        return $"{type}{string.Concat(lines)}\r\n{call.ValidateVariables(bytes)}";
+
+        static string Escape(string literal) => literal.Replace("%", "%%");
+    }
 
     private static string BuildLocation(ActionSyntax call, string kind, string text) => kind switch
     {

@@ -46,13 +46,32 @@ internal static class RuleReader
             throw new FormatException("response-rules cannot read the request; store the value with set-var in rules and test var(NAME)");
     }
 
+    private static void ValidateAlways(ConfigScalar line, RuleKind kind)
+    {
+        if (kind != RuleKind.Response)
+            throw new FormatException("always: available only in response-rules");
+        if (line.Path.Split('.') is [_, "sites" or "site-defaults", ..])
+            throw new FormatException("always: not available in a site; its headers { NAME = TEXT } apply to all responses");
+    }
+
     private static HttpRule? Parse(Section section, ConfigScalar line, AclReader acls, RuleKind kind, Action<string> onFile)
     {
         var words = RuleTokenizer.Scan(line.Text);
+        var isAlways = words is [{ Value: "always" }, ..];
+        if (isAlways)
+        {
+            ValidateAlways(line, kind);
+            words = words[1..];
+        }
+
         var at = RuleTokenizer.FindCondition(words);
         var action = ActionTable.Parse(
             new ActionSyntax([.. words[..at].Select(RuleTokenizer.TextOf)], kind, section.Reading.UserLists, onFile));
-        var rule = new HttpRule(null, action) { Description = RuleSecrets.Hide(line.Path, line.Text, onlyKnownSecrets: false) };
+        var rule = new HttpRule(null, action)
+        {
+            Description = RuleSecrets.Hide(line.Path, line.Text, onlyKnownSecrets: false),
+            IsAlways = isAlways,
+        };
         if (at == words.Length)
             return rule;
         if (acls.ParseCondition(line.Text[(words[at].Index + words[at].Length)..], line) is not { } when)

@@ -80,12 +80,12 @@ internal static partial class RuleSecrets
 
     private static IEnumerable<Range> FindInRule(Match[] words, bool onlyKnownSecrets, bool isResponse)
     {
-        var action = words[..RuleTokenizer.FindCondition(words)];
+        var action = words[(words[0].Value == "always" ? 1 : 0)..RuleTokenizer.FindCondition(words)];
         // The headers of a "return" action go to every client, so show their values unless the header name indicates a secret.
         if (action is [{ Value: "return" }, ..])
         {
             return from at in Enumerable.Range(0, Math.Max(action.Length - 2, 0))
-                   where action[at].Value == "hdr" && IsSecret(action[at + 1].Value, onlyKnownSecrets: true)
+                   where action[at].Value is "hdr" or "lf-hdr" && IsSecret(action[at + 1].Value, onlyKnownSecrets: true)
                    select action[at + 2].Index..EndIndexOf(action[at + 2]);
         }
 

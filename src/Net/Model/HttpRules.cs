@@ -13,7 +13,10 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
     /// <summary>True for a phase of a <see cref="RouteSettings"/>, which <see cref="HttpAction.Allow"/> does not skip.</summary>
     public bool IsMandatory { get; init; }
 
-    public bool Equals(HttpRule? other) => other is not null && When == other.When && Action == other.Action;
+    /// <summary>True for a response rule with <c>always</c>, which also changes the node's own responses.</summary>
+    public bool IsAlways { get; init; }
+
+    public bool Equals(HttpRule? other) => other is not null && When == other.When && Action == other.Action && IsAlways == other.IsAlways;
 
     public override int GetHashCode() => HashCode.Combine(When, Action);
 
@@ -269,6 +272,9 @@ public abstract record HttpAction
     {
         /// <summary>Additional header lines, including their line endings.</summary>
         public string Fields { get; init; } = "";
+
+        /// <summary>If the response has placeholders: its header lines, an empty line and its body, with one character per byte.</summary>
+        public string? Template { get; init; }
     }
 
     /// <summary>Responds with the content of a file.</summary>

@@ -56,6 +56,9 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     // The interim responses to process before yielding to other sessions. A server could send them endlessly.
     private const int TurnsBeforeYield = 8;
 
+    // The bytes of a head of the node's own, after rules have changed it.
+    private const int MaxOwnHead = 16 * 1024;
+
     private PendingInput _pending = new(session.Client.Loop);
     private ResponseSpool? _spool;
 
@@ -244,6 +247,14 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     }
 
     private void SendLocal(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> content)
+    {
+        if (request.Context is { } context && OwnResponseRules.Exist(context))
+            DeliverLocal(OwnResponseRules.Apply(context, head, Loop.Messages.Response, stackalloc byte[MaxOwnHead]), body, content);
+        else
+            DeliverLocal(head, body, content);
+    }
+
+    private void DeliverLocal(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> content)
     {
         if (request.IsHead)
         {

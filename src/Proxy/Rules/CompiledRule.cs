@@ -86,6 +86,7 @@ internal sealed class CompiledRule
         HttpAction.SetPath path => ("", path.Path),
         HttpAction.ReplacePath replace => ("", replace.With),
         HttpAction.Redirect redirect => ("", redirect.Location),
+        HttpAction.Return { Template: { } template } => ("", template),
         HttpAction.RedirectToHttps => ("", "%[uri]"),
         _ => ("", ""),
     };

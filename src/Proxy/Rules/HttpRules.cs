@@ -17,6 +17,10 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
 
     public RuleSet ResponseRules { get; } = new(settings.ResponseRules, environment, seesChanges);
 
+    /// <summary>The response rules that also apply to the node's own responses; null if there are none.</summary>
+    public RuleSet? AlwaysRules { get; } =
+        settings.ResponseRules.RemoveAll(rule => !rule.IsAlways) is [_, ..] always ? new(always, environment, seesChanges) : null;
+
     /// <summary>The headers that are removed from every request before the rules run, or null.</summary>
     public ReservedHeaders? Reserved { get; protected init; } = ReservedHeaders.CreateIfAny(settings, []);
 

@@ -97,12 +97,19 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords)
         HttpAction.ForwardAuth login when rule.Source.IsMandatory && ForwardAuth.HasPassed(request, login) => StageResult.Continue,
         HttpAction.ForwardAuth => ForwardAuth.Send(request, rule),
         HttpAction.Deny deny => request.Fail(deny.Status, reason: null),
+        HttpAction.Return { Template: not null } reply => Return(request, view, reply.Status, rule),
         HttpAction.Return => request.Respond(rule.Response),
         HttpAction.ReturnFile file => request.Respond(rule.Response, file.Content.AsMemory()),
         HttpAction.Redirect redirect => Redirect(request, view, redirect.Code, rule.Text),
         HttpAction.RedirectToHttps https => RedirectToHttps(request, view, https.Port, rule.Text),
         _ => request.Fail(500, "the action does not apply to requests"),
     };
+
+    private static StageResult Return(RequestContext request, scoped in MessageView view, int status, CompiledRule rule)
+    {
+        var response = LocalResponses.Expand(rule, status, view, request.Memory.HeadBuffer[..request.Memory.BufferSize]);
+        return response.IsEmpty ? request.Fail(500, RewriteFailed) : request.Respond(response);
+    }
 
     private static StageResult Redirect(RequestContext request, scoped in MessageView view, int status, TextFormat location)
     {
