@@ -16,9 +16,8 @@ internal static class ClosedFrontend
     {
         var frontend = frontends.GetOrAddBlock(name);
         var ownRules = string.Join(", ", frontend.GetItems("connection-rules"));
-        var example = frontend.GetValue("mode") == "http" ? "deny" : "reject";
         warnings.AddCorrection(cause,
-            $"Set this in ha.frontends.{name}. If the restriction is needed, add it as a rule: \"{example} if {{ CONDITION }}\".",
+            $"This restriction has no equivalent. To serve the clients that it refused too, set this in ha.frontends.{name}:",
             $"bind = {frontend.Find("bind")?.Text}", $"connection-rules = [{ownRules}]");
         var taken = frontends.Keys.Where(other => other != name).SelectMany(other => frontends.GetOrAddBlock(other).GetItems("bind"))
             .Select(bind => bind.Value).ToHashSet();

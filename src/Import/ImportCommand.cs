@@ -15,6 +15,9 @@ internal sealed record ImportOptions(string? Keepalived, ImmutableArray<string> 
     /// <summary>The files of the pair's other machine, or null.</summary>
     public ImportOptions? Peer { get; init; }
 
+    /// <summary>The <see cref="Blocker.Id"/> of each loss that the operator accepts.</summary>
+    public ImmutableArray<string> Accepted { get; init; } = [];
+
     /// <summary>The systemd services that the node replaces, separated by spaces.</summary>
     public string Services => $"{(Keepalived is null ? "" : "keepalived")} {(Haproxy.IsEmpty ? "" : "haproxy")}".Trim();
 }
@@ -27,7 +30,7 @@ internal static class ImportCommand
 {
     private const string Header = "# Written by haactors import", Replaces = $"{Header}, to replace: ";
 
-    private const string Guides = "/usr/share/doc/haactors/docs/migrate";
+    public const string Guides = "/usr/share/doc/haactors/docs/migrate";
 
     /// <summary>Returns the <see cref="ImportOptions.Services"/> that the first line of an output names, or null.</summary>
     public static string? FindServices(string firstLine) =>

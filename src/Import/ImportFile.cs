@@ -15,14 +15,21 @@ internal static class ImportFile
     public static ImmutableArray<(string File, string Text)> ReadAll(ImmutableArray<string> paths, string? pattern = null)
     {
         ImmutableArray<(string File, string Text)> files =
-            [.. paths.SelectMany(Expand).Select(file => (file, InputFile.ReadText(file, MaxFileSize, allowsPipe: true)))];
+            [.. paths.SelectMany(Find).Select(file => (file, InputFile.ReadText(file, MaxFileSize, allowsPipe: true)))];
         return files.SelectMany(file => file.Text.Split('\r', '\n')).Any(line => line.Trim() is [not ('#' or '!'), ..])
             ? files
             : throw new IOException($"{string.Join(", ", paths)}: the input is empty, so there is nothing to import");
 
-        IEnumerable<string> Expand(string path) => pattern is not null && Directory.Exists(path)
-            ? Directory.GetFiles(path, pattern).Where(file => Path.GetFileName(file)[0] != '.').Order(StringComparer.Ordinal)
-            : File.Exists(path) ? [path] : throw new IOException($"{path}: no such file");
+        IEnumerable<string> Find(string path) => Expand(path, pattern);
+    }
+
+    /// <inheritdoc cref="ReadAll" path="/param"/>
+    /// <exception cref="IOException">The path does not exist.</exception>
+    public static IEnumerable<string> Expand(string path, string? pattern)
+    {
+        if (pattern is not null && Directory.Exists(path))
+            return Directory.GetFiles(path, pattern).Where(file => Path.GetFileName(file)[0] != '.').Order(StringComparer.Ordinal);
+        return File.Exists(path) ? [path] : throw new IOException($"{path}: no such file");
     }
 
     /// <summary>Limits the recursion of a parser.</summary>

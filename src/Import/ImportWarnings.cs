@@ -24,12 +24,20 @@ internal sealed class ImportWarnings
     private readonly HashSet<(string File, int Line, WarningGrade Grade, string Text)> _all = [];
     private readonly HashSet<string> _reportedOnce = [];
     private readonly List<Blocker> _blockers = [];
+    private readonly List<Blocker> _losses = [];
     private readonly List<(Statement At, Correction Correction)> _corrections = [];
 
-    public IEnumerable<Blocker> Blockers => _blockers.DistinctBy(blocker => blocker.Title).Select(blocker => blocker with
+    public IEnumerable<Blocker> Blockers => _blockers.Concat(_losses).DistinctBy(blocker => blocker.Title).Select(blocker => blocker with
     {
-        Corrections = [.. _corrections.Where(each => each.At.IsOnLineOf(blocker.At)).Select(each => each.Correction)],
+        Corrections =
+        [
+            .. _corrections.Where(each => each.At.IsOnLineOf(blocker.At)).Select(each => each.Correction)
+                .DistinctBy(each => (each.Instruction, string.Concat(each.Lines))),
+        ],
     });
+
+    /// <summary>True if there is a blocker other than those of <c>AddLoss</c>.</summary>
+    public bool MayHaveClosedRoute => _blockers.Count > 0;
 
     /// <summary>Decisions of the import that the verdict shows even if the switch is safe.</summary>
     public List<string> Notices { get; } = [];
@@ -57,6 +65,24 @@ internal sealed class ImportWarnings
     public void AddBlocker(Statement line, string text) => AddChanged(line, text, blocks: true);
 
     public void AddBlocker(Statement at, string subject, string text) => AddChanged(at, subject, text, blocks: true);
+
+    /// <inheritdoc cref="AddLoss(Statement, string, string, bool)"/>
+    public void AddLoss(Statement line, string text, bool isHarmless = false) => AddLoss(line.Consume(), $"{line}", text, isHarmless);
+
+    /// <summary>Reports a dropped or weakened setting that closes no route. It blocks unless it is known to be harmless.</summary>
+    public void AddLoss(Statement at, string subject, string text, bool isHarmless = false)
+    {
+        AddChanged(at, subject, text);
+        if (!isHarmless)
+            _losses.Add(new Blocker($"{subject}: {text}") { At = at });
+    }
+
+    /// <summary>Keeps the warnings about lines that no traffic passes, but lets their losses not block.</summary>
+    public void ExcuseLosses(IEnumerable<Statement> lines)
+    {
+        var places = lines.Select(line => (line.File, line.Line)).ToHashSet();
+        _losses.RemoveAll(loss => places.Contains((loss.At!.File, loss.At.Line)));
+    }
 
     /// <summary>Adds the lines that correct the blockers of an input line.</summary>
     public void AddCorrection(Statement at, string instruction, params string[] lines) =>
@@ -87,9 +113,18 @@ internal sealed class ImportWarnings
     /// <summary>
     /// Writes the warnings as <c>FILE:LINE: [GRADE] SUBJECT: TEXT</c>. The most serious come last, where they stay visible in a terminal.
     /// </summary>
-    public void Write(TextWriter errors)
+    public void Write(TextWriter errors) => Write(errors, _all);
+
+    /// <summary>Writes the warnings that are neither cosmetic nor blockers.</summary>
+    public void WriteDifferences(TextWriter output)
     {
-        var sorted = _all.OrderBy(w => w.Grade).ThenByDescending(w => w.Text.StartsWith(BuiltInSubject, StringComparison.Ordinal))
+        var blocking = _blockers.Concat(_losses).Select(blocker => blocker.Title.ReplaceLineEndings(@"\n")).ToHashSet();
+        Write(output, _all.Where(w => w.Grade != WarningGrade.Cosmetic && !blocking.Contains($"{w.File}:{w.Line}: {w.Text}")));
+    }
+
+    private static void Write(TextWriter errors, IEnumerable<(string File, int Line, WarningGrade Grade, string Text)> warnings)
+    {
+        var sorted = warnings.OrderBy(w => w.Grade).ThenByDescending(w => w.Text.StartsWith(BuiltInSubject, StringComparison.Ordinal))
             .ThenBy(w => w.File, StringComparer.Ordinal).ThenBy(w => w.Line).ThenBy(w => w.Text, StringComparer.Ordinal);
         foreach (var same in sorted.GroupBy(warning => (warning.File, warning.Grade, warning.Text), warning => warning.Line))
         {

@@ -20,6 +20,11 @@ internal sealed record KeywordNote(WarningGrade? Grade, string Scope, string Phr
     private readonly string[][][] _phrases =
         [.. Phrases.Split(',', StringSplitOptions.TrimEntries).Select(phrase => phrase.Split(' ').Select(w => w.Split('|')).ToArray())];
 
+    /// <summary>True if clients or servers depend on the words.</summary>
+    public bool IsLoss { get; private init; }
+
+    public static KeywordNote Lost(string scope, string phrases, string reason) => Changed(scope, phrases, reason) with { IsLoss = true };
+
     public static KeywordNote NoEffect(string scope, string phrases, string reason) => new(null, scope, phrases, reason);
 
     public static KeywordNote Cosmetic(string scope, string phrases, string reason) => new(WarningGrade.Cosmetic, scope, phrases, reason);
@@ -68,10 +73,8 @@ internal sealed class KeywordAudit(ImmutableArray<KeywordNote> notes, ImportWarn
 {
     private const string Unsupported = "not imported: unknown or unsupported here.";
 
-    // Traffic, a guard or the failover depends on these, in either program.
-    private static readonly KeywordNote Essential = KeywordNote.Changed("*",
-        "use-fcgi-app, proto fcgi, dispatch, transparent, option transparent|http_proxy, rate-limit, static_ipaddress|static_routes, "
-        + "static_rules, net_namespace, vrrp_mcast_group*, mcast_dst_ip, track_bfd, auth_hmac, full_command, misc_dynamic, quorum_up", "");
+    /// <summary>Decides which dropped words of a line block the switch. By default, all do that no note calls harmless.</summary>
+    public Func<Statement, Range, bool>? Blocks { get; init; }
 
     /// <param name="section">The <c>KeywordNote</c> scope in which to look up the line's first word.</param>
     /// <param name="options">The scope in which to look up the line's other words.</param>
@@ -90,14 +93,12 @@ internal sealed class KeywordAudit(ImmutableArray<KeywordNote> notes, ImportWarn
                 continue;
             var subject = start == 0 ? $"{line}" : $"{line.Keyword} … {ImportSecrets.Hide(line.Words, start..end)}";
             var text = note is null ? Unsupported : $"not imported: {note.Reason}";
-            if (Essential.Match(section, line.Words.AsSpan()[start..end]) > 0 && !IsDefaultGroup(line))
-                warnings.AddBlocker(line, subject, text);
+            if (Blocks?.Invoke(line, start..end) ?? note is null or { IsLoss: true })
+                warnings.AddLoss(line, subject, text);
             else
                 warnings.Add(note?.Grade ?? WarningGrade.ChangesBehaviour, line, subject, text);
         }
     }
-
-    private static bool IsDefaultGroup(Statement line) => line[1] is "224.0.0.18" or "ff02::12";
 
     private (KeywordNote? Note, int Length) Find(string scope, ReadOnlySpan<string> words)
     {

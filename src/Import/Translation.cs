@@ -24,6 +24,7 @@ internal sealed class Translation
 
         ImportSanitizer.RemoveInvalidSettings(root, Warnings);
         MachineAddresses.Complete(Ha, Peer?.Ha, interfaces, Warnings);
+        TransparentBinds.Report(Haproxy.Sections, Ha, Warnings);
         var suggestions = Suggestions.Format(Ha);
         SharedSettings.Extract(Ha);
         if (Ha.GetOrAddBlock("node").IsEmpty)
@@ -42,6 +43,8 @@ internal sealed class Translation
     public ImportWarnings Warnings { get; } = new();
 
     public HoconBlock Ha { get; }
+
+    public HaproxySource Haproxy { get; private set; } = new([], []);
 
     public string Text { get; }
 
@@ -66,7 +69,7 @@ internal sealed class Translation
     {
         // Import the HAProxy files first, because keepalived's checks of HAProxy are needless only if it is replaced.
         if (!Options.Haproxy.IsEmpty)
-            HaproxyImport.Read(ImportFile.ReadAll(Options.Haproxy, "*.cfg"), Ha, Warnings);
+            Haproxy = HaproxyImport.Read(ImportFile.ReadAll(Options.Haproxy, "*.cfg"), Ha, Warnings);
         if (Options.Keepalived is { } keepalived)
             KeepalivedImport.Read(keepalived, ImportFile.ReadAll([keepalived])[0].Text, Ha, Warnings, Interfaces, Options.Home);
         if (Options.Hfm is { } hfm)

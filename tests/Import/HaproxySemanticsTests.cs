@@ -375,7 +375,6 @@ public sealed class HaproxySemanticsTests
     [InlineData("http-request reject if { path /a }", "403")]
     [InlineData("http-request tarpit if { path /a }", "at once")]
     [InlineData("http-request replace-value X-List ^a$ b", "as a whole")]
-    [InlineData("http-after-response set-header Strict-Transport-Security max-age=9", "responses from servers")]
     public void Partly_supported_rule_produces_a_warning(string line, string about)
     {
         var import = WithLine(line);

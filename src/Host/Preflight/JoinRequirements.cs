@@ -55,6 +55,10 @@ internal sealed record JoinRequirements(ImmutableArray<KnownMember> Members)
         where error is not null
         select error;
 
+    /// <summary>Returns the files and folders of the running HAProxy that the node replaces.</summary>
+    public List<string> FindHaproxyPaths() =>
+        new ReplacedDaemons().FindHaproxyPaths([.. Listeners.Select(listener => IPEndPoint.Parse(listener.Endpoint))]);
+
     /// <summary>Returns null unless keepalived or HAProxy must be stopped before the node starts.</summary>
     public string? FindRunningDaemons()
     {

@@ -10,6 +10,8 @@ internal sealed class ProcessFolder(string folder)
     /// <summary>Identifies its network namespace.</summary>
     public string Network => TryRead(() => new FileInfo($"{folder}/ns/net").LinkTarget);
 
+    public string WorkingFolder => TryRead(() => new FileInfo($"{folder}/cwd").LinkTarget);
+
     public static IEnumerable<ProcessFolder> List(string root) =>
         Directory.GetDirectories(root).Select(each => new ProcessFolder(each)).Where(process => process.Id.All(char.IsAsciiDigit));
 

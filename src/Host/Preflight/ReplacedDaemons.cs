@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using HaActors.Net.Model;
 
 namespace HaActors.Host.Preflight;
 
@@ -27,10 +28,37 @@ internal sealed class ReplacedDaemons(string processes = "/proc")
     }
 
     /// <summary>The TCP ports that become free when HAProxy stops.</summary>
-    public HashSet<int> FindHaproxyPorts()
+    public HashSet<int> FindHaproxyPorts() => [.. FindListeners(FindProcesses("haproxy")).Select(endpoint => endpoint.Port)];
+
+    /// <summary>Returns the files and folders of each HAProxy that listens on one of the endpoints, and so has to stop.</summary>
+    public List<string> FindHaproxyPaths(IReadOnlyCollection<IPEndPoint> endpoints) =>
+    [
+        .. FindProcesses("haproxy").Where(process => FindListeners([process]).Exists(own => endpoints.Any(own.Overlaps)))
+            .SelectMany(ListHaproxyPaths).Distinct(),
+    ];
+
+    private static IEnumerable<string> ListHaproxyPaths(ProcessFolder process)
+    {
+        var words = process.Read("cmdline").Split('\0', StringSplitOptions.RemoveEmptyEntries);
+        // A daemon leaves its working folder, but its environment may still name it.
+        var started = process.Read("environ").Split('\0').FirstOrDefault(each => each.StartsWith("PWD=/", StringComparison.Ordinal))?[4..];
+        string[] folders = [process.WorkingFolder, started ?? "/"];
+        var changed = ValuesOf("-C").LastOrDefault("");
+        return ValuesOf("-f").Concat(words.SkipWhile(word => word != "--").Skip(1))
+            .Select(path => folders.Select(folder => Path.Combine(folder, changed, path)).FirstOrDefault(Path.Exists, path));
+
+        IEnumerable<string> ValuesOf(string option) => words.Skip(1).Where((_, before) => words[before] == option);
+    }
+
+    // The kernel prints an address as 32-bit numbers in the machine's byte order.
+    private static IPEndPoint ParseEndpoint(string[] parts) => new(
+        new IPAddress(parts[0].Chunk(8).SelectMany(digits => BitConverter.GetBytes(Convert.ToUInt32(new string(digits), 16))).ToArray()),
+        Convert.ToInt32(parts[1], 16));
+
+    private List<IPEndPoint> FindListeners(IEnumerable<ProcessFolder> owners)
     {
         const string Listening = "0A";
-        var descriptors = FindProcesses("haproxy").SelectMany(process => process.ListDescriptors()).ToHashSet();
+        var descriptors = owners.SelectMany(process => process.ListDescriptors()).ToHashSet();
         string[] tables = descriptors.Count == 0 ? [] : ["tcp", "tcp6"];
         return
         [
@@ -38,7 +66,7 @@ internal sealed class ReplacedDaemons(string processes = "/proc")
                from line in _self.Read($"net/{table}").Split('\n')
                let fields = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
                where fields.Length > 9 && fields[3] == Listening && descriptors.Contains($"socket:[{fields[9]}]")
-               select Convert.ToInt32(fields[1].Split(':')[1], 16),
+               select ParseEndpoint(fields[1].Split(':')),
         ];
     }
 

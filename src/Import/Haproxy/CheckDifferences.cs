@@ -25,7 +25,7 @@ internal static class CheckDifferences
         foreach (var line in rules.Where(line => line.Words is ["tcp-check", "send" or "expect", ..]))
         {
             if (line[line[1] == "send" ? 2 : 3].AsSpan().ContainsAnyInRange('\x80', '\xff'))
-                warnings.AddChanged(line, $"{line}", @"escapes above \x7f are encoded as UTF-8. Use send-binary or expect binary.");
+                warnings.AddLoss(line, $"{line}", @"escapes above \x7f are encoded as UTF-8. Use send-binary or expect binary.");
         }
 
         var expects = rules.Where(line => line.Words is ["tcp-check", "expect", ..]).ToArray();

@@ -16,7 +16,7 @@ internal static class HaproxyAudit
         (CreateNoEffectNote("maxconn, default_backend, monitor-uri, log, log-format, unique-id-*, timeout client*|http-*, "
             + "option clitcpka|httplog|tcplog|dontlog*", "Needs a frontend."), section => section.IsFrontend),
         (CreateNoEffectNote("balance, retries, retry-on, cookie, default-server, http-reuse, hash-*, timeout connect|server*|queue|tunnel, "
-            + "option redispatch|allbackups|abortonclose|srvtcpka|http-server-close|httpclose|forwardfor", "Needs a server."),
+            + "option redispatch|persist|allbackups|abortonclose|srvtcpka|http-server-close|httpclose|forwardfor", "Needs a server."),
             section => section.HasServers),
         (CreateNoEffectNote("option *chk|*-check, http-check, tcp-check, external-check, timeout check", "Needs a server with a check."),
             section => section.HasServers && section.Lines.Any(line => line.Keyword != "timeout" && line.Words.Contains("check"))),
@@ -43,12 +43,22 @@ internal static class HaproxyAudit
             {
                 // WAIT_END is imported as always true. In HAProxy it becomes true only after inspect-delay.
                 if (line.Keyword is "acl" or "tcp-request" && line.Words.Any(word => word.TrimStart('!') is "WAIT_END" or "wait_end"))
-                    warnings.AddChanged(line, "WAIT_END", "clients are not held until inspect-delay ends. For SMTP, set greeting-delay.");
+                {
+                    // Routes wait for the client's data anyway.
+                    warnings.AddLoss(line, "WAIT_END", "clients are not held until inspect-delay ends. For SMTP, set greeting-delay.",
+                        isHarmless: !section.IsHttp && section.FindLast("use_backend") is not null);
+                }
+
                 if (line.Words is ["option", "dontlognull"] && section is { IsFrontend: true, IsHttp: false }
                     && section.FindLast("log") is not null)
                 {
                     warnings.AddCosmetic(line, "not imported: in mode tcp, connections without data are logged too.");
                 }
+
+                if (IsInert(line, section) && section.OwnLines.Contains(line))
+                    warnings.AddChanged(line, "not imported: the section has nothing that this line applies to.");
+                else if (IsInert(line, section))
+                    continue;
 
                 if (line.IsConsumed(0) || !IsIgnored(line, section))
                     audit.ReportUnconsumed(line, section.Head.Keyword, line.Keyword);
@@ -57,6 +67,14 @@ internal static class HaproxyAudit
             }
         }
     }
+
+    private static bool IsInert(Statement line, HaproxySection section) => line.Words switch
+    {
+        ["force-persist" or "ignore-persist", ..] or ["option", "persist"] =>
+            section.Head.Keyword != "frontend" && !section.Lines.Any(other => other.Keyword is "cookie" or "stick" or "use-server"),
+        ["http-send-name-header", ..] => !section.IsHttp,
+        _ => false,
+    };
 
     private static bool IsIgnored(Statement line, HaproxySection section) => (section.IsFrontend || section.IsBackend)
         && Requirements.Any(each => each.Lines.Match("proxy", line.Words.AsSpan()) > 0 && !each.ApplyTo(section));

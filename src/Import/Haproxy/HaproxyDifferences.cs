@@ -39,9 +39,9 @@ internal static partial class HaproxyDifferences
     private static void ReportLine(Statement line, HaproxySection section, bool readsRate, ImportWarnings warnings)
     {
         if (section.IsHttp && SendsLatin1(line))
-            warnings.AddChanged(line, $"{line}", "characters outside ASCII are sent as Latin-1, not as UTF-8. Use ASCII.");
+            warnings.AddLoss(line, $"{line}", "characters outside ASCII are sent as Latin-1, not as UTF-8. Use ASCII.");
         if (line.Keyword == "use-server" && (section.FindLast("stick") ?? section.FindLast("cookie")) is not null)
-            warnings.AddChanged(line, "use-server", "matching requests neither follow nor create persistence by cookie or stick.");
+            warnings.AddLoss(line, "use-server", "matching requests neither follow nor create persistence by cookie or stick.");
         if (line.SourceWords[0] is "reqirep" or "rspirep" && line[1] is "replace-header" or "replace-pathq")
             warnings.AddDifference(line, "reqirep and rspirep become case-sensitive in paths and header values. List both cases, as [Aa].");
 

@@ -8,9 +8,10 @@ namespace HaActors.Import.Haproxy;
 internal static class HaproxyImport
 {
     /// <param name="ha">The <c>ha</c> block to fill.</param>
-    public static void Read(IEnumerable<(string File, string Text)> files, HoconBlock ha, ImportWarnings warnings)
+    public static HaproxySource Read(IEnumerable<(string File, string Text)> files, HoconBlock ha, ImportWarnings warnings)
     {
-        var parsed = HaproxySection.Split(HaproxyParser.Read(files, warnings), warnings);
+        var statements = HaproxyParser.Read(files, warnings);
+        var parsed = HaproxySection.Split(statements, warnings);
         var routes = new ProxyRoutes(parsed);
         ImmutableArray<HaproxySection> sections = [.. parsed.Select(section => ResolveMode(section, routes, warnings))];
         var global = new HaproxyGlobals(ha, warnings);
@@ -43,7 +44,21 @@ internal static class HaproxyImport
         ResolverImport.ConsumeUnused(sections, file);
         HaproxyAudit.ReportUnimported(
             sections, served.RemoveAll(section => section.Head.Keyword == "backend" && !file.IsNeeded(section)), warnings);
+        var idle = sections.Where(section => IsIdle(section, routes)).SelectMany(section => section.OwnLines).ToHashSet();
+        // Other backends may depend on the checks of an idle one.
+        if (!sections.SelectMany(section => section.Lines).SelectMany(line => line.Words).Any(ReadsOtherBackend))
+        {
+            warnings.ExcuseLosses(idle);
+            file.OriginalServers.RemoveAll(server => idle.Contains(server.Line));
+        }
+
+        return new HaproxySource(sections, file.OriginalServers) { Lines = [.. statements.Select(HaproxySource.TextOf)] };
     }
+
+    private static bool ReadsOtherBackend(string word) => word.Split('(')[0] is "track" or "nbsrv" or "srv_is_up";
+
+    private static bool IsIdle(HaproxySection section, ProxyRoutes routes) =>
+        section.IsDisabled || (section.Head.Keyword == "backend" && !routes.FrontendsOf(section.Name).Any());
 
     /// <summary>
     /// Switches a TCP frontend to mode http if all its backends are in mode http, because HAProxy then treats its traffic as HTTP (HAProxy
@@ -85,7 +100,7 @@ internal static class HaproxyImport
         }
 
         foreach (var rule in section.Lines.Where(line => backends[true].Any() && (IsHttpRule(line) || line.Keyword == "monitor-uri")))
-            warnings.AddChanged(rule, "not imported: HAProxy applies this line to connections that reach a backend in mode http.");
+            warnings.AddLoss(rule, "not imported: HAProxy applies this line to connections that reach a backend in mode http.");
         return section;
     }
 

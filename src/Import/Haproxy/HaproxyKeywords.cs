@@ -4,7 +4,7 @@ using static HaActors.Import.KeywordNote;
 namespace HaActors.Import.Haproxy;
 
 /// <summary>
-/// Explanations for HAProxy keywords that have no translation. An untranslated keyword that is not listed here is reported as unsupported.
+/// Explanations for HAProxy keywords that have no translation. An untranslated keyword that is not listed here blocks the switch.
 /// </summary>
 internal static class HaproxyKeywords
 {
@@ -14,6 +14,8 @@ internal static class HaproxyKeywords
     private const string Proxy = "frontend|backend|listen";
     private const string Server = "server|default-server|server-template";
     private const string Tls = "bind|ssl-default-*-options|" + Server;
+
+    private const string Tuning = "connections are timed, limited and reused without this setting.";
 
     public static readonly ImmutableArray<KeywordNote> Notes =
     [
@@ -41,7 +43,7 @@ internal static class HaproxyKeywords
         NoEffect("cache", "process-vary *", "A cache always stores the variants of a response separately."),
         NoEffect("bind|stats", "process|thread|shards *", "Every event loop accepts connections."),
 
-        Changed(TopLevel, "log-forward *", "forward logs with a syslog daemon."),
+        Lost(TopLevel, "log-forward *", "forward logs with a syslog daemon."),
         Cosmetic("*", "description ..., id|guid|guid-prefix|name|node|localpeer *", "the status does not show this label."),
         Cosmetic("*", "log ..., log-* ..., error-log-format *, capture ..., declare ..., ring *, traces, debug, "
             + "option dontlog*|log*|socket-stats|httpslog", "the access log differs. See log.sessions and log-format."),
@@ -79,21 +81,59 @@ internal static class HaproxyKeywords
         NeedsAction(TopLevel, "acme *", "set up certificate renewal again."),
 
         Changed("global", "lua-* ...", "Lua is not supported. Move the logic to a backend server."),
-        Changed("*", "fcgi-app|use-fcgi-app *, proto fcgi", "For PHP, write a site with root and php. See docs/web/php.md."),
+        Lost("*", "fcgi-app|use-fcgi-app *, proto fcgi", "For PHP, write a site with root and php. See docs/web/php.md."),
         Changed("*", "resolvers *", "names are resolved by the system's name servers. "
             + "Add this section's name servers to /etc/resolv.conf."),
-        Changed(Proxy, "filter ...", "filters are not supported. Rules that test their variables fail closed."),
+        Changed(Proxy, "filter trace ...", "traffic is not traced."),
+        Lost(Proxy, "filter ...", "filters are not supported. Rules that test their variables fail closed."),
         Changed(Proxy, "errorloc* ..., http-error ...", "add a complete response for this status to error-files."),
-        Changed(Proxy, "monitor-net *", "add a rule such as \"return 200 if monitors\"."),
-        Changed(Proxy, "persist|appsession ...", "use stick or cookie for persistence."),
-        Changed(Proxy, "rate-limit ...", "use maxconn, or limits for each client."),
+        Lost(Proxy, "monitor-net *", "add a rule such as \"return 200 if monitors\"."),
+        Lost(Proxy, "persist|appsession ...", "use stick or cookie for persistence."),
+        Lost(Proxy, "rate-limit ...", "use maxconn, or limits for each client."),
         Changed(Proxy, "timeout client-fin|server-fin *", "half-closed connections use the same timeouts as open connections."),
         Changed(Proxy, "option accept-*-http-*", "messages that violate RFC 9112 are rejected."),
         Changed(Proxy, "option http-buffer-request", "set buffer-requests = on in the backend to wait for request bodies."),
-        Changed(Proxy, "option originalto ...", "add the rule \"add-header X-Original-To %[dst]\"."),
-        Changed(Proxy + "|" + Server, "source *", "the routing table selects the source address. Set it with src in ip route."),
-        Changed(Server, "redir *", "add the rule \"redirect prefix URL if { method GET HEAD }\"."),
+        Lost(Proxy, "option originalto ...", "add the rule \"add-header X-Original-To %[dst]\"."),
+        Changed(Proxy + "|" + Server, "source 0.0.0.0", "the routing table selects the source address."),
+        Lost(Proxy + "|" + Server, "source *", "the routing table selects the source address. Set it with src in ip route."),
+        Lost(Server, "redir *", "add the rule \"redirect prefix URL if { method GET HEAD }\"."),
         Changed(Server, "minconn|maxqueue *", "only maxconn and timeout-queue limit the load of a server."),
         Changed("cookie", "maxidle|maxlife *", "the cookie is valid until the browser closes."),
+        Changed("cookie|" + Proxy, "dynamic, dynamic-cookie-key *", "cookies hold the server's name, so clients are balanced once more."),
+        Changed("cookie", "postonly", "the cookie is set in the response to any method."),
+        Lost(Proxy, "stick store-response ...", "a stick table learns only from requests."),
+        Lost(Proxy, "http-send-name-header ...", "rules run before a server is selected."),
+        Changed("stick-table", "nopurge, len|srvkey *", "a table has keys of up to 64 bytes, and drops old entries when it is full."),
+        Changed("balance", "whole|path-only|use_domain_only, len|depth *", "the whole path or header is hashed, without the query."),
+        Changed("global", "noreuseport|nogetaddrinfo|noevports|noktls|no-memory-trimming|prealloc-fd|quick-exit|insecure-setuid-wanted, "
+            + "limited-quic, fd-hard-limit|maxsslconn|close-spread-time|cluster-secret|thread-hard-limit|stats-file|setcap *, "
+            + "cpu-affinity|unix-bind|ssl-engine|httpclient.*|shm-stats-*|trace ..., stats bind-process ...",
+            "this option concerns only HAProxy's own processes."),
+        Changed("global", "ssl-load-extra-* ..., ssl-skip-self-issued-ca", "a certificate's file is used as it is, with its key file."),
+        Changed("*", "ocsp-update* ...", "OCSP responses are not stapled."),
+        Changed("*", "h1-case-adjust* ..., option h1-case-adjust-*", "header names keep the case in which they were sent."),
+        Changed(Proxy, "option http-ignore-probes", "a connection without a request is always closed without a response."),
+        Changed(Proxy, "option prefer-last-server", "each request is balanced, except with NTLM or Negotiate."),
+        Changed(Proxy, "option idle-close-on-response|independ*-streams|disable-h2-upgrade, timeout ..., grace|*tcpka-* *, "
+            + "max-keep-alive-queue|max-session-srv-conns *, tcp-re* inspect-delay *, option *tcpka", Tuning),
+        Changed("global", "default-path ...", "relative paths are not read from this folder. Make them absolute."),
+        Changed("stats|log|resolvers|cache|mailers", "...", "this option has no counterpart."),
+        Changed("hash-type", "...", "a node has one hash function."),
+        Changed("retry-on", "junk-response", "invalid responses get 502."),
+        Changed("option", "?|-?", "only the last retry, or each one, goes to another server."),
+        Changed("option", "HELO|EHLO|pre-41", "the check chooses its own greeting."),
+        Changed("bind", "mode|user|uid|group|gid *", "only a Unix socket has an owner and a mode."),
+        Changed("bind|" + Server, "tcp-ut|idle-ping|cc|ktls|maxconn|hash-key|shard|ws *, strict-maxconn|no-tfo|ssl-reuse", Tuning),
+        Changed(Proxy, "tcp-response content accept ...", "the server's data is forwarded without waiting."),
+        Changed(Proxy, "compression ...", "only the algorithm and the types of responses apply."),
+        Changed(Proxy, "errorfile ...", "the node sends no error page with this status here."),
+        Changed(Proxy, "stats enable|uri|show-version ...", "the status pages do not use this line."),
+        Changed(Tls, "force-tlsv12|no-tlsv13|no-sslv2, ssl-max-ver TLSv1.2", "TLS 1.2 and 1.3 are offered."),
+        Changed(Tls, "tls-ticket-keys *, tls-tickets", "the nodes manage their own session tickets."),
+        Changed(Server, "resolve-prefer|resolve-opts|init-addr *", "the system's resolver supplies the address, preferably IPv4."),
+        Changed(Proxy, "http-check send-state", "checks send no X-Haproxy-Server-State header."),
+        Changed("http-check|tcp-check", "linger, min-recv|error-status|tout-status|on-success|on-error|status-code *",
+            "the check reports its own codes and texts."),
+        Changed("http-check|" + Server, "alpn|check-alpn *http/1.*, proto|check-proto h1", "checks use HTTP/1.1."),
     ];
 }

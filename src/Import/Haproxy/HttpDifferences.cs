@@ -23,11 +23,13 @@ internal sealed partial class HttpDifferences(ProxyRoutes routes, ImportWarnings
         foreach (var line in section.Lines)
         {
             ReportSetting(line, warnings);
+            if (line.Keyword == "http-after-response" && upstream.Exists(other => ChangesSameHeader(other, line)))
+                warnings.AddLoss(line, $"{line}", "this rule now runs before the frontend's http-response rule for the same header.");
 
             if (line.Words.FirstOrDefault(word => word.StartsWith("track-sc", StringComparison.Ordinal)) is { } counter
                 && upstream.Exists(other => other.Words.Contains(counter)))
             {
-                warnings.AddChanged(line, counter, "requests are counted here even if the frontend already tracks them. Remove one rule.");
+                warnings.AddLoss(line, counter, "requests are counted here even if the frontend already tracks them. Remove one rule.");
             }
 
             if (line.Keyword is not ("acl" or "http-request" or "use_backend" or "use-server" or "redirect"))
@@ -37,7 +39,10 @@ internal sealed partial class HttpDifferences(ProxyRoutes routes, ImportWarnings
         }
     }
 
-    private static bool AffectsBackends(Statement line) => line.Keyword is "bind" or "http-request" or "tcp-request";
+    private static bool AffectsBackends(Statement line) => line.Keyword is "bind" or "http-request" or "tcp-request" or "http-response";
+
+    private static bool ChangesSameHeader(Statement rule, Statement other) =>
+        rule.Keyword == "http-response" && rule[2].Equals(other[2], StringComparison.OrdinalIgnoreCase);
 
     private static bool RewritesPath(Statement line) => line.Keyword == "http-request" && PathActionImport.IsRewrite(line[1]);
 
@@ -62,7 +67,7 @@ internal sealed partial class HttpDifferences(ProxyRoutes routes, ImportWarnings
         var words = line.WordsFrom(line.Keyword == "acl" ? 2 : 1);
         if (isAfterRewrite && words.Any(OriginalUriPattern().IsMatch))
         {
-            warnings.AddChanged(line, $"{line}",
+            warnings.AddLoss(line, $"{line}",
                 "this reads the rewritten URI, not the original one. Store the original with set-var before the path is changed.");
         }
 
@@ -73,7 +78,7 @@ internal sealed partial class HttpDifferences(ProxyRoutes routes, ImportWarnings
         if (words.Any(word => word.Contains(",url_dec", StringComparison.Ordinal)))
             warnings.AddDifference(line, "url_dec keeps invalid escapes such as %zz. In HAProxy, a value with one matches no condition.");
         if (words.Any(HeaderPositionPattern().IsMatch))
-            warnings.AddChanged(line, $"{line}", "only the last value of a header can be read, not the value at another position.");
+            warnings.AddLoss(line, $"{line}", "only the last value of a header can be read, not the value at another position.");
         if (HeaderCommaPattern().IsMatch(string.Join(' ', words)))
             warnings.AddDifference(line, "hdr patterns can match across commas. HAProxy compares only the values between commas.");
         if (words.Any(WholeHeaderPattern().IsMatch))

@@ -56,7 +56,8 @@ internal static class KeepalivedImport
         tracks.ReportUnused();
         KeepalivedDifferences.Report(blocks, warnings);
         KeepalivedDifferences.ReportLateDefaults(blocks, warnings);
-        Audit(site.Blocks, KeepalivedKeywords.TopLevel, new KeywordAudit(KeepalivedKeywords.Notes, warnings));
+        var audit = new KeywordAudit(KeepalivedKeywords.Notes, warnings) { Blocks = EssentialKeywords.Contain };
+        Audit(site.Blocks, KeepalivedKeywords.TopLevel, audit);
     }
 
     private static void Audit(ImmutableArray<KeepalivedBlock> blocks, string scope, KeywordAudit audit)

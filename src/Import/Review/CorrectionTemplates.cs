@@ -1,30 +1,21 @@
 namespace HaActors.Import.Review;
 
-/// <summary>Shows where and in which form to write a line that the import could not translate.</summary>
+/// <summary>Gives each blocker a way on: lines to paste, or what would be lost without an equivalent.</summary>
 internal static class CorrectionTemplates
 {
-    private static readonly string[] Kinds = ["frontends", "backends", "vips"];
-
     public static Blocker Complete(Blocker blocker, HoconBlock ha)
     {
+        if (blocker.Corrections is [_, ..] && FindInputCorrection(blocker.Text) is { } input)
+            return blocker with { Corrections = [input] };
         if (blocker.Text.EndsWith(ClosedFrontend.Notice, StringComparison.Ordinal) && ListEmptyDefaults(ha) is [_, ..] lines)
             return blocker with { Corrections = [.. blocker.Corrections, new Correction("For clients that get no server, add:", lines)] };
         if (blocker is not { Corrections: [], At: { } at })
             return blocker;
-        if (FindEntryTemplate(at) is { } whole)
-            return blocker with { Corrections = [new Correction("Write:", whole)] };
-
-        var before = from kind in Kinds
-                     from each in ha.EntriesOf(kind)
-                     where each.At?.File == at.File && each.At.Line <= at.Line && (kind == "backends" || at.Keyword != "server")
-                     select new { Path = $"ha.{kind}.{each.Key}", Block = each.Block!, each.At!.Line };
-        if (before.MaxBy(each => each.Line) is not { } entry || FindKeyTemplate(at, entry.Block.GetValue("mode")) is not { } template)
-            return blocker;
-
-        var standIn = entry.Block.GetItems("rules").Concat(entry.Block.GetItems("connection-rules"))
-            .LastOrDefault(rule => at.IsOnLineOf(rule.At));
-        var instruction = standIn is null ? $"Write in {entry.Path}:" : $"Write in {entry.Path}, instead of the rule {standIn}:";
-        return blocker with { Corrections = [new Correction(instruction, template)] };
+        var loss = Consequences.Describe(at, blocker.Text);
+        Correction[] ways = (FindInputCorrection(blocker.Text) ?? FindReplacement(at, blocker.Text) ?? FindEntry(at)) is { } way
+            ? [way, new Correction($"Otherwise, {loss}.")]
+            : [new Correction($"This has no equivalent. After a switch, {loss}.")];
+        return blocker with { Corrections = ways };
     }
 
     /// <summary>A reopened frontend whose default backend only refuses clients would count as not served.</summary>
@@ -37,26 +28,53 @@ internal static class CorrectionTemplates
            select $"ha.backends.{backend.Key}.may-be-empty = on",
     ];
 
-    private static string? FindEntryTemplate(Statement at) => at.Keyword switch
+    /// <summary>These lines can be translated, but the import lacked a part of its input.</summary>
+    private static Correction? FindInputCorrection(string text)
     {
-        "vrrp_instance" => "ha.vips.NAME { id = ID, protocol = vrrp2, addresses = [\"ADDRESS/LENGTH\"] }",
-        "frontend" or "listen" or "virtual_server" => "ha.frontends.NAME { bind = [\"ADDRESS:PORT\"], mode = MODE, backend = BACKEND }",
-        "default_backend" => $"ha.backends.{ImportNames.Sanitize(at[1])}.servers.NAME.address = \"HOST:PORT\"",
-        "track_bfd" or "full_command" => "ha.track.NAME { type = script, command = \"/PATH/OF/A/TEST\" }",
+        if (text.Contains("HAProxy's environment", StringComparison.Ordinal))
+            return new("Load the variables of HAProxy's service, and import again. On Debian:", "set -a; . /etc/default/haproxy; set +a");
+        if (text.Contains("not defined", StringComparison.Ordinal) || text.Contains("all files together", StringComparison.Ordinal))
+            return new("Import again with a --haproxy for each -f that this shows:", "ps -o args= -C haproxy");
+        return text.Contains("cannot be read", StringComparison.Ordinal)
+            ? new("Copy that file to this machine, and import again as root.")
+            : null;
+    }
+
+    private static Correction? FindReplacement(Statement at, string text) => at.Words switch
+    {
+        ["stick", _, var key, ..] when IsHttpKey(key) => ReplaceByCookie("this backend's stick lines"),
+        ["appsession", ..] or ["balance", "url_param", ..] => ReplaceByCookie("this line"),
+        ["option", "originalto"] => Replace("http-request add-header X-Original-To %[dst]"),
+        ["monitor-net", var network] => Replace($"http-request return status 200 if {{ src {network} }}"),
+        [_, "replace-header", var name, _, var value] when AddsSecureFlag(name, value) =>
+            Replace($"{at.Keyword} replace-header Set-Cookie (.*) '\\1; Secure'"),
+        [_, "del-header", _, "-m", ..] =>
+            new("A pattern of names has no equivalent. Write one del-header line for each name in a copy of the file, and import that."),
+        ["server", ..] when text.Contains("separate backend", StringComparison.Ordinal) =>
+            new("Settings for one server have no equivalent. Give all the same ones in a copy of the file, and import that."),
         _ => null,
     };
 
-    private static string? FindKeyTemplate(Statement at, string mode)
+    private static bool IsHttpKey(string key) => key.Split('(')[0].Split('.')[^1] is "cook" or "cookie" or "set-cookie" or "scook"
+        or "urlp" or "url_param";
+
+    private static bool AddsSecureFlag(string header, string value) =>
+        $"{header}:{value}".Replace(" ", "").Equals(@"Set-Cookie:\1;Secure", StringComparison.OrdinalIgnoreCase);
+
+    private static Correction ReplaceByCookie(string lines) => new(
+        $"If the clients keep cookies, replace {lines} in a copy of the file, and import that:", "cookie SERVERID insert indirect nocache");
+
+    private static Correction Replace(string by) => new("Replace this line in a copy of the file, and import that:", by);
+
+    private static Correction? FindEntry(Statement at) =>
+        FindEntryTemplate(at) is { } line ? new("Add to the node's file, with your values in place of the capitals:", line) : null;
+
+    private static string? FindEntryTemplate(Statement at) => at.Keyword switch
     {
-        var rules = mode == "tcp" ? "connection-rules" : "rules";
-        return at.Keyword switch
-        {
-            "use_backend" or "use-server" => $"{rules} += \"use-backend BACKEND if {{ CONDITION }}\"",
-            "http-request" or "tcp-request" or "redirect" => $"{rules} += \"ACTION if {{ CONDITION }}\"",
-            "server" or "dispatch" => "servers.NAME.address = \"HOST:PORT\"",
-            "monitor" => "monitor-fail = \"{ CONDITION }\"",
-            "authentication" or "auth_pass" => "password = \"PASSWORD\"",
-            _ => null,
-        };
-    }
+        "vrrp_instance" => "ha.vips.NAME { id = ID, protocol = vrrp2, addresses = [\"ADDRESS/LENGTH\"] }",
+        "virtual_server" => "ha.frontends.NAME { bind = [\"ADDRESS:PORT\"], mode = MODE, backend = BACKEND }",
+        "track_bfd" or "full_command" => "ha.track.NAME { type = script, command = \"/PATH/OF/A/TEST\" }",
+        "authentication" or "auth_pass" => "ha.vips.NAME.password = \"PASSWORD\"",
+        _ => null,
+    };
 }

@@ -36,7 +36,8 @@ internal sealed class SwitchReview
     private void Compare(Translation peer)
     {
         // A line that cannot be translated may leave no trace in the result.
-        Blockers.AddRange(peer.Warnings.Blockers.ExceptBy(_translation.Warnings.Blockers.Select(own => own.Text), other => other.Text));
+        Blockers.AddRange(peer.Warnings.Blockers.ExceptBy(_translation.Warnings.Blockers.Select(own => own.Text), other => other.Text)
+            .Select(blocker => CorrectionTemplates.Complete(blocker, peer.Ha)));
 
         var addresses = _translation.Interfaces.ByName.Values.SelectMany(prefixes => prefixes, (_, prefix) => prefix.Address).ToHashSet();
         foreach (var difference in new MeaningComparison(peer.Values, _translation.Values, addresses.Contains).FindDifferences())

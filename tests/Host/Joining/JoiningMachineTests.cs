@@ -59,10 +59,10 @@ public sealed class JoiningMachineTests : IDisposable
     public void Other_notify_argument_is_named(string argument, bool differs)
     {
         var cluster = Parse($"{Shared}ha.vips.web.notify-master = [\"/bin/true\", {argument}]");
-        using var output = new StringWriter();
+        var blockers = FindOld(cluster).Report(cluster, [], TextWriter.Null);
 
-        Assert.Equal(differs, FindOld(cluster).Report(cluster, [], output));
-        Assert.Equal(differs, $"{output}".Contains("\"one\""));
+        Assert.Equal(differs ? 1 : 0, blockers.Count);
+        Assert.All(blockers, blocker => Assert.Contains("\"one\"", blocker.Text));
     }
 
     [Theory]

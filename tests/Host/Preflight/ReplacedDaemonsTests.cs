@@ -1,3 +1,4 @@
+using System.Net;
 using HaActors.Host.Preflight;
 using HaActors.Tests.Shared;
 
@@ -37,6 +38,21 @@ public sealed class ReplacedDaemonsTests : IDisposable
         _files.Write("proc/self/net/tcp", "0: 0:0050 0:0 0A 0 0 0 0 0 70\n1: 0:0051 0:0 0A 0 0 0 0 0 71\n2: 0:0052 0:0 01 0 0 0 0 0 72");
 
         Assert.Equal([80], new ReplacedDaemons($"{_files.Folder}/proc").FindHaproxyPorts());
+    }
+
+    [Theory]
+    [InlineData("0.0.0.0:80", "/a.cfg /conf.d /b.cfg")]
+    [InlineData("10.0.0.1:80", "/a.cfg /conf.d /b.cfg")]
+    [InlineData("10.0.0.2:80", "")]
+    [InlineData("10.0.0.1:81", "")]
+    public void Files_count_only_for_a_haproxy_that_has_to_stop(string bind, string expected)
+    {
+        _files.Write("proc/9/comm", "haproxy");
+        _files.Write("proc/9/cmdline", "haproxy -Ws -f /a.cfg -f /conf.d -p /pid -- /b.cfg ".Replace(' ', '\0'));
+        _files.Write("proc/self/net/tcp", "0: 0100000A:0050 0:0 0A 0 0 0 0 0 70");
+        File.CreateSymbolicLink($"{Directory.CreateDirectory($"{_files.Folder}/proc/9/fd").FullName}/3", "socket:[70]");
+
+        Assert.Equal(expected, string.Join(' ', new ReplacedDaemons($"{_files.Folder}/proc").FindHaproxyPaths([IPEndPoint.Parse(bind)])));
     }
 
     private void AddProcess(string id, string network, params string[] command)

@@ -49,17 +49,47 @@ public sealed class SwitchReviewTests : IDisposable
     }
 
     [Theory]
-    [InlineData("http-request lua.login", "rules += ")]
+    [InlineData("http-request lua.login", "no equivalent. After a switch, clients that HAProxy served there are refused")]
     [InlineData("http-request deny if { lua.bad }", "bind = [\"*:80\"]")]
-    [InlineData("use_backend missing if { path /a }", "use-backend BACKEND")]
-    [InlineData("timeout client-fin 1s", null)]
-    [InlineData("bind quic4@:443", null)]
-    public void Only_a_loss_blocks_and_it_has_lines_to_write(string line, string? expected)
-    {
-        var blockers = Review(null, Web + line).Blockers;
+    [InlineData("use_backend missing if { path /a }", "--haproxy")]
+    [InlineData("http-response set-header A b unless { path /a }", "clients do not get")]
+    [InlineData("cookie S insert\nforce-persist if { path /a }", "another server")]
+    [InlineData("future-keyword", "no equivalent")]
+    [InlineData("source 10.0.10.9", "another source address")]
+    [InlineData("stick on req.rdp_cookie(mstshash)", "another server")]
+    [InlineData("cookie SID prefix", "logged in")]
+    [InlineData("option forwarded by", "this header")]
+    [InlineData("http-request set-header Client-Cert %[ssl_c_der,base64]", "servers do not get this value of Client-Cert")]
+    [InlineData("http-request del-header x-.* -m reg", "one del-header line for each name")]
+    [InlineData("http-request set-src hdr(x-forwarded-for) if { src 10.1.0.0/16 }", "trusted-proxies = [\"10.1.0.0/16\"]")]
+    [InlineData("http-request set-src hdr(x-forwarded-for) unless { src 10.1.0.0/16 }", "the networks of your proxies")]
+    [InlineData("bind *:81 transparent", "no equivalent")]
+    [InlineData("bind 10.0.10.77:81 transparent", "no equivalent")]
+    public void Loss_blocks_and_has_a_way_on(string line, string expected) =>
+        Assert.Contains(expected, string.Concat(Assert.Single(Review(Instance(""), Web + line).Blockers).Format().Skip(1)));
 
-        Assert.Equal(expected is null ? 0 : 1, blockers.Count);
-        Assert.All(blockers, blocker => Assert.Contains(expected!, blocker.Corrections[0].Lines[0]));
+    [Theory]
+    [InlineData("timeout client-fin 1s\noption httpclose\noption http-ignore-probes\nglobal\nnoreuseport")]
+    [InlineData("bind quic4@:443\nbind :::81\noption forwardfor")]
+    [InlineData("option persist\noption redispatch 2\nhash-type consistent sdbm\nglobal\ndefault-path config")]
+    [InlineData("http-response set-header A b if { path /a }")]
+    [InlineData("bind 10.0.10.100:81 transparent")]
+    [InlineData("http-request set-header Connection close\nrspidel ^Server\nhttp-request silent-drop if { path /a }")]
+    [InlineData("http-request set-var(txn.t) date()\nlog-format %[var(txn.t)]")]
+    [InlineData("stick on src table shared\nbackend shared\nstick-table type ip size 1k")]
+    [InlineData("backend unused\nsource 10.0.10.9\nserver a 10.0.10.4:80")]
+    public void Harmless_difference_does_not_block(string lines) => Assert.Empty(Review(Instance(""), Web + lines).Blockers);
+
+    [Theory]
+    [InlineData("stick-table type string size 1k\nstick on req.cook(SID)\nstick store-response res.cook(SID)")]
+    [InlineData("option originalto")]
+    [InlineData("monitor-net 10.1.0.0/16")]
+    [InlineData(@"http-response replace-header Set-Cookie ^(?!.*Secure)(.*)$ \1;Secure")]
+    public void Advised_replacement_is_safe(string lines)
+    {
+        var advised = Assert.Single(Review(null, Web + lines).Blockers).Corrections[0].Lines[0];
+
+        Assert.Empty(Review(null, Web + advised).Blockers);
     }
 
     [Fact]

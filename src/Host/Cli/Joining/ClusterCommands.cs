@@ -54,23 +54,33 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
         var noStart = new Option<bool>("--no-start") { Description = "Writes the files, but does not start the service." };
         var check = new Option<bool>("--check")
         {
-            Description = "Only checks this machine and compares its old files, also while keepalived and HAProxy run.",
+            Description = "Only checks this machine, tries the servers and compares its old files, also while keepalived and HAProxy run.",
         };
         var keepalived = new Option<string?>("--keepalived")
         {
             Description = $"This machine's old file, to compare. Default: {OldFiles.DefaultKeepalived}.",
             HelpName = "FILE",
         };
-        var haproxy = ImportCommandLine.CreatePaths("--haproxy", $"The same for HAProxy. Default: {OldFiles.DefaultHaproxy}.");
+        var haproxy = ImportCommandLine.CreatePaths(
+            "--haproxy", $"The same for HAProxy. Default: the files of the running HAProxy, or {OldFiles.DefaultHaproxy}.");
+        var accept = ImportCommandLine.CreateAccept("--check");
         var command = new Command("join", "Adds this machine as a node to the cluster that has invited it, and starts it.")
         {
-            address, token, file, name, noStart, check, keepalived, haproxy, _config, _state,
+            address, token, file, name, noStart, check, accept, keepalived, haproxy, _config, _state,
         };
+        command.Validators.Add(parsed =>
+        {
+            if (parsed.GetResult(accept) is { Tokens.Count: > 0 } && !parsed.GetValue(check))
+                parsed.AddError("--accept needs --check.");
+        });
         return WithAction(command, parsed => new JoinCommand(new NodeFiles(ConfigOf(parsed), parsed.GetValue(_state)!), output, errors)
         {
             Name = parsed.GetValue(name)!,
             OnlyChecks = parsed.GetValue(check),
-            GivenFiles = new ImportOptions(parsed.GetValue(keepalived), [.. parsed.GetValue(haproxy) ?? []], null),
+            GivenFiles = new ImportOptions(parsed.GetValue(keepalived), [.. parsed.GetValue(haproxy) ?? []], null)
+            {
+                Accepted = [.. parsed.GetValue(accept) ?? []],
+            },
             StartsService = !parsed.GetValue(noStart) && ConfigOf(parsed) == CommonOptions.DefaultConfig,
         }.RunAsync(parsed.GetValue(address)!, JoinCommand.ReadToken(parsed.GetValue(token), parsed.GetValue(file)!, Console.In)));
     }

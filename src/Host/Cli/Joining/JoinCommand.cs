@@ -5,12 +5,14 @@ using HaActors.Config;
 using HaActors.Config.Nodes;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
+using HaActors.Host.Cli.Setup;
 using HaActors.Host.Common;
 using HaActors.Host.Joining;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Import;
+using HaActors.Import.Review;
 using HaActors.Net.Files;
 using HaActors.Net.Native;
 
@@ -77,9 +79,11 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
             (offer, var key) = await client.FetchOfferAsync(NodeName, own.Port);
             if (!requirements.KeepsToken)
                 advice = "The token is used up. Correct this, and run haactors invite again.";
-            (settings, var differs) = Stage(staged, offer, key, own);
+            (settings, var old, var blockers) = Stage(staged, offer, key, own, requirements);
             if (OnlyChecks)
-                return ReportCheck(differs);
+                return ReportCheck(blockers, MachineReview.Rehearse(settings, old?.Translation));
+            foreach (var line in blockers.SelectMany(blocker => blocker.Format()))
+                output.WriteLine(line);
             RequireStoppedDaemons(requirements);
             offer = await client.ConfirmAsync();
         }
@@ -117,17 +121,22 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
             throw new RevisionException(running);
     }
 
-    private int ReportCheck(bool differs)
+    private int ReportCheck(List<Blocker> differences, MachineReview rehearsal)
     {
+        var blockers = new BlockerList([.. differences, .. rehearsal.Blockers], GivenFiles.Accepted);
+        foreach (var line in blockers.FormatOpen().Concat(rehearsal.Findings).Concat(blockers.FormatAccepted()))
+            output.WriteLine(line);
+        var differs = blockers.Open.Count > 0;
         output.WriteLine("Nothing was changed, and the token stays valid for this address.");
         output.WriteLine(differs
-            ? "Do not join yet, unless these changes are intended. Correct them with haactors edit on a node, and check again."
+            ? "Do not join yet. Correct this with haactors edit on a node, or accept what is intended or corrected. Then check again."
             : "This machine can join.");
         return differs ? ExitStatus.BadConfiguration : ExitStatus.Success;
     }
 
-    /// <returns>The node's settings, and whether they differ harmfully from the machine's old files.</returns>
-    private (HostSettings Settings, bool Differs) Stage(StagedFiles staged, JoinOffer offer, string key, IPEndPoint own)
+    /// <returns>The node's settings, the machine's old files, and the harmful differences between them.</returns>
+    private (HostSettings Settings, OldFiles? Old, List<Blocker> Blockers) Stage(
+        StagedFiles staged, JoinOffer offer, string key, IPEndPoint own, JoinRequirements requirements)
     {
         var link = DefaultInterface.Find(_interfaces, [own.Address], vips: [])?.Interface ?? "";
         var host = Environment.MachineName;
@@ -137,21 +146,22 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
             Self = new Enrollment(offer.Cluster, own.Port, NodeName, host, link, $"{own.Address}", files.Config, files.Key),
         };
         var read = Read(offer.NodeFile);
-        var differs = false;
+        OldFiles? old = null;
+        List<Blocker> blockers = [];
         if (ValuesOf(read) is { } copied)
         {
-            var old = OldFiles.Find(GivenFiles, copied, _interfaces);
+            old = OldFiles.Find(GivenFiles, copied, _interfaces, requirements.FindHaproxyPaths());
             var adapted = new MachineKeys(copied, _interfaces, link, old?.CompareWith(copied)).Adapt(offer.NodeFile);
             if (adapted != offer.NodeFile)
                 read = Read(adapted);
-            differs = old?.Report(ValuesOf(read) ?? copied, read.Overlay?.Files ?? [], output) ?? false;
+            blockers = old?.Report(ValuesOf(read) ?? copied, read.Overlay?.Files ?? [], output) ?? [];
             if (old is null && OnlyChecks)
                 output.WriteLine("No old files were compared. If this machine has some, name them with --keepalived and --haproxy.");
         }
 
         RevisionException.ThrowIfAny(read.Errors.Select(error => error with { Source = "the cluster's configuration" }));
         RevisionException.ThrowIfAny(JoinCheck.FindErrors(read.Settings!, _interfaces));
-        return (read.Settings!, differs);
+        return (read.Settings!, old, blockers);
 
         ConfigResult Read(string localKeys) =>
             staged.Write(offer, WriteNodeFile(localKeys, Name, link, _interfaces), key, members, new HaConfigReader(_interfaces, host));

@@ -14,13 +14,18 @@ internal sealed class OldFiles(Translation translation)
 
     private const string Side = "this machine's old files";
 
+    public Translation Translation => translation;
+
     /// <summary>Returns null if no file is given, and those in the usual places are missing or describe other services.</summary>
-    public static OldFiles? Find(ImportOptions given, ConfigObject cluster, Interfaces interfaces)
+    /// <param name="running">The paths that the running HAProxy reads. They take the place of the usual one.</param>
+    public static OldFiles? Find(ImportOptions given, ConfigObject cluster, Interfaces interfaces, params List<string> running)
     {
         var options = given;
         if (given.Keepalived is null && Has("vips") && File.Exists(DefaultKeepalived))
             options = options with { Keepalived = DefaultKeepalived };
-        if (given.Haproxy.IsEmpty && Has("frontends") && File.Exists(DefaultHaproxy))
+        if (given.Haproxy.IsEmpty && running.Count > 0 && running.TrueForAll(Path.Exists))
+            options = options with { Haproxy = [.. running] };
+        else if (given.Haproxy.IsEmpty && Has("frontends") && File.Exists(DefaultHaproxy))
             options = options with { Haproxy = [DefaultHaproxy] };
         if (options.Services.Length == 0)
             return null;
@@ -40,9 +45,9 @@ internal sealed class OldFiles(Translation translation)
         return new MeaningComparison(translation.Values, cluster, address => !own.Contains(address));
     }
 
-    /// <summary>Prints what the join changes. Returns true if that may lose traffic, a guard or the failover.</summary>
+    /// <summary>Prints the harmless changes of the join, and returns those that may lose traffic, a guard or the failover.</summary>
     /// <param name="shared">The files that come with the cluster's configuration.</param>
-    public bool Report(ConfigObject cluster, IEnumerable<CopiedFile> shared, TextWriter output)
+    public List<Blocker> Report(ConfigObject cluster, IEnumerable<CopiedFile> shared, TextWriter output)
     {
         // The import has asked the operator to replace these programs.
         var options = translation.Options;
@@ -53,20 +58,19 @@ internal sealed class OldFiles(Translation translation)
         [
             .. differences.Where(difference => difference.IsHarmful).Select(difference => difference.ToBlocker(Side)),
             .. ProgramReview.FindBlockers(cluster, options.Services).Values,
-            .. translation.Warnings.Blockers.Select(each =>
-                new Blocker($"{each.At}: cannot be translated. Check that the cluster has an equivalent.") { At = each.At }),
+            .. translation.Warnings.Blockers.Select(each => CorrectionTemplates.Complete(each, translation.Ha)),
         ];
         List<string> lines =
         [
-            .. blockers.SelectMany(blocker => blocker.Format()),
             .. differences.Where(difference => !difference.IsHarmful).Select(difference => $"- {difference.Describe(Side)}"),
             .. shared.Where(Differs).Select(file => $"- {file.Original} differs. The cluster's version applies.").Distinct(),
         ];
 
         var names = string.Join(" and ", options.Haproxy.Prepend(options.Keepalived).OfType<string>());
-        output.WriteLine(lines.Count == 0 ? $"The cluster's configuration matches {names}." : $"The cluster differs from {names}:");
+        var matches = lines.Count + blockers.Count == 0;
+        output.WriteLine(matches ? $"The cluster's configuration matches {names}." : $"The cluster differs from {names}:");
         lines.ForEach(output.WriteLine);
-        return blockers.Count > 0;
+        return blockers;
     }
 
     private static bool Differs(CopiedFile file) => File.Exists(file.Original) && File.Exists(file.Copy)

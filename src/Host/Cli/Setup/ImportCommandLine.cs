@@ -27,15 +27,16 @@ internal sealed class ImportCommandLine(TextWriter output, TextWriter errors)
         };
         var install = new Option<bool>("--install")
         {
-            Description = "Write and check the node's file, and exit with status 1 unless it is safe to switch. Nothing is started.",
+            Description = "Write the node's file, try its servers, and exit with status 1 unless it is safe to switch. Nothing is started.",
         };
+        var accept = CreateAccept("--install");
         var (config, state) = (CommonOptions.CreateConfig(), CommonOptions.CreateState());
         var command = new Command(
             "import",
             "Converts keepalived, HAProxy and hfm files to one configuration on stdout, to migrate from them. Settings that cannot be "
                 + "imported are reported on stderr as FILE:LINE: MESSAGE.")
         {
-            keepalived, haproxy, hfm, peerKeepalived, peerHaproxy, home, strict, install, config, state,
+            keepalived, haproxy, hfm, peerKeepalived, peerHaproxy, home, strict, install, accept, config, state,
         };
         command.Validators.Add(parsed =>
         {
@@ -46,6 +47,8 @@ internal sealed class ImportCommandLine(TextWriter output, TextWriter errors)
                 parsed.AddError("--home needs --keepalived.");
             else if (!parsed.GetValue(install) && Has(config))
                 parsed.AddError("--config needs --install.");
+            else if (Has(accept) && (!parsed.GetValue(install) || parsed.GetValue(strict)))
+                parsed.AddError("--accept needs --install, without --strict.");
             else if (hasPeer && (Has(peerKeepalived) != Has(keepalived) || Has(peerHaproxy) != Has(haproxy)))
                 parsed.AddError("To compare, give --peer-keepalived with --keepalived, and --peer-haproxy with --haproxy.");
 
@@ -56,6 +59,7 @@ internal sealed class ImportCommandLine(TextWriter output, TextWriter errors)
                 parsed.GetValue(keepalived), [.. parsed.GetValue(haproxy) ?? []], parsed.GetValue(hfm), parsed.GetValue(strict))
             {
                 Home = parsed.GetValue(home),
+                Accepted = [.. parsed.GetValue(accept) ?? []],
                 Peer = PeerOf(parsed) is { Services.Length: > 0 } peer ? peer : null,
             },
             parsed.GetValue(install) ? new(parsed.GetRequiredValue(config), parsed.GetRequiredValue(state), output, errors) : null));
@@ -68,6 +72,12 @@ internal sealed class ImportCommandLine(TextWriter output, TextWriter errors)
 
     public static Option<string[]> CreatePaths(string name, string description) =>
         new(name) { Description = description, HelpName = "PATH", AllowMultipleArgumentsPerToken = true };
+
+    public static Option<string[]> CreateAccept(string needed) => new("--accept")
+    {
+        Description = $"With {needed}: continues despite the loss that a refusal has shown with this ID. May be repeated.",
+        HelpName = "ID",
+    };
 
     private int RunImport(ImportOptions options, ImportInstaller? installer)
     {

@@ -48,9 +48,8 @@ internal sealed class ImportInstaller(string file, string stateFolder, TextWrite
         }
 
         Write(translation.Text, hasVips: translation.Options.Keepalived is not null);
-        var machine = MachineReview.Run(file, translation.Interfaces, checkKernel);
-        review.Blockers.AddRange(machine.Blockers);
-        var verdict = new ImportVerdict(translation, review, machine.Notes);
+        var machine = MachineReview.Run(file, translation, checkKernel);
+        var verdict = new ImportVerdict(translation, review, machine);
         File.AppendAllText(file, verdict.FormatDetails());
         var start = file == CommonOptions.DefaultConfig
             ? "systemctl enable --now haactors"

@@ -89,6 +89,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             return unknown with
             {
                 Reason = $"this test reads the {(isResponse ? "request" : "response")}, so it never matches here in HAProxy",
+                NeverMatches = true,
             };
         }
 
@@ -304,6 +305,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                 return TranslateNumber("dst-port", 1, ushort.MaxValue, values, test);
             case "capture.req.hdr" when isResponse && converters.IsEmpty && facts.CaptureVariableOf(fetch) is { } variable:
                 return TranslateText(new SampleLocation($"var({variable})"), match, patterns, test);
+            case "var" when isResponse && fetch[0].StartsWith("req.", StringComparison.Ordinal):
             case "var" when !facts.Variables.IsAvailable(fetch[0]) || fetch.Arguments.Length > 1:
                 return null;
             case "var" when match == "bool" && converters.IsEmpty:

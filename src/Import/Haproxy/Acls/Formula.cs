@@ -119,6 +119,9 @@ internal abstract record Formula
         /// <summary>Why the test cannot be imported, and what to do about it.</summary>
         public string Reason { get; init; } = "this condition is not supported";
 
+        /// <summary>True if the test is always false in HAProxy.</summary>
+        public bool NeverMatches { get; init; }
+
         /// <summary>True if the test parses HTTP in mode tcp.</summary>
         public bool NeedsHttp { get; init; }
 

@@ -9,7 +9,7 @@ internal sealed class ImportedVariables(IEnumerable<HaproxySection> sections)
     [
         .. from section in sections
            from line in section.Lines
-           where line.Keyword is "http-request" or "http-response" or "tcp-request"
+           where line.Keyword is "http-request" or "http-response" or "http-after-response" or "tcp-request"
            from word in line.Words
            where word.StartsWith("set-var", StringComparison.Ordinal)
            select NameOf(word),
@@ -21,12 +21,21 @@ internal sealed class ImportedVariables(IEnumerable<HaproxySection> sections)
             .Where(word => word.Split('(')[0] is "add-acl" or "del-acl" or "set-map" or "del-map" || word.Contains(",set-var(")),
     ];
 
+    private readonly HashSet<string> _readers =
+    [
+        .. sections.SelectMany(section => section.Lines).Where(line => !line.Keyword.Contains("log-format") && line[1] != "capture")
+            .SelectMany(line => line.Words).Where(word => word.Split('(') is [not ("set-var" or "set-var-fmt" or "unset-var"), _, ..]),
+    ];
+
     // Scripts and filters may set any variable.
     private readonly bool _hasScripts = sections.SelectMany(section => section.Lines).Any(line =>
         line.Words is ["filter", not ("compression" or "cache"), ..]
         || line.Words.Any(word => word.Contains("lua.", StringComparison.Ordinal)));
 
     private readonly HashSet<string> _unsupported = [];
+
+    /// <summary>True if anything but a log may read the variable.</summary>
+    public bool IsRead(string name) => _hasScripts || _readers.Any(word => word.Contains(name, StringComparison.Ordinal));
 
     /// <summary>True if a rule modifies the pattern file or map at run time.</summary>
     public bool IsModified(string file) =>

@@ -39,6 +39,9 @@ internal sealed record ImportedAction(ActionKind Kind, string Text = "")
     /// <summary>Describes the part of the action that was not imported and what to do about it; null if nothing was lost.</summary>
     public string? LossWarning { get; init; }
 
+    /// <summary>True if clients and servers still work without the part that <see cref="LossWarning"/> describes.</summary>
+    public bool IsLossHarmless { get; init; }
+
     /// <summary>True if the rule denies requests only because the original action is not supported.</summary>
     public bool ClosesRoute { get; init; }
 }
@@ -95,7 +98,7 @@ internal static class ActionImport
             "redirect" => RedirectActionImport.Read(words.AsSpan()[1..], format),
             _ when PathActionImport.IsRewrite(name) => PathActionImport.Read(words, format),
             "use-service" when words is [_, "prometheus-exporter"] => new ImportedAction(ActionKind.Serve, MetricsBackend),
-            "set-src" => new ImportedAction(ActionKind.Missing, "let the upstream proxy send a PROXY header, and set accept-proxy = true."),
+            "set-src" => new ImportedAction(ActionKind.Missing, "rules, logs and servers see the address of the upstream proxy."),
             "normalize-uri" => new ImportedAction(ActionKind.Missing, "ACLs match the normalized path, but servers receive the original."),
             _ => null,
         };

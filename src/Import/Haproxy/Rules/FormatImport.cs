@@ -45,7 +45,11 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
     private bool SelectsBackends => section.Lines.Any(line => line.Keyword is "use_backend" or "default_backend");
 
     /// <summary>Returns null if any part cannot be expressed.</summary>
-    public string? TranslateFormat(string format)
+    public string? TranslateFormat(string format) =>
+        TranslateBody(format) is { } text && !text.Any(character => character is < ' ' or '\x7f' or > '\xff') ? text : null;
+
+    /// <summary>Like <see cref="TranslateFormat"/>, but also accepts the characters that a header cannot have.</summary>
+    public string? TranslateBody(string format)
     {
         // In HaActors, %[query] includes the question mark, so that no question mark appears when there is no query.
         var text = new StringBuilder();
@@ -71,7 +75,7 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
 
         text.Append(rest, at, rest.Length - at);
         var whole = text.ToString();
-        return whole.Any(character => character is < ' ' or '\x7f' or > '\xff') || LonePercentRegex().IsMatch(whole) ? null : whole;
+        return LonePercentRegex().IsMatch(whole) ? null : whole;
     }
 
     /// <summary>
@@ -93,6 +97,9 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
         var fetch = sample.Fetch;
         if (isResponse && expression.StartsWith("req.", StringComparison.Ordinal))
             return null;
+        // HAProxy discards the variables of scope req before the response.
+        if (isResponse && fetch.Name == "var" && fetch[0].StartsWith("req.", StringComparison.Ordinal))
+            return fetch.Arguments.Length == 1 ? "" : null;
         if (facts.GetConstant(fetch, ConstantBackend) is { } constant)
             return ApplyConverters(constant, sample.Converters)?.Replace("%", "%%");
         if (fetch is { Name: "base", Arguments: [] } && sample.Converters.IsEmpty && !isResponse)

@@ -41,6 +41,7 @@ internal static class HeaderActionImport
                 new ImportedAction(ActionKind.Change, $"replace-header {name} {RuleText.Quote(regex)} {RuleText.Quote(text)}")
                 {
                     LossWarning = words[0] == "replace-value" && !isHost ? "the header is replaced as a whole, not value by value." : null,
+                    IsLossHarmless = name.ToLowerInvariant() is "location" or "cookie" or "origin" or "referer",
                 },
             ["del-header", _] or ["del-header", _, "-m", "str"] => new ImportedAction(ActionKind.Change, $"del-header {name}"),
             ["del-header", _, "-m", "beg"] when isResponse || !name.EndsWith('-') =>

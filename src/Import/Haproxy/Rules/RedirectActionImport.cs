@@ -9,7 +9,7 @@ internal static class RedirectActionImport
     public static ImportedAction? Read(ReadOnlySpan<string> words, FormatImport format)
     {
         var (kind, to, code) = ("", (string?)null, "302");
-        var (dropsQuery, loss) = (false, (string?)null);
+        var (changesUri, loss) = (false, (string?)null);
         var path = "%[path]";
         for (var i = 0; i < words.Length; i++)
         {
@@ -25,16 +25,18 @@ internal static class RedirectActionImport
                     i++;
                     break;
                 case "drop-query":
-                    dropsQuery = true;
+                    changesUri = true;
                     break;
                 case "set-cookie" or "clear-cookie":
                     loss = $"{words[i]} is not imported. Let a server send this redirect.";
                     i++;
                     break;
-                case "append-slash" when words.Contains("drop-query"):
-                    path = "%[path,regsub(/?$,/)]";
+                case "append-slash":
+                    // As in HAProxy, the slash follows a query that is kept.
+                    path = words.Contains("drop-query") ? "%[path,regsub(/?$,/)]" : "%[uri,regsub(/?$,/)]";
+                    changesUri = true;
                     break;
-                case "append-slash" or "ignore-empty" or "keep-query":
+                case "ignore-empty" or "keep-query":
                     loss = $"{words[i]} is not imported. Adjust the target of the redirect.";
                     break;
                 default:
@@ -46,10 +48,10 @@ internal static class RedirectActionImport
             return null;
         // In HAProxy, a prefix of "/" alone keeps the request's path.
         if (kind == "prefix")
-            (kind, to) = dropsQuery ? ("location", $"{(to == "/" ? "" : to)}{path}") : ("prefix", to == "/" ? "" : to);
+            (kind, to) = changesUri ? ("location", $"{(to == "/" ? "" : to)}{path}") : ("prefix", to == "/" ? "" : to);
         if (kind == "scheme" && to is not ("http" or "https"))
             return null;
-        if (kind == "scheme" && dropsQuery)
+        if (kind == "scheme" && changesUri)
             (kind, to) = ("location", $"{to}://%[host]{path}");
         ImmutableArray<string> rule = ["redirect", kind, to, .. code == "302" ? [] : new[] { "code", code }];
         return new ImportedAction(ActionKind.Answer, string.Join(' ', rule.Select(RuleText.Quote))) { LossWarning = loss };

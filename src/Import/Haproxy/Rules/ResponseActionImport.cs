@@ -17,7 +17,10 @@ internal static class ResponseActionImport
     public static ImportedAction Read(string name, ReadOnlySpan<string> words, FormatImport format)
     {
         var status = DefaultStatuses.GetValueOrDefault(name, "403");
-        var (type, body) = ("text/plain", (string?)null);
+        var (type, body) = ("text/plain", (string[]?)null);
+
+        // A refused client stays refused, whatever the page says.
+        var isLossHarmless = true;
         var loss = name switch
         {
             "reject" or "silent-drop" => "the client receives status 403 instead of a closed connection.",
@@ -43,24 +46,22 @@ internal static class ResponseActionImport
                     type = value;
                     break;
                 case "string":
-                    body = value;
+                    body = [value];
                     break;
-                case "lf-string" when !value.Contains('%') || format.TranslateFormat(value) is { } text && !text.Contains("%["):
-                    body = (format.TranslateFormat(value) ?? value).Replace("%%", "%");
+                case "lf-string" or "lf-file"
+                    when (words[i] == "lf-file" ? TryReadBody(value) : value) is { } given && format.TranslateBody(given) is { } text:
+                    body = HasVariables(text) ? ["lf-string", text] : [text.Replace("%%", "%")];
                     break;
                 case "file" when TryReadBody(value) is { } content:
-                    body = content;
+                    body = [content];
                     break;
-                case "hdr"
-                    when i + 2 < words.Length
-                        && HttpNames.IsToken(value)
-                        && format.TranslateFormat(words[i + 2]) is { } text
-                        && !text.Contains("%["):
-                    headers.AddRange(["hdr", value, text.Replace("%%", "%")]);
+                case "hdr" when i + 2 < words.Length && HttpNames.IsToken(value) && format.TranslateFormat(words[i + 2]) is { } text:
+                    headers.AddRange(HasVariables(text) ? ["lf-hdr", value, text] : ["hdr", value, text.Replace("%%", "%")]);
                     i++;
                     break;
                 case "hdr":
                     loss = $"the response is sent without the {value} header.";
+                    isLossHarmless = false;
                     i++;
                     break;
                 case "default-errorfiles":
@@ -68,6 +69,7 @@ internal static class ResponseActionImport
                     break;
                 default:
                     loss = $"{words[i]} is not imported. Put the response body in error-files or in the rule.";
+                    isLossHarmless &= name != "return";
                     break;
             }
         }
@@ -77,11 +79,13 @@ internal static class ResponseActionImport
         var usesErrorPage = name != "return" || words.Contains("default-errorfiles") || words.Contains("errorfiles");
         var isPage = body is null && headers.Count == 0 && usesErrorPage && ErrorPages.Statuses.Any(known => $"{known}" == status);
         ImmutableArray<string> rule = isPage ? status == "403" ? ["deny"] : ["deny", status]
-            : [.. new[] { "return", status }, .. body is null ? [] : new[] { type, body }, .. headers];
+            : [.. new[] { "return", status }, .. body?.Prepend(type) ?? [], .. headers];
         return new ImportedAction(
             isError ? ActionKind.Guard : ActionKind.Answer, string.Join(' ', rule.Select(RuleText.Quote)))
-        { LossWarning = loss };
+        { LossWarning = loss, IsLossHarmless = isLossHarmless };
     }
+
+    private static bool HasVariables(string format) => format.Replace("%%", "").Contains('%');
 
     private static string? TryReadBody(string file)
     {

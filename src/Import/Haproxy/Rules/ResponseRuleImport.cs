@@ -3,21 +3,27 @@ using HaActors.Import.Haproxy.Syntax;
 
 namespace HaActors.Import.Haproxy.Rules;
 
-/// <summary>Imports the <c>http-response</c> rules of a section, in order.</summary>
+/// <summary>Imports the <c>http-response</c> and <c>http-after-response</c> rules of a section, in order.</summary>
 internal static class ResponseRuleImport
 {
-    public static List<ImportedRule> Read(HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings)
+    public static List<ImportedRule> Read(HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings) =>
+        [.. Read("http-response", section, facts, backend, warnings), .. Read("http-after-response", section, facts, backend, warnings)];
+
+    private static List<ImportedRule> Read(
+        string keyword, HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings)
     {
+        var prefix = keyword == "http-response" ? "" : "always ";
         var rules = new List<ImportedRule>();
         var acls = new SectionAcls(section, new AclCriterionImport(facts, backend, isResponse: true));
         var format = new FormatImport(section, facts, backend, isResponse: true);
         var allowed = Formula.False;
-        foreach (var line in section.Lines.Where(line => line.Keyword is "http-response" or "http-after-response"))
+        foreach (var line in section.LinesOf(keyword))
         {
             var (words, condition) = SectionRuleImport.SplitCondition(line.Consume().WordsFrom(1));
             var action = ActionImport.Read(words, format, isResponse: true);
             var when = acls.ParseIfOrUnless(condition, line);
             var full = Formula.And(when, Formula.Not(allowed));
+            var isHarmless = HarmlessActions.Contain(words, section, facts.Variables) || NeverMatches(when);
             if (words is [var name, ..]
                 && name.Contains("set-var", StringComparison.Ordinal)
                 && (action.Kind == ActionKind.Missing || !full.IsExact))
@@ -30,17 +36,18 @@ internal static class ResponseRuleImport
             else if (action.Kind == ActionKind.Cosmetic)
                 warnings.AddCosmetic(line, $"not imported: {action.Text}");
             else if (action.Kind == ActionKind.Missing && full != Formula.False)
-                warnings.AddChanged(line, $"not imported: {action.Text}");
+                warnings.AddLoss(line, $"not imported: {action.Text}", isHarmless);
             else if (action.Kind == ActionKind.Change && !full.IsExact)
-                warnings.AddChanged(line, $"not imported: {full.UnknownReasons}.");
+                warnings.AddLoss(line, $"not imported: {full.UnknownReasons}.", isHarmless);
             else if (action.Kind == ActionKind.Change && full != Formula.False)
-                rules.Add(new ImportedRule(action.Text, full, line));
-            if (line.Keyword == "http-after-response" && action.Kind == ActionKind.Change && full.IsExact && full != Formula.False)
-                warnings.AddChanged(line, "applies only to responses from servers, not to the node's own redirects and errors.");
+                rules.Add(new ImportedRule(prefix + action.Text, full, line));
             if (action is { Kind: ActionKind.Change, LossWarning: not null } && full != Formula.False)
-                warnings.AddChanged(line, action.LossWarning);
+                warnings.AddLoss(line, action.LossWarning, isHarmless || action.IsLossHarmless || HarmlessActions.MeansOneHeader(line));
         }
 
         return rules;
     }
+
+    private static bool NeverMatches(Formula when) => when.Unknowns.Where(test => test.NeverMatches).ToArray() is [_, ..] tests
+        && Formula.And([when, .. tests.Append(Formula.Or(tests)).Select(Formula.Not)]) == Formula.False;
 }

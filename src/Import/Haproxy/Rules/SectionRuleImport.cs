@@ -182,7 +182,9 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
                 warnings.AddCosmetic(line, $"not imported: {imported.Text}");
                 return;
             case ActionKind.Missing:
-                warnings.AddChanged(line, $"not imported: {imported.Text}", blocks: DirectsTraffic(action));
+                warnings.AddLoss(line, $"not imported: {imported.Text}", IsHarmless(action));
+                if (action is ["set-src", ..] && facts.IsHttp)
+                    TrustedProxyAdvice.Add(line, when, warnings);
                 MarkDropped(action);
                 return;
             case ActionKind.Guard:
@@ -207,13 +209,14 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
             return;
         var isReset = _isConnectionStage && action is ["silent-drop", ..];
         var loss = isReset ? "the connection is reset instead of being dropped silently." : imported.LossWarning;
-        warnings.AddChanged(line, loss, blocks: imported.ClosesRoute);
+        if (imported.ClosesRoute)
+            warnings.AddBlocker(line, loss);
+        else
+            warnings.AddLoss(line, loss, imported.IsLossHarmless || IsHarmless(action) || HarmlessActions.MeansOneHeader(line));
         MarkDropped(action);
     }
 
-    /// <summary>True if a request reaches another server or resource without the action.</summary>
-    private static bool DirectsTraffic(ImmutableArray<string> action) => action is [var name, ..]
-        && (PathActionImport.IsRewrite(name) || name is "reqrep" or "reqirep" or "set-dst" or "set-dst-port" or "expect-proxy");
+    private bool IsHarmless(ImmutableArray<string> action) => HarmlessActions.Contain(action, section, facts.Variables);
 
     /// <summary>Only the first matching rule for a counter takes effect (HAProxy manual, track-sc0).</summary>
     private Formula ExcludeTracked(string counter, Formula when)
@@ -269,7 +272,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     {
         if (!facts.IsHttp && !section.IsHttp)
         {
-            warnings.AddChanged(line, "not imported: this action needs mode http.");
+            warnings.AddLoss(line, "not imported: this action needs mode http.", IsHarmless(action));
             MarkDropped(action);
             return;
         }
@@ -284,9 +287,9 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
 
         var isHeader = action is ["set-header" or "del-header", var header, ..]
             && !header.Equals("Host", StringComparison.OrdinalIgnoreCase);
-        warnings.AddChanged(line,
+        warnings.AddLoss(line,
             $"not imported: {condition.UnknownReasons}.{(isHeader ? " The header is deleted to prevent forgery." : "")}",
-            blocks: DirectsTraffic(action));
+            IsHarmless(action));
         if (isHeader)
             Rules.Add(new ImportedRule($"del-header {action[1]}", condition.Approximate(widen: true), line));
         MarkDropped(action);

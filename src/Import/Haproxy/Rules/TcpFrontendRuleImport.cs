@@ -145,9 +145,17 @@ internal sealed class TcpFrontendRuleImport(
         var effect = isUsable
             ? $"its HTTP settings do not apply to {section.Title}, which is in mode tcp."
             : $"its rules and responses need mode http, so the route from {section.Title}, which is in mode tcp, is closed.";
-        warnings.AddChanged(backend.Head, backend.Title, $"{effect} Serve this backend from a frontend in mode http.", blocks: !isUsable);
+        var text = $"{effect} Serve this backend from a frontend in mode http.";
+        if (isUsable)
+            warnings.AddLoss(backend.Head, backend.Title, text, isHarmless: !backend.Lines.Any(ChangesMessages));
+        else
+            warnings.AddBlocker(backend.Head, backend.Title, text);
         return isUsable;
     }
+
+    private static bool ChangesMessages(Statement line) => line.Words
+        is ["cookie" or "http-response" or "http-after-response", ..] or ["option", "forwardfor" or "forwarded", ..]
+        or ["stick", _, not "src", ..];
 
     /// <summary>Imports the access rules of a section and returns its ACLs.</summary>
     /// <param name="backend">

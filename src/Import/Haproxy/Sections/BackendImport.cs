@@ -59,6 +59,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
                 server.Write(one, ResolveTrackedServer, clientPort);
             else
                 server.WriteOptions(one, ResolveTrackedServer);
+            file.OriginalServers.Add(OriginalServer.Of(server, section, one.GetValue("address").Trim('"'), file));
             ServerTlsImport.WriteExemption(block, one, server, _warnings);
             if (block.GetValue("balance") == "first" && one.GetValue("maxconn") is "" or "0")
                 one.Set("maxconn", UnlimitedConnections);
@@ -87,9 +88,10 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         section.Consume("tcp-request", "inspect-delay");
         if (section.IsFrontend && rules.Rules.Count > 0)
         {
-            _warnings.AddChanged(
+            _warnings.AddLoss(
                 section.Head, section.Title, "this section's rules run twice for clients that connect to its own bind addresses. "
-                    + "Split the section into a frontend and a backend.");
+                    + "Split the section into a frontend and a backend.",
+                isHarmless: rules.Rules.TrueForAll(rule => rule.Text.Split(' ')[0] is "deny" or "allow" or "redirect" or "return"));
         }
 
         HttpSectionImport.Write(
@@ -182,7 +184,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         block.SetQuoted("name", isInserted ? line[1] : $"{line[1]}-SRV", line);
         if (!isInserted)
         {
-            _warnings.AddChanged(line, $"{line}",
+            _warnings.AddLoss(line, $"{line}",
                 $"the application's cookie is not modified. Persistence uses a separate cookie, {line[1]}-SRV.");
         }
 

@@ -55,7 +55,7 @@ internal static class BalanceImport
                 break;
             default:
                 block.Set("balance", "source");
-                warnings.AddChanged(line,
+                warnings.AddLoss(line,
                     "this algorithm is not supported. Imported as balance = source, which keeps each client on one server.");
                 break;
         }

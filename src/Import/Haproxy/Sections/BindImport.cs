@@ -63,7 +63,8 @@ internal sealed record BindImport(
                 case "proto" when value is "h1" or "h2":
                     i++;
                     break;
-                case "v4v6" or "v6only":
+                // TransparentBinds reports the last one, once the VIPs are known.
+                case "v4v6" or "v6only" or "transparent":
                     break;
                 case "ca-file":
                 case "ca-verify-file" when !line.Words.Contains("ca-file"):

@@ -87,7 +87,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
         if (text is not null)
             warnings.AddDifference(option ?? server.Line, text);
         if (_type is "http" or "https" && server.PeekOption("proto") == "h2")
-            warnings.AddChanged(server.Line, "check … proto h2", "the check uses HTTP/1.1. Use type = tcp if the server has only HTTP/2.");
+            warnings.AddLoss(server.Line, "check … proto h2", "the check uses HTTP/1.1. Use type = tcp if the server has only HTTP/2.");
         if (section.FindLast("timeout", "check") is { } line && SendsData() && ImportDurations.TryParse(line[2], 1)?.TotalSeconds <= 1)
         {
             warnings.AddDifference(

@@ -66,6 +66,8 @@ internal sealed class HaproxyFile
 
     public LocalSockets Sockets { get; }
 
+    public List<OriginalServer> OriginalServers { get; } = [];
+
     public ImportNames Names { get; } = new();
 
     public NamePlaceholders NamePlaceholders { get; } = new();
@@ -173,7 +175,7 @@ internal sealed class HaproxyFile
     /// <summary>If the import has closed nothing, the placeholder stands only for backends that had no server in HAProxy either.</summary>
     public void AllowUnclosedPlaceholder()
     {
-        if (_placeholder is not null && !Warnings.Blockers.Any())
+        if (_placeholder is not null && !Warnings.MayHaveClosedRoute)
             _ha.GetOrAddBlock("backends").GetOrAddBlock(_placeholder).Set("may-be-empty", "on");
     }
 

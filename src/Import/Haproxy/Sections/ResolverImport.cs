@@ -83,7 +83,7 @@ internal static class ResolverImport
         return seconds;
     }
 
-    private static HaproxySection? FindResolversSection(ServerImport server, HaproxyFile file) =>
+    public static HaproxySection? FindResolversSection(ServerImport server, HaproxyFile file) =>
         file.Resolvers[server.PeekOption("resolvers") ?? "default"].FirstOrDefault();
 
     private static void Consume(HaproxySection section, ServerImport server)

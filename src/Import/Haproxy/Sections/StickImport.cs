@@ -29,7 +29,9 @@ internal static class StickImport
         if (stick.Words is not ["stick", "on" or "match" or "store-request", var expression, ..]
             || TranslateKey(expression, section.IsHttp) is not { } key)
         {
-            file.Warnings.AddChanged(stick, "persistence needs the client address, a header or a cookie. Imported as stick = \"on src\".");
+            const string text = "persistence needs the client address, a header or a cookie. Imported as stick = \"on src\".";
+            foreach (var line in section.LinesOf("stick").Where(line => line == stick || IsTlsSessionId(line[2])))
+                file.Warnings.AddLoss(line, text, isHarmless: IsTlsSessionId(line[2]));
             backend.SetQuoted("stick", "on src");
             return;
         }
@@ -42,19 +44,26 @@ internal static class StickImport
         var owner = stick.ConsumeOption("table") ?? section.Name;
         if (owner != section.Name)
         {
-            file.Warnings.AddChanged(
-                stick, $"stick … table {owner}", "backends do not share a table, so a client may get a different server in each.");
+            file.Warnings.AddLoss(
+                stick, $"stick … table {owner}", "backends do not share a table, so a client may get a different server in each.",
+                isHarmless: !file.Backends.Values.Any(other => other.Name != section.Name && SticksIn(other, owner)));
         }
 
         if (file.Backends.GetValueOrDefault(owner)?.FindLast("stick-table") is { } table)
             WriteTable(table.Consume(1), backend.GetOrAddBlock("stick-table"));
     }
 
+    /// <summary>Clients start new TLS sessions at any time, so no application can depend on this key.</summary>
+    private static bool IsTlsSessionId(string expression) => expression.EndsWith("payload_lv(43,1)", StringComparison.Ordinal);
+
+    private static bool SticksIn(HaproxySection backend, string table) =>
+        backend.LinesOf("stick").Any(line => (line[3] == "table" ? line[4] : backend.Name) == table);
+
     /// <summary><c>stick on dst</c> keeps all clients on one server, typically a database.</summary>
     private static void WriteSingleActiveServer(Statement stick, HoconBlock backend, ImportWarnings warnings)
     {
         backend.Set("balance", "first");
-        warnings.AddChanged(
+        warnings.AddLoss(
             stick, "imported as balance = first. All clients use one server, but return to the first server when it recovers.");
     }
 

@@ -124,7 +124,7 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
             var head = statements[i++];
             if (!StartsSection(head))
             {
-                warnings.AddChanged(head, "not imported: the line is outside of any section.");
+                warnings.AddLoss(head, "not imported: the line is outside of any section.");
                 continue;
             }
 

@@ -29,6 +29,23 @@ internal static unsafe partial class PeerCertificate
         return certificate != 0;
     }
 
+    /// <summary>Returns the peer's certificate in DER; empty if there is none.</summary>
+    public static byte[] Export(nint connection)
+    {
+        var certificate = SSL_get1_peer_certificate(connection);
+        if (certificate == 0)
+            return [];
+        var bytes = new byte[Math.Max(i2d_X509(certificate, null), 0)];
+        fixed (byte* start = bytes)
+        {
+            var next = start;
+            _ = i2d_X509(certificate, &next);
+        }
+
+        X509_free(certificate);
+        return bytes;
+    }
+
     /// <summary>Verifies the client's certificate again, with the CAs and revocation lists of a context.</summary>
     public static bool IsTrustedBy(nint connection, nint trust)
     {
@@ -80,6 +97,9 @@ internal static unsafe partial class PeerCertificate
 
     [LibraryImport(Library)]
     private static partial nint SSL_get1_peer_certificate(nint connection);
+
+    [LibraryImport(Crypto)]
+    private static partial int i2d_X509(nint certificate, byte** output);
 
     [LibraryImport(Crypto)]
     private static partial nint X509_get_subject_name(nint certificate);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using System.Text.RegularExpressions;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Cli.Setup;
@@ -68,7 +69,7 @@ public sealed class ImportInstallerTests : IDisposable
 
         Assert.Contains("[needs action] bind 10.0.0.12:81: this is the address of one machine", File.ReadAllText(Config));
         Assert.DoesNotContain("bind 10.0.0.100", File.ReadAllText(Config));
-        Assert.DoesNotContain("10.0.0.12:81", $"{_printed}");
+        Assert.Contains("10.0.0.12:81", $"{_printed}");
     }
 
     [Theory]
@@ -92,11 +93,49 @@ public sealed class ImportInstallerTests : IDisposable
         Assert.Contains("costs the fast takeover", $"{_printed}");
     }
 
-    private int Install(string haproxy, bool isStrict = true)
+    [Fact]
+    public void Harmless_change_is_printed()
+    {
+        Assert.Equal(0, Install($"{Haproxy}timeout client-fin 1s", isStrict: false));
+
+        Assert.Matches("(?s)timeout client-fin 1s: .*built-in differences.*safe to switch", $"{_printed}");
+    }
+
+    [Fact]
+    public void Accepted_loss_covers_no_other()
+    {
+        Assert.Equal(1, Install($"{Haproxy}source 10.0.0.9", isStrict: false));
+        var id = Regex.Match($"{_printed}", @"add: --accept (\w+)").Groups[1].Value;
+
+        Assert.Equal(1, Install($"{Haproxy}future-keyword\nsource 10.0.0.9", isStrict: false, id));
+        Assert.Equal(0, Install($"\n{Haproxy}source 10.0.0.9", isStrict: false, id));
+        Assert.Contains("with the accepted losses", $"{_printed}");
+        Assert.DoesNotContain("safe", $"{_printed}");
+    }
+
+    [Theory]
+    [InlineData("listen other\nbind *:81", 1, 0)]
+    [InlineData("global\nmaxconn 5", 1, 0)]
+    [InlineData("# empty", 0, 0)]
+    [InlineData(Haproxy + "source 10.0.0.9", 0, 0)]
+    [InlineData("listen renamed\nbind *:80", 0, 0)]
+    [InlineData(Haproxy + "listen removed\nbind *:81", 0, 1)]
+    public void File_of_the_running_haproxy_blocks_unless_a_copy_was_imported(string text, int blockers, int findings)
+    {
+        var imported = Translation.TryCreate(new(null, [_files.Write("copy.cfg", Haproxy)], null), Machine, _printed)!;
+        var review = new MachineReview([], []);
+
+        review.CompareFiles(Path.GetDirectoryName(_files.Write("conf.d/a.cfg", text))!, imported.Haproxy);
+
+        Assert.Equal((blockers, findings), (review.Blockers.Count, review.Findings.Count));
+    }
+
+    private int Install(string haproxy, bool isStrict = true, params ImmutableArray<string> accepted)
     {
         var options = new ImportOptions(_files.Write("keepalived.conf", Keepalived), [_files.Write("haproxy.cfg", haproxy)], null)
         {
             IsStrict = isStrict,
+            Accepted = accepted,
             Home = "lb1",
         };
         return new ImportInstaller(Config, Path.Combine(_files.Folder, "state"), _printed, _printed).Run(options, Machine, null);

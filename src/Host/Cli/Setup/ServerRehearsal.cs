@@ -1,0 +1,170 @@
+using System.Net;
+using HaActors.Import;
+using HaActors.Import.Haproxy.Sections;
+using HaActors.Net.Discovery;
+using HaActors.Net.Health;
+using HaActors.Net.Health.Factory;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
+using HaActors.Net.Model.Tls;
+using HaActors.Net.Names;
+
+namespace HaActors.Host.Cli.Setup;
+
+/// <summary>
+/// Tries each server's lookup and TLS handshake as the node would. A failure is tried again as HAProxy would, and blocks the switch only
+/// if that succeeds. No request is sent.
+/// </summary>
+internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, HostNames names)
+{
+    private const int MaxConcurrentServers = 32;
+    private const TlsVersion Tls10 = (TlsVersion)0x0301;
+
+    // The system's resolver waits 5 s for a silent name server before it tries the next.
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(12);
+
+    private readonly ILookup<string, OriginalServer> _originals =
+        originals.ToLookup(each => each.Address, StringComparer.OrdinalIgnoreCase);
+
+    public async Task<MachineReview> RunAsync(IReadOnlyList<BackendSettings> backends)
+    {
+        List<Func<Task<Finding?>>> trials = [];
+        foreach (var backend in backends)
+        {
+            foreach (var server in backend.Servers.Where(each => each is { Disabled: false, IsUnixSocket: false, AddressPosition: <= 1 }))
+                trials.Add(() => TryServerAsync(backend, server));
+            if (backend.Discovery is SrvDiscovery srv)
+                trials.Add(() => TryDiscoveryAsync(backend, srv));
+        }
+
+        var results = new Finding?[trials.Count];
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentServers };
+        await Parallel.ForAsync(0, trials.Count, options, async (i, _) => results[i] = await trials[i]());
+        var findings = results.OfType<Finding>().ToLookup(finding => finding.Original is not null);
+        return new MachineReview(
+            [.. findings[true].Select(finding => new Blocker(finding.Text, finding.Corrections) { At = finding.Original!.Line })],
+            [.. findings[false].Select(finding => $"Could not confirm {finding.Text}")]);
+    }
+
+    private async Task<Finding?> TryDiscoveryAsync(BackendSettings backend, SrvDiscovery srv)
+    {
+        if (await NameServerQuery.HasSrvRecordsAsync(srv.NameServers, srv.Target, overTcp: true))
+            return null;
+        var text = $"backend {backend.Name}: {srv.Target} has no SRV records over TCP.";
+        return _originals[srv.Target].FirstOrDefault() is { } original
+            && await NameServerQuery.HasSrvRecordsAsync(original.NameServers, srv.Target, overTcp: false)
+            ? new($"{text} HAProxy gets them over UDP.", original,
+                new Correction("UDP has no equivalent. Let the name servers accept TCP, or the backend has no servers."))
+            : new(text);
+    }
+
+    private async Task<Finding?> TryServerAsync(BackendSettings backend, ServerSettings server)
+    {
+        var original = _originals[server.Address].MaxBy(each => each.Backend == backend.Name);
+        var address = await LookUpAsync(server.Host);
+        var finding = await CompareLookupAsync(server.Host, address, original)
+            ?? await TryTrafficAsync(backend, server, address!, original)
+            ?? await TryCheckAsync(backend, server, original);
+        return finding is null ? null : finding with { Text = $"server {backend.Describe(server)} ({server.Address}): {finding.Text}" };
+    }
+
+    private async Task<IPAddress?> LookUpAsync(string host)
+    {
+        await Task.WhenAny(names.FindAsync(host), Task.Delay(LookupTimeout));
+        return names.Find(host).Address;
+    }
+
+    private static async Task<Finding?> CompareLookupAsync(string host, IPAddress? own, OriginalServer? original)
+    {
+        if (IPAddress.IsValid(host))
+            return null;
+        var theirs = await NameServerQuery.FindAddressesAsync(original?.NameServers ?? [], host);
+        if (theirs is [] && own is null && original?.Fallback is { } fallback)
+            return new("the name does not resolve, and HAProxy then uses init-addr.", original, AddToHosts(fallback));
+        if (theirs is [] || theirs.Contains(own))
+            return own is null ? new("the name does not resolve.") : null;
+
+        var text = own is null ? "only HAProxy's resolvers know the name." : "HAProxy's resolvers give another address than the system's.";
+        var forward = new Correction(
+            $"Let the system's resolver on each node forward this name to {string.Join(", ", original!.NameServers)}.");
+        return new(text, original, forward, AddToHosts(theirs[0]));
+
+        Correction AddToHosts(IPAddress address) => new("If the address is fixed, add to /etc/hosts on each node:", $"{address} {host}");
+    }
+
+    private static async Task<Finding?> TryTrafficAsync(
+        BackendSettings backend, ServerSettings server, IPAddress address, OriginalServer? original)
+    {
+        if (backend.Tls is not { } tls || server.SkipsTls)
+            return null;
+        var sni = tls.Sni ?? (IPAddress.IsValid(server.HostName) ? null : server.HostName);
+        var endpoint = new IPEndPoint(address, server.Port);
+        var own = await TrialHandshake.RunAsync(backend.Name, endpoint, server.SendProxy, tls with { Sni = sni }, sni ?? server.HostName);
+        if (own.Failure is null)
+            return null;
+        var failure = new Finding($"the TLS handshake fails: {own.Failure}.", own.WasRejected ? original : null);
+        return await RepeatAsHaproxyAsync(failure, endpoint, server.SendProxy, tls with { Sni = original?.Sni }, $"{backend.Name}.tls");
+    }
+
+    /// <summary>A check has its own TLS library, and may have its own port and name.</summary>
+    private async Task<Finding?> TryCheckAsync(BackendSettings backend, ServerSettings server, OriginalServer? original)
+    {
+        if (backend.CheckOf(server) is not { } check || FindImplicitTls(check.Probe) is not { } tls)
+            return null;
+        var handshake = check with { Probe = new TlsProbeSettings(tls), Timeout = TrialHandshake.Timeout, MayExceedInter = true };
+        var own = await new ProbeFactory(names).Create(backend.Name, handshake, server).RunAsync(CancellationToken.None);
+        if (own.Ok)
+            return null;
+
+        var text = $"the TLS handshake of its check fails: {own.Detail.TrimEnd('.')}.";
+        var target = check.TargetOf(server);
+        if (own.Code != ProbeCode.L6RSP || await LookUpAsync(target.Host) is not { } address)
+            return new(text);
+        var theirs = new TlsServerSettings(original?.CheckSni, tls.Verify, tls.CaFile) { Certificate = check.ClientCertificate };
+        var block = $"{backend.Name}.servers.{server.Name}.check";
+        return await RepeatAsHaproxyAsync(new(text, original), new IPEndPoint(address, target.Port), target.SendProxy, theirs, block);
+    }
+
+    /// <param name="block">The path below <c>ha.backends</c> that has the key <c>sni</c>.</param>
+    private static async Task<Finding> RepeatAsHaproxyAsync(
+        Finding failure, IPEndPoint endpoint, ProxyHeader header, TlsServerSettings tls, string block)
+    {
+        if (failure.Original is not { } original)
+            return failure;
+        var minimum = original.AllowsOldTls ? Tls10 : tls.Minimum;
+        tls = tls with { Verify = tls.Verify && original.Verifies, CaFile = original.CaFile, Minimum = minimum };
+
+        // HAProxy manual, verifyhost: the SNI name takes precedence, and without either no name is verified.
+        var theirs = await TrialHandshake.RunAsync(original.Backend, endpoint, header, tls, tls.Sni ?? original.VerifyHost);
+        if (theirs.Failure is not null)
+            return new($"{failure.Text} It fails with HAProxy's settings too.");
+
+        var text = $"{failure.Text} It succeeds with HAProxy's settings.";
+        var advised = tls with { Sni = theirs.Names.FirstOrDefault(), Minimum = TlsVersion.Tls12 };
+        if (advised.Sni is null
+            || await TrialHandshake.RunAsync(original.Backend, endpoint, header, advised, advised.Sni) is { Failure: { } })
+        {
+            return new(text, original, new Correction(
+                "They have no equivalent. The server gets no traffic until it has TLS 1.2 and a certificate for its name or address."));
+        }
+
+        return new(text, original,
+            new Correction("A node sends and verifies a name. Add to the node's file:", $"ha.backends.{block}.sni = \"{advised.Sni}\""),
+            new Correction("If the servers' certificates share no name, write each server's own name as its address instead."));
+    }
+
+    private static TlsSettings? FindImplicitTls(ProbeSettings probe) => probe switch
+    {
+        TlsProbeSettings each => each.Tls,
+        HttpProbeSettings each => each.Tls,
+        GrpcProbeSettings each => each.Tls,
+        RedisProbeSettings each => each.Tls,
+        ScriptProbeSettings each => each.Tls,
+        MailProbeSettings { Use: not TlsUse.StartTls } each => each.Tls,
+        LdapProbeSettings { Use: not TlsUse.StartTls } each => each.Tls,
+        _ => null,
+    };
+
+    /// <param name="Original">Null unless the failure is a difference from HAProxy.</param>
+    private sealed record Finding(string Text, OriginalServer? Original = null, params Correction[] Corrections);
+}

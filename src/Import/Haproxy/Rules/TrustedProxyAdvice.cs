@@ -1,0 +1,23 @@
+using HaActors.Import.Haproxy.Acls;
+
+namespace HaActors.Import.Haproxy.Rules;
+
+/// <summary>Shows what replaces <c>set-src</c>. The import does not write it, because it has effects on other frontends.</summary>
+internal static class TrustedProxyAdvice
+{
+    private const string SideEffects =
+        "The line below takes the address from X-Forwarded-For, and from no other header. It applies to all frontends in mode http, also "
+        + "trusts X-Forwarded-Proto, and exempts the proxies from bans and limits. Connection rules and the PROXY protocol still see them.";
+
+    public static void Add(Statement line, Formula when, ImportWarnings warnings)
+    {
+        // A negated or alternative test does not list the proxies.
+        var networks = when.Acls.Where(acl => Formula.And(when, Formula.Not(new Formula.AclTest(acl))) == Formula.False)
+            .SelectMany(acl => acl.Lines).Where(test => test.Criterion == "src")
+            .SelectMany(test => test.Values).Where(value => !value.StartsWith('-')).Distinct().ToList();
+        var items = networks.DefaultIfEmpty("192.0.2.0/24").Select(network => new HoconItem(network, null));
+        var instruction = networks.Count > 0 ? "Add to the node's file:" : "Add to the node's file, with the networks of your proxies:";
+        warnings.AddCorrection(line, SideEffects);
+        warnings.AddCorrection(line, instruction, $"ha.clients.trusted-proxies = [{string.Join(", ", items)}]");
+    }
+}

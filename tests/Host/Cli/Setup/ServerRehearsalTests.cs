@@ -1,0 +1,121 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using HaActors.Config;
+using HaActors.Config.Values;
+using HaActors.Host.Cli.Setup;
+using HaActors.Import;
+using HaActors.Net.Names;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Cli.Setup;
+
+public sealed class ServerRehearsalTests : IDisposable
+{
+    private readonly TempFiles _files = new();
+    private readonly TestCa _ca = new();
+    private readonly TcpListener _server = new(IPAddress.Parse("127.0.0.2"), 0);      // not in the test certificates
+
+    public void Dispose()
+    {
+        _server.Dispose();
+        _ca.Dispose();
+        _files.Dispose();
+    }
+
+    [Theory]
+    [InlineData("ssl")]
+    [InlineData("ssl check")]
+    [InlineData("check check-ssl")]
+    public async Task Name_that_haproxy_did_not_verify_blocks_until_the_advised_line_is_added(string options)
+    {
+        var line = $"{StartTlsServer()} {options} ca-file {_ca.CaFile}";
+
+        var blocker = Assert.Single((await RehearseAsync(line)).Blockers);
+
+        Assert.True(await RehearseAsync(line, added: blocker.Corrections[0].Lines[0]) is { Blockers: [], Findings: [] });
+    }
+
+    [Theory]
+    [InlineData("verifyhost shop.test", 0)]
+    [InlineData("verify none", 0)]
+    [InlineData("disabled", 0)]
+    [InlineData("verifyhost other.test", 1)]
+    public async Task Handshake_that_ends_as_in_haproxy_does_not_block(string options, int findings)
+    {
+        var review = await RehearseAsync($"{StartTlsServer()} check ssl ca-file {_ca.CaFile} {options}");
+
+        Assert.Equal((0, findings), (review.Blockers.Count, review.Findings.Count));
+    }
+
+    [Fact]
+    public async Task Stopped_server_is_only_named() =>
+        Assert.True(await RehearseAsync($"{TestPorts.NextEndpoint()} ssl verify none") is { Blockers: [], Findings: [_] });
+
+    [Theory]
+    [InlineData("resolvers own", null, 1)]
+    [InlineData("resolvers own", "127.0.0.8", 1)]
+    [InlineData("resolvers own", "127.0.0.7", 0)]
+    [InlineData("init-addr libc,127.0.0.7", null, 1)]
+    [InlineData("", null, 0)]
+    public async Task Lookup_blocks_only_if_haproxy_gets_another_result(string options, string? systemAddress, int blockers)
+    {
+        using var dns = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        _ = RespondAsync(dns);
+
+        var review = await RehearseAsync($"app.test:80 {options}\nresolvers own\nnameserver a {dns.Client.LocalEndPoint}", systemAddress);
+
+        Assert.Equal(blockers, review.Blockers.Count);
+        Assert.All(review.Blockers, blocker => Assert.Equal(["127.0.0.7 app.test"], blocker.Corrections[^1].Lines));
+    }
+
+    // Responds to both queries of a lookup with an A record (RFC 1035 section 4.1).
+    private static async Task RespondAsync(UdpClient dns)
+    {
+        for (var i = 0; i < 2; i++)
+        {
+            var query = await dns.ReceiveAsync();
+            var question = query.Buffer[12..(Array.IndexOf(query.Buffer, (byte)0, 12) + 5)];
+            byte[] record = [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 9, 0, 4, 127, 0, 0, 7];
+            byte[] response = [.. query.Buffer[..2], 0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0, .. question, .. record];
+            await dns.SendAsync(response, query.RemoteEndPoint);
+        }
+    }
+
+    private EndPoint StartTlsServer()
+    {
+        _server.Start();
+        _ = ServeAsync(_ca.Issue("shop.test"));
+        return _server.LocalEndpoint;
+    }
+
+    private async Task ServeAsync(IssuedCertificate issued)
+    {
+        using var certificate = X509Certificate2.CreateFromPemFile(issued.Certificate, issued.Key);
+        while (true)
+        {
+            using var client = await _server.AcceptTcpClientAsync();
+            await using var tls = new SslStream(client.GetStream());
+            try
+            {
+                await tls.AuthenticateAsServerAsync(certificate);
+            }
+            catch (Exception e) when (e is IOException or AuthenticationException)
+            {
+                // The client has rejected the certificate.
+            }
+        }
+    }
+
+    private Task<MachineReview> RehearseAsync(string server, string? systemAddress = null, string added = "")
+    {
+        var file = _files.Write("haproxy.cfg", $"listen web\nbind *:80\nserver a {server}");
+        var translation = Translation.TryCreate(new(null, [file], null), Interfaces.None, TextWriter.Null)!;
+        var read = new HaConfigReader(Interfaces.None, "import").ReadText(translation.Text + added + ImportSanitizer.PlaceholderNode);
+        Assert.Empty(read.Errors);
+        var names = new HostNames(_ => systemAddress is null ? [] : [IPAddress.Parse(systemAddress)]);
+        return new ServerRehearsal(translation.Haproxy.Servers, names).RunAsync(read.Settings!.Services.Backends);
+    }
+}
