@@ -20,11 +20,11 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
     private const int MaxConcurrentServers = 32;
     private const TlsVersion Tls10 = (TlsVersion)0x0301;
 
-    // The system's resolver waits 5 s for a silent name server before it tries the next.
-    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(12);
-
     private readonly ILookup<string, OriginalServer> _originals =
         originals.ToLookup(each => each.Address, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>For each attempt. The system's resolver waits 5 s for a silent name server before it tries the next.</summary>
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(7);
 
     public async Task<MachineReview> RunAsync(IReadOnlyList<BackendSettings> backends)
     {
@@ -70,7 +70,7 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
 
     private async Task<IPAddress?> LookUpAsync(string host)
     {
-        await Task.WhenAny(names.FindAsync(host), Task.Delay(LookupTimeout));
+        await Task.WhenAny(names.FindAsync(host), Task.Delay(Timeout));
         return names.Find(host).Address;
     }
 
@@ -92,14 +92,15 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
         Correction AddToHosts(IPAddress address) => new("If the address is fixed, add to /etc/hosts on each node:", $"{address} {host}");
     }
 
-    private static async Task<Finding?> TryTrafficAsync(
+    private async Task<Finding?> TryTrafficAsync(
         BackendSettings backend, ServerSettings server, IPAddress address, OriginalServer? original)
     {
         if (backend.Tls is not { } tls || server.SkipsTls)
             return null;
         var sni = tls.Sni ?? (IPAddress.IsValid(server.HostName) ? null : server.HostName);
         var endpoint = new IPEndPoint(address, server.Port);
-        var own = await TrialHandshake.RunAsync(backend.Name, endpoint, server.SendProxy, tls with { Sni = sni }, sni ?? server.HostName);
+        var own = await TrialHandshake.RunAsync(
+            backend.Name, endpoint, server.SendProxy, tls with { Sni = sni }, sni ?? server.HostName, Timeout);
         if (own.Failure is null)
             return null;
         var failure = new Finding($"the TLS handshake fails: {own.Failure}.", own.WasRejected ? original : null);
@@ -111,7 +112,7 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
     {
         if (backend.CheckOf(server) is not { } check || FindImplicitTls(check.Probe) is not { } tls)
             return null;
-        var handshake = check with { Probe = new TlsProbeSettings(tls), Timeout = TrialHandshake.Timeout, MayExceedInter = true };
+        var handshake = check with { Probe = new TlsProbeSettings(tls), Timeout = Timeout, MayExceedInter = true };
         var own = await new ProbeFactory(names).Create(backend.Name, handshake, server).RunAsync(CancellationToken.None);
         if (own.Ok)
             return null;
@@ -126,7 +127,7 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
     }
 
     /// <param name="block">The path below <c>ha.backends</c> that has the key <c>sni</c>.</param>
-    private static async Task<Finding> RepeatAsHaproxyAsync(
+    private async Task<Finding> RepeatAsHaproxyAsync(
         Finding failure, IPEndPoint endpoint, ProxyHeader header, TlsServerSettings tls, string block)
     {
         if (failure.Original is not { } original)
@@ -135,14 +136,14 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
         tls = tls with { Verify = tls.Verify && original.Verifies, CaFile = original.CaFile, Minimum = minimum };
 
         // HAProxy manual, verifyhost: the SNI name takes precedence, and without either no name is verified.
-        var theirs = await TrialHandshake.RunAsync(original.Backend, endpoint, header, tls, tls.Sni ?? original.VerifyHost);
+        var theirs = await TrialHandshake.RunAsync(original.Backend, endpoint, header, tls, tls.Sni ?? original.VerifyHost, Timeout);
         if (theirs.Failure is not null)
-            return new($"{failure.Text} It fails with HAProxy's settings too.");
+            return new($"{failure.Text} With HAProxy's settings: {theirs.Failure}.");
 
         var text = $"{failure.Text} It succeeds with HAProxy's settings.";
         var advised = tls with { Sni = theirs.Names.FirstOrDefault(), Minimum = TlsVersion.Tls12 };
         if (advised.Sni is null
-            || await TrialHandshake.RunAsync(original.Backend, endpoint, header, advised, advised.Sni) is { Failure: { } })
+            || await TrialHandshake.RunAsync(original.Backend, endpoint, header, advised, advised.Sni, Timeout) is { Failure: { } })
         {
             return new(text, original, new Correction(
                 "They have no equivalent. The server gets no traffic until it has TLS 1.2 and a certificate for its name or address."));

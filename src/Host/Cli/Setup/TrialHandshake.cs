@@ -18,14 +18,12 @@ namespace HaActors.Host.Cli.Setup;
 /// <param name="Names">The host names of an accepted certificate.</param>
 internal sealed record TrialHandshake(string? Failure, bool WasRejected, string[] Names)
 {
-    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
-
     /// <param name="tls">Only its <c>Sni</c> is sent as the server name.</param>
     /// <param name="verifiedName">Null for any.</param>
     public static async Task<TrialHandshake> RunAsync(
-        string backend, IPEndPoint server, ProxyHeader header, TlsServerSettings tls, string? verifiedName)
+        string backend, IPEndPoint server, ProxyHeader header, TlsServerSettings tls, string? verifiedName, TimeSpan limit)
     {
-        using var timeout = new CancellationTokenSource(Timeout);
+        using var timeout = new CancellationTokenSource(limit);
         try
         {
             var connector = new TlsConnector(backend, tls);

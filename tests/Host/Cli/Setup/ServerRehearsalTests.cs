@@ -116,6 +116,7 @@ public sealed class ServerRehearsalTests : IDisposable
         var read = new HaConfigReader(Interfaces.None, "import").ReadText(translation.Text + added + ImportSanitizer.PlaceholderNode);
         Assert.Empty(read.Errors);
         var names = new HostNames(_ => systemAddress is null ? [] : [IPAddress.Parse(systemAddress)]);
-        return new ServerRehearsal(translation.Haproxy.Servers, names).RunAsync(read.Settings!.Services.Backends);
+        return new ServerRehearsal(translation.Haproxy.Servers, names) { Timeout = TimeSpan.FromMinutes(1) }
+            .RunAsync(read.Settings!.Services.Backends);
     }
 }
