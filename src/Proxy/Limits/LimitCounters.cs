@@ -70,6 +70,15 @@ internal sealed class LimitCounters
 
     public void Add(UInt128 source, long now, long amount) => _changed.Mark(_rates!.Add(KeyOf(source), now, amount), source);
 
+    /// <summary>Forgets what all nodes have counted for a client. Open connections still count.</summary>
+    public void ClearRate(UInt128 source, long now)
+    {
+        if (_rates is null)
+            return;
+        _rates.Clear(KeyOf(source));
+        _remote.Clear(source, now);
+    }
+
     /// <summary>Returns a client's count, summed over all nodes.</summary>
     public long GetClusterTotal(UInt128 source, long now) =>
         (_rates?.Get(KeyOf(source), now) ?? _open!.GetCount(KeyOf(source))) + _remote.Get(source, now);

@@ -85,6 +85,20 @@ public sealed class LimitRegistry
         }
     }
 
+    /// <summary>Clears a client's rates in the limits that would ban exactly this network.</summary>
+    public void ClearBanCounts(IPNetwork network)
+    {
+        lock (_lock)
+        {
+            foreach (var table in _limits.Values.SelectMany(tables => tables).Where(table => table.Settings.Then is LimitAction.Ban))
+            {
+                var source = LimitSource.FromAddress(network.BaseAddress.GetAddressBytes(), table.Settings.Key);
+                if (NetworkOf(source, table.Settings.Key) == network)
+                    table.ClearRate(source, GetNowMs());
+            }
+        }
+    }
+
     public void RetainFrontends(IEnumerable<string> frontends)
     {
         lock (_lock)

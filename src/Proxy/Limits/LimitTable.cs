@@ -71,6 +71,8 @@ internal sealed class LimitTable
     /// <param name="now">Loop time in milliseconds.</param>
     public void Count(in LimitSource source, long now, long amount) => Counters.Add(source.Number ^ _site, now, amount);
 
+    public void ClearRate(in LimitSource source, long now) => Counters.ClearRate(source.Number ^ _site, now);
+
     /// <summary>True if the source exceeds the limit, summed over all nodes.</summary>
     /// <param name="uncounted">An amount to add to the counted one.</param>
     public bool IsExceeded(in LimitSource source, long now, int uncounted = 0) =>

@@ -23,6 +23,7 @@ internal readonly record struct PerNodeCount(long Origin, long Window, long Vers
 internal sealed class RemoteCounts(long lifetime, int maxSources)
 {
     private readonly ConcurrentDictionary<UInt128, PerNodeCount[]> _sources = new(concurrencyLevel: 1, capacity: 31);
+    private readonly Dictionary<UInt128, long> _clearedAt = [];
     private volatile int _size;
     private long _evictions;
 
@@ -38,7 +39,7 @@ internal sealed class RemoteCounts(long lifetime, int maxSources)
 
     public void Merge(UInt128 source, PerNodeCount count, long now)
     {
-        if (IsExpired(count, now))
+        if (IsExpired(count, now) || count.Span.Last <= _clearedAt.GetValueOrDefault(source, long.MinValue))
             return;
 
         if (!_sources.TryGetValue(source, out var counts))
@@ -63,8 +64,17 @@ internal sealed class RemoteCounts(long lifetime, int maxSources)
         _sources[source] = [.. merged];
     }
 
+    /// <summary>Removes a client's counts, and ignores them if a peer sends them again.</summary>
+    public void Clear(UInt128 source, long now)
+    {
+        Remove(source);
+        _clearedAt[source] = now;
+    }
+
     public void RemoveExpired(long now)
     {
+        foreach (var cleared in _clearedAt.Where(each => each.Value <= now - lifetime))
+            _clearedAt.Remove(cleared.Key);
         if (_size == 0)
             return;
 

@@ -62,6 +62,12 @@ internal sealed class SourceRates
     /// <summary>A source's count within the last period.</summary>
     public long Get(ulong key, long now) => Find(key) is >= 0 and var slot ? Sum(slot, now) : 0;
 
+    public void Clear(ulong key)
+    {
+        if (Find(key) is >= 0 and var slot)
+            ClearSlot(slot);
+    }
+
     /// <summary>The key in a slot; 0 if the slot was never used.</summary>
     public ulong KeyAt(int slot) => Volatile.Read(ref _keys[slot]);
 
@@ -74,6 +80,12 @@ internal sealed class SourceRates
 
     private static long UnpackAmount(long value, long window) =>
         (value & ~IntervalCount.MaxAmount) == window << AmountBits ? value & IntervalCount.MaxAmount : 0;
+
+    private void ClearSlot(int slot)
+    {
+        Volatile.Write(ref _counters[2 * slot].Value, 0);
+        Volatile.Write(ref _counters[(2 * slot) + 1].Value, 0);
+    }
 
     private long Sum(int slot, long now)
     {
@@ -114,8 +126,7 @@ internal sealed class SourceRates
 
             if (choice.Count > 0)
             {
-                Volatile.Write(ref _counters[2 * choice.Slot].Value, 0);
-                Volatile.Write(ref _counters[(2 * choice.Slot) + 1].Value, 0);
+                ClearSlot(choice.Slot);
                 Interlocked.Increment(ref _evictions);
             }
 

@@ -5,6 +5,7 @@ using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Traffic;
+using HaActors.Net.Traffic.Limits;
 using HaActors.Proxy.Broker;
 using HaActors.Proxy.Listening;
 using HaActors.Proxy.Log;
@@ -130,6 +131,8 @@ internal sealed class RequestHandler : IDisposable
                 _plane.SetStopping(stopping.IsStopping);
                 break;
             case SetBans bans:
+                foreach (var ban in bans.Bans.Where(each => each.EndUnixMs == BanTable.Lifted))
+                    _plane.Limits.ClearBanCounts(ban.Network);
                 foreach (var ban in bans.Bans)
                     _plane.Guard.Bans.Set(ban.Network, ban.EndUnixMs);
                 break;

@@ -185,6 +185,39 @@ public sealed class LimitCountersTests
     }
 
     [Fact]
+    public void Cleared_rate_starts_again_from_zero_although_a_peer_repeats_its_old_count()
+    {
+        var (here, there) = (New(Rate), New(Rate));
+        here.Add(Client, Start, 3);
+        there.Add(Client, Start, 3);
+        Merge(here, there.TakeChanges(() => Start), Start);
+
+        here.ClearRate(Client, Start + 100);
+        Merge(here, there.ReadAll(() => Start + 200), Start + 200);
+        Assert.Equal(0, here.GetClusterTotal(Client, Start + 200));
+
+        there.ClearRate(Client, Start + 300);
+        there.Add(Client, Start + 400, 1);
+        Merge(here, there.TakeChanges(() => Start + 400), Start + 400);
+        Assert.Equal(1, here.GetClusterTotal(Client, Start + 400));
+    }
+
+    [Fact]
+    public void Removed_ban_clears_only_the_limits_that_ban()
+    {
+        var registry = new LimitRegistry();
+        var slow = Rate with { Period = TimeSpan.FromHours(1) };
+        var tables = registry.UpdateLimits("www", [slow, slow with { Name = "b", Then = new LimitAction.Ban(slow.Period) }]);
+        var source = LimitSource.FromAddress([192, 0, 2, 7], Rate.Key);
+        foreach (var table in tables)
+            table.Count(source, Environment.TickCount64, 9);
+
+        registry.ClearBanCounts(Networks.Parse("192.0.2.7")!.Value);
+
+        Assert.Equal([true, false], tables.Select(table => table.IsExceeded(source, Environment.TickCount64)));
+    }
+
+    [Fact]
     public void Counting_and_reading_do_not_allocate()
     {
         var (here, there) = (New(Rate), New(Rate));

@@ -64,7 +64,7 @@ public sealed class BanRegistry
 
         lock (_bans)
             _bans[network] = ban with { KeptUnixMs = Math.Max(ban.KeptUnixMs, known?.KeptUnixMs ?? 0) };
-        table.Set(network, ban.IsLifted ? 0 : ban.EndUnixMs);
+        table.Set(network, ban.IsLifted ? BanTable.Lifted : ban.EndUnixMs);
         return true;
     }
 

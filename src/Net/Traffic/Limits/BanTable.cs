@@ -10,6 +10,9 @@ namespace HaActors.Net.Traffic.Limits;
 /// </summary>
 public sealed class BanTable
 {
+    /// <summary>The expiry of a ban that an operator has removed. It also clears the counts that would ban the client again.</summary>
+    public const long Lifted = 1;
+
     private readonly Lock _lock = new();
     /// <summary>
     /// Raised on the caller's thread when a ban is set, with its expiry in Unix milliseconds. An expiry in the past lifts the ban.
