@@ -45,6 +45,9 @@ internal static class ServiceHints
             if (probed.SelectMany(PortsOf).Any(port => ServiceProtocol.FindByPort(port)?.Name == "mysql"))
                 yield return $"ha.services.{service.Name}: MySQL blocks a host whose checks only connect; set protocol = mysql";
         }
+
+        foreach (var warning in UdpWarnings.Find(settings))
+            yield return warning;
     }
 
     private static string FindForProtocol(string name) => name switch

@@ -222,10 +222,21 @@ public sealed class ServiceEntryTests
     [InlineData("services.x { protocol = submission, to = \"127.0.0.1:26\" }", "relays all mail")]
     [InlineData("services.x { listen = 53, to = a }", "protocol = dns")]
     [InlineData("services.x { protocol = imap, listen = [143, 993], to = a }", "protocol = imaps")]
+    [InlineData("services.x { protocol = udp, listen = 69, to = a }", "tftp-single-port")]
     [InlineData("services.x { listen = 3306, to = a }", "protocol = mysql")]
     [InlineData("services.x { listen = 1, to = a }, backends.x.servers = \"b:1\"", "replaces the addresses of ha.services.x")]
     public void Likely_mistake_gets_a_warning(string text, string advice) =>
         Assert.Contains(advice, Assert.Single(TestConfig.Text($"ha {{ {text} }}").Warnings));
+
+    [Theory]
+    [InlineData(8, false)]
+    [InlineData(9, true)]
+    public void Host_with_many_checked_udp_ports_gets_a_warning(int ports, bool warns)
+    {
+        var services = Enumerable.Range(1, ports).Select(port => $"ha.services.x{port} {{ protocol = udp, listen = {port}, to = a }}");
+
+        Assert.Equal(warns, TestConfig.Text(string.Join('\n', services)).Warnings.Any(text => text.Contains("icmp_ratelimit = 0")));
+    }
 
     [Fact]
     public void Explicit_choice_of_the_proxy_protocol_ends_the_warning_about_relaying() =>

@@ -25,6 +25,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly PrimaryPositions _positions = new(time ?? TimeProvider.System);
     private readonly ExpectedPromotions _promotions = new(time ?? TimeProvider.System);
+    private readonly UdpHosts _udpHosts = new(time ?? TimeProvider.System);
     private readonly OwnLinks _links = new(time ?? TimeProvider.System);
 
     // The server's host name is passed to a check program unresolved, because the program decides where to connect.
@@ -59,7 +60,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
         LdapProbeSettings ldap => new LdapProbe(check, ldap, target, _time),
         DnsProbeSettings dns => new DnsProbe(check, dns, target, _time),
         IcmpProbeSettings => new IcmpProbe(check, target, _time),
-        UdpProbeSettings => new UdpProbe(check, target, _time),
+        UdpProbeSettings => new UdpProbe(check, target, _udpHosts, _time),
         ScriptProbeSettings script => new ScriptProbe(check, script, target, _time),
         TcpProbeSettings => new TcpProbe(check, target, _time),
         _ => throw new ArgumentException($"no probe for {check.Probe.GetType().Name}", nameof(check)),
