@@ -1,5 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
+using HaActors.Net.Model.Checks;
 
 namespace HaActors.Actors.Health;
 
@@ -12,6 +13,7 @@ internal sealed class GaleraCluster(TimeProvider time)
     // The last report of each server from within the primary component.
     private readonly Dictionary<string, GaleraState> _known = [];
     private readonly HashSet<string> _donorsOfJoiner = [];
+    private readonly Dictionary<string, Stall> _stalls = [];
     private List<GaleraState> _current = [];
     private long? _viewChangedAt;
 
@@ -21,7 +23,11 @@ internal sealed class GaleraCluster(TimeProvider time)
     public void Update(IReadOnlyDictionary<string, HealthMessages.ServerChecked> results)
     {
         foreach (var removed in _known.Keys.Where(server => !results.ContainsKey(server)))
+        {
             _known.Remove(removed);
+            _stalls.Remove(removed);
+        }
+
         _donorsOfJoiner.IntersectWith(_known.Keys);
         _current = [];
         foreach (var (server, result) in results)
@@ -42,11 +48,29 @@ internal sealed class GaleraCluster(TimeProvider time)
     }
 
     /// <summary>
-    /// Whether a server's state transfer blocks its writes. A backup looks the same on the donor, so a member must have joined just before,
-    /// and must not be ready yet.
+    /// Whether writes wait for a server's state transfer, which is not worth waiting for. A short lock looks the same on the donor, so a
+    /// member must have joined just before, and must not be ready yet.
     /// </summary>
     public bool IsBlockedByTransfer(string server) => _donorsOfJoiner.Contains(server) && _known[server].MayBlockWrites
+        && _known[server].StalledAt is not null
         && ListSilentMembers(_known[server], _current.Where(state => !state.IsJoining)).Count > 0;
+
+    /// <summary>
+    /// Whether a lock has held up a server's writes for too long. The waiting sessions may have taken the check's connection slot. Another
+    /// server then shows whether anything has been committed since.
+    /// </summary>
+    public bool IsBlockedByLock(HealthMessages.ServerChecked result)
+    {
+        if (result.Last.Refusal?.Kind != RefusalKind.Full)
+            return result.Last.Galera is { IsBlocked: true };
+        return _known.GetValueOrDefault(result.Server) is { StalledAt: { } position }
+            && time.GetElapsedTime(_stalls[result.Server].Start) >= RoleSettings.MaxWriteWait
+            && _current.Exists(other => other is { CanCommit: true, IsDonor: false } && other.IdleAt <= position);
+    }
+
+    /// <summary>Whether a server's writes wait for a lock, or did so a moment ago.</summary>
+    public bool WasStalled(string server) =>
+        _stalls.TryGetValue(server, out var stall) && (stall.End is not { } end || time.GetElapsedTime(end) < RoleSettings.WriterGrace);
 
     private void Add(string server, GaleraState state)
     {
@@ -58,6 +82,10 @@ internal sealed class GaleraCluster(TimeProvider time)
             _donorsOfJoiner.Remove(server);
         else if (before is { IsDonor: false } && followsJoin)
             _donorsOfJoiner.Add(server);
+        if (state.StalledAt is not null && before?.StalledAt is null)
+            _stalls[server] = new Stall(time.GetTimestamp(), End: null);
+        else if (state.StalledAt is null && before?.StalledAt is not null)
+            _stalls[server] = _stalls[server] with { End = time.GetTimestamp() };
         _known[server] = state;
         _current.Add(state);
     }
@@ -70,4 +98,6 @@ internal sealed class GaleraCluster(TimeProvider time)
         var reached = reports.Where(state => state.View == view.View).Select(state => state.Index).ToHashSet();
         return [.. members.Where((address, index) => !reached.Contains(index) && (address.Length > 0 || !hasAddresses))];
     }
+
+    private sealed record Stall(long Start, long? End);
 }

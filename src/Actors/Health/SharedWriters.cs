@@ -15,8 +15,11 @@ internal sealed class SharedWriters(TimeProvider time)
     // The claims are equal, so that every node starts with the first server of the list.
     private static readonly PrimaryClaim Claim = new(0, default) { IsShared = true };
 
+    private static readonly TimeSpan StallPollInterval = TimeSpan.FromSeconds(1);
+
     private readonly GaleraCluster _galera = new(time);
     private readonly Dictionary<string, HealthState> _states = [];
+    private readonly HashSet<string> _toReplace = [];
     private HashSet<string> _markedDown = [];
     private bool _wantsSingleWriter;
     private Silence? _silence;
@@ -24,8 +27,11 @@ internal sealed class SharedWriters(TimeProvider time)
     /// <summary>True if the backend uses one of several writers that share their data.</summary>
     public bool TakeTurns { get; private set; }
 
-    /// <summary>How much longer a silent writer is kept; null if none is.</summary>
+    /// <summary>When to judge a silent or stalled writer again; null if there is none.</summary>
     public TimeSpan? RemainingWait { get; private set; }
+
+    /// <summary>The writer, or former writer, whose writes a lock holds up; null if there is none.</summary>
+    public string? Blocked { get; private set; }
 
     /// <param name="servers">The servers whose check requires a primary.</param>
     /// <param name="checks">The latest results, by server.</param>
@@ -40,7 +46,10 @@ internal sealed class SharedWriters(TimeProvider time)
         TakeTurns = _wantsSingleWriter && !choice.HasExclusiveClaim && results.Values.All(result => result.Last.Primary is null)
             && (choice.HasSharedWriters || results.Values.Any(result => result.Last.Ok || result.Last.IsLastResort));
         _states.Clear();
+        _toReplace.Clear();
         RemainingWait = null;
+        var wasBlocked = Blocked;
+        Blocked = null;
         if (!TakeTurns)
             return;
 
@@ -48,8 +57,16 @@ internal sealed class SharedWriters(TimeProvider time)
         foreach (var (server, result) in results)
         {
             var isInUse = server == choice.Latest || choice.PeerVotes.Any(vote => vote.Server == server);
-            var isForced = backend.CheckOf(servers.Find(each => each.Name == server)!)!.Status != CheckStatus.Enabled;
-            if (isInUse && !isForced && CanCommit(result))
+            var check = backend.CheckOf(servers.Find(each => each.Name == server)!)!;
+            var isLocked = _galera.IsBlockedByLock(result);
+            if (isLocked && (server == choice.Latest || (server == wasBlocked && Blocked is null)))
+                Blocked = server;
+            var isTransferring = result.Last.Galera is not null && _galera.IsBlockedByTransfer(server);
+            if (isTransferring || (isLocked && !check.Probe.Role!.KeepsBlockedWriter))
+                _toReplace.Add(server);
+            if (isInUse && IsFull(result) && _galera.WasStalled(server))
+                RemainingWait = StallPollInterval;
+            if (isInUse && check.Status == CheckStatus.Enabled && CanCommit(result))
                 _states[server] = HealthState.Up;
             else if (IsFull(result) && _galera.Excludes(server))
                 _states[server] = result.State;
@@ -67,10 +84,15 @@ internal sealed class SharedWriters(TimeProvider time)
     /// <summary>Whether the open sessions of a server can still commit, as far as its last probe shows.</summary>
     public bool CanCommit(HealthMessages.ServerChecked result)
     {
+        if (_toReplace.Contains(result.Server))
+            return false;
         if (result.Last.Galera is { } galera)
-            return galera.CanCommit && !_galera.IsBlockedByTransfer(result.Server);
+            return galera.CanCommit;
         return result.Last.Ok || (IsFull(result) && !_galera.Excludes(result.Server));
     }
+
+    /// <inheritdoc cref="GaleraCluster.WasStalled"/>
+    public bool WasStalled(string server) => _galera.WasStalled(server);
 
     /// <param name="takesNewClients">False for a server that is drained or has no weight. It is the writer only if no other can be.</param>
     public List<PrimaryCandidate> Enter(List<PrimaryCandidate> candidates, Func<ServerSettings, bool> takesNewClients)
@@ -119,6 +141,9 @@ internal sealed class SharedWriters(TimeProvider time)
     {
         if (server.Check is not { Last: { Primary: null, Code: not ProbeCode.Unknown } last } result)
             return server;
+        // A peer may not have seen the writes start, so its vote must not keep this writer.
+        if (!result.State.IsUsable() && _toReplace.Contains(server.Name))
+            return server with { IsExcluded = true };
         if (!result.State.IsUsable())
             return server with { HasFailed = TakeTurns && HasFailed(result) };
         var isWriter = TakeTurns || last.Ok || last.IsLastResort;

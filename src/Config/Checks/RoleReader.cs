@@ -17,6 +17,8 @@ internal static class RoleReader
         [SingleWriter] = DatabaseRole.Primary,
     };
 
+    private static readonly Dictionary<string, bool> KeepsBlockedWriter = new() { ["replace"] = false, ["keep"] = true };
+
     /// <returns>Null if the check does not query the replication state.</returns>
     public static RoleSettings? Read(Section check, bool isDatabase, FailoverManagerSettings? manager)
     {
@@ -24,6 +26,7 @@ internal static class RoleReader
         {
             Manager = manager,
             IsSingleWriter = check.Find("role") is ConfigScalar { Text: SingleWriter },
+            KeepsBlockedWriter = check.GetChoice("on-blocked-writer", KeepsBlockedWriter),
         };
         if (!isDatabase || role is { Required: DatabaseRole.Any, MaxLag.Ticks: 0, Manager: null })
             return null;

@@ -13,6 +13,17 @@ public sealed record GaleraState(bool CanCommit)
     /// <summary>True for a donor without <c>wsrep_desync</c> whose method of state transfer locks the tables.</summary>
     public bool MayBlockWrites { get; init; }
 
+    /// <summary>
+    /// Set while a donor commits nothing although writes wait: the highest sequence number that it can have replicated so far.
+    /// </summary>
+    public long? StalledAt { get; init; }
+
+    /// <summary>True once it has been stalled for <see cref="Model.Checks.RoleSettings.MaxWriteWait"/>.</summary>
+    public bool IsBlocked { get; init; }
+
+    /// <summary>The sequence number of its last commit, if that is some seconds old. A busy server's reports thus stay equal.</summary>
+    public long? IdleAt { get; init; }
+
     /// <summary>Numbers the memberships of the primary component (<c>wsrep_cluster_conf_id</c>). Null outside that component.</summary>
     public long? View { get; init; }
 

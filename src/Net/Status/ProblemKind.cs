@@ -26,6 +26,7 @@ public enum ProblemKind
     FailoverManager,
     SecondPrimary,
     SplitPrimary,
+    BlockedWriter,
 
     /// <summary>Subject: the frontend's name.</summary>
     Listen,

@@ -72,6 +72,7 @@ public static class ProblemKinds
         new(ProblemKind.FailoverManager, "health show", SubjectKind.Backend),
         new(ProblemKind.SecondPrimary, "health show", SubjectKind.Backend),
         new(ProblemKind.SplitPrimary, "health show", SubjectKind.Backend),
+        new(ProblemKind.BlockedWriter, "health show", SubjectKind.Backend),
         new(ProblemKind.Listen, "check", SubjectKind.Frontend) { BlocksClients = true },
         new(ProblemKind.Http3, "check", SubjectKind.Frontend),
         new(ProblemKind.Forwarding, "check", SubjectKind.Frontend) { BlocksClients = true },

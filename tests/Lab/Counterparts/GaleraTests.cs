@@ -63,6 +63,42 @@ public sealed class GaleraTests : IDisposable
         Assert.Equal(logins, Logins);
     }
 
+    [SkippableFact]
+    public async Task Backup_moves_the_writer_only_if_its_writes_wait()
+    {
+        (string Statements, bool BlocksWrites)[] backups =
+        [
+            ("FLUSH TABLES WITH READ LOCK", true),
+            ("BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT", true),
+            ("SET GLOBAL wsrep_desync = ON; LOCK TABLES shop.stock READ", true),
+            ("SET GLOBAL wsrep_desync = ON; START TRANSACTION WITH CONSISTENT SNAPSHOT", false),
+        ];
+        Skip.IfNot(File.Exists(GaleraServer.Library), "needs Galera: ./ha test counterparts installs it");
+        var hosts = _servers.Select(server => (server.Name, $"{server.Address}/24"));
+        using var lab = LabFixture.Hosts(_cluster, [(Client, "10.77.0.50/24"), .. hosts]);
+        StartServersAndNodes();
+        var (writer, spare) = (_servers[0], _servers[1]);
+        foreach (var (statements, blocksWrites) in backups)
+        {
+            AwaitStates(writer == _servers[0] ? "up standby standby" : "standby up standby");
+            AssertAllWritesReach(writer);
+            using MysqlSession dump = new(Client, Address), otherDump = new(Client, _servers[2].Address);
+            Assert.All(statements.Split("; "), sql => Assert.Equal("", dump.Run(sql) + otherDump.Run(sql)));
+            Assert.Equal("0", dump.Run("SELECT SLEEP(12)"));
+
+            var results = await Task.WhenAll(_pool.Select(session => Task.Run(session.Write)));
+            Assert.All(results, result => Assert.StartsWith(blocksWrites ? "ERROR" : writer.Name, result));
+            if (blocksWrites)
+                (writer, spare) = (spare, writer);
+            AssertAllWritesReach(writer);
+
+            dump.Dispose();
+            otherDump.Dispose();
+            foreach (var server in _servers)
+                Await("^Synced$", server.ReadState, meanwhile: () => server.Run("SET GLOBAL wsrep_desync = OFF"));
+        }
+    }
+
     public void Dispose()
     {
         foreach (var each in (IDisposable[])[.. _pool, .. _servers, _cluster])

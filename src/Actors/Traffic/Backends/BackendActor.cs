@@ -62,7 +62,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             (new ServerTransitionTracker(backend, services.HealthStates, services.Time), new ServerAdminStates(backend, services));
         _times = new ServerStateTimes(backend, services.HealthStates, services.Time);
         _pools = new PoolSender(services.DataPlane, sendPool, Self, _log);
-        _roles = new BackendRoles(backend.Name, services, _log);
+        _roles = new BackendRoles(
+            backend.Name, services, _log, text => Context.Parent.Tell(new EventMessages.WarningRaised(backend.Name, text)));
         _closer = new SessionCloser(backend.Name, services.DataPlane, services.Time);
 
         Receive<ClusterSnapshot>(OnSnapshot);
@@ -271,6 +272,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         _pools.WhenApplied(() => Context.Parent.Tell(report));
         _closer.CloseFormerPrimaries(
             [.. candidates.Where(_roles.IsFormerPrimary).Select(server => server.Settings.Name)], _roles.MayFinishTransactions);
+        _pools.WhenApplied(() => _closer.CloseServersInMaintenance(candidates));
         CloseBackupSessions(previous, pool, changes.Where(change => !change.IsFirst).Select(change => change.Server.Name));
         changes.ForEach(change => OnServerStateChanged(change.Server, change.IsUp, change.IsFirst));
         if (new[] { _changes.NextStep, _roles.RemainingWait, _closer.RemainingGrace }.Min() is { } step)

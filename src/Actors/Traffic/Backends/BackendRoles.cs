@@ -13,7 +13,8 @@ namespace HaActors.Actors.Traffic.Backends;
 /// Decides how the check results of a backend count: keeps the writes of a database on its primary, and excuses refused logins. Owned by
 /// the <see cref="BackendActor"/>, whose log it uses.
 /// </summary>
-internal sealed class BackendRoles(string name, TrafficServices services, ILoggingAdapter log) : IDisposable
+/// <param name="raiseEvent">Records a warning as an event of the backend.</param>
+internal sealed class BackendRoles(string name, TrafficServices services, ILoggingAdapter log, Action<string> raiseEvent) : IDisposable
 {
     /// <summary>How long the first choice may wait for the peers' reports.</summary>
     public static readonly TimeSpan MaxPeerWait = TimeSpan.FromSeconds(10);
@@ -26,6 +27,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     private readonly RefusedLogins _logins = new();
     private readonly SharedWriters _shared = new(services.Time);
     private Dictionary<string, PrimaryCandidate> _writers = [];
+    private HashSet<string> _stalled = [];
     private bool _hasPeerWaitEnded;
 
     public PrimaryChoice Primary
@@ -79,6 +81,8 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         var writers = backend.Servers.Where(server => MayBePrimary(backend, server) || RoleOf(backend, server) == DatabaseRole.Writable)
             .Select(Describe).ToList();
         _writers = writers.ToDictionary(each => each.Name);
+        // A peer that replaces a blocked writer may end the dump, and with it the lock. A grace period would then give two writers.
+        _stalled = [.. writers.Where(each => _shared.WasStalled(each.Name) && TakesNewClients(each.Server)).Select(each => each.Name)];
         var candidates = _shared.Enter(writers.FindAll(each => MayBePrimary(backend, each.Server)), TakesNewClients);
         var before = Primary with { AwaitsPeers = !_hasPeerWaitEnded };
         var now = services.Time.GetUtcNow();
@@ -92,6 +96,8 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         }
 
         _warnings.Update(backend, checks.Values, Primary);
+        if (_warnings.UpdateBlockedWriter(backend, _shared.Blocked, Primary) is { } warning)
+            raiseEvent(warning);
 
         bool IsExcluded(ServerSettings server) => admin.StateOf(server) == AdminState.Maint || admin.AgentDownReason(server) is not null;
 
@@ -127,7 +133,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     /// <summary>Whether a replaced writer is in service, and its commits still reach its successor.</summary>
     public bool MayFinishTransactions(string server) =>
         _shared.TakeTurns && _writers.GetValueOrDefault(server) is { IsExcluded: false, Check: { } result }
-        && (result.State.IsUsable() || _shared.CanCommit(result));
+        && !_stalled.Contains(server) && (result.State.IsUsable() || _shared.CanCommit(result));
 
     public void Dispose() => _warnings.Dispose();
 

@@ -30,6 +30,21 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
             results.Where(result => matches(result.Last)).MinBy(result => result.Server, StringComparer.Ordinal);
     }
 
+    /// <param name="blocked">See <see cref="SharedWriters.Blocked"/>.</param>
+    /// <returns>The text of the problem if it is new; otherwise null.</returns>
+    public string? UpdateBlockedWriter(BackendSettings backend, string? blocked, PrimaryChoice primary)
+    {
+        var isReplaced = blocked is not null && primary.HasReplaced(blocked);
+        var effect = isReplaced ? "It was replaced, and its sessions were closed, including any dump" : "Writes wait until the lock ends";
+        var problem = blocked is null
+            ? null
+            : $"The writer {TitleOf(backend, blocked)} of backend {name} is blocked by a lock, as in a backup. {effect}. "
+                + "Dump with --single-transaction, or back up another server.";
+        var isNew = problem != _raised.GetValueOrDefault(ProblemKind.BlockedWriter);
+        Report(ProblemKind.BlockedWriter, problem, isReplaced ? ProblemSeverity.Warning : ProblemSeverity.Bad);
+        return isNew ? problem : null;
+    }
+
     public void Dispose()
     {
         foreach (var kind in _raised.Keys)
@@ -60,7 +75,7 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
                 + $"{TitleOf(backend, other.Server)}. If this lasts, set the wrong server to maint."
             : null;
 
-    private void Report(ProblemKind kind, string? problem)
+    private void Report(ProblemKind kind, string? problem, ProblemSeverity severity = ProblemSeverity.Warning)
     {
         if (problem == _raised.GetValueOrDefault(kind))
             return;
@@ -73,7 +88,7 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
         }
 
         _raised[kind] = problem;
-        problems.Raise(kind, name, problem);
+        problems.Raise(kind, name, problem, severity);
         log.Warning("{0}", problem);
     }
 }

@@ -9,6 +9,7 @@ namespace HaActors.Actors.Traffic.Backends;
 internal sealed class SessionCloser(string name, IDataPlane plane, TimeProvider time)
 {
     private readonly HashSet<string> _closed = [];
+    private List<string> _inMaintenance = [];
     private Dictionary<string, long> _graceStarts = [];
 
     /// <summary>The time until the next grace period ends; null if there is none.</summary>
@@ -47,6 +48,16 @@ internal sealed class SessionCloser(string name, IDataPlane plane, TimeProvider 
     {
         if (server.Health.ShutdownSessions && !_graceStarts.ContainsKey(server.Name))
             Close(server.Name, SessionOutcome.ServerDown);
+    }
+
+    /// <summary>Applies <c>on-marked-down</c> to maintenance, as HAProxy does. The data plane must have the pool already.</summary>
+    public void CloseServersInMaintenance(List<ServerCandidate> servers)
+    {
+        var before = _inMaintenance;
+        _inMaintenance = servers.FindAll(server => server is { Admin: AdminState.Maint, Settings.Health.ShutdownSessions: true })
+            .ConvertAll(server => server.Settings.Name);
+        foreach (var server in _inMaintenance.Except(before))
+            Close(server, SessionOutcome.ServerDown);
     }
 
     /// <summary>Applies <c>on-marked-up</c>. The data plane must have the pool already, or clients would reconnect to a backup.</summary>

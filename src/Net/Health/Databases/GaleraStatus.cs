@@ -16,7 +16,8 @@ internal static class GaleraStatus
 
     /// <param name="progress">Receives the <see cref="GaleraState"/>, even if the check fails.</param>
     /// <exception cref="ProbeFailure">The server is neither synced nor a donor, or would reject a client's queries.</exception>
-    public static ReplicationState Evaluate(Func<string, string?> variables, Func<string, string?> status, ProbeProgress progress)
+    public static ReplicationState Evaluate(
+        Func<string, string?> variables, Func<string, string?> status, GaleraWriteMonitor writes, ProbeProgress progress)
     {
         var state = status("wsrep_local_state");
         var hasQuorum = status("wsrep_cluster_status") == "Primary";
@@ -24,7 +25,7 @@ internal static class GaleraStatus
         var rejectsQueries = variables("wsrep_reject_queries") is not (null or "NONE");
         var isWritable = variables("read_only") == "OFF";
         var locksTables = variables("wsrep_sst_method") is "rsync" or "rsync_wan" or "mysqldump";
-        progress.Galera = new GaleraState(CanCommit: isReady && isWritable && !rejectsQueries)
+        var report = new GaleraState(CanCommit: isReady && isWritable && !rejectsQueries)
         {
             IsDonor = state == Donor,
             IsJoining = state == Joining,
@@ -33,6 +34,7 @@ internal static class GaleraStatus
             Members = status("wsrep_incoming_addresses") ?? "",
             Index = (int)(ReplicationState.ParseNumber(status("wsrep_local_index")) ?? -1),
         };
+        progress.Galera = writes.Observe(report, GaleraCounters.Read(variables, status));
         if (!hasQuorum || state is not (Synced or Donor))
             throw ProbeFailure.Refused("Galera node is not synced with the primary component");
         if (rejectsQueries)

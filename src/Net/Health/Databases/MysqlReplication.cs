@@ -18,8 +18,9 @@ internal sealed class MysqlReplication(MysqlPackets packets, string version)
 
     private const string Variables = $"'read_only', 'server_id', 'group_replication_single_primary_mode', {GaleraStatus.Variables}";
 
-    private const string Status =
-        $"'Uptime', 'Binlog_snapshot_file', 'Binlog_snapshot_position', 'Slaves_connected', {GaleraStatus.Status}";
+    private const string Status = "'Uptime', 'Binlog_snapshot_file', 'Binlog_snapshot_position', 'Slaves_connected'";
+
+    private static readonly string StatusOfGalera = $"{GaleraStatus.Status}, {GaleraCounters.Names}";
 
     /// <summary>MariaDB, Percona and Codership add a suffix to the version. Oracle's plain builds have no Galera.</summary>
     public bool MayBeGalera => version.Contains('-');
@@ -35,9 +36,9 @@ internal sealed class MysqlReplication(MysqlPackets packets, string version)
         if (isReplica && !isGalera)
             return await (role.MeasuresLag ? QueryReplicaAsync(cancel) : QuerySourceAsync(role, cancel)).ConfigureAwait(false);
 
-        var status = await ShowGlobalAsync("STATUS", Status, cancel).ConfigureAwait(false);
+        var status = await ShowGlobalAsync("STATUS", isGalera ? StatusOfGalera : Status, cancel).ConfigureAwait(false);
         if (isGalera)
-            return GaleraStatus.Evaluate(variables, status, progress);
+            return GaleraStatus.Evaluate(variables, status, role.GaleraWrites, progress);
 
         // Only MariaDB and Percona Server have the position in their status.
         var position = ToPosition(variables("server_id"), status("Binlog_snapshot_file"), status("Binlog_snapshot_position"));

@@ -9,6 +9,8 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
     private long? _replicaSeenAt;
     private bool _hasRestarted;
 
+    public GaleraWriteMonitor GaleraWrites { get; } = new(time);
+
     public bool MeasuresLag => _settings.MaxLag > TimeSpan.Zero;
 
     /// <summary>Whether a replica's source is worth an extra query. A probe clears it if the account lacks the privilege.</summary>
@@ -19,6 +21,8 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
     {
         var result = EvaluateRole(state, progress);
         progress.IsLastResort = progress.Galera is { IsDonor: true } && result.Code == ProbeCode.L7OK;
+        if (progress is { IsLastResort: true, Galera.IsBlocked: true })
+            return (ProbeCode.L7STS, "Galera node is a donor or desynchronized, and its writes are blocked");
         return progress.IsLastResort ? (ProbeCode.L7STS, "Galera node is a donor or desynchronized") : result;
     }
 

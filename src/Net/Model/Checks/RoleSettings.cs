@@ -21,11 +21,17 @@ public sealed record RoleSettings(DatabaseRole Required, TimeSpan MaxLag)
     /// <summary>How long the sessions of a replaced Galera writer continue if it still commits, as after a drain.</summary>
     public static readonly TimeSpan WriterGrace = TimeSpan.FromSeconds(10);
 
+    /// <summary>How long a lock may hold up all writes of a Galera donor before it counts as blocked.</summary>
+    public static readonly TimeSpan MaxWriteWait = TimeSpan.FromSeconds(10);
+
     /// <summary>Null if the servers' own reports decide.</summary>
     public FailoverManagerSettings? Manager { get; init; }
 
     /// <summary>True if only one writer of a cluster that coordinates several gets clients, even if none is a backup.</summary>
     public bool IsSingleWriter { get; init; }
+
+    /// <summary>True if Galera's single writer stays while a backup blocks it.</summary>
+    public bool KeepsBlockedWriter { get; init; }
 
     public bool NeedsWrites => Required is DatabaseRole.Primary or DatabaseRole.Writable;
 }

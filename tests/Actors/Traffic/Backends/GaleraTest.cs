@@ -20,10 +20,17 @@ public abstract class GaleraTest : VirtualTimeTest
 
     protected static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private static readonly BackendSettings Backend = Samples.Backend with
+    protected bool KeepsBlockedWriter { get; set; }
+
+    protected List<string> Warnings { get; } = [];
+
+    private BackendSettings Backend => Samples.Backend with
     {
         Check = new CheckSettings(
-            new MysqlProbeSettings("") { Role = new(DatabaseRole.Primary, default) { IsSingleWriter = true } },
+            new MysqlProbeSettings("")
+            {
+                Role = new(DatabaseRole.Primary, default) { IsSingleWriter = true, KeepsBlockedWriter = KeepsBlockedWriter },
+            },
             Second, Second, Second, Second, Rise: 2, Fall: 3),
         Servers = [.. Enumerable.Range(1, 3).Select(number => new ServerSettings($"s{number}", $"10.0.0.{number}", 3306, 100, false))],
     };
@@ -87,7 +94,7 @@ public abstract class GaleraTest : VirtualTimeTest
 
     private static HealthState StateOf(string found) => found switch
     {
-        "synced" => HealthState.Up,
+        "synced" or "idle" or "ahead" => HealthState.Up,
         "rising" => HealthState.GoingUp,
         "falling" => HealthState.GoingDown,
         _ => HealthState.Down,
@@ -100,7 +107,12 @@ public abstract class GaleraTest : VirtualTimeTest
         {
             "synced" or "rising" => refused with { Code = ProbeCode.L7OK, Galera = view },
             "desynced" => refused with { IsLastResort = true, Galera = view with { IsDonor = true } },
-            "rsync" => refused with { IsLastResort = true, Galera = view with { IsDonor = true, MayBlockWrites = true } },
+            "idle" => ResultOf("synced", view with { IdleAt = 7 }),
+            "ahead" => ResultOf("synced", view with { IdleAt = 8 }),
+            "stalled" => ResultOf("desynced", view with { StalledAt = 7 }),
+            "blocked" => ResultOf("stalled", view with { IsBlocked = true }),
+            "rsync" => ResultOf("idle-rsync", view with { StalledAt = 7 }),
+            "idle-rsync" => refused with { IsLastResort = true, Galera = view with { IsDonor = true, MayBlockWrites = true } },
             "catching-up" => refused with { Galera = view },
             "cut-off" => refused with { Galera = new GaleraState(CanCommit: false) },
             "full" or "full-and-cut-off" => refused with { Refusal = new LoginRefusal(RefusalKind.Full, "", HidesRole: true) },
@@ -128,7 +140,9 @@ public abstract class GaleraTest : VirtualTimeTest
     {
         Received<object>();
         node.Actor.Tell(message);
-        node.Report = Received<HealthMessages.BackendChanged>().LastOrDefault() ?? node.Report;
+        var sent = Received<object>();
+        Warnings.AddRange(sent.OfType<EventMessages.WarningRaised>().Select(warning => warning.Text));
+        node.Report = sent.OfType<HealthMessages.BackendChanged>().LastOrDefault() ?? node.Report;
     }
 
     protected sealed class Node(string name, TrafficServices services)

@@ -13,6 +13,9 @@ public sealed class GaleraWriterTests : GaleraTest
     [InlineData("synced synced dead", "desynced synced silent")]
     [InlineData("desynced synced synced", "silent synced synced", "desynced synced synced")]
     [InlineData("falling falling falling", "silent silent silent", "silent synced synced", "rising synced synced")]
+    [InlineData("stalled synced synced", "rising synced synced")]
+    [InlineData("stalled desynced dead", "blocked desynced dead")]
+    [InlineData("synced synced dead", "synced synced silent", "idle-rsync synced silent")]
     // A backup, although the method of state transfer is rsync.
     [InlineData("synced synced dead", Synced, "rsync synced synced")]
     [InlineData("rsync synced silent")]
@@ -28,6 +31,7 @@ public sealed class GaleraWriterTests : GaleraTest
 
     [Theory]
     [InlineData("cut-off synced synced")]
+    [InlineData("stalled synced synced", "blocked synced synced")]
     [InlineData("falling synced synced", "silent synced synced")]
     [InlineData("desynced synced synced", "dead synced synced")]
     [InlineData("full synced synced", "full-and-cut-off synced synced")]

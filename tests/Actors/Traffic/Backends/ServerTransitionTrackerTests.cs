@@ -31,6 +31,21 @@ public sealed class ServerTransitionTrackerTests : VirtualTimeTest
         Assert.Equal((new SessionFilter(Backend: "app", Server: "s1"), SessionOutcome.ServerDown), Assert.Single(DataPlane.KillRequests));
     }
 
+    [Theory]
+    [InlineData("maint", true, 1)]
+    [InlineData("maint", false, 0)]
+    [InlineData("drain", true, 0)]
+    public void Maintenance_closes_sessions_once_if_so_configured(string state, bool shutsDown, int closes)
+    {
+        var backend = StartBackend(S1 with { Health = ServerHealthSettings.None with { ShutdownSessions = shutsDown } });
+        backend.Tell(CheckResult("s1", HealthState.Up));
+        backend.Tell(OverrideTable.Empty.With([new TrafficOverride("app", "s1", state, TrafficOverride.AsConfigured, 1, "h1")]));
+        backend.Tell(CheckResult("s2", HealthState.Up));
+        AwaitPool(pool => pool.Servers is [{ Name: "s2" }]);
+
+        Assert.Equal(Enumerable.Repeat("s1", closes), DataPlane.KillRequests.Select(kill => kill.Which.Server));
+    }
+
     [Fact]
     public void Existing_sessions_of_a_server_are_closed_when_its_first_health_check_fails()
     {

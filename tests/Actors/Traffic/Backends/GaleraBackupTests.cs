@@ -1,0 +1,63 @@
+using HaActors.Net.Model.Checks;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Tests.Traffic.Backends;
+
+/// <summary>A backup's lock holds up the writes of s1.</summary>
+public sealed class GaleraBackupTests : GaleraTest
+{
+    [Theory]
+    [InlineData(false, "s2", ProblemSeverity.Warning)]
+    [InlineData(true, "s1", ProblemSeverity.Bad)]
+    public void Blocked_writer_is_reported_until_the_lock_ends(bool keeps, string writer, ProblemSeverity severity)
+    {
+        KeepsBlockedWriter = keeps;
+        var node = StartNode("h1");
+        Probe(node, "blocked synced synced");
+
+        var problem = Assert.Single(node.Services.Problems.Current);
+        Assert.Equal((writer, !keeps), (node.Writer, node.HasClosed("s1")));
+        Assert.Equal((ProblemKind.BlockedWriter, severity), (problem.Kind, problem.Severity));
+        Assert.Contains("--single-transaction", Assert.Single(Warnings));
+
+        Probe(node, Synced);
+        Assert.Empty(node.Services.Problems.Current);
+    }
+
+    [Fact]
+    public void Backup_of_another_server_is_no_problem()
+    {
+        var node = StartNode("h1");
+        Probe(node, "synced blocked synced");
+
+        Assert.Empty(node.Services.Problems.Current);
+    }
+
+    [Theory]
+    [InlineData("full idle idle", "s2")]
+    [InlineData("full ahead ahead", "s1")]
+    [InlineData("full synced synced", "s1")]
+    public void Writer_whose_waiting_sessions_fill_it_is_replaced_unless_commits_arrive_elsewhere(string found, string writer)
+    {
+        var node = StartNode("h1");
+        Probe(node, "stalled idle idle", found);
+        Assert.Equal("s1", node.Writer);
+
+        Advance(RoleSettings.MaxWriteWait + (2 * Second));
+        Assert.Equal((writer, writer != "s1"), (node.Writer, node.HasClosed("s1")));
+    }
+
+    [Theory]
+    [InlineData("stalled synced synced")]
+    [InlineData("rising synced synced")]
+    public void Peer_follows_the_replacement_without_a_grace_period(string foundByPeer)
+    {
+        var (first, second) = (StartNode("h1"), StartNode("h2"));
+        Connect(first, second);
+        Probe(second, "stalled synced synced", foundByPeer);
+        Probe(first, "blocked synced synced");
+        Connect(first, second);
+
+        Assert.All([first, second], node => Assert.Equal(("s2", true), (node.Writer, node.HasClosed("s1"))));
+    }
+}

@@ -1,0 +1,89 @@
+using HaActors.Net.Health;
+using HaActors.Net.Health.Databases;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Net.Tests.Health.Databases;
+
+/// <summary>Each event changes the status as it does on MariaDB 10.11. Probes run between the groups of events.</summary>
+public sealed class GaleraWriteMonitorTests
+{
+    private readonly Dictionary<string, long> _status = new() { ["Threads_running"] = 1 };
+    private bool _isDesynced;
+    private bool _hasFlowControl;
+
+    [Theory]
+    [InlineData("lock, wait", "")]
+    [InlineData("transaction lock select wait", "")]
+    [InlineData("wait, commit, lock", "")]
+    [InlineData("lock, wait-at-commit", "")]
+    [InlineData("lock", "wait, give-up, ")]
+    [InlineData("lock", "receive")]
+    [InlineData("rsync, transaction wait", "")]
+    [InlineData("donate, transaction lock wait", "")]
+    [InlineData("desync, lock wait", "")]
+    [InlineData("desync, lock-tables select, wait", "")]
+    public void Writes_that_wait_for_a_lock_block_the_server_after_ten_seconds(string start, string repeated) =>
+        Assert.InRange(FindBlock(start, repeated) ?? 0, 10, 14);
+
+    [Theory]
+    [InlineData("lock", "")]
+    [InlineData("commit lock select select", "")]
+    [InlineData("transaction, lock select", "")]
+    [InlineData("", "lock wait, , , , , , unlock")]
+    [InlineData("wait", "")]
+    [InlineData("desync select, transaction", "no-change")]
+    [InlineData("donate select, transaction", "")]
+    [InlineData("donate wait", "commit")]
+    [InlineData("donate wait", "row")]
+    [InlineData("donate, alter, wait", "")]
+    [InlineData("donate, flow-control, wait", "")]
+    public void Other_work_does_not(string start, string repeated) => Assert.Null(FindBlock(start, repeated));
+
+    private double? FindBlock(string start, string repeated)
+    {
+        var clock = new ManualClock();
+        var monitor = new GaleraWriteMonitor(clock);
+        foreach (var group in string.Join(',', ["", start, .. Enumerable.Repeat(repeated, 100)]).Split(','))
+        {
+            Array.ForEach(group.Split(' ', StringSplitOptions.RemoveEmptyEntries), Apply);
+            var isDonor = _status.GetValueOrDefault("wsrep_desync_count") > 0;
+            var state = new GaleraState(CanCommit: true) { IsDonor = isDonor, MayBlockWrites = isDonor && start.Contains("rsync") };
+            if (monitor.Observe(state, GaleraCounters.Read(_ => _isDesynced ? "ON" : "OFF", Read)).IsBlocked)
+                return clock.Elapsed.TotalSeconds;
+            clock.AdvanceSeconds(0.5);
+        }
+
+        return null;
+    }
+
+    private string Read(string name) =>
+        name == "wsrep_flow_control_active" && _hasFlowControl ? "true" : $"{_status.GetValueOrDefault(name)}";
+
+    private void Apply(string happening)
+    {
+        const string update = "Com_update Handler_update Handler_commit", commit = "wsrep_replicated wsrep_last_committed";
+        _isDesynced |= happening == "desync";
+        _hasFlowControl |= happening == "flow-control";
+        var changes = happening switch
+        {
+            "lock" => "wsrep_desync_count Com_flush",
+            "desync" or "donate" or "rsync" => "wsrep_desync_count",
+            "unlock" => $"-wsrep_desync_count -Threads_running Handler_update Handler_commit {commit}",
+            "lock-tables" => "Com_lock_tables",
+            "select" => "Threads_running",
+            "wait" => "Com_update Threads_running",
+            "wait-at-commit" => "wsrep_replicated Threads_running",
+            "give-up" => "-Threads_running",
+            "commit" => $"{update} {commit}",
+            "transaction" => $"{update} {update} Handler_commit {commit}",
+            "no-change" => "Com_update Handler_commit",
+            "row" => "Handler_update",
+            "receive" => "wsrep_local_recv_queue",
+            "alter" => "wsrep_replicated wsrep_open_connections Threads_running",
+            "flow-control" => "wsrep_flow_control_recv",
+            _ => throw new ArgumentException(happening),
+        };
+        foreach (var change in changes.Split(' '))
+            _status[change.TrimStart('-')] = _status.GetValueOrDefault(change.TrimStart('-')) + (change[0] == '-' ? -1 : 1);
+    }
+}
