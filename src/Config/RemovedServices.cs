@@ -14,9 +14,11 @@ internal sealed record RemovedServices(IReadOnlyList<string> Guarded, IReadOnlyL
     {
         var remaining = next.Frontends.SelectMany(PortsOf).ToList();
         var closed = current.Frontends.SelectMany(PortsOf).Where(port => !remaining.Exists(other => other.Covers(port)));
+        var ranges = closed.GroupBy(port => port.Protocol, port => port.Bind)
+            .SelectMany(binds => binds.FormatRanges(), (binds, range) => $"{binds.Key} port {range}");
         return new RemovedServices(
             [.. NamesOf(current).Except(NamesOf(next))],
-            [.. closed.Select(port => $"{port.Protocol} port {port.Bind}"), .. HostsOf(current).Except(HostsOf(next))]);
+            [.. ranges, .. HostsOf(current).Except(HostsOf(next))]);
     }
 
     private static IEnumerable<string> NamesOf(NodeConfiguration settings) =>

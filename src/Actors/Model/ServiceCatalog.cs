@@ -41,8 +41,13 @@ public sealed record ServiceCatalog(ImmutableArray<CatalogVip> Vips, ImmutableAr
     {
         ImmutableArray<string> backends =
             [.. settings.Backends.Select(backend => backend.Name).Intersect(frontend.ServedBackends()).Order(StringComparer.Ordinal)];
-        return frontend.Binds.Select(bind => Listener(bind, false))
-            .Concat((frontend.Kernel?.UdpBinds ?? []).Select(bind => Listener(bind, true)));
+        var keepsPort = settings.Backends.Any(backend => backend.Balancing.KeepsPort && backend.Name == frontend.Backend);
+        return Shorten(frontend.Binds).Select(bind => Listener(bind, false))
+            .Concat(Shorten(frontend.Kernel?.UdpBinds ?? []).Select(bind => Listener(bind, true)));
+
+        // The first port stands for a range of data ports, which would not fit into a report.
+        IEnumerable<IPEndPoint> Shorten(ImmutableArray<IPEndPoint> binds) =>
+            keepsPort ? binds.Except(binds.Select(bind => new IPEndPoint(bind.Address, (ushort)(bind.Port + 1)))) : binds;
 
         CatalogListener Listener(IPEndPoint bind, bool isUdp) => new($"{bind.Address}", bind.Port, isUdp, backends);
     }

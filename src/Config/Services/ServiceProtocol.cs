@@ -21,6 +21,7 @@ internal sealed record ServiceProtocol(string Name, int Port, string Check, stri
         .. WithTls(new("redis", 6379, "redis", "8h"), 6379),
         new("dns", 53, "dns", "") { UsesUdp = true },
         new("udp", 0, "udp", "") { UsesUdp = true, UsesTcp = false },
+        new("tcp-udp", 0, "tcp", "") { UsesUdp = true },
     ];
 
     /// <summary>For a protocol that begins with a TLS handshake, the protocol inside; otherwise null.</summary>

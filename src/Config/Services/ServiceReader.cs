@@ -15,7 +15,10 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
     private const string PatroniPort = "8008";
 
     private static readonly string[] OwnKeys =
-        ["protocol", "listen", "to", "to-nodes", "backup", "certificate", "key", "acme", "health", "role", "patroni", "backend-name"];
+    [
+        "protocol", "listen", "keep-port", "to", "to-nodes", "backup", "certificate", "key", "acme", "health", "role", "patroni",
+        "backend-name",
+    ];
 
     // The keys that identify a server, and the password that only such a server may get.
     private static readonly string[] VerificationKeys = ["sni", "ca-file", "password"];
@@ -30,6 +33,8 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
     private ConfigValue? Certificate => block.Find("acme") ?? SiteEntries.ItemsOf(block.Find("certificate")).FirstOrDefault();
 
     private bool UsesNodes => block.Find("to-nodes") is not null;
+
+    private ConfigValue[] WrittenServers => [.. SiteEntries.ItemsOf(block.Find("to")), .. SiteEntries.ItemsOf(block.Find("backup"))];
 
     /// <summary>Returns null if its frontend or backend would only repeat an error in generated terms.</summary>
     public Service? Read(string name, AccessReader access)
@@ -47,8 +52,13 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         if (Certificate is { } certificate && protocol.Inner is { } plain && plain.Port != protocol.Port && ports.Contains(plain.Port))
             Reading.Fail(certificate, $"clients of port {plain.Port} use STARTTLS with the server; remove this key or that port");
         var atServers = Certificate is null ? protocol : protocol.Inner ?? protocol;
-        var backend = CreateBackend(name, atServers, atServers.Port == 0 && ports is [var only] ? only : atServers.Port);
-        WarnOfOtherProtocols(protocol, ports);
+        var keepsPort = block.Find("keep-port") is not null && _section.GetBool("keep-port");
+        var port = ServerPorts.Choose(atServers, ports, keepsPort);
+        if (port == 0 && ports.Count > 1 && !HasServerPorts())
+            return null;
+        var backend = CreateBackend(name, atServers, port, keepsPort);
+        if (!keepsPort)
+            WarnOfOtherProtocols(protocol, ports);
         if (atServers.Check == "smtp" && IsServerLocal() && !DecidesOnProxyHeader(name))
         {
             Reading.Warnings.Add($"{block.Path}: the mail server sees this machine's address for every client, and relays all mail if it "
@@ -70,15 +80,16 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
 
     private static IEnumerable<int> PortsOf(ConfigScalar item) => Endpoints.ParseBinds(ToBind(item).Text).Select(bind => bind.Port);
 
-    private static ConfigValue AddPort(ConfigValue item, int port)
+    private bool HasServerPorts()
     {
-        if (port == 0 || item is not ConfigScalar server)
-            return item;
-        var host = server.Text.Split(' ')[0];
-        var options = server.Text[host.Length..];
-        if (Endpoints.TryParseIPv6(host.Trim('[', ']'), out var address))
-            return server with { Text = $"[{address}]:{port}{options}" };
-        return host.Contains(':') ? server : server with { Text = $"{host}:{port}{options}" };
+        var lacking = WrittenServers.Where(ServerPorts.LacksPort).ToList();
+        foreach (var server in lacking)
+        {
+            Reading.Fail(server, "must be \"HOST:PORT\" to send all ports of listen to one port. To send each to the same port of the "
+                + $"server, set {block.Path}.keep-port = on");
+        }
+
+        return lacking.Count == 0;
     }
 
     private bool SuitsKernel(ServiceProtocol protocol, AccessReader access)
@@ -105,7 +116,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
                 + $"its own, with protocol = {other.Name}.");
         }
 
-        if (protocol.Port == 0 && others.Exists(each => each.Name == "dns"))
+        if (protocol.Name is "tcp" or "udp" && others.Exists(each => each.Name == "dns"))
             Reading.Warnings.Add($"{block.Path}: port 53 is served only over {protocol.Name.ToUpperInvariant()}; set protocol = dns");
     }
 
@@ -155,7 +166,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
     private bool HasServers()
     {
         var servers = SiteEntries.ItemsOf(block.Find("to"));
-        var urls = servers.Concat(SiteEntries.ItemsOf(block.Find("backup"))).OfType<ConfigScalar>()
+        var urls = WrittenServers.OfType<ConfigScalar>()
             .Where(server => server.Text.Contains("://", StringComparison.Ordinal)).ToList();
         urls.ForEach(url => Reading.Fail(url, "must be \"HOST\" or \"HOST:PORT\", without a scheme"));
         if (UsesNodes && block.Find("to") is { } to)
@@ -194,13 +205,17 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         return frontend.Build();
     }
 
-    private ConfigObject CreateBackend(string name, ServiceProtocol protocol, int port)
+    private ConfigObject CreateBackend(string name, ServiceProtocol protocol, int port, bool keepsPort)
     {
         var servers = TargetReader.ReadServers(_section, block, out _);
         if (servers is ConfigList list)
-            servers = list with { Items = [.. list.Items.Select(item => AddPort(item, port))] };
+            servers = list with { Items = [.. list.Items.Select(item => ServerPorts.AddPort(item, port))] };
         var backend = new BlockBuilder(block).Set("servers", servers).Set("check", CreateCheck(name, protocol));
         TargetReader.AddNodes(backend, block);
+        backend.Set("keep-port", block.Find("keep-port"));
+        // The hash makes all nodes agree from the first connection on. The table keeps a client's server when the usable servers change.
+        if (keepsPort)
+            backend.Set("balance", "source").Set("stick", "on src").Set("stick-table", new BlockBuilder(block).Set("type", "ip"));
         if (protocol.UsesUdp)
             return SiteEntries.Customize(backend.Set("balance", "source").Build(), Inherit("backend"), defaults: null);
 

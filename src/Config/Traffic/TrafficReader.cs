@@ -288,6 +288,7 @@ internal static class TrafficReader
                 RandomDraws = section.GetInt("random-draws", 1, 64),
                 HashBalanceFactor = ReadBalanceFactor(section),
                 Retries = section.GetInt("retries", 0, 100),
+                KeepsPort = section.GetBool("keep-port"),
                 SourceClient = section.GetBool("source-client"),
                 TcpKeepAlive = section.GetBool("tcpka"),
                 AbortOnClose = section.GetBool("abortonclose"),

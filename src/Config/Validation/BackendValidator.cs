@@ -23,6 +23,7 @@ internal sealed class BackendValidator(ConfigValidationContext context)
             ValidateBalancing(backend);
             ValidateTcpMode(backend);
             ValidateCookie(backend);
+            ValidateKeptPorts(backend);
             ValidateUnixSockets(backend);
         }
 
@@ -134,6 +135,23 @@ internal sealed class BackendValidator(ConfigValidationContext context)
         }
     }
 
+    private void ValidateKeptPorts(BackendSettings backend)
+    {
+        var frontends = _frontendsByBackend[backend.Name];
+        if (!backend.Balancing.KeepsPort || !frontends.Any())
+            return;
+        if (HttpFrontendsOf(backend).FirstOrDefault() is { } http)
+            context.FailAtOrigin(PathOf(backend, "keep-port"), "on", $"needs mode = tcp or kernel; frontend {http.Name} has mode http");
+
+        const string rule = "must use a port to which clients connect, because keep-port translates none; to check another, set check.port";
+        foreach (var server in backend.Servers.Where(server => !server.IsUnixSocket && !IsListened(server.Port)))
+            context.FailAtOrigin(PathOf(backend, "servers"), server.Address, rule);
+        if (backend.Discovery is NodeDiscovery nodes && !IsListened(nodes.Port))
+            context.FailAtOrigin(PathOf(backend, "discovery.nodes"), $"{nodes.Port}", rule);
+
+        bool IsListened(int port) => frontends.Any(frontend => frontend.HasPort(port));
+    }
+
     private void ValidateUnixSockets(BackendSettings backend)
     {
         // The size of sun_path in struct sockaddr_un, minus the terminating NUL.
@@ -146,6 +164,7 @@ internal sealed class BackendValidator(ConfigValidationContext context)
                 _ when server.Host.Any(char.IsControl) => "control characters in its path",
                 _ when server.TemplateSize > 0 => "template",
                 _ when backend.Balancing.SourceClient => "source-client",
+                _ when backend.Balancing.KeepsPort => "keep-port",
                 { ProbedBy: > 0 } => "check.probed-by, because each node has its own socket",
                 { Probe: IcmpProbeSettings or DnsProbeSettings } => "a check of type icmp or dns",
                 { Probe: UdpProbeSettings } => "a check of type udp",

@@ -26,7 +26,7 @@ internal sealed class LoopValidator(ConfigValidationContext context)
 
     // A released file may forward a port to itself in mode kernel, which works on a single node.
     private static bool MayLoop(FrontendSettings frontend) =>
-        !frontend.Disabled && (frontend.Kernel is null || frontend.ServiceProtocol is "dns" or "udp");
+        !frontend.Disabled && (frontend.Kernel is null || frontend.ServiceProtocol is "dns" or "udp" or "tcp-udp");
 
     // A node on loopback reaches its own server at one of the machine's other addresses, which may not exist yet.
     private IEnumerable<IPAddress> ListOwnAddresses() => IPAddress.IsLoopback(context.Services.Node.Address)

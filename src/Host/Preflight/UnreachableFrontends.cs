@@ -17,7 +17,7 @@ internal static class UnreachableFrontends
         foreach (var frontend in settings.Services.Frontends)
         {
             foreach (var bind in frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? [])
-                .Where(bind => isThisMachine && !IsClusterAddress(bind.Address, clusterAddresses)))
+                .Where(bind => isThisMachine && !IsClusterAddress(bind.Address, clusterAddresses)).FormatRanges())
             {
                 yield return $"ha.frontends.{frontend.Name}.bind = {bind}: is neither a VIP nor an address of this machine or of a "
                     + $"node in ha.cluster.seeds, so clients cannot reach it";

@@ -34,7 +34,7 @@ internal sealed partial class ListenerState(int loops, ImmutableArray<HeldListen
     {
         try
         {
-            send(Describe(plan.Binds, plan.Opened.Contains), [.. plan.Opened.SelectMany(bind => bind.Sockets)]);
+            send(Describe(plan.Binds, plan.Opened.ToHashSet().Contains), [.. plan.Opened.SelectMany(bind => bind.Sockets)]);
             Binds.Assign(plan.Binds);
         }
         catch (ListenException)
@@ -85,7 +85,7 @@ internal sealed partial class ListenerState(int loops, ImmutableArray<HeldListen
 
     private bool CanOpen(FrontendSettings frontend, IPEndPoint endpoint)
     {
-        if (Binds.All.Select(bind => bind.Endpoint).Concat(_inherited.Keys).Any(endpoint.Overlaps)
+        if (Binds.OnPort(endpoint.Port).Select(bind => bind.Endpoint).Concat(_inherited.Keys).Any(endpoint.Overlaps)
             || ListenSockets.FindBindError(endpoint) is not { } reason)
         {
             _skipped.Remove(endpoint);
@@ -108,6 +108,6 @@ internal sealed partial class ListenerState(int loops, ImmutableArray<HeldListen
                 FindSibling(endpoint));
 
     private int? FindSibling(IPEndPoint endpoint) =>
-        Binds.All.Where(bind => bind.Endpoint.Port == endpoint.Port).SelectMany(bind => bind.Sockets)
+        Binds.OnPort(endpoint.Port).SelectMany(bind => bind.Sockets)
             .Concat(_inherited.Where(each => each.Key.Port == endpoint.Port).SelectMany(each => each.Value)).Cast<int?>().FirstOrDefault();
 }

@@ -50,7 +50,8 @@ internal sealed class ForwardScript
         WriteSourceNat();
         WriteRejectRules();
         WriteRelayTags();
-        WriteClosedPortRules();
+        if (_matches.Any(pair => pair.Match.Protocol == "udp"))
+            WriteClosedPortRules();
     }
 
     /// <summary>The frontends, in the order of their counters f0, f1 …</summary>
@@ -81,7 +82,8 @@ internal sealed class ForwardScript
                 AddRule(name, clients.Update);
             }
 
-            AddRule(name, $"meta l4proto {{ tcp, udp }} counter name {name} dnat {ip} to {server.Endpoint}");
+            var target = pool.Balancing.KeepsPort ? $"{server.Endpoint.Address}" : $"{server.Endpoint}";
+            AddRule(name, $"meta l4proto {{ tcp, udp }} counter name {name} dnat {ip} to {target}");
             _servers.Add((pool.Name, server.Name));
         }
 

@@ -44,7 +44,7 @@ internal sealed record ForwardingSnapshot(
                 bypassing.Add((connection.Family, connection.Id));
             if (!(connection.IsOpen || connection.IsRestartable) || state.Find(connection) is not ({ } frontend, var server))
                 return;
-            connected.Add(new(frontend.Backend, connection.Server, connection.ServerPort));
+            connected.Add(state.EndpointOf(connection, frontend));
             if (!here.Contains(connection.Destination) || IsReplica(connection, frontend, owned))
                 return;
             if (connection.IsOpen)

@@ -99,7 +99,15 @@ internal sealed class ForwardingState
             return (null, "");
         }
 
-        return (frontend, Endpoints.Find(new(frontend.Backend, connection.Server, connection.ServerPort)) ?? "");
+        return (frontend, Endpoints.Find(EndpointOf(connection, frontend)) ?? "");
+    }
+
+    /// <summary>Returns the endpoint to which a connection of a frontend is forwarded.</summary>
+    public ServerEndpoint EndpointOf(in TrackedConnection connection, FrontendSettings frontend)
+    {
+        var isKept = connection.ServerPort == connection.DestinationPort
+            && _pools.GetValueOrDefault(frontend.Backend) is { Balancing.KeepsPort: true };
+        return new(frontend.Backend, connection.Server, isKept ? ServerEndpoint.KeptPort : connection.ServerPort);
     }
 
     /// <summary>
@@ -118,7 +126,7 @@ internal sealed class ForwardingState
             return false;
         return LocalAddresses.Contains(connection.Destination)
             ? connection.IsTranslated || connection.IsRestartable
-            : connection.IsTranslated && Endpoints.Find(new(frontend.Backend, connection.Server, connection.ServerPort)) is not null;
+            : connection.IsTranslated && Endpoints.Find(EndpointOf(connection, frontend)) is not null;
     }
 
     private static bool IsLoopback(WireAddress address) => address.IsV4 ? address.V4 >> 24 == 127 : address == LoopbackV6;
@@ -131,7 +139,7 @@ internal sealed class ForwardingState
         [
             .. from pool in pools
                from server in pool.Servers.Concat(pool.BoundOnly)
-               select ServerEndpoint.Of(pool.Name, server.Endpoint),
+               select ServerEndpoint.Of(pool, server.Endpoint),
         ];
         _binds = _frontends.Values.OrderBy(frontend => !IsOpen(frontend.Name))
             .SelectMany(frontend => Binds(frontend).Select(bind => (Bind: bind, Frontend: frontend)))

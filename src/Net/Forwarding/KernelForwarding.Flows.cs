@@ -42,7 +42,7 @@ public sealed partial class KernelForwarding
                 // A sticky client would return with its next datagram.
                 if (StickySet.Of(pool, server) is { } clients)
                     _ = _nft.Run(clients.Flush($"inet {ForwardScript.Table}"));
-                endpoints.Add(ServerEndpoint.Of(pool.Name, server.Endpoint));
+                endpoints.Add(ServerEndpoint.Of(pool, server.Endpoint));
             }
         }
 
@@ -54,5 +54,5 @@ public sealed partial class KernelForwarding
     private void DeleteFlows(Func<ServerEndpoint, bool> matches) => TrackedConnections.DeleteEntries(connection =>
         connection.IsRestartable
         && _state.Find(connection).Frontend is { } frontend
-        && matches(new ServerEndpoint(frontend.Backend, connection.Server, connection.ServerPort)));
+        && matches(_state.EndpointOf(connection, frontend)));
 }

@@ -7,7 +7,11 @@ namespace HaActors.Net.Forwarding;
 /// <summary>An endpoint to which a backend's connections are forwarded.</summary>
 internal readonly record struct ServerEndpoint(string Backend, WireAddress Address, int Port)
 {
-    public static ServerEndpoint Of(string backend, IPEndPoint endpoint) => new(backend, WireAddress.From(endpoint.Address), endpoint.Port);
+    /// <summary>Stands for all ports of a server in a backend with <c>keep-port</c>.</summary>
+    public const int KeptPort = 0;
+
+    public static ServerEndpoint Of(ServerPool pool, IPEndPoint endpoint) =>
+        new(pool.Name, WireAddress.From(endpoint.Address), pool.Balancing.KeepsPort ? KeptPort : endpoint.Port);
 }
 
 /// <summary>
@@ -41,7 +45,7 @@ internal sealed class ServerEndpoints
         {
             foreach (var (name, address) in List(pool))
             {
-                var endpoint = ServerEndpoint.Of(pool.Name, address);
+                var endpoint = ServerEndpoint.Of(pool, address);
                 if (_present.Add(endpoint))
                     _names[endpoint] = name;
             }

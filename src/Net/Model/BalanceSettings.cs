@@ -35,6 +35,12 @@ public sealed record BalanceSettings
     /// </summary>
     public bool SourceClient { get; init; }
 
+    /// <summary>
+    /// A connection goes to the server at the port to which the client has connected. The server's own port is its main port, which is
+    /// checked. The others are data ports, whose failures say nothing about the server.
+    /// </summary>
+    public bool KeepsPort { get; init; }
+
     /// <summary>Enables TCP keep-alive on server connections (HAProxy <c>option srvtcpka</c>).</summary>
     public bool TcpKeepAlive { get; init; }
 

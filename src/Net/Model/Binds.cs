@@ -5,6 +5,23 @@ namespace HaActors.Net.Model;
 /// <summary>Helpers for listen endpoints.</summary>
 public static class Binds
 {
+    private const int MinRangeLength = 10;
+
+    /// <summary>Formats endpoints in their order, with a long run of ports as <c>ADDRESS:FIRST-LAST</c>.</summary>
+    public static IEnumerable<string> FormatRanges(this IEnumerable<IPEndPoint> endpoints)
+    {
+        var all = endpoints.ToList();
+        for (var i = 0; i < all.Count;)
+        {
+            var first = all[i];
+            var length = all.Skip(i).TakeWhile((each, offset) => each.Port == first.Port + offset && each.Address.Equals(first.Address))
+                .Count();
+            var isRange = length >= MinRangeLength;
+            yield return isRange ? $"{first}-{first.Port + length - 1}" : $"{first}";
+            i += isRange ? length : 1;
+        }
+    }
+
     /// <summary>
     /// Whether two endpoints can match the same connection: the same port, and the same address or the wildcard of its family.
     /// </summary>

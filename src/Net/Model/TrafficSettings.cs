@@ -67,7 +67,7 @@ public sealed record FrontendSettings(
     public KernelSettings? Kernel { get; init; }
 
     /// <summary>All listen endpoints, formatted for display.</summary>
-    public IEnumerable<string> Endpoints => [.. Binds.Select(bind => $"{bind}"), .. (Kernel?.UdpBinds ?? []).Select(bind => $"udp {bind}")];
+    public IEnumerable<string> Endpoints => [.. Binds.FormatRanges(), .. (Kernel?.UdpBinds ?? []).FormatRanges().Select(x => $"udp {x}")];
 
     /// <summary>Null if clients use no TLS, or TLS is passed through to the servers.</summary>
     public TlsBindSettings? Tls { get; init; }

@@ -65,6 +65,12 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     /// <summary>The last server that was tried.</summary>
     public LoopServer? Server { get; private set; }
 
+    /// <summary>With <c>keep-port</c>, the port to which the client has connected; otherwise 0.</summary>
+    public ushort KeptPort { get; set; }
+
+    /// <summary>True if the port is not the server's main port. A healthy server may refuse it, and no other server can help.</summary>
+    public bool UsesDataPort => KeptPort != 0 && KeptPort != Server!.Address.Port;
+
     /// <summary>True if the exchange holds a slot on <see cref="Server"/>.</summary>
     public bool HasSlot { get; private set; }
 
@@ -371,6 +377,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     /// <summary>True if a connection attempt that takes unusually long should be given up.</summary>
     private bool HasBetterServer() =>
         _usesFailover
+        && !UsesDataPort
         && (!Server!.InPool
             || Backend!.HasTrustedServer(Server, Tried)
             || (Server.Record.Fault == ServerFault.Unreachable && Backend.FindSpare(Tried) is not null));
@@ -491,7 +498,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         var failed = Server!;
         CloseConnection();
         // Only a probe connects without a slot.
-        if (!HasSlot)
+        if (!HasSlot || (UsesDataPort && outcome != SessionOutcome.NoResources))
         {
             Fail(outcome);
             return;
@@ -507,7 +514,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
             Failover?.OnConnectFailed(failed);
         }
 
-        if (!TryAgain(AttemptFailure.NotConnected, outcome))
+        if (UsesDataPort || !TryAgain(AttemptFailure.NotConnected, outcome))
             Fail(outcome);
     }
 

@@ -114,7 +114,8 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
             Sockets.SetKeepAlive(fd, true);
         if (server.Backend.Settings.Balancing.SourceClient && Sockets.BindToClient(fd, client) < 0)
             return ConnectResult.NoResources;
-        return (Sockets.Connect(fd, server.Address) < 0 ? Marshal.GetLastSystemError() : 0) switch
+        var target = user.UsesDataPort ? new SocketName(server.Address.AddressBytes, user.KeptPort) : server.Address;
+        return (Sockets.Connect(fd, target) < 0 ? Marshal.GetLastSystemError() : 0) switch
         {
             0 or Errno.InProgress => TryRegister() ? ConnectResult.Pending : ConnectResult.NoResources,
             // When no source port is free, the kernel may return either of these errors (connect(2)). HAProxy reports this as "no free

@@ -178,6 +178,7 @@ internal sealed class LoopFrontend
         Backend = exchange.Backend?.Name ?? Settings.Backend,
         Server = exchange.Server?.Name ?? "",
         ServerSettings = exchange.Server?.Settings,
+        KeptPort = exchange.Server is null ? default : exchange.KeptPort,
         Site = exchange.Backend?.Settings.Site,
         Format = Format,
         IsTls = IsTls,

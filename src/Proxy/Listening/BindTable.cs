@@ -23,6 +23,7 @@ internal sealed record BindPlan(List<Bind> Binds, List<Bind> Opened, Dictionary<
 internal sealed class BindTable
 {
     private readonly Dictionary<IPEndPoint, Bind> _binds = [];
+    private ILookup<int, Bind>? _byPort;
 
     public IReadOnlyCollection<Bind> All => _binds.Values;
 
@@ -34,6 +35,8 @@ internal sealed class BindTable
 
     public Bind? Find(IPEndPoint endpoint) => _binds.GetValueOrDefault(endpoint);
 
+    public IEnumerable<Bind> OnPort(int port) => (_byPort ??= All.ToLookup(bind => bind.Endpoint.Port))[port];
+
     /// <summary>
     /// Opens the missing endpoints, without changing the table. Sockets move between frontends, so that their accept queues survive. A
     /// frontend that cannot open an endpoint opens none, and keeps those of its previous ones that no other frontend wants.
@@ -42,6 +45,8 @@ internal sealed class BindTable
     {
         Dictionary<IPEndPoint, Bind> binds = [];
         Dictionary<string, ListenException> failures = [];
+        // Spares the ports of a range the search for an overlap.
+        var used = _binds.Keys.Select(endpoint => (endpoint.AddressFamily, endpoint.Port)).ToHashSet();
         foreach (var frontend in frontends)
         {
             List<Bind> opened = [];
@@ -49,7 +54,8 @@ internal sealed class BindTable
             {
                 foreach (var endpoint in frontend.Binds.Distinct().Where(each => Find(each) is null && !binds.ContainsKey(each)))
                 {
-                    var isOwn = All.Concat(binds.Values).Concat(opened).Any(bind => endpoint.Overlaps(bind.Endpoint));
+                    var isOwn = !used.Add((endpoint.AddressFamily, endpoint.Port))
+                        && All.Concat(binds.Values).Concat(opened).Any(bind => endpoint.Overlaps(bind.Endpoint));
                     opened.Add(new Bind(frontend.Name, endpoint, open(frontend, endpoint, isOwn)));
                 }
             }
@@ -71,6 +77,7 @@ internal sealed class BindTable
 
     public void Assign(IEnumerable<Bind> binds)
     {
+        _byPort = null;
         foreach (var bind in binds)
             _binds[bind.Endpoint] = bind;
     }

@@ -51,7 +51,7 @@ internal static class LogVariables
         new("%si", "The server's address.", "10.0.0.11",
             (ref line, in record, _, _) => WriteServerAddress(ref line, record)),
         new("%sp", "The server's port.", "8080",
-            (ref line, in record, _, _) => line.AddDecimalOrHex(record.ServerSettings?.Endpoint.Port ?? 0)),
+            (ref line, in record, _, _) => line.AddDecimalOrHex(record.ServerPort)),
         new("%TR", "Milliseconds to receive the request head.", "1",
             (ref line, in record, _, _) => line.Add(record.Http.RequestTime)),
         new("%Tq", "The same as %TR.", "1",
@@ -153,7 +153,7 @@ internal static class LogVariables
         if (isIPv6)
             line.Add((byte)'[');
         line.Add(server.Host, isIPv6 ? "]:" : ":");
-        line.Add(server.Port);
+        line.Add(record.ServerPort);
         return true;
     }
 

@@ -56,6 +56,11 @@ internal struct SessionRecord
     /// <summary>Null if no server was selected.</summary>
     public PoolServer? ServerSettings;
 
+    /// <summary>The port that replaces the server's own, or 0.</summary>
+    public ushort KeptPort;
+
+    public readonly int ServerPort => KeptPort > 0 ? KeptPort : ServerSettings?.Endpoint.Port ?? 0;
+
     /// <summary>Null if the backend belongs to no site.</summary>
     public string? Site;
 

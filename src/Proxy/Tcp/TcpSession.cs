@@ -376,6 +376,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
         Frontend.Pending.Remove(this);
         Loop.Wheel.Cancel(this);
         var backend = _exchange.Backend ??= Frontend.Backend;
+        // The socket's port counts, because a PROXY header could name any port of the server.
+        _exchange.KeptPort = (ushort)(backend.Settings.Balancing.KeepsPort ? Client.LocalName.Port : 0);
         _exchange.FindStickyServer(null, default);
         _exchange.AcquireServer(backend.Settings.Balance == BalanceAlgorithm.Source ? StableHash.Compute(Endpoints.Source) : 0);
         Process();
@@ -419,7 +421,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         _tunnel.Release();
         _readAhead.Release();
         Loop.Wheel.Cancel(this);
-        if (_phase == Phase.Relaying)
+        if (_phase == Phase.Relaying && !_exchange.UsesDataPort)
         {
             // Count a reset as a server error only if the server sent nothing. A reset after a response is a normal way to close.
             if (outcome == SessionOutcome.ServerReset && BytesOut == 0)
@@ -439,7 +441,9 @@ internal sealed class TcpSession : Session, IExchangeOwner
         }
 
         _exchange.Release();
-        LeaveFrontend(outcome);
+        // The status counts failed connections against the service, and a port scan must not make it bad.
+        var isDataPortClosed = outcome is SessionOutcome.ConnectFailed or SessionOutcome.ConnectTimeout && _exchange.UsesDataPort;
+        LeaveFrontend(isDataPortClosed ? SessionOutcome.ServerReset : outcome);
         Loop.Frontends.TcpSessions.Return(this);
     }
 }

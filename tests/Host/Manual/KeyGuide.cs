@@ -61,6 +61,7 @@ internal sealed record KeyGuide(string Page, string Example)
     {
         ["protocol"] = Service("servers/services.md#choose-the-protocol", Imap, Hosts),
         ["listen"] = Service("servers/services.md#choose-the-protocol", "listen = 1883", Hosts),
+        ["keep-port"] = Service("servers/several-ports.md", "listen = [21, \"30000-30999\"]", Hosts, "keep-port = on"),
         ["to"] = Service("servers/services.md", Imap, "to = [\"10.0.0.21\", \"10.0.0.22:10143 weight=50\"]"),
         ["to-nodes"] = Service("servers/services.md#servers-on-the-nodes", Imap, "to-nodes = 10143", "proxy-protocol = on"),
         ["backup"] = Service("servers/balancing.md#weights-and-backups", Imap, Hosts, "backup = [\"10.0.0.23\"]"),
