@@ -38,6 +38,9 @@ internal sealed class RolloutCluster : IDisposable
     /// <summary>Called before each request is delivered.</summary>
     public Func<Node, RolloutRequest, Task> BeforeRequest { get; set; } = (_, _) => Task.CompletedTask;
 
+    /// <summary>Called whenever a request or its response passes control to a node.</summary>
+    public Action<Node> OnTurn { get; set; } = _ => { };
+
     /// <summary>The state of the backend under a configuration.</summary>
     public Func<Node, ServiceState> StateOf { get; set; } = _ => ServiceState.Served;
 
@@ -46,6 +49,8 @@ internal sealed class RolloutCluster : IDisposable
 
     /// <summary>The nodes share one disk. False makes them report that their files differ from those of the node that asks.</summary>
     public bool HaveSameFiles { get; set; } = true;
+
+    public Action<string, byte[]> WriteState { get; set; } = (path, content) => AtomicFile.WritePrivate(path, content);
 
     public IReadOnlyList<string> StoppedSeeds { get; set; } = [];
 
@@ -163,7 +168,9 @@ internal sealed class RolloutCluster : IDisposable
                 return new RolloutResponse { Error = "no response" };
             if (request is RolloutRequest.CompareFiles compare && !_cluster.HaveSameFiles)
                 request = compare with { Digests = [] };
+            _cluster.OnTurn(target);
             var response = await target.Agent.HandleAsync(RevisionJson.Encode(request));
+            _cluster.OnTurn(this);
             Assert.InRange(response.Length, 0, 120_000);
             return RevisionJson.Decode<RolloutResponse>(response, "response");
         }
@@ -190,8 +197,10 @@ internal sealed class RolloutCluster : IDisposable
 
         private static ClusterNode Identify(string name) => new(name, $"10.77.0.11:405{name[1]}");
 
-        private NodeLoader CreateLoader() => new(ConfigSource.FromFile(OwnFile), _ => new RevisionStore(StoreFolder, (path, content) =>
-            AtomicFile.WritePrivate(path, IsDiskFull ? throw new IOException("No space left on device") : content)));
+        private NodeLoader CreateLoader() => new(ConfigSource.FromFile(OwnFile), _ => new RevisionStore(StoreFolder, Write));
+
+        private void Write(string path, byte[] content) =>
+            _cluster.WriteState(path, IsDiskFull ? throw new IOException("No space left on device") : content);
 
         private void Start(NodeLoader loader, ConfigResult start)
         {

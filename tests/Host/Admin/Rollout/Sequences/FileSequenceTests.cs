@@ -1,0 +1,24 @@
+using Xunit.Abstractions;
+
+namespace HaActors.Host.Tests.Admin.Rollout.Sequences;
+
+/// <summary>
+/// The promises for shared files, on generated sequences. <c>HA_FILE_SEEDS</c> sets the number of runs, and <c>HA_TEST_SEED</c> the first
+/// seed. Any 16 consecutive seeds combine each use of the file with each tool.
+/// </summary>
+[Trait("Tier", "Full")]
+public sealed class FileSequenceTests(ITestOutputHelper output)
+{
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(Read("HA_TEST_SEED") ?? 0, Read("HA_FILE_SEEDS") ?? 16)];
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public async Task Shared_files_keep_their_promises(int seed)
+    {
+        using var sequence = new FileSequence(seed, output.WriteLine);
+
+        await sequence.RunAsync();
+    }
+
+    private static int? Read(string variable) => int.TryParse(Environment.GetEnvironmentVariable(variable), out var value) ? value : null;
+}
