@@ -28,6 +28,9 @@ internal sealed class ConfigText(string text, ImmutableArray<string> lines, Immu
     /// <summary>The full paths of this file and of all that it includes.</summary>
     internal IEnumerable<string> Paths => Files.Select(file => file.FullPath).Concat(PastedPaths);
 
+    /// <summary>Values that take the place of environment variables, in all <see cref="Files"/>. Null values have no effect.</summary>
+    internal Dictionary<string, string?> Variables { get; private init; } = [];
+
     internal HoconScanner Scanned => _scanned ??= HoconScanner.Scan(text);
 
     /// <summary>This file and all files that it includes, directly or not.</summary>
@@ -42,6 +45,9 @@ internal sealed class ConfigText(string text, ImmutableArray<string> lines, Immu
 
     /// <summary>The keys of all <see cref="Files"/>, in the order in which they take effect.</summary>
     internal IReadOnlyList<Assignment> Assignments => _assignments ??= [.. ListAssignments([])];
+
+    internal ConfigText WithVariables(Dictionary<string, string?> variables) =>
+        new(text, lines, errors) { FullPath = FullPath, Includes = Includes, PastedPaths = PastedPaths, Variables = variables };
 
     private IEnumerable<Assignment> ListAssignments(ImmutableArray<string> prefix)
     {

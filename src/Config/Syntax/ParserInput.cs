@@ -42,8 +42,11 @@ internal sealed partial class ParserInput(ConfigText main, bool pastesIncludes)
                 done++;
         }
 
-        return text.Append(file.Text.AsSpan(done)).ToString();
+        return Substitutions.Replace(text.Append(file.Text.AsSpan(done)).ToString(), FindVariable);
     }
+
+    private string? FindVariable(string[] path) =>
+        path is [var name] && main.Variables.GetValueOrDefault(name) is { } value ? HoconText.Quote(value) : null;
 
     private string FormatInclude(ConfigText file)
     {

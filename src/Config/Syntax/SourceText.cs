@@ -8,21 +8,25 @@ internal static partial class SourceText
 {
     /// <summary>
     /// Returns a text for <paramref name="values"/> without the omitted keys. It is the source with its includes pasted in, if that has
-    /// exactly these values. Otherwise, for example if it needs another node's environment variable, the text is generated.
+    /// exactly these values. Otherwise, for example if it refers to an omitted key, the text is generated.
     /// </summary>
-    public static string Write(ConfigObject values, ConfigText? source, Func<string[], bool> isOmitted)
+    /// <param name="marks">The comments that enclose the files of an include, by the position of its statement in the source.</param>
+    public static string Write(
+        ConfigObject values, ConfigText? source, Func<string[], bool> isOmitted, Dictionary<int, (string Begin, string End)>? marks = null)
     {
+        marks ??= [];
         var generated = Format(Filter(values, [], isOmitted));
         if (source is not { Errors.IsEmpty: true })
             return generated;
 
-        var text = ConfigLoader.FromText("", Paste(source, [], isOmitted).Trim('\n') + "\n");
+        var text = ConfigLoader.FromText("", Paste(source, [], isOmitted, marks).Trim('\n') + "\n").WithVariables(source.Variables);
         var isFaithful = text.Errors.IsEmpty && ConfigTree.Parse(text, []) is { } parsed
             && Format(parsed) == generated && !RepeatedKeys.FindErrors(text).Any();
-        return isFaithful ? text.Text : generated;
+        return isFaithful ? text.Text : string.Concat(marks.Values.Select(mark => mark.Begin)) + generated;
     }
 
-    private static string Paste(ConfigText file, string[] prefix, Func<string[], bool> isOmitted)
+    private static string Paste(
+        ConfigText file, string[] prefix, Func<string[], bool> isOmitted, Dictionary<int, (string Begin, string End)> marks)
     {
         var pasted = new StringBuilder();
         var done = 0;
@@ -36,10 +40,12 @@ internal static partial class SourceText
             var end = statement.Include is null ? FindEnd(file.Text, statement) : statement.End;
             var rest = RestOfLine().Match(file.Text, end);
             var isWholeLine = rest.Groups["end"].Success && file.Text.AsSpan(0, statement.Start).TrimEnd(" \t") is [] or [.., '\n'];
-            pasted.Append(isWholeLine ? CommentsAbove().Replace(before, "") : before);
+            var isMarked = marks.TryGetValue(statement.Start, out var mark);
+            pasted.Append(isWholeLine && !isMarked ? CommentsAbove().Replace(before, "") : before).Append(mark.Begin);
             done = end + rest.Length - (isWholeLine ? 0 : rest.Groups["end"].Length);
             foreach (var included in file.Includes.GetValueOrDefault(statement.Start, []))
-                pasted.Append(Paste(included, path, isOmitted).TrimEnd()).Append('\n');
+                pasted.Append(Paste(included, path, isOmitted, []).TrimEnd()).Append('\n');
+            pasted.Append(mark.End);
         }
 
         return pasted.Append(file.Text.AsSpan(done)).ToString();

@@ -2,9 +2,8 @@ namespace HaActors.Host.Revisions;
 
 /// <summary>Chooses between this node's and the cluster's version of each file that the text of a <c>config apply</c> names.</summary>
 /// <param name="current">The cluster's files, by path.</param>
-/// <param name="isExport">True if the text refers to the cluster's files, so that an unchanged file never replaces one.</param>
 /// <param name="isForced">True for <c>--allow-removal</c>.</param>
-internal sealed class AppliedFiles(FileVersions versions, Dictionary<string, byte[]> current, bool isExport, bool isForced)
+internal sealed class AppliedFiles(FileVersions versions, Dictionary<string, byte[]> current, Deployment deployment, bool isForced)
 {
     private readonly Dictionary<string, byte[]?> _contents = [];
     private readonly List<OriginalFile> _kept = [];
@@ -14,9 +13,12 @@ internal sealed class AppliedFiles(FileVersions versions, Dictionary<string, byt
     public List<OriginalFile> Taken { get; } = [];
 
     /// <summary>Null unless a file needs the operator's consent.</summary>
-    public StaleFile? Refusal => _refused.Count == 0 ? null : new StaleFile(
-        $"This node's {FileChanges.Describe(_refused)} replaces the cluster's later version, which config fetch FILE gets.",
-        IsCertain: true);
+    public StaleFile? Refusal => _refused.Count == 0
+        ? null
+        : new StaleFile($"This node's {FileChanges.Describe(_refused)} would undo a later change.", IsCertain: true)
+        {
+            Advice = "Correct the file, or get the cluster's version with haactors config fetch FILE.",
+        };
 
     /// <summary>Null unless a file of this node is left out.</summary>
     public string? Warning => _kept.Count == 0
@@ -27,11 +29,16 @@ internal sealed class AppliedFiles(FileVersions versions, Dictionary<string, byt
     public ConfigBundle Choose(ConfigBundle bundle, FileChanges changes)
     {
         var named = bundle.ListFiles();
-        foreach (var file in changes.Publishable.Concat(changes.Conflicts).Where(file => named.ContainsKey(file.Path)))
+        var conflicts = changes.Conflicts.FindAll(file => named.ContainsKey(file.Path));
+        foreach (var file in changes.Publishable.Where(file => named.ContainsKey(file.Path)))
             Take(file);
-        _refused.AddRange(changes.Conflicts.Where(file => named.ContainsKey(file.Path) && file.Kind.GrantsAccess()));
+        foreach (var file in conflicts)
+            Take(file.With(MergeConsent.Explicit));
+        _refused.AddRange(conflicts.Where(file => file.Kind.GrantsAccess()));
         foreach (var file in changes.Stale.Where(file => named.ContainsKey(file.Path)))
             ChooseStale(file);
+        foreach (var (path, kind) in FileKinds.Of(bundle).Where(file => file.Value.GrantsAccess() && !current.ContainsKey(file.Key)))
+            RefuseRevoked(path, kind, named[path]);
         return bundle.WithFiles(_contents);
     }
 
@@ -40,43 +47,48 @@ internal sealed class AppliedFiles(FileVersions versions, Dictionary<string, byt
         if (!current.TryGetValue(file.Path, out var cluster))
         {
             // The cluster has removed this certificate from its folder.
-            if (!isExport)
+            if (!deployment.IsExport)
                 _refused.Add(file);
             return;
         }
 
-        var local = file.Read();
-        var comparison = new FileComparison(file.Kind, local, cluster, [local]);
-        file = file with { Undone = comparison.Describe() };
-        if (isExport || !Replaces(file, comparison))
-        {
+        file = FileChanges.AddUndoneEntries(file, cluster, versions);
+        if (!file.Kind.GrantsAccess() && Replaces(file, cluster))
+            Take(file);
+        else
             Keep(file);
-            return;
-        }
-
-        Take(file);
-        if (comparison.IsConflict)
-            _refused.Add(file);
     }
 
-    private bool Replaces(OriginalFile stale, FileComparison comparison)
+    private bool Replaces(OriginalFile stale, byte[] cluster)
     {
-        if (stale.Kind == FileKind.Passwords)
-            return comparison.IsConflict;
+        var log = versions.Logs.Of(stale.Path);
+        var cause = log.Find(ConfigBundle.IdOf(cluster)) ?? log.Initial;
         if (stale.IsSuperseded)
-            return stale.IsChanged && isForced;
+            return stale.IsChanged && isForced && !deployment.IsExport;
+        if (stale.KeyFile is not null && !cause.IsRolledBack)
+            return false;
+        return deployment.Overrides(cause, stale, log.HasRolledBack(stale.Digest)) || (cause.IsRolledBack && !deployment.IsExport);
+    }
 
-        var last = versions.FindLastChange(stale.Path);
-        if (stale.KeyFile is not null)
-            return last is { IsRollback: true };
-        // A deployment may revert another one through any node. It leaves alone what a job or an operator has published separately.
-        return last is { TextId: null } or { IsDeployment: true };
+    /// <summary>A file that the configuration names again, after a pause, may be older than the cluster's last version.</summary>
+    private void RefuseRevoked(string path, FileKind kind, byte[] content)
+    {
+        if (versions.FindLatest(path) is not { } latest)
+            return;
+        var (local, cluster) = (new EntryFile(kind, content), new EntryFile(kind, latest));
+        var log = versions.Logs.Of(path);
+        var revoked = local.Lines.Where(line => cluster.Count(line) == 0)
+            .Where(line => log.Find(line.Entry) is not (null or { IsRolledBack: true, Deployed: not null }));
+        if (EntryFile.Describe(kind, revoked.Select(line => line.Key), local, cluster) is { Length: > 0 } undone)
+            _refused.Add(new OriginalFile(path, OriginalState.Stale, "", "") { Undone = undone });
     }
 
     private void Take(OriginalFile file)
     {
         Taken.Add(file);
         _contents[file.Path] = file.ReadForCluster();
+        if (file.KeyFile is { } key && key != file.Path)
+            _contents[key] = (file with { Path = key, Digest = "" }).Read();
     }
 
     private void Keep(OriginalFile file)

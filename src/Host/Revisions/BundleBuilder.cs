@@ -32,9 +32,12 @@ internal static class BundleBuilder
             .. FindOverriddenLocalKeys(written.Where(value => isLocal(value.Path)), read),
         ]);
 
+        var shared = ExportedText.WriteShared(root!, text);
+        var variables = TextVariables.Read(ConfigLoader.FromText("", shared).WithVariables(text.Variables));
         var bundle = new ConfigBundle(ConfigBundle.CurrentFormat, ToJson(root!), [], [])
         {
-            Text = ExportedText.WriteShared(root!, text),
+            Text = shared,
+            Variables = variables.Count > 0 ? variables : null,
             InternalRoot = isLocal(InternalCaReader.Key) ? null : read.InternalCa?.Copy,
         };
         var files = read.Files.Where(file => file.Key != InternalCaReader.Key).ToLookup(file => file.Key, file => file.File);

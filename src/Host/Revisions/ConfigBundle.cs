@@ -37,9 +37,16 @@ internal sealed record ConfigBundle(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RootCopy? InternalRoot { get; init; }
 
-    /// <summary>True if the bundles differ at most in their <see cref="Text"/>.</summary>
-    public bool HasSameContent(ConfigBundle other) =>
-        RevisionJson.Encode(this with { Text = null }).AsSpan().SequenceEqual(RevisionJson.Encode(other with { Text = null }));
+    /// <summary>The values of the environment variables in <see cref="Text"/>. Null if it has none, and before release 0.8.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public Dictionary<string, string?>? Variables { get; init; }
+
+    /// <summary>Null in the first revision, without files, and before release 0.8.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FileLogs? Logs { get; init; }
+
+    /// <summary>True if the bundles have the same settings and files.</summary>
+    public bool HasSameContent(ConfigBundle other) => EncodeContent().AsSpan().SequenceEqual(other.EncodeContent());
 
     /// <summary>True if the bundles differ at most in their files.</summary>
     public bool HasSameText(ConfigBundle other) => Text == other.Text && Settings.ToJsonString() == other.Settings.ToJsonString();
@@ -116,6 +123,8 @@ internal sealed record ConfigBundle(
             ? reference.Relocate(text, folderOf(reference.FileSet))
             : text;
     }
+
+    private byte[] EncodeContent() => RevisionJson.Encode(this with { Text = null, Variables = null, Logs = null });
 
     private static ConfigValue ToTree(JsonNode? node, string path, Func<string, string, string> textOf) => node switch
     {

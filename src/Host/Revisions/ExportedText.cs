@@ -32,14 +32,17 @@ internal sealed partial record ExportedText(string Header, int Number, string Id
         var effective = WrittenValue.FromTree(ConfigOverlay.Merge(values, own.Root)).Select(value => (value.Path, value.Value));
         var overridden = WrittenValue.FromTree(values).Where(value => value.Value != "{ }")
             .ExceptBy(effective, value => (value.Path, value.Value)).Select(value => value.Path.Split('[')[0]).ToHashSet();
-        var source = bundle.Text is null ? null : ConfigLoader.FromText("", bundle.Text);
+        var source = bundle.Text is null ? null : ConfigLoader.FromText("", bundle.Text).WithVariables(bundle.Variables ?? []);
+        // The text is kept although this node gives a variable another value, unless a value of the cluster would be lost.
+        if (source is not null && (bundle.Variables is not null || !TextVariables.Read(source).ContainsValue(null)))
+            values = ConfigTree.Parse(source, []) ?? values;
         return HeaderOf(head) + SourceText.Write(values, source, path => overridden.Contains(string.Join('.', path)));
     }
 
     /// <summary>The text without the blocks that describe one machine, and without a header.</summary>
-    public static string WriteShared(ConfigObject values, ConfigText? source) => HeaderLine().Replace(
-        SourceText.Write(values, source, path => ConfigSchema.MachineBlocks.Intersect([path[0], string.Join('.', path.Take(2))]).Any()),
-        "");
+    /// <param name="marks">See <see cref="CopiedIncludes.Mark"/>.</param>
+    public static string WriteShared(ConfigObject values, ConfigText? source, Dictionary<int, (string Begin, string End)>? marks = null) =>
+        HeaderLine().Replace(SourceText.Write(values, source, IsOfMachine, marks), "");
 
     /// <summary>Identifies one copy of this export. See <see cref="Revision.Origin"/>.</summary>
     /// <param name="file">Empty for a text that is not from a file. Two such texts never count as the same copy.</param>
@@ -49,6 +52,8 @@ internal sealed partial record ExportedText(string Header, int Number, string Id
     /// <summary>True unless a revision from another text has followed the export.</summary>
     public bool IsCurrent(RevisionHistory history, string origin) =>
         history.HasTextOf(Id) || history.Head.Origin == origin || history.Head.Number == 0;
+
+    private static bool IsOfMachine(string[] path) => ConfigSchema.MachineBlocks.Intersect([path[0], string.Join('.', path.Take(2))]).Any();
 
     private static string HeaderOf(Revision head) =>
         $"# Based on cluster revision {head.Number}{(head.Number > 0 ? $" ({head.Id})" : "")}. Keep this line.\n";

@@ -15,13 +15,14 @@ internal sealed class FileChangeFinder(RevisionStore store)
     private readonly Dictionary<string, LoadedCertificate> _loaded = [];
 
     /// <param name="running">A valid configuration.</param>
-    public FileChanges Find(ConfigResult running)
+    /// <param name="deployment">Null for a reload.</param>
+    public FileChanges Find(ConfigResult running, Deployment? deployment)
     {
         if (running is not { Overlay: { Files.Count: > 0 } overlay, Settings.Services: var services })
             return new FileChanges();
         lock (_lock)
         {
-            var files = _originals.Compare(overlay.Id).Select(file => Merge(file, overlay)).ToDictionary(file => file.Path);
+            var files = _originals.Compare(overlay.Id).Select(file => Merge(file, overlay, deployment)).ToDictionary(file => file.Path);
             var changes = new FileChanges { All = [.. files.Values] };
             foreach (var unused in _loaded.Keys.Except(files.Keys).ToList())
                 _loaded.Remove(unused);
@@ -42,12 +43,14 @@ internal sealed class FileChangeFinder(RevisionStore store)
                     changes.Renewed.Add(file);
                 else if (file.State is OriginalState.Stale or OriginalState.Diverged && lists.Any(RevocationFiles.HasOutdatedOriginal))
                     changes.Stale.Add(file with { IsSuperseded = true });
+                else if (file.Merged is not null)
+                    changes.Edited.Add(file);
+                else if (file.Conflict is not null || (file.State == OriginalState.Diverged && file.Kind.GrantsAccess()))
+                    changes.Conflicts.Add(file);
+                else if (!copies.Contains(file.Path) && (file.IsChanged || IsRepeated(file)))
+                    AddNewCertificate(changes, file);
                 else if (file.State == OriginalState.Stale)
                     changes.Stale.Add(file);
-                else if (file is { State: OriginalState.Diverged, Merged: null } && file.Kind.GrantsAccess())
-                    changes.Conflicts.Add(file);
-                else if (file.IsChanged && !copies.Contains(file.Path))
-                    AddNewCertificate(changes, file);
                 else if (file.State != OriginalState.InSync)
                     changes.Edited.Add(file);
                 else if (file.Digest.Length == 0)
@@ -56,6 +59,9 @@ internal sealed class FileChangeFinder(RevisionStore store)
 
             return changes;
         }
+
+        bool IsRepeated(OriginalFile file) =>
+            deployment is not null && file.State == OriginalState.Stale && store.Versions.Logs.Of(file.Path).HasRolledBack(file.Digest);
     }
 
     private static IEnumerable<string> PathsOf(TlsCertificate each) => new[] { each.ChainFile, each.KeyFile }.Distinct();
@@ -96,22 +102,20 @@ internal sealed class FileChangeFinder(RevisionStore store)
         }
     }
 
-    /// <summary>Sets <see cref="OriginalFile.Merged"/> for a diverged password file or allow list, unless it is in conflict.</summary>
-    private OriginalFile Merge(OriginalFile file, ConfigOverlay running)
+    /// <summary>Finds a password file or admitting list stale or in conflict, or else sets <see cref="OriginalFile.Merged"/>.</summary>
+    private OriginalFile Merge(OriginalFile file, ConfigOverlay running, Deployment? deployment)
     {
-        if (file.State != OriginalState.Diverged || !file.Kind.GrantsAccess())
+        var isOffered = file.IsChanged || (file.State == OriginalState.Stale && deployment is not null);
+        if (!isOffered || !file.Kind.GrantsAccess())
             return file;
         try
         {
             var cluster = store.ReadBundle(running.Id)!.ListFiles()[file.Path];
-            if (store.Versions.Compare(file, file.Read(), cluster) is not { } comparison)
-                return file;
-            if (comparison.IsConflict)
-                return file with { Undone = comparison.Describe() };
-            var merged = comparison.Merge();
-            return merged.AsSpan().SequenceEqual(cluster)
-                ? file with { State = OriginalState.Stale, Seen = file.Digest }
-                : file with { Merged = merged, Undone = comparison.Describe() };
+            var merge = new EntryMerge(file, cluster, store.Versions.FindEarlier(file), store.Versions.Logs.Of(file.Path), deployment);
+            var head = store.History.Head.Number;
+            if (merge.IsStale)
+                return file with { State = OriginalState.Stale, Seen = file.Digest, SeenAt = head, Undone = merge.Differences };
+            return merge.IsConflict ? file with { Conflict = merge, Undone = merge.Conflicts } : merge.Apply(MergeConsent.None);
         }
         catch (Exception e) when (RevisionException.IsExpected(e))
         {

@@ -33,6 +33,10 @@ internal sealed class FileChanges
     /// <summary>The next value of <see cref="RevisionStore.SeenFiles"/>.</summary>
     public Dictionary<string, string> Seen => All.ToDictionary(file => file.Path, file => file.Seen);
 
+    /// <summary>The next value of <see cref="RevisionStore.SeenRevisions"/>.</summary>
+    public Dictionary<string, string> SeenRevisions =>
+        All.Where(file => file.Kind.GrantsAccess()).ToDictionary(file => file.Path, file => $"{file.Seen} {file.SeenAt}");
+
     public List<OriginalFile> Publishable => [.. Edited, .. Renewed];
 
     /// <summary>What needs the operator's attention, or null.</summary>
@@ -60,20 +64,27 @@ internal sealed class FileChanges
     /// <param name="current">The cluster's files, by path.</param>
     public static string? DescribeUndone(IEnumerable<OriginalFile> files, Dictionary<string, byte[]> current, FileVersions versions)
     {
-        var undoing = files.Where(file => file.State is OriginalState.Diverged or OriginalState.Stale && current.ContainsKey(file.Path))
-            .Select(AddEntries).Where(file => file.Undone.Length > 0 || file.Kind == FileKind.Opaque).ToList();
+        var undoing = files.Where(file => file.State is OriginalState.Diverged or OriginalState.Stale || file.Undone.Length > 0)
+            .Where(file => current.ContainsKey(file.Path)).Select(file => AddUndoneEntries(file, current[file.Path], versions))
+            .Where(file => file.Undone.Length > 0 || file.Kind == FileKind.Opaque).ToList();
         return undoing.Count == 0 ? null : $"replaces a later version than this node had: {Describe(undoing)}";
+    }
 
-        // Lists can be large, so they are compared only for a command.
-        OriginalFile AddEntries(OriginalFile file)
-        {
-            if (file is not { Kind: FileKind.List, State: OriginalState.Diverged })
-                return file;
-            var local = file.Read();
-            var cluster = current[file.Path];
-            var comparison = versions.Compare(file, local, cluster) ?? new FileComparison(file.Kind, local, cluster, [[]]);
-            return file with { Undone = comparison.Describe() };
-        }
+    /// <summary>Null unless a merged file still differs from the cluster's version.</summary>
+    public static string? DescribeLeftOut(IEnumerable<OriginalFile> files) =>
+        files.Where(file => file.LeftOut.Length > 0).Select(file => file with { Undone = file.LeftOut }).ToList() is [_, ..] merged
+            ? $"note: merged with the cluster's later version, which the whole file would undo: {Describe(merged)}. {StaleAdvice}"
+            : null;
+
+    /// <summary>Sets <see cref="OriginalFile.Undone"/> for a block list or map. It can be large, so only commands call this.</summary>
+    public static OriginalFile AddUndoneEntries(OriginalFile file, byte[] current, FileVersions versions)
+    {
+        if (file is not { Kind: FileKind.List, Undone: "" })
+            return file;
+        var (local, cluster) = (new EntryFile(file.Kind, file.Read()), new EntryFile(file.Kind, current));
+        var earlier = new EntryFile(file.Kind, versions.FindEarlier(file) ?? []);
+        var undone = local.Keys.Union(cluster.Keys).Where(key => local.Has(key) != cluster.Has(key) && local.Has(key) == earlier.Has(key));
+        return file with { Undone = EntryFile.Describe(file.Kind, undone, local, cluster) };
     }
 
     /// <summary>The reasons for which a deployment of the bundle would leave out a file of this node.</summary>

@@ -12,7 +12,14 @@ internal enum FileKind
     /// <summary>A file without entries, or one that may hold secrets.</summary>
     Opaque,
 
+    /// <summary>A list of networks that admits clients.</summary>
     AllowList,
+
+    /// <summary>Any other list that admits clients. Its entries may be secret.</summary>
+    KeyList,
+
+    /// <summary>A map whose keys admit clients.</summary>
+    KeyMap,
 
     Passwords,
 }
@@ -21,14 +28,19 @@ internal enum FileKind
 internal static partial class FileKinds
 {
     /// <summary>Whether an entry that returns by mistake gives a client access.</summary>
-    public static bool GrantsAccess(this FileKind kind) => kind is FileKind.Passwords or FileKind.AllowList;
+    public static bool GrantsAccess(this FileKind kind) => kind >= FileKind.AllowList;
 
     /// <summary>Returns the kinds by original path.</summary>
     public static Dictionary<string, FileKind> Of(ConfigBundle bundle)
     {
-        var uses = from value in WrittenValue.FromTree(bundle.ToOverlay("", _ => "").Written)
+        if (bundle.References.Count == 0)
+            return [];
+        var values = WrittenValue.FromTree(bundle.ToOverlay("", _ => "").Written).ToList();
+        var admitting = AdmittingRules.FindLists(values).ToLookup(list => (list.Key, list.Name), list => list.Kind);
+        var uses = from value in values
                    from name in bundle.References.GetValueOrDefault(value.Path)?.Names ?? []
-                   group Classify(value, name.Key) by name.Value;
+                   from kind in admitting[(value.Path, name.Key)].Append(Classify(value, name.Key))
+                   group kind by name.Value;
         return uses.ToDictionary(file => file.Key, file => file.Max());
     }
 
@@ -46,7 +58,7 @@ internal static partial class FileKinds
 
     private static FileKind ClassifyInRule(string rule, string name)
     {
-        if (Regex.IsMatch(rule, $@"^\s*basic-auth\s+[""']?{ConfigBundle.BuildFileNamePattern([name])}"))
+        if (Regex.IsMatch(rule, $@"^\s*basic[-_]auth\s+[""']?{ConfigBundle.BuildFileNamePattern([name])}"))
             return FileKind.Passwords;
         return SecretWord().IsMatch(rule.Replace(name, Path.GetFileName(name), StringComparison.Ordinal)) ? FileKind.Opaque : FileKind.List;
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using HaActors.Config;
 using HaActors.Config.Syntax;
@@ -35,8 +36,17 @@ internal sealed record OriginalFile(string Path, OriginalState State, string Dig
     /// <summary>The content to publish in place of the file's own, or null.</summary>
     public byte[]? Merged { get; init; }
 
-    /// <inheritdoc cref="FileComparison.Describe"/>
+    /// <summary>The revision at which this machine got or last fetched the <see cref="Seen"/> content. 0 if unknown.</summary>
+    public int SeenAt { get; init; }
+
+    /// <summary>The changes of other nodes that the file undoes. See <see cref="EntryFile.Describe"/>.</summary>
     public string Undone { get; init; } = "";
+
+    /// <summary>The same for the differences that <see cref="Merged"/> does not apply.</summary>
+    public string LeftOut { get; init; } = "";
+
+    /// <summary>The merge that waits for consent, or null.</summary>
+    public EntryMerge? Conflict { get; init; }
 
     /// <summary>The key of a stale certificate, otherwise null.</summary>
     public string? KeyFile { get; init; }
@@ -45,6 +55,8 @@ internal sealed record OriginalFile(string Path, OriginalState State, string Dig
     public bool IsSuperseded { get; init; }
 
     public bool IsChanged => State is OriginalState.Changed or OriginalState.Diverged;
+
+    public OriginalFile With(MergeConsent consent) => Conflict?.Apply(consent) ?? this;
 
     /// <summary>Returns null for a removed file.</summary>
     public byte[]? ReadForCluster() => State == OriginalState.Removed ? null : Merged ?? Read();
@@ -77,12 +89,17 @@ internal sealed class OriginalFiles(RevisionStore store)
     /// <summary>Returns the files of a bundle, its folders, and any further certificates in them.</summary>
     public List<OriginalFile> Compare(string bundle)
     {
-        var (copies, folders, kinds) =
+        var (copies, folders, kinds, _) =
             store.Versions.FindManifest(bundle) ?? throw RevisionJson.CreateUnreadableError("the running revision");
         var seen = store.SeenFiles;
         var listed = folders.ToDictionary(folder => folder, ListCertificates);
         var paths = copies.Select(copy => copy.Key).Union(listed.Values.SelectMany(files => files));
-        var files = paths.Select(path => Examine(path) with { Kind = kinds.GetValueOrDefault(path, FileKind.Opaque) });
+        var revisions = store.SeenRevisions;
+        var files = paths.Select(Examine).Select(file => file with
+        {
+            Kind = kinds.GetValueOrDefault(file.Path, FileKind.Opaque),
+            SeenAt = FindSeenAt(file, revisions.GetValueOrDefault(file.Path)),
+        });
         return [.. files, .. folders.Select(folder => new OriginalFile(folder, OriginalState.InSync, Missing, Missing))];
 
         OriginalFile Examine(string path)
@@ -105,6 +122,14 @@ internal sealed class OriginalFiles(RevisionStore store)
             var hadCurrent = copies[path].All(copy => copy == last);
             return new(path, hadCurrent ? OriginalState.Changed : OriginalState.Diverged, digest, last);
         }
+    }
+
+    private int FindSeenAt(OriginalFile file, string? stored)
+    {
+        var head = store.History.Head.Number;
+        if (stored?.Split(' ') is [var digest, var number] && int.TryParse(number, CultureInfo.InvariantCulture, out var revision))
+            return digest == file.Seen ? revision : head;
+        return file.State is OriginalState.InSync or OriginalState.Changed ? head : 0;
     }
 
     private static List<string> ListCertificates(string folder) => Directory.Exists(folder)

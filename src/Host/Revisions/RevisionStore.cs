@@ -16,6 +16,7 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     public const string FolderPrefix = "config-", HistoryName = "history.json", CopiesName = "files", ContentsName = "originals";
 
     private const string BaselineName = "own-file.json", SeenName = "originals.json", BundlesName = "bundles";
+    private const string SeenRevisionsName = "originals-revisions.json";
     private const int DigestsFormat = 1;
 
     private readonly ConcurrentDictionary<string, byte[]> _unsaved = [];
@@ -35,7 +36,7 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     public string? WriteError { get; private set; }
 
     /// <summary>The unreadable files that were renamed instead of overwritten.</summary>
-    public IEnumerable<string> Rejected => [.. new[] { HistoryFile, BaselineFile, SeenFile }.SelectMany(RejectedFiles.List)];
+    public IEnumerable<string> Rejected => [.. Records.SelectMany(RejectedFiles.List)];
 
     /// <inheritdoc cref="IgnoredEdits.Baseline"/>
     public Dictionary<string, string>? Baseline => Try(() => ReadDigests(BaselineFile))?.Keys;
@@ -43,10 +44,17 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     /// <summary>For each file that the revision names, the digest of the last content on this machine that needed no publishing.</summary>
     public Dictionary<string, string> SeenFiles => Try(() => ReadDigests(SeenFile))?.Keys ?? [];
 
+    /// <summary>For each file that admits clients, that digest and its <see cref="OriginalFile.SeenAt"/>, separated by a space.</summary>
+    public Dictionary<string, string> SeenRevisions => Try(() => ReadDigests(SeenRevisionsFile))?.Keys ?? [];
+
     /// <summary>The contents for <see cref="SeenFiles"/>.</summary>
     public SeenContents SeenContents => new(Path.Combine(folder, ContentsName), (path, content) => Write(folder, write, path, content));
 
     public FileVersions Versions => LazyInitializer.EnsureInitialized(ref field, () => new FileVersions(this));
+
+    private string[] Records => [HistoryFile, BaselineFile, SeenFile, SeenRevisionsFile];
+
+    private string SeenRevisionsFile => Path.Combine(folder, SeenRevisionsName);
 
     private string SeenFile => Path.Combine(folder, SeenName);
 
@@ -92,9 +100,11 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
 
     public void SaveSeenFiles(Dictionary<string, string> files) => SaveDigests(SeenFile, files.Count > 0 ? files : null);
 
+    public void SaveSeenRevisions(Dictionary<string, string> files) => SaveDigests(SeenRevisionsFile, files.Count > 0 ? files : null);
+
     /// <inheritdoc cref="FileChangeFinder.Find"/>
-    public FileChanges FindChangedFiles(ConfigResult running) =>
-        LazyInitializer.EnsureInitialized(ref _changes, () => new FileChangeFinder(this)).Find(running);
+    public FileChanges FindChangedFiles(ConfigResult running, Deployment? deployment = null) =>
+        LazyInitializer.EnsureInitialized(ref _changes, () => new FileChangeFinder(this)).Find(running, deployment);
 
     public void AddBundle(byte[] bundle) => Enqueue(PathOf(ConfigBundle.IdOf(bundle)), bundle);
 
@@ -157,7 +167,7 @@ internal sealed class RevisionStore(string folder, Action<string, byte[]>? write
     {
         var bundles = Path.Combine(folder, BundlesName);
         List<string?> needed = [.. History.Bundles, running?.Id];
-        foreach (var path in _unsaved.Keys.Except([HistoryFile, BaselineFile, SeenFile]).ExceptBy(needed, Path.GetFileName))
+        foreach (var path in _unsaved.Keys.Except(Records).ExceptBy(needed, Path.GetFileName))
             _unsaved.TryRemove(path, out _);
         Flush();
         // Until the history is written, a restart needs the bundles of the earlier one.

@@ -2,8 +2,21 @@ using HaActors.Actors.Common;
 
 namespace HaActors.Host.Revisions;
 
+/// <summary>The versions of the files that the operator has chosen for a rollback.</summary>
+internal enum RollbackFiles
+{
+    /// <summary>Those of the target, except for what was published separately since, and for deleted users.</summary>
+    Default,
+
+    /// <summary>Those of the target.</summary>
+    Restore,
+
+    /// <summary>The current ones.</summary>
+    Keep,
+}
+
 /// <summary>What a rollback does with the files that the configuration names.</summary>
-/// <param name="Bundle">The bundle to apply. Null if it is the target's own.</param>
+/// <param name="Bundle">The bundle to apply. Null for the nodes' own files.</param>
 /// <param name="Restored">The files that differ from the head's afterward.</param>
 /// <param name="Kept">The files that keep a later version than the target's.</param>
 internal sealed record RollbackPlan(ConfigBundle? Bundle, IReadOnlyList<string> Restored, IReadOnlyList<string> Kept)
@@ -11,41 +24,63 @@ internal sealed record RollbackPlan(ConfigBundle? Bundle, IReadOnlyList<string> 
     /// <summary>A line for each password file, with the target's users that stay deleted.</summary>
     public IReadOnlyList<string> DeletedUsers { get; init; } = [];
 
-    /// <param name="keepsFilesOf">Selects the later revisions whose changes of files stay in effect. Null to keep none.</param>
-    public static RollbackPlan Create(RevisionStore store, RevisionHistory history, Revision target, Func<Revision, bool>? keepsFilesOf)
+    /// <exception cref="RevisionException">No user would be left in a password file.</exception>
+    public static RollbackPlan Create(RevisionStore store, RevisionHistory history, Revision target, RollbackFiles choice)
     {
+        if (target.Bundle.Length == 0 && choice == RollbackFiles.Keep)
+            throw new RevisionException($"-keep-files: in revision {target.Number}, each node reads its own files; choose another");
         if (store.ReadBundle(target.Bundle) is not { } earlier)
             return new RollbackPlan(null, [], []);
 
         var old = earlier.ListFiles();
-        var kept = (keepsFilesOf is null ? [] : FindKeptFiles(store, history, target, keepsFilesOf))
+        var kept = (choice == RollbackFiles.Restore ? [] : FindKeptFiles(store, history, target, KeepsFilesOf))
             .Where(file => Covers(earlier, old, file.Key) && !AreEqual(old.GetValueOrDefault(file.Key), file.Value)).ToDictionary();
         var next = earlier.WithFiles(kept);
-        var head = TryRead(store, history.Head);
+        var head = store.Versions.TryRead(history.Head.Bundle);
         // A deployment can change the text and delete a user at once. If the text is the same, the operator means the files.
-        var deleted = keepsFilesOf is null || head?.HasSameText(earlier) == true ? [] : FindDeletedUsers(store, next);
-        next = next.WithFiles(deleted.ToDictionary(file => file.Key, byte[]? (file) => file.Value.RemoveRestored()));
+        var undoesText = head?.HasSameText(earlier) != true
+            && history.Revisions.Any(later => later.Number > target.Number && later is { TextId: null, IsRollback: false });
+        List<string> deleted = [];
+        if (choice == RollbackFiles.Default && undoesText)
+            next = RemoveDeletedUsers(store, next, target, deleted);
         var files = next.ListFiles();
         var current = head?.ListFiles() ?? [];
         var restored = files.Keys.Union(current.Keys.Where(next.NamesFolderOf)).Except(kept.Keys)
             .Where(path => !AreEqual(files.GetValueOrDefault(path), current.GetValueOrDefault(path)));
-        var bundle = ReferenceEquals(next, earlier) ? null : next;
-        return new RollbackPlan(bundle, [.. restored.Order(StringComparer.Ordinal)], [.. kept.Keys.Order(StringComparer.Ordinal)])
+        return new RollbackPlan(next, [.. restored.Order(StringComparer.Ordinal)], [.. kept.Keys.Order(StringComparer.Ordinal)])
         {
-            DeletedUsers = [.. deleted.Select(file => $"{file.Key}: {NameList.Format(file.Value.Restored)}")],
+            DeletedUsers = deleted,
         };
+
+        // Between two revisions with the same text, only files can be meant.
+        bool KeepsFilesOf(Revision later) =>
+            choice == RollbackFiles.Keep || (history.HasTextOf(target.Id) ? later.IsRenewal : later.TextId is not null);
     }
 
-    /// <summary>Returns the password files of a bundle that would restore a user, by path.</summary>
-    private static Dictionary<string, FileComparison> FindDeletedUsers(RevisionStore store, ConfigBundle bundle)
+    private static ConfigBundle RemoveDeletedUsers(RevisionStore store, ConfigBundle bundle, Revision target, List<string> report)
     {
         var kinds = FileKinds.Of(bundle);
-        return (from file in bundle.ListFiles()
-                where kinds.GetValueOrDefault(file.Key) == FileKind.Passwords
-                let latest = store.Versions.FindLatest(file.Key) ?? file.Value
-                let comparison = new FileComparison(FileKind.Passwords, file.Value, latest, [file.Value])
-                where comparison.Restored.Any()
-                select KeyValuePair.Create(file.Key, comparison)).ToDictionary();
+        Dictionary<string, byte[]?> contents = [];
+        foreach (var (path, content) in bundle.ListFiles().Where(file => kinds.GetValueOrDefault(file.Key) == FileKind.Passwords))
+        {
+            var users = new EntryFile(FileKind.Passwords, content);
+            var latest = new EntryFile(FileKind.Passwords, store.Versions.FindLatest(path) ?? content);
+            var deleted = users.Keys.Except(latest.Keys).ToHashSet();
+            if (deleted.Count == 0)
+                continue;
+            if (deleted.SetEquals(users.Keys))
+            {
+                var command = $"haactors config rollback --to {target.Number}";
+                throw new RevisionException(
+                    $"the rollback would leave no user in {path}, because these were deleted since: {NameList.Format(deleted)}. "
+                    + $"Restore them with {command} --files, or keep the current files with {command} --keep-files. Nothing was changed.");
+            }
+
+            contents[path] = EntryFile.Join(users.Lines.Where(line => !deleted.Contains(line.Key)));
+            report.Add($"{path}: {NameList.Format(deleted)}");
+        }
+
+        return bundle.WithFiles(contents);
     }
 
     /// <summary>Returns the latest content of each kept file, or null for one that was removed from its folder.</summary>
@@ -57,7 +92,7 @@ internal sealed record RollbackPlan(ConfigBundle? Bundle, IReadOnlyList<string> 
         var known = store.ReadBundle(target.Bundle)!.ListFiles();
         foreach (var revision in history.Revisions.Where(each => each.Number > target.Number))
         {
-            if (TryRead(store, revision) is not { } bundle)
+            if (store.Versions.TryRead(revision.Bundle) is not { } bundle)
                 continue;
 
             // The revisions that are missing between two listed ones have changed only files.
@@ -79,9 +114,6 @@ internal sealed record RollbackPlan(ConfigBundle? Bundle, IReadOnlyList<string> 
 
         return kept;
     }
-
-    private static ConfigBundle? TryRead(RevisionStore store, Revision revision) =>
-        revision.Bundle.Length > 0 && store.HasIntactBundle(revision.Bundle) ? store.ReadBundle(revision.Bundle) : null;
 
     private static bool Covers(ConfigBundle bundle, Dictionary<string, byte[]> files, string path) =>
         files.ContainsKey(path) || bundle.NamesFolderOf(path);

@@ -13,6 +13,9 @@ internal sealed record StaleFile(string Description, bool IsCertain)
 {
     private const int MaxListed = 4;
 
+    /// <summary>How to continue without undoing anything.</summary>
+    public string Advice { get; init; } = "Use haactors edit, or start from config export.";
+
     /// <summary>Returns null if nothing would be undone.</summary>
     /// <param name="next">The values of the text.</param>
     /// <param name="origin">The <see cref="Revision.Origin"/> of the text.</param>

@@ -26,6 +26,8 @@ internal static class ConfigPalette
     private static readonly Argument Into = Optional("into", "Write it to this path on the node instead.");
     private static readonly Argument Files =
         Optional("files", "yes: also restore the files that were published separately since, such as password files.", "no", "yes");
+    private static readonly Argument KeepFiles =
+        Optional("keep-files", "yes: restore only the text, and keep the current version of every file.", "no", "yes");
     private static readonly Argument Base = ForEdit("base", "The digest of the version from which the draft began.");
     private static readonly Argument Draft = ForEdit("draft", "A file to read in place of another.");
     private static readonly Argument Replaces = ForEdit("replaces", "The full path of that other file.");
@@ -85,12 +87,13 @@ internal static class ConfigPalette
             [
                 Optional("to", "The revision; 0 for each node's own file. Default: the previous one."),
                 Files,
+                KeepFiles,
                 DryRun,
                 Watch,
                 IfRevision,
                 AllowMinority,
             ],
-            run => CreateCoordinator(run).RollBackAsync(RevisionOf(run, "to"), ReadChangeOptions(run), IsYes(run, Files.Name)))
+            run => CreateCoordinator(run).RollBackAsync(RevisionOf(run, "to"), ReadChangeOptions(run), ReadRollbackFiles(run)))
         {
             ReplacesSettings = true,
             NeedsAuthentication = true,
@@ -186,6 +189,14 @@ internal static class ConfigPalette
         IsInteractive = run.Node.Origin.IsInteractive,
         Watches = IsYes(run, Watch.Name),
         IfRevision = RevisionOf(run, IfRevision.Name),
+    };
+
+    private static RollbackFiles ReadRollbackFiles(Invocation run) => (IsYes(run, Files.Name), IsYes(run, KeepFiles.Name)) switch
+    {
+        (true, true) => throw new RevisionException("-keep-files: cannot be combined with -files"),
+        (true, false) => RollbackFiles.Restore,
+        (false, true) => RollbackFiles.Keep,
+        _ => RollbackFiles.Default,
     };
 
     private static ConfigText LoadConfigText(Invocation run) => (run[File.Name], run[Content.Name]) switch

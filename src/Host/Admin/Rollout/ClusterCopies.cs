@@ -20,7 +20,7 @@ internal sealed class ClusterCopies(Reloader reloader, RolloutAgent agent, Rollo
     {
         var files = Select(ReadHead(await coordinator.GetLatestHistoryAsync()), path);
         var written = files.Where(file => TryWrite(file.Key, file.Value, progress)).Select(file => file.Key).ToList();
-        await agent.RecordOriginalsAsync([]);
+        await agent.RecordOriginalsAsync([], files.Keys);
         return written.Count == 0
             ? new CommandResult(true, $"This node has the cluster's version of {path} already.") { Changed = false }
             : new CommandResult(true, $"Wrote the cluster's version of {NameList.Format(written)}.") { Changed = true };

@@ -36,6 +36,9 @@ internal sealed class FilePublisher(
         // Only a reload that changes something lists the warnings of the configuration.
         if (own.Changed == false && reloader.Loaded.InternalCa?.UnusedFileWarning is { } unused)
             files = files with { Warning = $"{files.Warning}\nnote: {unused}".TrimStart() };
+        // A failure would stop the jobs that reload for another file.
+        if (agent.Follower.DescribeChangedIncludes(copiedFrom: null) is { } includes)
+            files = files with { Warning = $"{files.Warning}\n{includes}".TrimStart() };
         if (files is { Ok: true, Changed: false })
             return own with { Warning = files.Warning };
         reloader.Log(files);
@@ -51,7 +54,7 @@ internal sealed class FilePublisher(
         var changes = await FindChangesAsync();
         if (changes.Errors.Count > 0)
             return new CommandResult(false, string.Join('\n', changes.Errors.Append(result.Text))) { Warning = result.Warning };
-        // A merged password file differs from the cluster's version although its change is in effect.
+        // A merged file differs from the cluster's version although its change is in effect.
         var unused = changes.Stale.ExceptBy(pending, file => file.Path).ToList();
         if (unused.Count == 0)
             return result;

@@ -15,14 +15,14 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
 
     /// <summary>
     /// Finds this node's changed files. They are not in conflict if a node that had the cluster's version has the same content, or if all
-    /// nodes have it.
+    /// nodes have it. Only the former brings a revoked entry back, as the reload of that node would.
     /// </summary>
-    public async Task<FileChanges> FindChangesAsync(ConfigResult running)
+    public async Task<FileChanges> FindChangesAsync(ConfigResult running, Deployment? deployment = null)
     {
-        var changes = running.Overlay is null ? new FileChanges() : follower.Store.FindChangedFiles(running);
-        if (changes.Conflicts.Count is > 0 and <= MaxFiles && await AreSharedAsync(changes.Conflicts))
+        var changes = running.Overlay is null ? new FileChanges() : follower.Store.FindChangedFiles(running, deployment);
+        if (changes.Conflicts.Count is > 0 and <= MaxFiles && await ResolveAsync(changes.Conflicts) is { } resolved)
         {
-            changes.Edited.AddRange(changes.Conflicts);
+            changes.Edited.AddRange(resolved);
             changes.Conflicts.Clear();
         }
 
@@ -35,10 +35,10 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
         var store = follower.Store;
         var files = store.History.Contains(request.Known) ? store.FindChangedFiles(reloader.Loaded).All : [];
         return files.Where(file => request.Digests.GetValueOrDefault(file.Path) == file.Digest)
-            .ToDictionary(file => file.Path, file => file.State is OriginalState.InSync or OriginalState.Changed);
+            .ToDictionary(file => file.Path, file => file is { State: OriginalState.InSync or OriginalState.Changed, Conflict: null });
     }
 
-    private async Task<bool> AreSharedAsync(List<OriginalFile> files)
+    private async Task<List<OriginalFile>?> ResolveAsync(List<OriginalFile> files)
     {
         var settings = reloader.Current.Services;
         var digests = files.DistinctBy(file => file.Path).ToDictionary(file => file.Path, file => file.Digest);
@@ -48,7 +48,10 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
         var responses = await Task.WhenAll(peers.Select(async peer => (await network.SendAsync(peer, request)).SameFiles ?? []));
         var roster = await node.GetRosterAsync(settings);
         var areAllAsked = responses.Length > 0 && roster.Stopped.Count == 0 && !roster.Expected.Except(members).Any();
-        return digests.Keys.All(path =>
-            responses.Any(same => same.GetValueOrDefault(path)) || (areAllAsked && responses.All(same => same.ContainsKey(path))));
+        if (!digests.Keys.All(path => IsBasedOnCluster(path) || (areAllAsked && responses.All(same => same.ContainsKey(path)))))
+            return null;
+        return files.ConvertAll(file => file.With(IsBasedOnCluster(file.Path) ? MergeConsent.Explicit : MergeConsent.SameOnAllNodes));
+
+        bool IsBasedOnCluster(string path) => responses.Any(same => same.GetValueOrDefault(path));
     }
 }

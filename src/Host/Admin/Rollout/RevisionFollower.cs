@@ -80,14 +80,20 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
 
     /// <summary>Records which versions this machine has, so that a change right afterward is known to begin from them.</summary>
     /// <param name="supplied">The digests of the files that the cluster has just read here. They may have changed again already.</param>
-    public void RecordOriginals(Dictionary<string, string> supplied)
+    /// <param name="fetched">The files whose next change begins from the head, even if the fetch has left them as they were.</param>
+    public void RecordOriginals(Dictionary<string, string> supplied, IEnumerable<string> fetched)
     {
+        Store.SaveSeenRevisions(Store.SeenRevisions.ExceptBy(fetched, file => file.Key).ToDictionary());
         if (supplied.Count > 0)
             Store.SaveSeenFiles(supplied.UnionBy(Store.SeenFiles, file => file.Key).ToDictionary());
         // The files of a trial are not the cluster's version yet.
         if (Running == Store.History.Head.Bundle)
             UpdateChangedFiles();
     }
+
+    /// <inheritdoc cref="CopiedIncludes.DescribeChanges"/>
+    public string? DescribeChangedIncludes(string? copiedFrom) =>
+        Running.Length == 0 ? null : CopiedIncludes.DescribeChanges(Store.Versions.FindManifest(Running)?.Includes ?? [], copiedFrom);
 
     private async Task RunHeadAsync(ConfigResult? beforeTrial)
     {
@@ -124,9 +130,11 @@ internal sealed class RevisionFollower(Reloader reloader, IRolloutNetwork networ
     {
         var changes = Store.FindChangedFiles(reloader.Loaded);
         Store.SaveSeenFiles(changes.Seen);
+        Store.SaveSeenRevisions(changes.SeenRevisions);
         Store.SeenContents.Update(changes.All);
         HasRenewals = changes.Renewed.Count > 0;
         status.ReportChangedFiles(changes);
+        status.ReportChangedIncludes(DescribeChangedIncludes(reloader.Current.Services.Node.Name));
     }
 
     private static async Task<string?> TryAsync(Func<Task> step)

@@ -72,6 +72,8 @@ internal sealed class RevisionStatus(NodeProblems problems)
             ReportRenewalFailure(null);
     }
 
+    public void ReportChangedIncludes(string? message) => Set(ProblemKind.IgnoredEdit, message, "includes");
+
     public void ReportRenewalFailure(string? failure) =>
         Set(
             ProblemKind.IgnoredEdit,

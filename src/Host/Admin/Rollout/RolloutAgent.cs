@@ -133,9 +133,9 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     }
 
     /// <inheritdoc cref="RevisionFollower.RecordOriginals"/>
-    public Task RecordOriginalsAsync(Dictionary<string, string> supplied) => RunExclusiveAsync(() =>
+    public Task RecordOriginalsAsync(Dictionary<string, string> supplied, params IEnumerable<string> fetched) => RunExclusiveAsync(() =>
     {
-        Follower.RecordOriginals(supplied);
+        Follower.RecordOriginals(supplied, fetched);
         return Task.CompletedTask;
     });
 

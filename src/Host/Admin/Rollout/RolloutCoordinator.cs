@@ -67,6 +67,7 @@ internal sealed class RolloutCoordinator(
             Origin = history.Head.Origin,
             KeepsText = true,
             Supplied = areOriginals ? WithOwnDigests(FindNewFiles(bundle), changed) : [],
+            Taken = changed,
             UndoneFiles = options.Issuer == Revision.RenewalIssuer ? null : DescribeUndone(changed),
         });
         return result.Changed == true ? result with { Text = $"Published {names}. {result.Text}" } : result;
@@ -74,9 +75,8 @@ internal sealed class RolloutCoordinator(
 
     /// <summary>Applies the configuration of an earlier revision as a new revision.</summary>
     /// <param name="number">Null for the previous revision; 0 for the nodes' own files.</param>
-    /// <param name="restoresFiles">True to restore also the files that were published separately since.</param>
-    public Task<CommandResult> RollBackAsync(int? number, RolloutOptions options, bool restoresFiles = false) =>
-        Files.BetweenPublicationsAsync(() => RollBackOnceAsync(number, restoresFiles, options));
+    public Task<CommandResult> RollBackAsync(int? number, RolloutOptions options, RollbackFiles files = RollbackFiles.Default) =>
+        Files.BetweenPublicationsAsync(() => RollBackOnceAsync(number, files, options));
 
     /// <summary>Ends a conflict with a revision that descends from all forks and has the configuration of one side.</summary>
     /// <param name="keep">The id of that side's latest revision, or <see cref="Current"/>.</param>
@@ -147,22 +147,33 @@ internal sealed class RolloutCoordinator(
     {
         var history = await GetLatestHistoryAsync();
         var text = load();
-        var origin = ExportedText.Find(text.Text)?.OriginOf(reloader.Current.Services.Node.Name, text.FullPath);
-        var changes = await agent.Originals.FindChangesAsync(reloader.Loaded);
-        var current = ReadHead()?.ListFiles() ?? [];
+        var export = ExportedText.Find(text.Text);
+        if (export is not null)
+            text = TextVariables.Choose(text, export, Store, options.Progress);
+        var origin = export?.OriginOf(reloader.Current.Services.Node.Name, text.FullPath);
         var isEdit = EditDraft.Matches(text.FullPath, options.Comment);
+        var deployment = new Deployment(export?.Number);
+        var changes = await agent.Originals.FindChangesAsync(reloader.Loaded, isEdit ? null : deployment);
+        var current = ReadHead()?.ListFiles() ?? [];
         if (isEdit)
             changes = LeaveOutChangedFiles(changes, current, options);
         var built = await agent.WithoutPruningAsync(() => origin is null ? BuildBundle(text) : BuildExportedBundle(text, changes, current));
+        var root = ConfigTree.Parse(text, [])!;
+        if (isEdit && CopiedIncludes.DescribeCopying(text) is { } copying)
+        {
+            options.Progress(copying);
+            var marks = CopiedIncludes.Mark(text, reloader.Current.Services.Node.Name);
+            built = built with { Text = ExportedText.WriteShared(root, text, marks) };
+        }
+
         // Any other text has just been validated with this node's own files.
         if (origin is not null)
             RevisionException.ThrowIfAny(changes.ListRefusalsFor(built));
-        var files = new AppliedFiles(Store.Versions, current, isExport: origin is not null, isForced: options.AllowsRemoval);
+        var files = new AppliedFiles(Store.Versions, current, deployment, isForced: options.AllowsRemoval);
         var bundle = files.Choose(built, changes);
         // A script that applies the same values again changes nothing, even if a generated comment differs.
         if (origin is null && ReadHead() is { } same && same.HasSameContent(bundle))
             bundle = same;
-        var root = ConfigTree.Parse(text, [])!;
         foreach (var warning in RepeatedKeys.FindWarnings(text).Concat(ReplacedRules.FindWarnings(text, root)))
             options.Progress($"note: {warning}");
         if (bundle.FileSets.Count > 0)
@@ -176,12 +187,13 @@ internal sealed class RolloutCoordinator(
             Origin = origin,
             KeepsText = ReadHead() is { } head && head.HasSameText(bundle),
             Supplied = WithOwnDigests(origin is null ? built.ListDigests() : FindNewFiles(bundle), files.Taken),
+            Taken = files.Taken,
             UndoneFiles = DescribeUndone(files.Taken),
         });
         return result.Ok ? AddWarnings(result, files.Warning) : result;
     }
 
-    private async Task<CommandResult> RollBackOnceAsync(int? number, bool restoresFiles, RolloutOptions options)
+    private async Task<CommandResult> RollBackOnceAsync(int? number, RollbackFiles files, RolloutOptions options)
     {
         var history = await GetLatestHistoryAsync();
         var target = (number is { } given ? history.Find(given) : history.Previous)
@@ -193,9 +205,7 @@ internal sealed class RolloutCoordinator(
                 $"the previous revision, {target.Number}, has the current configuration; see config history and choose one with -to");
         }
 
-        // Between two revisions with the same text, only files can be meant.
-        var undoesPublications = number is null || history.HasTextOf(target.Id);
-        var plan = RollbackPlan.Create(Store, history, target, restoresFiles ? null : KeepsFilesOf);
+        var plan = RollbackPlan.Create(Store, history, target, files);
         options.Progress(target.Bundle.Length == 0
             ? "Restoring each node's own file, and its own versions of the files that it names"
             : $"Restoring cluster revision {target.Number}");
@@ -210,10 +220,8 @@ internal sealed class RolloutCoordinator(
         }
 
         var comment = $"{Revision.RollbackComment}{target.Number}";
-        var change = new Change(history, target.Bundle, options with { AllowsRemoval = true, Comment = comment });
+        var change = new Change(history, target.Bundle, options with { AllowsRemoval = true, Comment = comment }) { IsRollback = true };
         return await (plan.Bundle is null ? RollOutAsync(change) : OfferAsync(plan.Bundle, change));
-
-        bool KeepsFilesOf(Revision later) => undoesPublications ? later.IsRenewal : later.TextId is not null;
     }
 
     /// <summary>An edit of the text takes only the certificates that are new in a folder, which a new site may need.</summary>
@@ -261,12 +269,12 @@ internal sealed class RolloutCoordinator(
     private Dictionary<string, string> FindNewFiles(ConfigBundle bundle) =>
         bundle.ListDigests().Except(ReadHead()?.ListDigests() ?? []).ToDictionary();
 
-    private ConfigBundle? ReadHead() =>
-        Store.History.Head.Bundle is { Length: > 0 } head && Store.HasIntactBundle(head) ? Store.ReadBundle(head) : null;
+    private ConfigBundle? ReadHead() => Store.Versions.TryRead(Store.History.Head.Bundle);
 
     private async Task<CommandResult> OfferAsync(ConfigBundle bundle, Change change)
     {
-        var encoded = RevisionJson.Encode(bundle);
+        var deployed = change.IsRollback || change.Options.IsPublication ? null : change.Supplied;
+        var encoded = RevisionJson.Encode(new FileLogBuilder(Store.Versions, change.Base).AddLogs(bundle, change.IsRollback, deployed));
         var id = ConfigBundle.IdOf(encoded);
         if (!agent.Offers.TryAdd(id, encoded))
         {
@@ -280,7 +288,10 @@ internal sealed class RolloutCoordinator(
             var result = await RollOutAsync(change with { Bundle = id });
             if (result.Changed == true)
                 await agent.RecordOriginalsAsync(change.Supplied);
-            return result.Ok && change.UndoneFiles is { } undone ? AddWarnings(result, $"Warning: the change {undone}.") : result;
+            else if (result.Ok && !change.Options.IsDryRun && change.Taken.Count > 0)
+                await agent.RecordOriginalsAsync(WithOwnDigests([], change.Taken));
+            var undone = change.UndoneFiles is null ? null : $"Warning: the change {change.UndoneFiles}.";
+            return result.Ok ? AddWarnings(result, undone, FileChanges.DescribeLeftOut(change.Taken)) : result;
         }
         finally
         {
@@ -379,7 +390,7 @@ internal sealed class RolloutCoordinator(
         if (change.Options.AllowsRemoval)
             return null;
         if (change.StaleFile is { } stale && (stale.IsCertain || change.Options.IsInteractive))
-            return $"{stale.Description}\nUse haactors edit, or start from config export. To undo the change, add --allow-removal.";
+            return $"{stale.Description}\n{stale.Advice} To undo the change, add --allow-removal.";
         if (removed.Guarded.Count > 0)
             return $"The change removes addresses or frontends. {Consent}";
         return removed.Noted.Count > 0 && change.Options.IsInteractive ? $"The change removes ports or sites. {Consent}" : null;
@@ -482,6 +493,11 @@ internal sealed class RolloutCoordinator(
 
         /// <inheritdoc cref="Revision.Origin"/>
         public string? Origin { get; init; }
+
+        /// <summary>The files of this machine that the change publishes.</summary>
+        public IReadOnlyList<OriginalFile> Taken { get; init; } = [];
+
+        public bool IsRollback { get; init; }
 
         /// <summary>True if only files change.</summary>
         public bool KeepsText { get; init; }

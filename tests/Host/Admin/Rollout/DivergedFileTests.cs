@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Revisions;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
 
@@ -32,14 +33,14 @@ public sealed partial class DivergedFileTests : IDisposable
     [InlineData(Users, "al=1 bob=1", "al=2 bob=1", "al=1 bob=1 cy=1", "al=2 bob=1 cy=1")]
     [InlineData(Users, "al=1 bob=1", "al=2 bob=1", "al=1", "al=2")]
     [InlineData(Users, "al=1 bob=1", "al=1", "al=1 cy=1", "al=1 cy=1")]
-    [InlineData(Users, "al=1 bob=1", "al=1", "al=2 bob=1", null)]
-    [InlineData(Rule, "al=1 bob=1", "al=1", "al=2 bob=1", null)]
+    [InlineData(Users, "al=1 bob=1", "al=1", "al=2 bob=1", "al=2")]
+    [InlineData(Rule, "al=1 bob=1", "al=1", "al=2 bob=1", "al=2")]
     [InlineData(Users, "al=1 bob=1", "al=1", "al=1 bob=2", null)]
-    [InlineData(Users, "al=1", "al=1 bob=1", "al=2", null)]
-    [InlineData(Allowed, "::1 ::2", "::1", "::1 ::2/128 ::3", null)]
-    [InlineData(Allowed, "::1", "::1 ::2", "::1 ::3", "::1 ::3")]
+    [InlineData(Users, "al=1", "al=1 bob=1", "al=2", "al=2 bob=1")]
+    [InlineData(Allowed, "::1 ::2", "::1", "::1 ::2/128 ::3", "::1 ::3")]
+    [InlineData(Allowed, "::1", "::1 ::2", "::1 ::3", "::1 ::3 ::2")]
     [InlineData(Banned, "::1 ::2", "::1", "::1 ::2 ::3", "::1 ::2 ::3")]
-    public async Task Change_conflicts_only_if_it_undoes_access(string line, string start, string first, string second, string? expected)
+    public async Task Change_is_merged_if_the_file_grants_access(string line, string start, string first, string second, string? expected)
     {
         await StartAsync(line, start);
         await ReloadAsync(H1, first);
@@ -64,16 +65,16 @@ public sealed partial class DivergedFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("al=0 bob=3", true, "al=0")]
-    [InlineData("al=3 bob=3", true, "al=3")]
-    [InlineData("al=0 bob=3 cy=3", false, "al=0 bob=3 cy=3")]
-    public async Task Deletion_that_recreates_an_earlier_version_affects_only_that_user(string other, bool isApplied, string expected)
+    [InlineData("al=0 bob=3", "al=0")]
+    [InlineData("al=3 bob=3", "al=3")]
+    [InlineData("al=0 bob=3 cy=3", "al=0 cy=3")]
+    public async Task Deletion_that_recreates_an_earlier_version_affects_only_that_user(string other, string expected)
     {
         await StartAsync(Users, "al=0");
         await ReloadAsync(H1, "al=0 bob=1");
         await ReloadAsync(H3, other);
 
-        Assert.Equal(isApplied, (await ReloadAsync(H1, "al=0")).Ok);
+        Assert.True((await ReloadAsync(H1, "al=0")).Ok);
 
         Assert.Equal(expected, InEffect);
     }
@@ -127,19 +128,19 @@ public sealed partial class DivergedFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true, "al=1 cy=1", true, "al=2 cy=1")]
-    [InlineData(false, "al=1 cy=1", true, "al=2 cy=1")]
-    [InlineData(true, "al=1 bob=1", true, "al=2")]
-    [InlineData(false, "al=1 bob=1", false, "al=2")]
-    [InlineData(true, "al=1 bob=1 cy=1", false, "al=2")]
-    public async Task Deployment_includes_a_change_and_names_the_users_of_a_stale_file(bool isExport, string users, bool ok, string after)
+    [InlineData(true, "al=1 cy=1", "al=2 cy=1")]
+    [InlineData(false, "al=1 cy=1", "al=2 cy=1")]
+    [InlineData(true, "al=1 bob=1", "al=2")]
+    [InlineData(false, "al=1 bob=1", "al=2")]
+    [InlineData(true, "al=1 bob=1 cy=1", "al=2 cy=1")]
+    public async Task Deployment_includes_a_change_and_names_the_users_of_a_stale_file(bool isExport, string users, string after)
     {
         await StartAsync(Users, "al=1 bob=1");
         await ReloadAsync(H1, "al=2");
 
         var result = await DeployAsync(H3, users, isExport);
 
-        Assert.Equal((ok, after), (result.Ok, InEffect));
+        Assert.Equal((true, after), (result.Ok, InEffect));
         Assert.Equal(users.Contains("bob"), $"{result.Text}{result.Warning}".Contains("restores bob"));
     }
 
@@ -180,7 +181,7 @@ public sealed partial class DivergedFileTests : IDisposable
         await StartAsync(Users, "al=1 bob=1");
         await DeployAsync(H1, "al=1 cy=1", isExport: changesText);
 
-        Assert.True((await H1.Coordinator.RollBackAsync(null, _cluster.Options, withFiles)).Ok);
+        Assert.True((await H1.Coordinator.RollBackAsync(null, _cluster.Options, withFiles ? RollbackFiles.Restore : default)).Ok);
 
         Assert.Equal(expected, InEffect);
         Assert.Equal(!expected.Contains("bob"), _cluster.Progress.Any(line => line.EndsWith($"{Named}: bob", StringComparison.Ordinal)));
@@ -190,11 +191,11 @@ public sealed partial class DivergedFileTests : IDisposable
     public async Task Rollback_names_the_command_that_restores_the_users_afterwards()
     {
         await StartAsync(Users, "al=1 bob=1");
-        await DeployAsync(H1, "cy=1", isExport: true);
+        await DeployAsync(H1, "al=1 cy=1", isExport: true);
         await H1.Coordinator.RollBackAsync(null, _cluster.Options);
         Assert.Contains(_cluster.Progress, line => line.Contains("config rollback --to 1 --files"));
 
-        Assert.True((await H1.Coordinator.RollBackAsync(1, _cluster.Options, restoresFiles: true)).Ok);
+        Assert.True((await H1.Coordinator.RollBackAsync(1, _cluster.Options, RollbackFiles.Restore)).Ok);
 
         Assert.Equal("al=1 bob=1", InEffect);
     }

@@ -34,9 +34,10 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
-    public async Task Change_of_an_old_version_is_refused_and_reported_until_the_file_is_fetched()
+    public async Task New_password_for_a_deleted_user_is_refused_and_reported_until_the_file_is_fetched()
     {
         await DeleteBobAsync(leftOnH3: "alice bob carol");
+        ChangePasswordOfBob();
 
         Assert.Contains("did not begin from the cluster's version", (await H3.ReloadAsync()).Text);
         Assert.False((await H3.Coordinator.ReloadAsync("h3", _cluster.Options with { IsDryRun = true })).Ok);
@@ -57,6 +58,7 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     public async Task Content_that_a_node_with_the_current_version_has_too_is_published()
     {
         await DeleteBobAsync(leftOnH3: "alice bob carol");
+        ChangePasswordOfBob();
         _cluster.HaveSameFiles = true;
 
         Assert.True((await H3.ReloadAsync()).Ok);
@@ -72,6 +74,7 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
         Assert.True((await ReplaceWithDraftAsync("alice")).Ok);
         _cluster.HaveSameFiles = true;
         Write("alice bob dave");
+        ChangePasswordOfBob();
         H3.IsUp = areAllUp;
 
         Assert.Equal(areAllUp, (await H1.ReloadAsync()).Ok);
@@ -106,9 +109,10 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData("alice bob")]
     [InlineData("alice bob carol")]
-    public async Task Apply_does_not_bring_an_old_version_back_without_consent(string left)
+    public async Task Apply_of_a_new_password_for_a_deleted_user_needs_consent(string left)
     {
         await DeleteBobAsync(left);
+        ChangePasswordOfBob();
 
         Assert.Contains("--allow-removal", (await _cluster.ApplyAsync(3, Line, via: 2)).Text);
         Assert.Equal("alice", Users);
@@ -141,6 +145,17 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Consent_to_removals_does_not_restore_a_separately_deleted_user()
+    {
+        await DeleteBobAsync(leftOnH3: "alice bob carol");
+
+        var result = await _cluster.ApplyAsync(3, Line, _cluster.Options with { AllowsRemoval = true }, via: 2);
+
+        Assert.Contains("restores bob", result.Warning);
+        Assert.Equal("alice carol", Users);
+    }
+
+    [Fact]
     public async Task Edit_that_names_the_file_under_another_key_uses_the_version_of_the_cluster()
     {
         await DeleteBobAsync(leftOnH3: "alice bob");
@@ -162,7 +177,7 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
         await _cluster.ApplyAsync(3, Line);
         await PublishAsync("alice");
 
-        Assert.True((await H3.Coordinator.RollBackAsync(1, _cluster.Options, restoresFiles)).Ok);
+        Assert.True((await H3.Coordinator.RollBackAsync(1, _cluster.Options, restoresFiles ? RollbackFiles.Restore : default)).Ok);
 
         Assert.Equal([2, 2, 2], _cluster.Weights);
         Assert.Equal(expected, Users);
@@ -190,15 +205,15 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
-    public async Task Change_of_a_version_that_was_rolled_back_is_refused()
+    public async Task Change_of_a_version_that_was_rolled_back_applies_only_that_change()
     {
         await PublishAsync("alice bob mallory");
         await H1.Coordinator.RollBackAsync(null, _cluster.Options);
         Write("alice bob mallory carol");
 
-        Assert.False((await H1.ReloadAsync()).Ok);
+        Assert.True((await H1.ReloadAsync()).Ok);
 
-        Assert.Equal("alice bob", Users);
+        Assert.Equal("alice bob carol", Users);
     }
 
     [Fact]
@@ -217,6 +232,8 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     private static string Format(string users) => string.Concat(users.Split(' ').Select(user => $"{user}:{Hash}\n"));
 
     private void Write(string users) => File.WriteAllText(UserFile, Format(users));
+
+    private void ChangePasswordOfBob() => File.WriteAllText(UserFile, File.ReadAllText(UserFile).Replace("bob:$5$salt", "bob:$5$next"));
 
     private async Task PublishAsync(string users)
     {

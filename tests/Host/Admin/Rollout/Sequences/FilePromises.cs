@@ -22,7 +22,15 @@ internal sealed record Intent(ImmutableHashSet<Client> From, ImmutableHashSet<Cl
     public bool MayBeLeftOut { get; init; }
 }
 
-/// <summary>Checks the promises of docs/reference/revisions.md by who is admitted and who is blocked after each command.</summary>
+/// <summary>
+/// Checks four promises by who is admitted and who is blocked after each command. The earlier one wins a conflict.
+/// <list type="number">
+/// <item>What was revoked stays revoked.</item>
+/// <item>A command that succeeds has applied what its operator changed.</item>
+/// <item>A rollback can be undone, and does not lock everyone out.</item>
+/// <item>Unattended jobs keep working. A refusal changes nothing, and names a command that resolves it.</item>
+/// </list>
+/// </summary>
 internal sealed class FilePromises(FileSite site, Action<string> log)
 {
     /// <summary>The clients that an operator has removed, and that none has admitted again.</summary>

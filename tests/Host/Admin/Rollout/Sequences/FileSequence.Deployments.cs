@@ -44,7 +44,7 @@ internal sealed partial class FileSequence
         return DeployAsync("deployment", node, ChangeSource());
     }
 
-    /// <summary>Checks out the files on one node and applies them. After a refusal, the operator corrects the source and consents.</summary>
+    /// <summary>Checks out the files on one node and applies them. After a refusal, the operator corrects them and consents.</summary>
     private async Task DeployAsync(string name, Node node, Intent intent, bool isRepeated = false)
     {
         var own = _site.ReadAccess(node) ?? [];

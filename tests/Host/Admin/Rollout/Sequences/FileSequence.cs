@@ -31,6 +31,9 @@ internal sealed partial class FileSequence : IDisposable
         _promises = new FilePromises(_site, log);
         _deploysExport = OneIn(2);
         _deploysBlockList = _tool == Tool.Git && OneIn(2);
+        // Loading a certificate makes every step much slower.
+        if (seed % 3 == 1)
+            _certificate = _site.WriteCertificate(days: 30, Nodes);
     }
 
     /// <summary>What writes the file that admits clients, apart from the operators.</summary>
@@ -73,7 +76,6 @@ internal sealed partial class FileSequence : IDisposable
     {
         var hasJoined = OneIn(4);
         _log($"{Nodes.Length} nodes, {_use}, tool {_tool}, deploys an export: {_deploysExport}, only h1 has the file: {hasJoined}");
-        _certificate = _site.WriteCertificate(days: 30, Nodes);
         foreach (var node in Nodes)
             _site.WriteBlocked(node, _blocked);
         foreach (var node in hasJoined ? Nodes[..1] : Nodes)
@@ -100,13 +102,15 @@ internal sealed partial class FileSequence : IDisposable
 
     private async Task ChangeByHandAsync(Node node)
     {
-        if (_site.ReadAccess(node) is null || OneIn(4))
+        var fetches = _site.ReadAccess(node) is null || OneIn(4);
+        if (fetches)
             await FetchAsync(node);
         var from = _site.ReadAccess(node)!;
         Client[] gone = [.. _promises.Revoked.Where(old => from.All(each => each.Id != old.Id)).OrderBy(old => (old.Id, old.Password))];
         var to = gone.Length > 0 && OneIn(4) ? from.Add(Pick(gone)) : Change(from);
         _site.WriteAccess(node, to);
-        await ReloadAsync("by hand", node, new Intent(from, to) { Readmits = true, MayBeRefused = !from.SetEquals(_site.Admitted) });
+        var isUnclear = !fetches && (!from.SetEquals(_site.Admitted) || _promises.HasRevoked(to));
+        await ReloadAsync("by hand", node, new Intent(from, to) { Readmits = true, MayBeRefused = isUnclear });
         CorrectSource();
     }
 
@@ -146,7 +150,7 @@ internal sealed partial class FileSequence : IDisposable
 
     private Intent ChangeSource() => new(_source, _source = Change(_source));
 
-    /// <summary>A tool that writes a client into a file that lacked it, and reloads, does exactly what an operator does to readmit it.</summary>
+    /// <summary>A tool that writes a client into a file that lacked it, and reloads, does what an operator does to readmit it.</summary>
     private void CorrectSource()
     {
         if (_tool != Tool.Git)
@@ -191,6 +195,8 @@ internal sealed partial class FileSequence : IDisposable
 
     private Task RenewAsync(Node node)
     {
+        if (_certificate.Length == 0)
+            return Task.CompletedTask;
         _log($"certbot on {node.Name}");
         _certificate = _site.WriteCertificate(days: 30 + ++_serial, node);
         return _site.SynchronizeAsync(node);

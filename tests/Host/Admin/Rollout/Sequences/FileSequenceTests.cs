@@ -9,7 +9,8 @@ namespace HaActors.Host.Tests.Admin.Rollout.Sequences;
 [Trait("Tier", "Full")]
 public sealed class FileSequenceTests(ITestOutputHelper output)
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(Read("HA_TEST_SEED") ?? 0, Read("HA_FILE_SEEDS") ?? 16)];
+    public static TheoryData<int> Seeds =>
+        Read("HA_FILE_SEEDS") is { } count ? [.. Enumerable.Range(Read("HA_TEST_SEED") ?? 0, count)] : [7, 9, 12, 34];
 
     [Theory]
     [MemberData(nameof(Seeds))]

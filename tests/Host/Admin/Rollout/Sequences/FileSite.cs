@@ -35,6 +35,7 @@ internal sealed class FileSite : IDisposable
 
     private readonly AccessUse _use;
     private readonly TestCa _ca = new();
+    private string _tlsKeys = "";
 
     public FileSite(int size, AccessUse use)
     {
@@ -55,7 +56,7 @@ internal sealed class FileSite : IDisposable
 
     public int Blocked => Parse(Agree(services => $"{services.Clients.Banned.Single()}")).Id;
 
-    public string Certificate => Agree(services => services.Frontends[0].Tls!.Certificates[0].Origin!.Pem!.Chain.TrimEnd());
+    public string Certificate => Agree(services => services.Frontends[0].Tls?.Certificates[0].Origin!.Pem!.Chain.TrimEnd() ?? "");
 
     private string Folder => $"{Cluster.Files.Folder}/etc";
 
@@ -70,7 +71,7 @@ internal sealed class FileSite : IDisposable
     public string TextOf(int release) => $"""
         {Shared(release)}{AccessKeys}
         ha.clients.banned = ["{Folder}/blocked"]
-        ha.frontends.www.tls.certificates = ["{Folder}/site.pem"]
+        {_tlsKeys}
 
         """;
 
@@ -88,6 +89,7 @@ internal sealed class FileSite : IDisposable
 
     public string WriteCertificate(int days, params Node[] nodes)
     {
+        _tlsKeys = $"ha.frontends.www.tls.certificates = [\"{Folder}/site.pem\"]";
         var issued = _ca.Issue("shop.test", validFor: TimeSpan.FromDays(days));
         var chain = File.ReadAllText(issued.Certificate);
         foreach (var node in nodes)
@@ -110,7 +112,7 @@ internal sealed class FileSite : IDisposable
         RunAsync(node, () => node.Coordinator.Copies.ReplaceAsync(AccessFile, Cluster.Options));
 
     public Task<CommandResult> RollBackAsync(Node node, int? to = null, bool withFiles = false) =>
-        RunAsync(node, () => node.Coordinator.RollBackAsync(to, Cluster.Options, withFiles));
+        RunAsync(node, () => node.Coordinator.RollBackAsync(to, Cluster.Options, withFiles ? RollbackFiles.Restore : default));
 
     /// <summary>Runs <c>haactors edit FILE</c>.</summary>
     public Task<CommandResult> EditAsync(Node node, IEnumerable<Client> clients)
@@ -155,7 +157,7 @@ internal sealed class FileSite : IDisposable
         File.WriteAllBytes(path, content);
     }
 
-    private static IEnumerable<string> ListAdmitted(NodeConfiguration services) => services.Frontends[0].Http.Rules switch
+    private static IEnumerable<string> ListAdmitted(NodeConfiguration services) => services.Frontends[0].Http!.Rules switch
     {
         [{ Action: HttpAction.BasicAuth auth }] => auth.Users.Hashes.Select(user => $"{user.Key}:{user.Value}"),
         [{ When: HttpCondition.Not { Part: HttpCondition.Source source } }] => source.Networks.Select(network => $"{network}"),

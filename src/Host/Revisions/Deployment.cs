@@ -1,0 +1,16 @@
+namespace HaActors.Host.Revisions;
+
+/// <summary>A <c>config apply</c>. Its files also replace what earlier deployments have changed, through whichever node.</summary>
+/// <param name="ExportedAt">The number of the revision from which its text was exported, or null.</param>
+internal sealed record Deployment(int? ExportedAt)
+{
+    public bool IsExport => ExportedAt is not null;
+
+    /// <summary>
+    /// An export stands for the cluster's files as they were then, so an unchanged file undoes nothing before it. The exception is the
+    /// file of a deployment that was rolled back.
+    /// </summary>
+    /// <param name="isRepeated">See <see cref="FileLog.HasRolledBack"/>.</param>
+    public bool Overrides(ChangeCause cause, OriginalFile file, bool isRepeated) =>
+        cause.Deployed is not null && (!IsExport || file.IsChanged || cause.Revision > ExportedAt || (isRepeated && cause.IsRolledBack));
+}

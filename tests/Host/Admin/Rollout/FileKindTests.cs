@@ -1,0 +1,48 @@
+using HaActors.Host.Revisions;
+
+namespace HaActors.Host.Tests.Admin.Rollout;
+
+/// <summary>Which files admit clients, and are therefore merged.</summary>
+public sealed class FileKindTests : IDisposable
+{
+    private const string Site =
+        "ha.frontends.sites-http.bind = \"127.0.0.1:18081\", ha.sites.\"a.test\" { to = \"10.0.0.21:80\", https = off";
+
+    private readonly RolloutCluster _cluster = new(count: 1);
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData("deny unless { src -f FILE }", true)]
+    [InlineData("deny if { path-beg /admin } !{ src -f FILE }", true)]
+    [InlineData("deny if not ({ ssl-fc } or { hdr(x-key) -f FILE })", true)]
+    [InlineData("allow if { src -f FILE }", true)]
+    [InlineData("return 401 unless { query(key) -M -f FILE }", true)]
+    [InlineData("deny unless { hdr(x-key),map(FILE) -m found }", true)]
+    [InlineData("use_backend app if { src -f FILE }", true)]
+    [InlineData("use-backend app if { host -f FILE }", false)]
+    [InlineData("deny if { src -f FILE }", false)]
+    [InlineData("deny if !({ ssl-fc }) { src -f FILE }", false)]
+    [InlineData("deny unless !{ src -f FILE }", false)]
+    [InlineData("return 503 if { src -f FILE }", false)]
+    [InlineData("set-header X-Site %[path,map(FILE)]", false)]
+    public Task List_in_a_rule_admits_by_its_action_and_negations(string rule, bool admits) =>
+        AssertKindAsync($"ha.frontends.www.rules = [\"{rule}\"]", admits);
+
+    [Theory]
+    [InlineData("ha.frontends.www { acls.a = [\"src ::1\", \"src -f FILE\"], connection-rules = [\"reject unless a\"] }", true)]
+    [InlineData("ha.frontend-defaults.acls.a = \"src -f FILE\", ha.frontends.www.rules = [\"deny if !a\"]", true)]
+    [InlineData(Site + ", backend.acls.a = \"src -f FILE\", paths.\"/x\".rules = [\"deny unless a\"] }", true)]
+    [InlineData(Site + ", backend.acls.a = \"src ::1\", rules = [\"allow if a\"] }, ha.frontends.www.acls.a = \"src -f FILE\"", false)]
+    public Task List_in_an_acl_admits_by_the_rules_that_use_it(string keys, bool admits) => AssertKindAsync(keys, admits);
+
+    private async Task AssertKindAsync(string keys, bool admits)
+    {
+        var file = _cluster.Files.Write("list", "10.0.0.1 #office");
+        Assert.True((await _cluster.ApplyAsync(2, keys.Replace("FILE", file))).Ok);
+
+        var follower = _cluster.Nodes[0].Agent.Follower;
+
+        Assert.Equal(admits, follower.Store.Versions.FindManifest(follower.Running)!.Kinds[file].GrantsAccess());
+    }
+}
