@@ -147,6 +147,7 @@ internal sealed partial class RouteReader(
             Own = Entries.Any() ? ReadOwnKeys(defaults) : null,
         };
         var rate = ReadRateLimit();
+        var isLogged = section.GetBool("log");
         if (parent is not null)
             section.RejectUnknownKeys();
         var part = new SitePath(path.Text, Name)
@@ -154,6 +155,7 @@ internal sealed partial class RouteReader(
             Pattern = path.Pattern,
             RunsScripts = Owner == this && (RunsPhp || Target == "root") ? RunsPhp : null,
             Role = Role,
+            IsLogged = parent is null || block.Find("log") is not null ? isLogged : null,
             HasRateLimit = rate is not null,
             Keys = Role == PathRole.Merged ? [] : EntryKeys.List(block),
             Includes = [.. Levels.Select(level => level.Name)],

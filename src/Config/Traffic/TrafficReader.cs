@@ -9,7 +9,6 @@ using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Model.Tls;
 using HaActors.Net.Names;
-using HaActors.Proxy.Log;
 
 namespace HaActors.Config.Traffic;
 
@@ -159,7 +158,7 @@ internal static class TrafficReader
             TcpKeepAlive = section.GetBool("tcpka"),
             TcpKeepAliveIdle = section.GetDuration("tcpka-idle", TimeSpan.Zero, TimeSpan.FromHours(9)),
             Log = section.GetBool("log"),
-            LogFormat = ReadLogFormat(section),
+            LogFormat = LogFormatReader.Read(section, isHttp: http is not null),
             Disabled = section.GetBool("disabled"),
             MaxConnections = section.GetInt("maxconn", 1, 1_000_000),
             HasDefaultMaxConnections = ReferenceConf.IsDefault(section.Find("maxconn")),
@@ -183,13 +182,6 @@ internal static class TrafficReader
         }
 
         return delay;
-    }
-
-    private static string ReadLogFormat(Section section)
-    {
-        if (section.GetScalar("log-format") is { } format)
-            RuleErrors.ParseOrReport(section.Reading, format, () => LogFormat.Parse(format.Text));
-        return section.GetText("log-format");
     }
 
     private static ImmutableArray<ServerNameRule> ReadServerNames(Section section)

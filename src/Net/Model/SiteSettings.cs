@@ -41,6 +41,9 @@ public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, Im
     /// <summary>The name of the site's own backend and rate limit.</summary>
     public string Id => Paths[^1].Backend;
 
+    /// <summary>Whether its requests are in the access log, unless a path says otherwise.</summary>
+    public bool IsLogged => Paths[^1].IsLogged ?? true;
+
     /// <summary>Its <c>frontend-name</c>, or null. <see cref="PlainFrontend"/> does not redirect to such a frontend.</summary>
     public string? OwnFrontend { get; init; }
 
@@ -94,6 +97,9 @@ public sealed record SitePath(string Prefix, string Backend)
 
     /// <summary>True if the frontend has a limit with the name of <see cref="Backend"/>.</summary>
     public bool HasRateLimit { get; init; }
+
+    /// <summary>Its <c>log</c>; null if the entry does not set that key.</summary>
+    public bool? IsLogged { get; init; }
 
     /// <summary>The keys that are written in the entry, such as <c>cache.enabled</c>.</summary>
     public ImmutableArray<EntryKey> Keys { get; init; } = [];

@@ -34,6 +34,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     private StickLookup? _stick;    // created for the first backend with a stick table
     private List<LoopServer>? _tried;   // the servers that a retry avoids; created for the first retry
     private RequestFailover? _failover;     // created for the first backend with server-failover
+    private SocketName[]? _source;  // a single element, created for the first log line that needs it
     private long _deadline;
     private long _connectingSince;
     private long _earlyBytes;       // received from the client before a server was connected
@@ -106,6 +107,15 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
 
     /// <summary>The session phase while the exchange is not open.</summary>
     public SessionPhase Phase => State == ExchangeState.Queued ? SessionPhase.Queue : SessionPhase.Connect;
+
+    /// <summary>The local end of the connection to <see cref="Server"/>, even after its close. Set by <see cref="RecordSource"/>.</summary>
+    public SocketName Source => Search.HasSource ? _source![0] : default;
+
+    public void RecordSource()
+    {
+        (_source ??= new SocketName[1])[0] = Connection!.LocalName;
+        Search.HasSource = true;
+    }
 
     /// <summary>Clears the state of the previous request or session.</summary>
     public void Reset() =>
@@ -401,6 +411,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         {
             Server = server;
             HasSlot = true;
+            Search.HasSource = false;
         }
 
         if (server is null)

@@ -27,6 +27,9 @@ internal struct ServerSelectionStats
     /// <summary>True if the session moved to another server after a failure.</summary>
     public bool Redispatched;
 
+    /// <summary>True if <see cref="Exchange.Source"/> belongs to the last attempt.</summary>
+    public bool HasSource;
+
     /// <summary>How <see cref="FailedServer"/> failed.</summary>
     public ServerFault Fault;
 

@@ -174,6 +174,7 @@ internal sealed class LoopFrontend
     public SessionRecord CreateRecord(Session session, Exchange exchange, SessionOutcome outcome, SessionPhase phase, long now) => new()
     {
         Client = session.Source,
+        Source = exchange.Source,
         Frontend = Name,
         Backend = exchange.Backend?.Name ?? Settings.Backend,
         Server = exchange.Server?.Name ?? "",

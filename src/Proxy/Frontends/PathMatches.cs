@@ -37,6 +37,18 @@ internal sealed class PathMatches
     /// <summary>The guard that the request must pass next, or null.</summary>
     public (LoopPath Path, GuardKinds Kind)? NextGuard => _passedGuards < _guards.Count ? _guards[_passedGuards] : null;
 
+    /// <summary>Returns the <c>log</c> of the first entry that sets it, or null.</summary>
+    public bool? FindLogSetting()
+    {
+        foreach (var entry in Entries)
+        {
+            if (entry.Settings.IsLogged is { } isLogged)
+                return isLogged;
+        }
+
+        return null;
+    }
+
     public bool HasGuard(LoopPath path, GuardKinds kind) => _guards.Contains((path, kind)) || _guardsInRules.Contains((path, kind));
 
     /// <summary>Notes a guard that need not run by itself, because it is among the rules that the request passes.</summary>

@@ -12,6 +12,8 @@ internal sealed class SiteTable
     private readonly ServerNameMap<LoopSite> _byHost = new(wildcardsSpanLabels: true);
     private readonly Dictionary<string, LoopSite> _byName = [];
     private readonly LoopSite? _other;
+    private readonly LoopSite _toHttps;
+    private readonly LoopSite _toHttpsUnlogged;
 
     /// <param name="frontend">The frontend's name.</param>
     /// <param name="previous">The table before a reload, whose unchanged sites are reused; or null.</param>
@@ -20,10 +22,11 @@ internal sealed class SiteTable
         var text = new char[sites.Any(site => site.Paths[0].Pattern is not null) ? loop.Memory.BufferSize : 0];
         var comparer = new SettingsComparer();
         ImmutableArray<SitePath> redirect = [new SitePath("", SiteSettings.RedirectBackend)];
-        ToHttps = new LoopSite(new SiteSettings(["redirect to HTTPS"], UsesTls: false, redirect), loop, text);
+        _toHttps = new LoopSite(new SiteSettings(["redirect to HTTPS"], UsesTls: false, redirect), loop, text);
+        _toHttpsUnlogged = new LoopSite(_toHttps.Settings with { Paths = [redirect[0] with { IsLogged = false }] }, loop, text);
         foreach (var site in sites)
         {
-            var compiled = site.Frontend == frontend ? _byName[site.Name] = Compile(site) : ToHttps;
+            var compiled = site.Frontend == frontend ? _byName[site.Name] = Compile(site) : RedirectFor(site);
             foreach (var host in site.HostNames)
             {
                 if (host == SiteSettings.AnyHost)
@@ -39,8 +42,10 @@ internal sealed class SiteTable
                 : new LoopSite(site, loop, text);
     }
 
-    /// <summary>Stands for the sites that use TLS, for a client that does not.</summary>
-    public LoopSite ToHttps { get; }
+    /// <summary>Stands for a site that uses TLS, for a client that does not.</summary>
+    public LoopSite RedirectFor(SiteSettings site) => site.IsLogged ? _toHttps : _toHttpsUnlogged;
+
+    public bool IsRedirect(LoopSite? site) => site == _toHttps || site == _toHttpsUnlogged;
 
     public LoopSite? Find(RequestHead head, ReadOnlySpan<byte> bytes) =>
         head.TryGetValue(bytes, "host"u8, out var host) && _byHost.TryFind(head.NormalizeHost(host, out var length)[..length], out var site)

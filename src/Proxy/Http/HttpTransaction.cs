@@ -268,6 +268,8 @@ internal sealed class HttpTransaction : IExchangeOwner
     {
         _phase = TransactionPhase.AwaitingResponse;
         Client.LastActive = Client.Loop.Now;
+        if (_session.Frontend.Format.NeedsSource)
+            Exchange.RecordSource();
         Response.Reset();
         Request.Body.NeedsOpenSource |= WasHeld;
         Request.SendTo(Server!);
@@ -319,6 +321,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         var result = Client.Loop.Pipeline.Run(Context);
         Exchange.Backend = Context.SubrequestBackend ?? Context.Backend;
         Accounting.Route = Context.Backend ?? (LoopBackend?)Context.Rules.Backend;
+        Accounting.SkipsLog = Context.SkipsLog;
         if (result == StageResult.Continue)
             SendToBackend();
         else if (result == StageResult.Respond)

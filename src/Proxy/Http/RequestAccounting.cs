@@ -55,6 +55,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     /// <summary>The backend that the request was for, even if a limit or a login service ended it. Null if none was selected.</summary>
     public LoopBackend? Route { private get; set; }
 
+    /// <summary>See <see cref="RequestContext.SkipsLog"/>.</summary>
+    public bool SkipsLog { private get; set; }
+
     /// <summary>The phase in which the request failed.</summary>
     public SessionPhase FailedPhase { get; private set; }
 
@@ -76,9 +79,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         if (!session.Frontend.IsLogging)
             return;
         _logText = Loop.Messages.LogTexts.Rent();
-        _logText.Begin(head.RequestLine(bytes));
-        if (session.Frontend.Format.NeedsDetails)
-            _logText.AddDetails(head, bytes);
+        _logText.Begin(head.RequestLine(bytes), keepsVersion: session.Frontend.Format.NeedsWholeLine);
+        if (session.Frontend.Format.Details is { } details)
+            _logText.AddDetails(details, head, bytes);
         if (!Http.RequestCaptures.IsEmpty)
             _logText.AddRequest(Http.RequestCaptures, head, bytes);
     }
@@ -183,7 +186,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         // on client errors and never be admitted.
         if (_record.Status is >= 400 and < 500 && !LimitDecision.Blocks)
             session.Frontend.Runtime.Latest?.Limits.OnClientError(session.Source, Loop.Now);
-        if (session.Frontend.IsLogging && LimitDecision is not { Blocks: true, ShouldLog: false })
+        if (session.Frontend.IsLogging && !SkipsLog && LimitDecision is not { Blocks: true, ShouldLog: false })
             Log(outcome, phase, wait, connect, response, total);
         Discard();
     }
@@ -221,6 +224,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _headAt = _responseAt = -1;
         FailedPhase = SessionPhase.Data;
         _record = new HttpRecord { Status = -1 };
+        if (session.Frontend is { Format.NeedsPort: true, IsLogging: true })
+            _record.Port = (ushort)session.Endpoints.GetDestination(session.Client.Fd).Port;
+        SkipsLog = false;
         _bytesBefore = session.BytesOut;
         _versionCounter = session.Client.Channel switch
         {

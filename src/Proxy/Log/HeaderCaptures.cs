@@ -2,11 +2,13 @@ using System.Collections.Immutable;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Log;
 
 /// <summary>Extracts headers from a message for the access log (HAProxy <c>capture request|response header</c>).</summary>
-internal sealed class HeaderCaptures(ImmutableArray<HeaderCapture> settings)
+/// <param name="takesLastItem">For each header, whether only its last comma-separated value counts. Null for whole headers.</param>
+internal sealed class HeaderCaptures(ImmutableArray<HeaderCapture> settings, bool[]? takesLastItem = null)
 {
     private readonly (byte[] Name, int Most)[] _captures =
         [.. settings.Select(each => (Encoding.ASCII.GetBytes(each.Name.ToLowerInvariant()), each.Length))];
@@ -25,6 +27,8 @@ internal sealed class HeaderCaptures(ImmutableArray<HeaderCapture> settings)
             if (i > 0 && at < into.Length)
                 into[at++] = RequestLogText.Separator;
             var value = LastValue(head, bytes, _captures[i].Name);
+            if (takesLastItem?[i] == true)
+                value = HeaderItems.GetLastItem(value);
             var count = Math.Min(Math.Min(value.Length, _captures[i].Most), into.Length - at);
             value[..count].CopyTo(into[at..]);
             at += count;

@@ -20,6 +20,9 @@ internal struct HttpRecord
     /// <summary>True if the proxy itself responded because of a rule (HAProxy termination code L).</summary>
     public bool IsLocal;
 
+    /// <summary>The port that the client connected to; 0 unless <see cref="LogFormat.NeedsPort"/>.</summary>
+    public ushort Port;
+
     public CacheRecord Cache;
 
     public RequestId Id;
@@ -52,6 +55,8 @@ internal struct HttpRecord
 
     public readonly ReadOnlySpan<byte> ResponseHeaders(ReadOnlySpan<byte> text) =>
         text.Slice(LineLength + RequestHeadersLength, ResponseHeadersLength);
+
+    public readonly ReadOnlySpan<byte> Details(ReadOnlySpan<byte> text) => text.Slice(TextLength - DetailsLength, DetailsLength);
 }
 
 /// <summary>The state of the client's persistence cookie (HAProxy configuration.txt, section 8.5, third character).</summary>

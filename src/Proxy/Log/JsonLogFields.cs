@@ -54,7 +54,7 @@ internal static class JsonLogFields
             WithQuotes((ref line, in record, _, _) => line.Add(record.Http.Cache.Result.GetName()))),
         new("uncached", "Why the cache did not store the response.", "set-cookie",
             WithQuotes((ref line, in record, _, _) => line.Add(record.Http.Cache.NotStored.GetName()))),
-        CreateRawField("user", "%user") with { Write = CreateDetailWriter(RequestDetail.User) },
+        CreateRawField("user", "%user") with { Write = WithQuotes(WriteUser) },
         CreateRawField("method", "%HM") with { Write = RequestLinePartWriter(0) },
         new("host", "The request's host.", "example.com", CreateDetailWriter(RequestDetail.Host)),
         new("uri", "The path and query.", "/a?b=1", WithQuotes(WriteUri)),
@@ -113,14 +113,11 @@ internal static class JsonLogFields
     private static LogValueWriter RequestLinePartWriter(int index) =>
         WithQuotes((ref line, in record, text, _) => WriteEscaped(ref line, LogVariables.RequestLinePart(record, text, index)));
 
-    private static void WriteUri(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock)
-    {
-        var target = LogVariables.RequestLinePart(record, text, 1);
-        // HTTP/2 requests have an absolute target.
-        if (target is [not (byte)'/', ..] && target.IndexOf("://"u8) is >= 0 and var scheme)
-            target = target[(scheme + 3)..].IndexOfAny("/?"u8) is >= 0 and var path ? target[(scheme + 3 + path)..] : "/"u8;
-        WriteEscaped(ref line, target);
-    }
+    private static void WriteUri(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock) =>
+        WriteEscaped(ref line, LogVariables.PathAndQuery(record, text));
+
+    private static void WriteUser(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock) =>
+        WriteEscaped(ref line, RequestDetails.GetUser(record, text));
 
     private static void WriteHeaders(ref LogLineWriter line, ImmutableArray<HeaderCapture> captures, ReadOnlySpan<byte> values)
     {

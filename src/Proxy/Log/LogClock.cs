@@ -10,11 +10,12 @@ namespace HaActors.Proxy.Log;
 internal sealed class LogClock
 {
     // HAProxy writes month names in English whatever the locale.
-    private const string Format = "dd/MMM/yyyy:HH:mm:ss.";
+    private const string Format = "dd/MMM/yyyy:HH:mm:ss";
 
     private long _offset;
     private long _second = -1;
     private byte[] _text = [];
+    private byte[] _zone = [];
 
     /// <summary>Synchronizes with the wall clock. Called before each batch, because the clock may have been changed.</summary>
     public void Set(DateTimeOffset now, long ticks) => _offset = now.ToUnixTimeMilliseconds() - ticks;
@@ -37,15 +38,28 @@ internal sealed class LogClock
     /// <param name="milliseconds">A value of <see cref="Environment.TickCount64"/>.</param>
     public void Append(ref LogLineWriter line, long milliseconds)
     {
-        (var second, var rest) = Math.DivRem(milliseconds + _offset, 1000);
-        if (second != _second)
+        AppendSecond(ref line, milliseconds);
+        line.Add((byte)'.');
+        line.AddMilliseconds(Milliseconds(milliseconds));
+    }
+
+    /// <summary>Writes a loop time as in the Common Log Format: <c>06/Feb/2026:12:14:14 +0100</c>.</summary>
+    public void AppendWithZone(ref LogLineWriter line, long ticks)
+    {
+        AppendSecond(ref line, ticks);
+        line.Add(_zone);
+    }
+
+    private void AppendSecond(ref LogLineWriter line, long ticks)
+    {
+        if (UnixSeconds(ticks) != _second)
         {
-            _second = second;
-            _text = Encoding.ASCII.GetBytes(
-                DateTimeOffset.FromUnixTimeSeconds(second).ToLocalTime().ToString(Format, CultureInfo.InvariantCulture));
+            _second = UnixSeconds(ticks);
+            var time = DateTimeOffset.FromUnixTimeSeconds(_second).ToLocalTime();
+            _text = Encoding.ASCII.GetBytes(time.ToString(Format, CultureInfo.InvariantCulture));
+            _zone = Encoding.ASCII.GetBytes(time.ToString(" zzz", CultureInfo.InvariantCulture).Replace(":", ""));
         }
 
         line.Add(_text);
-        line.AddMilliseconds((int)rest);
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.RegularExpressions;
@@ -11,7 +12,9 @@ namespace HaActors.Proxy.Log;
 /// </summary>
 public sealed partial class LogFormat
 {
-    private readonly List<(byte[] Text, LogValueWriter? Variable, LogFlags Flags)> _parts = [];
+    public const string Json = "json", Combined = "combined", CombinedWithHost = "vhost_combined";
+
+    private readonly List<Part> _parts = [];
 
     private LogFormat()
     {
@@ -33,14 +36,27 @@ public sealed partial class LogFormat
     /// <summary>The fields of the format <c>json</c>, each with an example of its value.</summary>
     public static IEnumerable<SyntaxEntry> JsonFields => JsonLogFields.Connection.AddRange(JsonLogFields.Request);
 
-    /// <summary>True if the format reads a <see cref="RequestDetail"/>.</summary>
-    internal bool NeedsDetails { get; private set; }
+    /// <summary>False if all lines are the same.</summary>
+    public bool HasVariables => _parts.Exists(part => part.Variable is not null);
+
+    /// <summary>The headers to capture for <see cref="RequestDetails"/>; null if the format reads no details.</summary>
+    internal HeaderCaptures? Details { get; private set; }
+
+    /// <summary>True if the format reads <see cref="SessionRecord.Source"/>, which costs a system call.</summary>
+    internal bool NeedsSource { get; private set; }
+
+    /// <summary>True if the format reads <see cref="HttpRecord.Port"/>, which costs a system call.</summary>
+    internal bool NeedsPort { get; private init; }
+
+    /// <summary>True if a long request must not cut off the HTTP version or any later field.</summary>
+    internal bool NeedsWholeLine { get; private set; }
 
     /// <summary>Returns the format for a value of <c>log-format</c>.</summary>
     internal static LogFormat FromSetting(string text, bool isHttp) => text switch
     {
         "" => isHttp ? Http : Tcp,
-        "json" => CreateJson(isHttp ? JsonLogFields.Connection.AddRange(JsonLogFields.Request) : JsonLogFields.Connection),
+        Json => CreateJson(isHttp ? JsonLogFields.Connection.AddRange(JsonLogFields.Request) : JsonLogFields.Connection),
+        Combined or CombinedWithHost => isHttp ? CreateCombined(hasHost: text == CombinedWithHost) : Tcp,
         _ => Parse(text),
     };
 
@@ -49,6 +65,8 @@ public sealed partial class LogFormat
     {
         var format = new LogFormat();
         var literal = new StringBuilder();
+        var headers = new HeaderVariables();
+        var needsDetails = false;
         var defaults = JsonObjectPattern().IsMatch(text) ? LogFlags.Json : LogFlags.None;
         for (var i = 0; i < text.Length; i++)
         {
@@ -67,6 +85,16 @@ public sealed partial class LogFormat
                 i = close;
             }
 
+            if (text.AsSpan(i + 1).StartsWith('['))
+            {
+                var last = text.IndexOf(']', i) is >= 0 and var bracket ? bracket : text.Length - 1;
+                format.AddText(literal);
+                format._parts.Add(new([], headers.Add(text[(i + 1)..(last + 1)]), flags));
+                format.NeedsWholeLine = needsDetails = true;
+                i = last;
+                continue;
+            }
+
             var end = i + 1;
             while (end < text.Length && char.IsAsciiLetterOrDigit(text[end]))
                 end++;
@@ -80,12 +108,19 @@ public sealed partial class LogFormat
 
             var variable = LogVariables.All.FirstOrDefault(each => each.Name == $"%{name}")
                 ?? throw new KeywordException($"%{name}", "log variable", Variables);
-            format.NeedsDetails |= variable.NeedsDetails;
+            needsDetails |= variable.NeedsDetails;
+            format.NeedsSource |= name is "bi" or "bp";
             format.AddText(literal);
-            format._parts.Add(([], variable.Write, flags));
+            format._parts.Add(new([], variable.Write, flags));
         }
 
         format.AddText(literal);
+        if (needsDetails)
+        {
+            format.Details = headers.CreateCaptures();
+            format.FindSeparators();
+        }
+
         return format;
     }
 
@@ -95,7 +130,7 @@ public sealed partial class LogFormat
     /// </param>
     internal void Append(ref LogLineWriter line, in SessionRecord record, ReadOnlySpan<byte> text, LogClock clock)
     {
-        foreach (var (literal, variable, flags) in _parts)
+        foreach (var (literal, variable, flags, plain) in _parts)
         {
             if (variable is null)
             {
@@ -108,6 +143,7 @@ public sealed partial class LogFormat
                 line.Add((byte)'"');
             var start = line.Written.Length;
             line.Flags = flags;
+            line.PlainInField = plain;
             variable(ref line, record, text, clock);
             if (isQuoted)
                 line.Add((byte)'"');
@@ -117,7 +153,15 @@ public sealed partial class LogFormat
     }
 
     private static LogFormat CreateJson(ImmutableArray<LogField> fields) =>
-        new() { NeedsDetails = true, _parts = { ([], JsonLogFields.CreateObjectWriter(fields), LogFlags.None) } };
+        new() { Details = new HeaderVariables().CreateCaptures(), _parts = { new([], JsonLogFields.CreateObjectWriter(fields)) } };
+
+    private static LogFormat CreateCombined(bool hasHost) => new()
+    {
+        Details = new HeaderVariables().CreateCaptures(),
+        NeedsPort = hasHost,
+        NeedsWholeLine = true,
+        _parts = { new([], hasHost ? CombinedLog.WriteWithHost : CombinedLog.Write) },
+    };
 
     private static LogFlags ApplyFlags(LogFlags flags, string text)
     {
@@ -151,7 +195,29 @@ public sealed partial class LogFormat
     private void AddText(StringBuilder literal)
     {
         if (literal.Length > 0)
-            _parts.Add((Encoding.UTF8.GetBytes(literal.ToString()), null, LogFlags.None));
+            _parts.Add(new(Encoding.UTF8.GetBytes(literal.ToString()), null));
         literal.Clear();
     }
+
+    /// <summary>Outside quotes, the spaces and punctuation in the text before and after a variable delimit its field.</summary>
+    private void FindSeparators()
+    {
+        var quotes = 0;
+        for (var i = 0; i < _parts.Count; i++)
+        {
+            var (text, _, flags, _) = _parts[i];
+            quotes += text.AsSpan().Count((byte)'"');
+            var isQuoted = quotes % 2 == 1 || (flags & LogFlags.Quote) != 0;
+            var before = _parts.Take(i).LastOrDefault(part => part.Variable is null).Text;
+            var after = _parts.Skip(i).FirstOrDefault(part => part.Variable is null).Text;
+            var separators = string.Concat(Encoding.Latin1.GetString([.. before ?? [], .. after ?? []])
+                .Where(each => !char.IsAsciiLetterOrDigit(each) && each is not ('.' or '-' or '_')));
+            // A final backslash would escape the closing quote, unless a flag doubles it.
+            var special = (flags & (LogFlags.Escape | LogFlags.Json)) == 0 ? "\"#\\" : "\"#";
+            _parts[i] = _parts[i] with { Plain = LogLineWriter.PrintableExcept(isQuoted ? special : special + separators) };
+        }
+    }
+
+    /// <param name="Plain">See <see cref="LogLineWriter.PlainInField"/>.</param>
+    private readonly record struct Part(byte[] Text, LogValueWriter? Variable, LogFlags Flags = default, SearchValues<byte>? Plain = null);
 }

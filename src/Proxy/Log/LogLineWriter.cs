@@ -19,6 +19,9 @@ internal ref struct LogLineWriter(Span<byte> buffer)
     /// <summary>The flags of the variable that is being written.</summary>
     public LogFlags Flags { get; set; }
 
+    /// <summary>The bytes that cannot end the field of the variable that is being written.</summary>
+    public SearchValues<byte>? PlainInField { get; set; }
+
     public readonly ReadOnlySpan<byte> Written => _buffer[.._length];
 
     public void Add(scoped ReadOnlySpan<byte> bytes)
@@ -95,12 +98,16 @@ internal ref struct LogLineWriter(Span<byte> buffer)
     }
 
     /// <summary>Writes client data, escaped for use inside quotes.</summary>
-    public void AddQuoted(scoped ReadOnlySpan<byte> text) => AddEscaped(text, PlainInQuotes);
+    public void AddQuoted(scoped ReadOnlySpan<byte> text) => AddEscaped(text, PlainInQuotes, "#"u8);
 
     /// <summary>Writes client or server data, escaped for use inside braces.</summary>
-    public void AddBraced(scoped ReadOnlySpan<byte> text) => AddEscaped(text, PlainInBraces);
+    public void AddBraced(scoped ReadOnlySpan<byte> text) => AddEscaped(text, PlainInBraces, "#"u8);
 
-    private void AddEscaped(scoped ReadOnlySpan<byte> text, SearchValues<byte> plain)
+    /// <summary>Writes client data that may contain the separators of the format.</summary>
+    public void AddField(scoped ReadOnlySpan<byte> text) => AddEscaped(text, PlainInField ?? PlainInQuotes, "#"u8);
+
+    /// <summary>Writes each byte that is not plain as the prefix and two hex digits.</summary>
+    public void AddEscaped(scoped ReadOnlySpan<byte> text, SearchValues<byte> plain, scoped ReadOnlySpan<byte> prefix)
     {
         while (!text.IsEmpty)
         {
@@ -108,7 +115,7 @@ internal ref struct LogLineWriter(Span<byte> buffer)
             AddPrintable(end < 0 ? text : text[..end]);
             if (end < 0)
                 return;
-            Add((byte)'#');
+            Add(prefix);
             AddHex(text[end]);
             text = text[(end + 1)..];
         }
@@ -135,7 +142,7 @@ internal ref struct LogLineWriter(Span<byte> buffer)
 
     private static byte HexDigit(int value) => (byte)"0123456789ABCDEF"[value];
 
-    private static SearchValues<byte> PrintableExcept(string special) =>
+    public static SearchValues<byte> PrintableExcept(string special) =>
         SearchValues.Create(
             [
                 .. Enumerable.Range(' ', 127 - ' ')

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Native.Network;
 using HaActors.Net.Syntax;
 using HaActors.Net.Traffic.Stats;
 
@@ -52,6 +53,22 @@ internal static class LogVariables
             (ref line, in record, _, _) => WriteServerAddress(ref line, record)),
         new("%sp", "The server's port.", "8080",
             (ref line, in record, _, _) => line.AddDecimalOrHex(record.ServerPort)),
+        new("%bi", "The source address of the connection to the server, or a dash.", "10.0.0.1",
+            (ref line, in record, _, _) =>
+            {
+                if (record.Source.Family is SocketName.FamilyIPv4 or SocketName.FamilyIPv6)
+                    line.AddAddress(record.Source);
+                else
+                    line.Add(record.Source.Family == SocketName.FamilyUnix ? "unix" : "-");
+            }),
+        new("%bp", "The source port of the connection to the server, or a dash.", "40312",
+            (ref line, in record, _, _) =>
+            {
+                if (record.Source.Family is SocketName.FamilyIPv4 or SocketName.FamilyIPv6)
+                    line.AddDecimalOrHex(record.Source.Port);
+                else
+                    line.Add((byte)'-');
+            }),
         new("%TR", "Milliseconds to receive the request head.", "1",
             (ref line, in record, _, _) => line.Add(record.Http.RequestTime)),
         new("%Tq", "The same as %TR.", "1",
@@ -132,13 +149,13 @@ internal static class LogVariables
         new("%ID", "The request ID.", "3f2b8c1e-9d4a-4e7b-a1c5-6d8e0f2a4b6c",
             (ref line, in record, _, _) => line.Add(record.Http.Id)),
         new("%user", "The user that basic-auth has verified.", "alice",
-            (ref line, in record, text, _) => line.AddQuoted(RequestDetails.Get(record, text, RequestDetail.User)), NeedsDetails: true),
+            (ref line, in record, text, _) => line.AddQuoted(RequestDetails.GetUser(record, text)), NeedsDetails: true),
         new("%cache", "How the cache handled the request, or a dash.", "hit",
             (ref line, in record, _, _) => line.Add(record.Http.Cache.Result.GetName() is { Length: > 0 } name ? name : "-")),
         new("%uncached", "Why the cache did not store the response, or a dash.", "set-cookie",
             (ref line, in record, _, _) => line.Add(record.Http.Cache.NotStored.GetName() is { Length: > 0 } name ? name : "-")),
         new("%traceparent", "The W3C Trace Context header of the request.", "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",
-            (ref line, in record, text, _) => line.AddQuoted(RequestDetails.Get(record, text, RequestDetail.TraceParent)),
+            (ref line, in record, text, _) => line.AddField(RequestDetails.Get(record, text, RequestDetail.TraceParent)),
                 NeedsDetails: true),
     ];
 
@@ -202,6 +219,15 @@ internal static class LogVariables
         for (; index > 0; index--)
             words = words.IndexOf((byte)' ') is >= 0 and var space ? words[(space + 1)..] : default;
         return words.IndexOf((byte)' ') is >= 0 and var end ? words[..end] : words;
+    }
+
+    /// <summary>Returns the target without the scheme and host that HTTP/2 and HTTP/3 requests have.</summary>
+    public static ReadOnlySpan<byte> PathAndQuery(scoped in SessionRecord record, ReadOnlySpan<byte> text)
+    {
+        var target = RequestLinePart(record, text, 1);
+        if (target is [not (byte)'/', ..] && target.IndexOf("://"u8) is >= 0 and var scheme)
+            return target[(scheme + 3)..].IndexOfAny("/?"u8) is >= 0 and var path ? target[(scheme + 3 + path)..] : "/"u8;
+        return target;
     }
 
     private static ReadOnlySpan<byte> PathOf(ReadOnlySpan<byte> target) =>

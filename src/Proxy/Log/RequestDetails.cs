@@ -1,29 +1,36 @@
-using HaActors.Net.Model;
+using System.Collections.Immutable;
 
 namespace HaActors.Proxy.Log;
 
-/// <summary>Additional request values for the log. They are captured only if the log format uses at least one of them.</summary>
+/// <summary>The headers that are captured if the log format uses any header or the user.</summary>
 internal enum RequestDetail
 {
     Host,
     UserAgent,
     Referer,
     TraceParent,
-    User,
 }
 
-/// <summary>Reads the <see cref="RequestDetail"/> values in the text of a record.</summary>
+/// <summary>Reads the details in the text of a record: each <see cref="RequestDetail"/>, further headers, and the user.</summary>
 internal static class RequestDetails
 {
     /// <summary>In bytes. Longer values are truncated.</summary>
     public const int MaxValueLength = 256;
 
-    /// <summary>Captures the details that are request headers, in the order of the enum.</summary>
-    public static HeaderCaptures Headers { get; } =
-        new([.. new[] { "Host", "User-Agent", "Referer", "traceparent" }.Select(name => new HeaderCapture(name, MaxValueLength))]);
+    /// <summary>Includes each <see cref="RequestDetail"/>. Every logged request in progress has room for all of them.</summary>
+    public const int MaxHeaders = 14;
+
+    /// <summary>In the order of <see cref="RequestDetail"/>.</summary>
+    public static ImmutableArray<string> HeaderNames { get; } = ["host", "user-agent", "referer", "traceparent"];
 
     public static ReadOnlySpan<byte> Get(scoped in SessionRecord record, ReadOnlySpan<byte> text, RequestDetail detail) =>
-        ValueAt(text.Slice(record.Http.TextLength - record.Http.DetailsLength, record.Http.DetailsLength), (int)detail);
+        ValueAt(record.Http.Details(text), (int)detail);
+
+    public static ReadOnlySpan<byte> GetUser(scoped in SessionRecord record, ReadOnlySpan<byte> text)
+    {
+        var details = record.Http.Details(text);
+        return details[(details.LastIndexOf(RequestLogText.Separator) + 1)..];
+    }
 
     /// <summary>Returns one of several values that are separated by <see cref="RequestLogText.Separator"/>, or empty.</summary>
     public static ReadOnlySpan<byte> ValueAt(ReadOnlySpan<byte> values, int index)

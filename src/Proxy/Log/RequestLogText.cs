@@ -11,8 +11,9 @@ internal sealed class RequestLogText
     public const byte Separator = (byte)'\n';
 
     private const int MaxLineLength = 1024;       // HAProxy's REQURI_LEN, include/haproxy/defaults.h
+    private const int VersionLength = 9;          // " HTTP/1.1"
     private const int MaxHeadersLength = 1024;
-    private const int MaxDetailsLength = ((int)RequestDetail.User + 1) * (RequestDetails.MaxValueLength + 1);
+    private const int MaxDetailsLength = (RequestDetails.MaxHeaders + 1) * (RequestDetails.MaxValueLength + 1);
 
     private readonly byte[] _bytes = new byte[MaxLength];
 
@@ -25,16 +26,19 @@ internal sealed class RequestLogText
     public int DetailsLength { get; private set; }
 
     /// <param name="line">The request line without CRLF. It is truncated if too long.</param>
-    public void Begin(ReadOnlySpan<byte> line)
+    /// <param name="keepsVersion">True to truncate the target instead of the end of the line.</param>
+    public void Begin(ReadOnlySpan<byte> line, bool keepsVersion)
     {
         LineLength = Math.Min(line.Length, MaxLineLength);
         RequestHeadersLength = ResponseHeadersLength = DetailsLength = 0;
         line[..LineLength].CopyTo(_bytes);
+        if (keepsVersion && line.Length > LineLength)
+            line[^VersionLength..].CopyTo(_bytes.AsSpan(LineLength - VersionLength));
     }
 
     // Captures the request details. They are stored at the end of the buffer until the length of the response headers is known.
-    public void AddDetails(RequestHead head, ReadOnlySpan<byte> bytes) =>
-        DetailsLength = RequestDetails.Headers.Write(head, bytes, _bytes.AsSpan(^MaxDetailsLength));
+    public void AddDetails(HeaderCaptures headers, RequestHead head, ReadOnlySpan<byte> bytes) =>
+        DetailsLength = headers.Write(head, bytes, _bytes.AsSpan(^MaxDetailsLength));
 
     /// <summary>Returns the request line, the captured request and response headers, and the details. Call it once per request.</summary>
     /// <param name="user">The authenticated user, or empty.</param>

@@ -11,6 +11,9 @@ public interface ILogSink : IDisposable
     /// <returns>The number of lines found to be lost, which may include earlier ones.</returns>
     int Write(ReadOnlySpan<byte> line);
 
+    /// <summary>Like <see cref="Write"/>, for a line that cannot be parsed if it is truncated.</summary>
+    int WriteWhole(ReadOnlySpan<byte> line) => Write(line);
+
     /// <summary>Ends a batch, which may be empty, and sends its buffered lines.</summary>
     /// <returns>See <see cref="Write"/>.</returns>
     int Flush();
@@ -34,7 +37,7 @@ public sealed class SessionLog : IDisposable
     private const int TextCapacity = 1024 * 1024;
 
     // Enough for the longest request line and captured headers with every byte escaped, plus the other fields.
-    private const int MaxLineLength = 16 * 1024;
+    private const int MaxLineLength = 32 * 1024;
 
     private readonly Lock _lock = new();      // never held while writing
     private readonly EventFd _wake = new();   // unlike a wait handle, it takes no lock on a loop's thread
@@ -184,7 +187,7 @@ public sealed class SessionLog : IDisposable
                 Volatile.Write(ref _taken, _taken + 1);
                 var line = new LogLineWriter(_line);
                 record.Format.Append(ref line, record, _text, _clock);
-                CountLost(sink.Write(line.Written));
+                CountLost(record.Format.NeedsWholeLine ? sink.WriteWhole(line.Written) : sink.Write(line.Written));
             }
         }
 

@@ -15,6 +15,9 @@ internal struct SessionRecord
     public string Backend;
     public string Server;
 
+    /// <summary>The local end of the server connection. Not set without one, or unless <see cref="LogFormat.NeedsSource"/>.</summary>
+    public SocketName Source;
+
     /// <summary>True if the proxy terminates TLS for the client.</summary>
     public bool IsTls;
 

@@ -65,11 +65,15 @@ public sealed class SyslogSink(Func<SafeHandle?> connect, int facility, string t
     {
     }
 
-    public int Write(ReadOnlySpan<byte> line)
+    // Allow JSON lines to be longer, because a truncated JSON object cannot be parsed at all.
+    public int Write(ReadOnlySpan<byte> line) => Write(line, isWhole: line is [.., (byte)'}']);
+
+    public int WriteWhole(ReadOnlySpan<byte> line) => Write(line, isWhole: true);
+
+    private int Write(ReadOnlySpan<byte> line, bool isWhole)
     {
         var lost = _batch.IsFull ? Flush() : 0;
-        // Allow JSON lines to be longer, because a truncated JSON object cannot be parsed at all.
-        var datagram = new LogLineWriter(line is [.., (byte)'}'] ? _batch.Next : _batch.Next[..MaxLineLength]);
+        var datagram = new LogLineWriter(isWhole ? _batch.Next : _batch.Next[..MaxLineLength]);
         datagram.Add(GetPrefix());
         datagram.Add(line);
         _batch.Add(datagram.Written.Length);

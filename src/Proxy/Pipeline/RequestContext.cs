@@ -59,6 +59,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>The paths of the <see cref="Site"/> that apply.</summary>
     public PathMatches Paths { get; } = new();
 
+    /// <summary>True if the site or path has <c>log = off</c>.</summary>
+    public bool SkipsLog { get; set; }
+
     /// <summary>The headers of the longest matching path, or null.</summary>
     public SiteHeaders? SiteHeaders { get; set; }
 
@@ -338,6 +341,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         ChangesIfAny?.Clear();
         ResponseHeaders.Clear();
         HasLogin = false;
+        SkipsLog = false;
         Rules = default;
         StageIndex = 0;
         Paths.Clear();

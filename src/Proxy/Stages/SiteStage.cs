@@ -17,6 +17,7 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
             return StageResult.Continue;
         var path = site.Select(request.Head, request.Bytes, request.Paths);
         request.Site = site;
+        request.SkipsLog = !(request.Paths.FindLogSetting() ?? site.Settings.IsLogged);
         request.Rules.Backend = path.Backend;
         request.SiteHeaders = (request.Paths.Longest ?? path).Backend.Http?.SiteHeaders;
         if (request.Client.Trace is { } trace)
@@ -35,9 +36,9 @@ internal sealed class SiteStage(EventLoop loop) : RequestStage("site")
         if (request.Client.Visitor is not { } visitor)
             return site;
         if (!visitor.UsesTls)
-            return site is { IsRedirectedToHttps: true } ? sites.ToHttps : site;
+            return site is { IsRedirectedToHttps: true } ? sites.RedirectFor(site.Settings) : site;
         // A redirect would loop. The request passes the limits and rules of the site's own frontend, but cannot pass its handshake.
-        if (site != sites.ToHttps || loop.Frontends.FindOpen(SiteSettings.TlsFrontend) is not { Http.Sites: { } secureSites } secure
+        if (!sites.IsRedirect(site) || loop.Frontends.FindOpen(SiteSettings.TlsFrontend) is not { Http.Sites: { } secureSites } secure
             || request.Frontend.IsRetired || secure.IsRetired
             || secure.Settings is not { ConnectionRules: [], Tls: { ClientCaFile: null, ClientAuthByName: [] } })
         {

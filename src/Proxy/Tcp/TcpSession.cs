@@ -389,6 +389,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
         _phase = Phase.Relaying;
         var server = _exchange.Connection!;
         Client.LastActive = Loop.Now;
+        if (Frontend.Format.NeedsSource)
+            _exchange.RecordSource();
         _tunnel.Begin();
         _readAhead.MoveTo(_upstream);
         // The client's first data has usually arrived by now. Reading it before the socket is registered with epoll saves one event per

@@ -6,6 +6,7 @@ using HaActors.Actors.Traffic.Backends;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Proxy;
+using HaActors.Proxy.Log;
 using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -13,14 +14,14 @@ using Microsoft.AspNetCore.Http.Features;
 namespace HaActors.Host.Tests.Proxy;
 
 /// <summary>Runs the proxy with sites. In their text, @A and @B are servers that respond with their letter and the target.</summary>
-public abstract class SiteProxyTest : IAsyncLifetime
+public abstract class SiteProxyTest(SessionLog? log = null) : IAsyncLifetime
 {
     /// <summary>The login for the password file @USERS.</summary>
     private protected const string Alice = RandomSites.Login;
 
     private protected static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
 
-    private protected DataPlane Plane { get; } = new(loops: 2);
+    private protected DataPlane Plane { get; } = new(loops: 2, log);
 
     private protected TestServer A { get; } = CreateServer("A");
 
