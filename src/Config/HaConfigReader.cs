@@ -226,6 +226,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         ha.RejectUnknownKeys();
 
         reading.Warnings.UnionWith(IgnoredDefaults.FindWarnings(asWritten, services));
+        reading.Warnings.UnionWith(UnguardedNames.FindWarnings(services));
         reading.Warnings.UnionWith(ServiceHints.FindWarnings(services));
         ApplyReader.Validate(settings, reading);
         HaConfigValidator.Validate(settings, root, reading, interfaces);

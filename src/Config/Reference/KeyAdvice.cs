@@ -16,6 +16,8 @@ internal static class KeyAdvice
     {
         if (ForeignKeys.FindExample(key, validKeys) is { } example)
             return $"write {example}";
+        if (ForeignKeys.FindExplanation(key, validKeys) is { } explanation)
+            return explanation;
 
         var matches = KeySearch.FindInBlock(key, validKeys);
         var known = validKeys.Order(StringComparer.Ordinal);

@@ -12,8 +12,11 @@ internal static partial class ReplacedRules
 {
     private const int MaxShownItems = 10;
 
+    public static IEnumerable<string> FindWarnings(ConfigText text, ConfigObject root) =>
+        FindReassignments(text, root).Concat(DroppedDefaults.FindWarnings(text, root));
+
     /// <summary>Returns one warning for each assignment that loses list items to a later assignment of the same key.</summary>
-    public static IEnumerable<string> FindWarnings(ConfigText text, ConfigObject root)
+    private static IEnumerable<string> FindReassignments(ConfigText text, ConfigObject root)
     {
         var variables = ParseVariables(text);
         foreach (var same in text.Assignments.Where(each => each.Path[0] == "ha").GroupBy(each => each.DottedPath))

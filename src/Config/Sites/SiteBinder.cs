@@ -19,8 +19,9 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
         if (sites.Count == 0 || !sites.SelectMany(site => site.Routes).All(route => _backends.ContainsKey(route.Path.Backend)))
             return services;
         var bound = services with { Sites = [.. sites.Select(BindBackends)] };
+        // Visitors reach a loopback bind with accept-proxy only through another proxy, which has the standard port.
         if (services.Frontends.FirstOrDefault(frontend => frontend.Name == SiteSettings.TlsFrontend) is { Binds: [var first, ..] } secure
-            && !secure.Binds.Any(bind => bind.Port == 443))
+            && !secure.Binds.Any(bind => bind.Port == 443) && !(secure.AcceptProxy && IPAddress.IsLoopback(first.Address)))
         {
             ChangeRoute(SiteSettings.RedirectBackend, route => route with { HttpsPort = first.Port });
         }

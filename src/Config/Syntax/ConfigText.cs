@@ -49,6 +49,11 @@ internal sealed class ConfigText(string text, ImmutableArray<string> lines, Immu
     internal ConfigText WithVariables(Dictionary<string, string?> variables) =>
         new(text, lines, errors) { FullPath = FullPath, Includes = Includes, PastedPaths = PastedPaths, Variables = variables };
 
+    /// <summary>True if a statement gives a value to the path of a substitution, other than from that substitution itself.</summary>
+    internal bool Defines(string[] path) => Assignments.Any(each =>
+        (each.Path.AsSpan().StartsWith(path) || each.Statement.Path.AsSpan().StartsWith(path))
+        && (each.Statement.Appends || !each.Extends));
+
     private IEnumerable<Assignment> ListAssignments(ImmutableArray<string> prefix)
     {
         int line = 0, at = 0;
@@ -82,6 +87,24 @@ internal sealed record Assignment(ImmutableArray<string> Path, HoconStatement St
 
     /// <summary>The value as written. A block ends after its opening brace.</summary>
     public string ValueText => File.Text[Statement.ValueStart..Statement.ValueEnd];
+
+    /// <summary><see cref="ValueText"/> without comments, empty lines and the spaces at the end of a line.</summary>
+    public string BareValue
+    {
+        get
+        {
+            var text = ValueText;
+            List<HoconToken> kept = [];
+            foreach (var token in HoconTokenizer.Split(text).Where(token => token.Kind != TokenKind.Comment))
+            {
+                while (token.Kind == TokenKind.NewLine && kept is [.., { Kind: TokenKind.Space or TokenKind.NewLine }])
+                    kept.RemoveAt(kept.Count - 1);
+                kept.Add(token);
+            }
+
+            return string.Concat(kept.Select(token => text[token.Start..token.End])).Trim();
+        }
+    }
 
     /// <summary>True if the value contains the previous value of the key, through <c>+=</c> or a substitution.</summary>
     public bool Extends =>

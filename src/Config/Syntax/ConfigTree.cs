@@ -107,6 +107,8 @@ internal static class ConfigTree
     private static ConfigError SyntaxError(ConfigText text, int line, string message)
     {
         var source = text.Lines.Length == 0 ? "" : text.Lines[Math.Clamp(line, 1, text.Lines.Length) - 1];
+        if (EnvironmentVariables.ExplainMissing(message) is { } missing)
+            return new ConfigError("", null, missing, source);
         var written = text.Text.Split('\n').ElementAtOrDefault(Math.Max(line, 1) - 1) ?? "";
         var cause = TypoHints.FindLineHint(written) is { Length: > 0 } likely ? likely : MissingBraceHint.Find(text);
         return new ConfigError("", null, $"invalid HOCON: {message.ReplaceLineEndings(" ")}{cause}", source);

@@ -75,7 +75,22 @@ internal static class ForeignKeys
         ("allow", "rules", "rules = [\"deny unless { src 10.0.0.0/8 }\"]"),
         ("deny block", "rules", "rules = [\"deny if { src 10.0.0.0/8 }\"]"),
         ("location server-name use-backend", "accept-proxy", "rules = [\"use-backend api if { host example.com } { path-beg /api/ }\"]"),
+        ("access-log", "compress",
+            "ha.log.sessions.to = \"/var/log/haactors/access.log\" (outside this block), or log = off (to leave these requests out)"),
         ("access-log", "rules", "ha.log.sessions.to = \"/var/log/haactors/access.log\" (outside this block)"),
+        ("log-format", "compress", "ha.frontend-defaults.log-format = combined (outside this block, for all sites)"),
+        ("enabled enable disabled disable", "compress",
+            "rules = [\"deny 503\"] (to close the site or path; it is served as long as its block exists)"),
+        ("cors enable-cors", "compress",
+            "headers { Access-Control-Allow-Origin = \"https://www.example.com\" } (for preflights, see docs/web/cors-and-hsts.md)"),
+    ];
+
+    // The words that have no equivalent, in the same form.
+    private static readonly (string Words, string Key, string Text)[] Explanations =
+    [
+        ("websocket websockets ws", "rules", "remove it: WebSocket connections are forwarded without any setting"),
+        ("browse autoindex directory-listing", "root",
+            "remove it: there are no folder listings. Put an index.html into the folder, or forward to a web server that lists it"),
     ];
 
     public static IEnumerable<string> Examples => Entries.Select(entry => entry.Example);
@@ -85,6 +100,11 @@ internal static class ForeignKeys
         Entries.Select(entry => FindExample(word, [entry.Key])).OfType<string>().Distinct();
 
     /// <summary>Returns null if the word has no equivalent in a block with these keys.</summary>
-    public static string? FindExample(string word, ICollection<string> validKeys) => Entries
-        .FirstOrDefault(entry => validKeys.Contains(entry.Key) && entry.Words.Split(' ').Contains(word.Replace('_', '-'))).Example;
+    public static string? FindExample(string word, ICollection<string> validKeys) => Find(Entries, word, validKeys);
+
+    /// <summary>Returns the advice for a word that needs no key or names a missing feature, or null.</summary>
+    public static string? FindExplanation(string word, ICollection<string> validKeys) => Find(Explanations, word, validKeys);
+
+    private static string? Find((string Words, string Key, string Text)[] entries, string word, ICollection<string> validKeys) => entries
+        .FirstOrDefault(entry => validKeys.Contains(entry.Key) && entry.Words.Split(' ').Contains(word.Replace('_', '-'))).Text;
 }

@@ -66,7 +66,7 @@ internal static class InheritedLists
         return list with { Items = [.. items.Select((item, i) => item with { Path = $"{list.Path}[{i}]" })] };
     }
 
-    private static bool IsExtendedList(Assignment each) => each is { Path.Length: > 1, Extends: true }
+    public static bool IsExtendedList(Assignment each) => each is { Path.Length: > 1, Extends: true }
         && (each.Statement.Appends || Substitutions.Replace(each.ValueText, _ => "").TrimStart().StartsWith('['));
 
     public static bool IsPlaceholder(ConfigValue item) =>

@@ -17,7 +17,7 @@ internal static class RepeatedKeys
         group assignment by (assignment.Origin, assignment.DottedPath) into same
         from repeated in same.Skip(1)
         where ConfigSchema.KindAround([.. repeated.Path])?.AllowsDuplicates == isAllowed
-        where repeated.ValueText.Trim() != same.First().ValueText.Trim()
+        where repeated.BareValue != same.First().BareValue
         select new ConfigError(
             repeated.DottedPath,
             null,

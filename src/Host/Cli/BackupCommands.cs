@@ -54,9 +54,12 @@ internal sealed class BackupCommands(Func<Interfaces> interfaces, TextWriter out
     {
         if (Path.Exists(file) && !BackupArchive.IsArchive(file))
             throw new IOException($"{file} exists and is not a backup; choose another name");
+        using var variables = ServiceEnvironment.Borrow(config, errors);
         var archive = new BackupCollector(state, note => errors.WriteLine($"note: {note}"))
             .Collect(config, CreateReader(), DateTimeOffset.UtcNow);
         AtomicFile.WritePrivate(file, archive.Encode());
+        if (variables.Names.Count > 0)
+            errors.WriteLine($"note: a restored node needs these variables in its environment too: {string.Join(", ", variables.Names)}");
         output.WriteLine($"Saved {Describe(archive)} to {file}.");
         return ExitStatus.Success;
     }

@@ -1,5 +1,6 @@
 using HaActors.Config;
 using HaActors.Config.Nodes;
+using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;
@@ -32,6 +33,7 @@ internal static class CheckCommand
         string file, Interfaces interfaces, TextWriter output, TextWriter errors, string? stateFolder = null,
         Func<NodeConfiguration, KernelCheck>? checkKernel = null, string? since = null)
     {
+        using var variables = ServiceEnvironment.Borrow(file, errors);
         using var loader = NodeLoader.CreateReadOnly(file, stateFolder);
         loader.AcceptsOtherFile = true;
         var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
@@ -55,6 +57,8 @@ internal static class CheckCommand
             var changes = loader.StoreOf(settings.Cluster.Name)!.FindChangedFiles(result);
             foreach (var changed in new[] { changes.Message, changes.ConflictMessage }.OfType<string>())
                 errors.WriteLine($"note: {changed}");
+            foreach (var dropped in FindDroppedDefaults(loader.StoreOf(settings.Cluster.Name)!, result.Overlay))
+                errors.WriteLine($"note: {dropped}");
         }
 
         if (loader.FindIgnoredEdits(result).Message is { } ignored)
@@ -96,11 +100,16 @@ internal static class CheckCommand
             errors.WriteLine($"skipped: {skipped}");
         if (Validate(result, errors) is not { } settings)
             return ExitStatus.BadConfiguration;
-        foreach (var note in result.Warnings)
+        foreach (var note in result.Warnings.Concat(IncompleteChains.FindWarnings(settings.Services)))
             errors.WriteLine($"note: {note}");
         ReportChanges(result, since, errors);
         return ReportSuccess(file, settings, output);
     }
+
+    private static IEnumerable<string> FindDroppedDefaults(RevisionStore store, ConfigOverlay overlay) =>
+        store.ReadBundle(store.History.Head.Bundle)?.Text is { } text
+            ? DroppedDefaults.FindWarnings(ConfigLoader.FromText($"revision {store.History.Head.Number}", text), overlay.Written)
+            : [];
 
     private static void ReportChanges(ConfigResult result, string? since, TextWriter errors)
     {

@@ -10,6 +10,7 @@ internal static class ExpandCommand
 {
     public static int Run(string file, TextWriter output, TextWriter errors)
     {
+        using var variables = ServiceEnvironment.Borrow(file, errors);
         var result = new HaConfigReader(Interfaces.None, hostName: "") { IsOffline = true }.ReadFile(file, revision: 1);
         foreach (var error in result.Errors)
             errors.WriteLine(error);

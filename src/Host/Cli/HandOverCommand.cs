@@ -33,6 +33,7 @@ internal static class HandOverCommand
     public static int Run(string file, string[] stop, TextWriter errors)
     {
         var interfaces = Interfaces.ReadLocal();
+        using var variables = ServiceEnvironment.Borrow(file, errors);
         using var loader = NodeLoader.CreateReadOnly(file, CommonOptions.State);
         var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
         foreach (var error in result.Errors)

@@ -64,6 +64,7 @@ internal sealed class ReportCommand(
     private async Task<ReportCollector> CollectAsync(string config, string state)
     {
         var reader = new HaConfigReader(interfaces(), Environment.MachineName);
+        using var variables = ServiceEnvironment.Borrow(config, errors);
         using var loader = NodeLoader.CreateReadOnly(config, state);
         var read = loader.Load(reader);
         // A file with an error elsewhere still tells where the running node listens.

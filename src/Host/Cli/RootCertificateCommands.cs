@@ -59,10 +59,11 @@ internal sealed class RootCertificateCommands(TextWriter output, TextWriter erro
     }
 
     // The configuration may be missing, or invalid for lack of the root.
-    private static InternalCaReader Locate(string config, string state)
+    private InternalCaReader Locate(string config, string state)
     {
         if (!Path.Exists(config))
             return new InternalCaReader(new ConfigReadContext { Folder = Path.GetDirectoryName(config) ?? "" }, "", kept: null);
+        using var variables = ServiceEnvironment.Borrow(config, errors);
         using var loader = NodeLoader.CreateReadOnly(config, state);
         loader.AcceptsOtherFile = true;
         var read = loader.Load(new HaConfigReader(Interfaces.ReadLocal(), Environment.MachineName));

@@ -10,15 +10,30 @@ internal static class RunningRelease
     /// <summary>Returns MAJOR.MINOR, or null if no node listens on the socket or this account may not inspect it.</summary>
     public static string? Find(string socketPath)
     {
+        if (FindProcess(socketPath) is not { } process)
+            return null;
+        try
+        {
+            var program = new FileInfo($"/proc/{process}/exe").LinkTarget;
+            var version = FileVersionInfo.GetVersionInfo($"{program}.dll");
+            return $"{version.FileMajorPart}.{version.FileMinorPart}";
+        }
+        catch (Exception e) when (e is ArgumentException or IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the ID of the process that listens on the socket, or null.</summary>
+    public static uint? FindProcess(string socketPath)
+    {
         try
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { Blocking = false };
             socket.Connect(new UnixDomainSocketEndPoint(socketPath));
-            var program = new FileInfo($"/proc/{Caller.ReadProcessId(socket)}/exe").LinkTarget;
-            var version = FileVersionInfo.GetVersionInfo($"{program}.dll");
-            return $"{version.FileMajorPart}.{version.FileMinorPart}";
+            return Caller.ReadProcessId(socket);
         }
-        catch (Exception e) when (e is SocketException or ArgumentException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is SocketException or ArgumentException)
         {
             return null;
         }

@@ -45,8 +45,7 @@ internal sealed class JoinClient(Socket socket) : IDisposable
                 $"{inviter} does not have the certificate that the token names, so the token was not sent. Check the address and token.");
         }
 
-        await _stream.WriteAsync(token.Secret, _timeout.Token);
-        var reply = await ReadAsync();
+        var reply = await ExchangeAsync(_stream.WriteAsync(token.Secret, _timeout.Token).AsTask());
         _earlyOffer = reply.Offer;
         if (_earlyOffer is not null)
             return new JoinRequirements([.. _earlyOffer.Members.Select(member => new KnownMember(member.Name, member.Endpoint))]);
@@ -58,8 +57,8 @@ internal sealed class JoinClient(Socket socket) : IDisposable
     {
         using var listener = new TcpListener(OwnAddress, port);
         listener.Start();
-        await JoinProtocol.WriteAsync(_stream, new JoinRequest(name, ((IPEndPoint)listener.LocalEndpoint).Port), _timeout.Token);
-        var reply = await ReadAsync();
+        var request = new JoinRequest(name, ((IPEndPoint)listener.LocalEndpoint).Port);
+        var reply = await ExchangeAsync(JoinProtocol.WriteAsync(_stream, request, _timeout.Token));
         return (reply.Offer ?? _earlyOffer, reply.Key) is ({ } offer, { } key)
             ? (offer, key)
             : throw new RevisionException($"{reply.Error}");
@@ -70,8 +69,7 @@ internal sealed class JoinClient(Socket socket) : IDisposable
     {
         if (_earlyOffer is not null)
             return _earlyOffer;
-        await JoinProtocol.WriteAsync(_stream, new JoinConfirmation(), _timeout.Token);
-        var reply = await ReadAsync();
+        var reply = await ExchangeAsync(JoinProtocol.WriteAsync(_stream, new JoinConfirmation(), _timeout.Token));
         return reply.Offer ?? throw new RevisionException($"{reply.Error}");
     }
 
@@ -81,5 +79,18 @@ internal sealed class JoinClient(Socket socket) : IDisposable
         _timeout.Dispose();
     }
 
-    private Task<JoinReply> ReadAsync() => JoinProtocol.ReadAsync<JoinReply>(_stream, JoinProtocol.MaxReplyBytes, _timeout.Token);
+    private async Task<JoinReply> ExchangeAsync(Task sending)
+    {
+        try
+        {
+            await sending;
+            return await JoinProtocol.ReadAsync<JoinReply>(_stream, JoinProtocol.MaxReplyBytes, _timeout.Token);
+        }
+        catch (IOException)
+        {
+            throw new RevisionException(
+                "the inviting node closed the connection before it replied. It may have restarted, or one of the machines is overloaded. "
+                + "Run this command again; if the token is then refused, run haactors invite again.");
+        }
+    }
 }

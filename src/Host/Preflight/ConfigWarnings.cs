@@ -29,6 +29,7 @@ internal static class ConfigWarnings
         .. SessionLogs.FindWarnings(settings),
         .. CheckCertificateExpiry(settings, now),
         .. FindUnusedCertificates(settings.Services),
+        .. IncompleteChains.FindWarnings(settings.Services),
         .. FindCoveredNames(settings.Services),
         .. FindEqualWriters(settings.Services),
         .. AcmeWarnings.Find(settings.Services),

@@ -1,4 +1,5 @@
 using HaActors.Config;
+using HaActors.Config.Syntax;
 using HaActors.Config.Tls;
 
 namespace HaActors.Host.Preflight;
@@ -16,12 +17,31 @@ internal static class ExposedFiles
             yield return $"{key}: every user on this machine can read the private key in {file}";
 
         var secrets = from pair in written.Zip(Secrets.Hide(written, onlyKnownSecrets: true))
-                      where pair.First.Value != pair.Second.Value
-                      group pair.First.Path by FileOf(pair.First.Source) into file
+                      where pair.First.Value != pair.Second.Value && !IsResponse(pair.First.Path)
+                      group pair by FileOf(pair.First.Source) into file
                       where FilePermissions.IsWorldReadable(file.Key)
-                      select $"{file.First()}: every user on this machine can read this secret in {file.Key}";
+                      let variables = ReadVariables(file.Key)
+                      from pair in file.Where(each => !variables.Any(value => IsHidden(value, each.First, each.Second))).Take(1)
+                      select $"{pair.First.Path}: every user on this machine can read this secret in {file.Key}";
         foreach (var secret in secrets)
             yield return secret;
+    }
+
+    // Unlike the body of a health check, this text is meant for visitors.
+    private static bool IsResponse(string path) => path.Split('.') is ["ha", "sites", .., "respond"] or ["ha", .., "respond", "body"];
+
+    private static bool IsHidden(string part, WrittenValue value, WrittenValue shown) =>
+        value.Value.Contains(part, StringComparison.Ordinal) && !shown.Value.Contains(part, StringComparison.Ordinal);
+
+    /// <summary>Returns the values that a file takes from the environment, and does not contain itself.</summary>
+    private static string[] ReadVariables(string file)
+    {
+        // A pipe has no length, and cannot be read again.
+        if (new FileInfo(file) is not { Exists: true, Length: > 0 })
+            return [];
+        var text = ConfigLoader.Load(file);
+        var values = EnvironmentVariables.Find(text).Select(Environment.GetEnvironmentVariable).OfType<string>();
+        return [.. values.Where(value => !text.Text.Contains(value, StringComparison.Ordinal))];
     }
 
     /// <summary>Extracts the full file path from FILE:LINE.</summary>

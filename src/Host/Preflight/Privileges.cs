@@ -54,8 +54,6 @@ internal sealed record Privileges(ulong Effective, int FirstUnprivilegedPort)
     /// <summary>Returns one message for each missing capability that limits the node but does not prevent it from running.</summary>
     public IEnumerable<string> FindRestrictions(HostSettings settings)
     {
-        if (!Has(NetAdmin))
-            yield return "The process lacks CAP_NET_ADMIN, so VIPs, frontends with mode = kernel and kernel-level bans are unavailable.";
         if (Has(SetUser) && !Has(Kill) && ConfiguredProgram.FindAll(settings.Services).Any())
             yield return "The process lacks CAP_KILL, so it cannot end a hanging program that runs as another user.";
 

@@ -33,6 +33,13 @@ public sealed class RepeatedKeysTests
     [InlineData("ha { node { weight = 5 } }\nha { node { weight = 6 } }")]
     public void Accepts_a_repeated_key_that_extends_its_earlier_value(string text) => TestConfig.ReadValid(TestConfig.Node + text);
 
+    [Theory]
+    [InlineData("respond = a # one", "respond = a // two", 0)]
+    [InlineData("respond = a, deny = [ # one\n # two\n 192.0.2.1]", "deny = [\n 192.0.2.1]", 0)]
+    [InlineData("respond = \"a # one\"", "respond = \"a # two\"", 1)]
+    public void Comments_do_not_make_values_differ(string first, string second, int errors) =>
+        Assert.Equal(errors, TestConfig.Text($"ha.sites.\":80\" {{ {first}\n}}\nha.sites.\":80\" {{ {second}\n}}").Errors.Length);
+
     [Fact]
     public void Accepts_a_key_that_overrides_another_file()
     {

@@ -150,6 +150,21 @@ public sealed class JoinTests : IInvitingNode, IDisposable
     }
 
     [Fact]
+    public async Task Connection_that_ends_without_a_reply_advises_a_repeat()
+    {
+        using var client = await JoinClient.ConnectAsync(Endpoint);
+        var fetching = client.FetchRequirementsAsync(_token);
+        var secret = new byte[JoinToken.SecretBytes];
+        using (var socket = await _listener.AcceptSocketAsync())
+        {
+            await Key.CreateIdentity().AuthenticateAsServerAsync(
+                socket, IPAddress.Loopback, (stream, _, cancel) => stream.ReadExactlyAsync(secret, cancel).AsTask(), default);
+        }
+
+        Assert.Contains("Run this command again", (await Assert.ThrowsAsync<RevisionException>(() => fetching)).Message);
+    }
+
+    [Fact]
     public async Task Node_with_another_key_does_not_receive_the_token()
     {
         using var client = await JoinClient.ConnectAsync(Endpoint);

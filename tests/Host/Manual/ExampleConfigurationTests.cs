@@ -71,7 +71,8 @@ public sealed partial class ExampleConfigurationTests : IDisposable
     {
         var certificate = _ca.Issue("example.com", "10.77.0.11");
         File.WriteAllText(Path.Combine(_ca.Folder, "internal-ca.key"), InternalRoot.Generate(DateTime.UtcNow));
-        Write("prelude.conf", PreludeOf(example));
+        var variable = example.Contains("${API_KEY}", StringComparison.Ordinal) ? "API_KEY = example\n" : "";
+        Write("prelude.conf", variable + PreludeOf(example));
         var file = Write("example.conf", "include \"prelude.conf\"\n" + (RootKey().IsMatch(example) ? example : $"ha {{\n{example}\n}}"));
         using var output = new StringWriter();
         var status = CheckCommand.Run(file, Machine, output, output);

@@ -35,7 +35,7 @@ public sealed class ConfigWarningsTests
         {
             var issued = ca.Issue(name, validFor: TimeSpan.FromDays(days));
             var bundle = Path.Combine(ca.Folder, name + ".bundle");
-            File.WriteAllText(bundle, File.ReadAllText(issued.Certificate) + "\n" + File.ReadAllText(issued.Key));
+            File.WriteAllLines(bundle, new[] { issued.Certificate, ca.CaFile, issued.Key }.Select(File.ReadAllText));
             return bundle;
         }
     }

@@ -27,6 +27,7 @@ public sealed class ExposedFilesTests : IDisposable
     public void World_readable_keys_and_passwords_produce_a_warning()
     {
         var issued = _ca.Issue("www");
+        System.IO.File.AppendAllText(issued.Certificate, $"\n{System.IO.File.ReadAllText(_ca.CaFile)}");
         var key = issued.Certificate + ".key";
         System.IO.File.Copy(issued.Key, key);
         System.IO.File.WriteAllText(File, $$"""
@@ -50,6 +51,20 @@ public sealed class ExposedFilesTests : IDisposable
             Notes());
         Set(OwnersOnly, key, File, shared);
         Assert.Empty(Notes());
+    }
+
+    [Theory]
+    [InlineData("respond { status = 410, body = \"Your password has expired\" }", 0)]
+    [InlineData("to = \"10.77.0.12:80\", request-headers.Authorization = \"Bearer \"${EXPOSED_FILES_KEY}", 0)]
+    [InlineData("to = \"10.77.0.12:80\", request-headers { X-Token = ${EXPOSED_FILES_KEY}, Authorization = written }", 1)]
+    public void Only_a_secret_that_is_in_the_file_produces_a_warning(string keys, int count)
+    {
+        Environment.SetEnvironmentVariable("EXPOSED_FILES_KEY", "hunter2");
+        System.IO.File.WriteAllText(File, $"{TestConfig.Node}ha.sites.\":80\" {{ {keys} }}");
+        Set(WorldReadable, File);
+        new DirectoryInfo(_ca.Folder).UnixFileMode |= UnixFileMode.OtherExecute;
+
+        Assert.Equal(count, Notes().Count(note => note.Contains("this secret", StringComparison.Ordinal)));
     }
 
     private static void Set(UnixFileMode mode, params string[] files)

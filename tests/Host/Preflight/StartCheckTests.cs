@@ -78,6 +78,7 @@ public sealed class StartCheckTests
     {
         var settings = TestConfig.ReadValid(TestConfig.Node + "ha.track.ready { type = script, command = /bin/true }");
         Assert.Empty(All.FindRestrictions(settings));
+        Assert.Empty(None.FindRestrictions(settings));
         Assert.Contains("CAP_KILL", Assert.Single((All with { Effective = ~(1UL << 5) }).FindRestrictions(settings)));
     }
 

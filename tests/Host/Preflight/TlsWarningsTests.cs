@@ -23,5 +23,20 @@ public sealed class TlsWarningsTests
         Assert.Contains("ca.crl expired on", NotesIn(2));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Certificate_file_is_reported_unless_it_contains_its_issuer(bool hasIssuer)
+    {
+        using var ca = new TestCa();
+        using var files = new TempFiles();
+        var file = files.Write("site.pem", $"{Bundle(ca.Issue("a.test"))}\n{(hasIssuer ? File.ReadAllText(ca.CaFile) : "")}");
+        var settings = TestConfig.ReadValid($"ha.sites.\"a.test\" {{ respond = ok, certificate = \"{file}\" }}");
+
+        var notes = ConfigWarnings.Find(settings, TestConfig.Machine, DateTime.UtcNow);
+
+        Assert.Equal(!hasIssuer, notes.Any(note => note.StartsWith($"{file} may lack an intermediate", StringComparison.Ordinal)));
+    }
+
     private static string Bundle(IssuedCertificate issued) => File.ReadAllText(issued.Certificate) + "\n" + File.ReadAllText(issued.Key);
 }

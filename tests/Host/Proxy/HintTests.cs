@@ -61,6 +61,8 @@ public sealed partial class HintTests : SiteProxyTest
         new(Frontend, "redirect", Get("a.test/x"), "308 https://a.test/x"),
         new(Bare, "return", Get("a.test/"), "410", "ok"),
         new(Frontend, "return", Get("a.test/ping", "a.test/"), "ok, A /"),
+        new(Site, "enabled", Get("a.test/"), "503"),
+        new(Site, "cors", AtClient("Access-Control-Allow-Origin"), "https://www.example.com"),
         new(Site, "rewrite", Get("a.test/x"), "A /v2/x"),
         new(Frontend, "allow", InsideAndOutsideAsync, "200 403", "200 reset"),
         new(Frontend, "deny", InsideAndOutsideAsync, "403 200", "reset 200"),
@@ -95,7 +97,9 @@ public sealed partial class HintTests : SiteProxyTest
         new(Cache, "ttl", Pool(backend => backend.Http.Cache!.DefaultMaxAge), "00:05:00"),
         new(Cache, "size", Pool(backend => backend.Http.Cache!.MaxSize >> 20), "256"),
         new(Cache, "grace", Pool(backend => backend.Http.Cache!), ".*StaleIfDown = 1.00:00:00.*", ".*StaleIfError = 01:00:00.*"),
-        new(Site, "access_log", (test, text) => Task.FromResult(TestConfig.ReadValid(test.TextOf(OtherSite, text)).SessionLog!.File),
+        new(Site, "log_format", Setting(services => services.Frontends[0].LogFormat), "combined"),
+        new(Site, "access_log", Setting(services => services.Sites.All(site => site.IsLogged)), "True", "False"),
+        new(Frontend, "access_log", (test, text) => Task.FromResult(TestConfig.ReadValid(test.TextOf(OtherSite, text)).SessionLog!.File),
             ".*/access.log"),
     ];
 

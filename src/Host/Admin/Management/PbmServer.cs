@@ -130,6 +130,10 @@ internal sealed partial class PbmServer : IDisposable
         {
             _file = PbmListener.OpenUnixSocket(path);
         }
+        catch (UnauthorizedAccessException) when (path == SocketFiles.OfSystem && _endpoint is not null)
+        {
+            LogPortOnly(_logger, path, _endpoint);
+        }
         catch (IOException e) when (File.Exists(path))
         {
             LogSocketInUse(_logger, path, e.Message);
@@ -193,6 +197,9 @@ internal sealed partial class PbmServer : IDisposable
 
     [LoggerMessage(LogLevel.Information, "the socket {Path} is in use by another process: {Reason}")]
     private static partial void LogSocketInUse(ILogger logger, string path, string reason);
+
+    [LoggerMessage(LogLevel.Information, "This account may not create {Path}, so commands connect to {Endpoint}.")]
+    private static partial void LogPortOnly(ILogger logger, string path, IPEndPoint endpoint);
 
     [LoggerMessage(LogLevel.Warning, "cannot listen on {Path} (ha.admin.pbm.socket): {Reason}")]
     private static partial void LogListenFailed(ILogger logger, string path, string reason);

@@ -26,6 +26,7 @@ internal sealed class InviteCommand(string file, string stateFolder, TextWriter 
     public async Task<int> RunAsync(IReadOnlyList<string> vips, string interfaceName, string expires)
     {
         ClusterPalette.ParseLifetime(expires);
+        using var variables = ServiceEnvironment.Borrow(file, errors);
         var read = Load();
         var settings = read.Settings!;
         var node = new LocalNode(settings.Admin.Pbm.Socket);

@@ -18,6 +18,7 @@ internal sealed class LeaveCommand(string file, string stateFolder, TextReader? 
 
     public async Task<int> RunAsync(string timeout, bool isForced)
     {
+        using var variables = ServiceEnvironment.Borrow(file, output);
         using var loader = NodeLoader.CreateReadOnly(file, stateFolder);
         var reader = new HaConfigReader(Interfaces.ReadLocal(), Environment.MachineName);
         var read = loader.Load(reader);

@@ -11,6 +11,7 @@ internal sealed class InitExtension(string file, Interfaces interfaces, TextWrit
 {
     public int Run(string interfaceName, IReadOnlyList<string> nodes, ServiceSwitches switches)
     {
+        using var variables = ServiceEnvironment.Borrow(file, errors);
         var read = Load();
         if (FindRefusal(read, nodes, switches) is { } refusal)
         {

@@ -1,0 +1,46 @@
+using HaActors.Config.Syntax;
+using HaActors.Net.Model;
+using HaActors.Net.Model.Tls;
+
+namespace HaActors.Config.Sites;
+
+/// <summary>
+/// Finds the sites that require a client certificate under only some of their names. The others are not closed automatically, because an
+/// open internal alias may be intended. An entry of <c>client-auth</c> that lists exactly that name states this intention.
+/// </summary>
+internal static class UnguardedNames
+{
+    public static IEnumerable<string> FindWarnings(NodeConfiguration services)
+    {
+        foreach (var frontend in services.Frontends.Where(each => each.Tls is { ClientAuthByName.IsEmpty: false }))
+        {
+            var byName = frontend.Tls!.ClientAuthByName
+                .SelectMany(entry => entry.Names, (entry, name) => (Name: name.TrimEnd('.'), entry.Auth))
+                .DistinctBy(each => each.Name).ToDictionary();
+            foreach (var site in services.Sites.Where(site => site.Frontend == frontend.Name))
+            {
+                var guarded = site.HostNames
+                    .Where(name => (Find(byName, name) ?? frontend.Tls.DefaultClientAuth) is { CaFile: not null, IsRequired: true })
+                    .ToList();
+                var open = site.HostNames.Except(guarded).Where(name => !byName.ContainsKey(name)).ToList();
+                if (guarded.Count == 0 || open.Count == 0)
+                    continue;
+                var auth = Find(byName, guarded[0]);
+                var listed = frontend.Tls.ClientAuthByName.FirstOrDefault(entry => ReferenceEquals(entry.Auth, auth))?.Names;
+                yield return $"site {site.Name} requires a client certificate as {guarded[0]}, but not as {string.Join(", ", open)}. "
+                    + $"In {(listed is null ? "a new" : "its")} entry of ha.frontends.{frontend.Name}.tls.client-auth, "
+                    + $"write names = [{string.Join(", ", (listed ?? []).Concat(open).Select(HoconText.Quote))}]. "
+                    + "To keep a name open, list it in an entry with client-verify = none";
+            }
+        }
+    }
+
+    // As in the handshake: the exact name, or else the longest wildcard.
+    private static ClientAuthSettings? Find(Dictionary<string, ClientAuthSettings> byName, string name)
+    {
+        var auth = byName.GetValueOrDefault(name);
+        for (var dot = name.IndexOf('.'); dot >= 0 && auth is null; dot = name.IndexOf('.', dot + 1))
+            auth = byName.GetValueOrDefault($"*{name[dot..]}");
+        return auth;
+    }
+}

@@ -1,0 +1,61 @@
+using HaActors.Net.Model;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Config.Tests.Sites;
+
+public sealed class SiteAdviceTests
+{
+    private const string Site = "ha.sites.\"a.example.com\" { respond = ok, aliases = [b.example.com] }\n";
+
+    [Theory]
+    [InlineData("staff.names = [a.example.com, c.example.com]", "names = [\"a.example.com\", \"c.example.com\", \"b.example.com\"]")]
+    [InlineData("staff.names = [B.example.com]", "but not as a.example.com")]
+    [InlineData("staff.names = [a.example.com], open { names = [\"*.example.com\"], client-verify = none }", "but not as b.example.com")]
+    [InlineData("staff.names = [a.example.com], open { names = [b.example.com], client-verify = none }", null)]
+    [InlineData("staff.names = [a.example.com, b.example.com]", null)]
+    [InlineData("staff.names = [\"*.example.com\"]", null)]
+    [InlineData("staff.names = [c.example.com]", null)]
+    public void Name_without_the_client_certificate_of_its_site_is_reported(string entries, string? warning)
+    {
+        using var ca = new TestCa();
+        AssertWarning($"ha.frontends.sites-https.tls.client-auth {{ staff.client-ca = \"{ca.CaFile}\", {entries} }}", warning);
+    }
+
+    [Theory]
+    [InlineData("frontend-defaults.log-format = common", "has no variables")]
+    [InlineData("frontend-defaults.log-format = \"$remote_addr 100%%\"", "has no variables")]
+    [InlineData("frontends.ssh.log-format = combined", "needs mode = http")]
+    [InlineData("frontend-defaults.log-format = combined", null)]
+    [InlineData("frontend-defaults.log-format = json", null)]
+    [InlineData("frontend-defaults.log-format = \"%[hdr(X-A)]\"", null)]
+    public void Log_format_that_cannot_describe_the_traffic_is_reported(string key, string? warning) =>
+        AssertWarning($"ha.services.ssh {{ listen = 2222, to = \"10.77.0.12:22\" }}\nha.{key}", warning);
+
+    [Theory]
+    [InlineData("websocket", "without any setting")]
+    [InlineData("browse", "no folder listings")]
+    public void Word_without_a_key_is_explained(string word, string advice) =>
+        Assert.Contains(advice, TestConfig.ReadSingleError($"{Site}ha.sites.\"a.example.com\".{word} = on").Rule);
+
+    [Theory]
+    [InlineData("127.0.0.1:8443", "on", 443)]
+    [InlineData("[::1]:8443", "on", 443)]
+    [InlineData("127.0.0.1:8443", "off", 8443)]
+    [InlineData("*:8443", "on", 8443)]
+    public void Redirect_leads_to_the_port_that_visitors_can_reach(string bind, string acceptsProxy, int port)
+    {
+        var services = TestConfig.ReadValid($"{Site}ha.frontends.sites-https {{ bind = \"{bind}\", accept-proxy = {acceptsProxy} }}")
+            .Services;
+        Assert.Equal(port, services.Backends.Single(each => each.Name == SiteSettings.RedirectBackend).Http.Route!.HttpsPort);
+    }
+
+    private static void AssertWarning(string text, string? warning)
+    {
+        var result = TestConfig.Text(Site + text);
+        Assert.Empty(result.Errors);
+        if (warning is null)
+            Assert.Empty(result.Warnings);
+        else
+            Assert.Contains(warning, Assert.Single(result.Warnings));
+    }
+}
