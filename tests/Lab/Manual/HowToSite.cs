@@ -62,7 +62,12 @@ internal sealed partial class HowToSite : IDisposable
             "add table ip mail; add chain ip mail own { type nat hook output priority 0; }; "
             + "add rule ip mail own ip daddr 10.0.0.11 tcp dport { 10025, 10110, 10143, 10587 } dnat to 10.0.0.12");
         var (script, socket) = (Path.Combine(HowToPage.Repository, "tests/Lab/Manual/servers.py"), Relocate("/run/app/http.sock"));
-        Shell.Start($"{LabNetwork.StateFolder}/servers.log", "ip", "netns", "exec", servers, "/usr/bin/python3", script, socket).Dispose();
+        var selfSigned = Relocate("/etc/haactors/server.pem");
+        Shell.Run(
+            "openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=server",
+            "-addext", "subjectAltName=DNS:shop.example.com", "-out", selfSigned, "-keyout", $"{selfSigned}.key");
+        Shell.Start($"{LabNetwork.StateFolder}/servers.log", "ip", "netns", "exec", servers, "/usr/bin/python3", script, socket, selfSigned)
+            .Dispose();
         Poll.Until(() => File.Exists(socket), StartTimeout, "the stand-in servers listen (they need python3-grpcio)");
     }
 

@@ -1,6 +1,10 @@
-"""Stand-ins for the servers of the how-to pages. The server at 10.0.0.2N is named sN. The argument is the path of a Unix socket."""
+"""Stand-ins for the servers of the how-to pages. The server at 10.0.0.2N is named sN.
+
+The arguments are the path of a Unix socket, and a self-signed certificate whose key is in FILE.key.
+"""
 import socket
 import socketserver
+import ssl
 import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -99,4 +103,9 @@ rpc.start()
 socketserver.TCPServer.request_queue_size = 128
 for port, handler in {8080: Web, 8081: ProxiedWeb, 9091: Web, 10025: Smtp, 10587: Smtp, 10143: Imap, 10110: Pop3}.items():
     threading.Thread(target=socketserver.ThreadingTCPServer(("", port), handler).serve_forever).start()
+context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+context.load_cert_chain(sys.argv[2], sys.argv[2] + ".key")
+secure = socketserver.ThreadingTCPServer(("", 8443), Web)
+secure.socket = context.wrap_socket(secure.socket, server_side=True, do_handshake_on_connect=False)
+threading.Thread(target=secure.serve_forever).start()
 socketserver.ThreadingUnixStreamServer(sys.argv[1], Web).serve_forever()
