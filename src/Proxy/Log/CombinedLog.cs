@@ -82,7 +82,8 @@ internal static class CombinedLog
         WriteText(ref line, LogVariables.RequestLinePart(record, text, 2), PlainInQuotes);
     }
 
-    private static void WriteText(ref LogLineWriter line, scoped ReadOnlySpan<byte> text, SearchValues<byte> plain, int room = MaxFieldLength)
+    private static void WriteText(
+        ref LogLineWriter line, scoped ReadOnlySpan<byte> text, SearchValues<byte> plain, int room = MaxFieldLength)
     {
         var count = 0;
         for (; count < text.Length; count++)
