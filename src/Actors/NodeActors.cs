@@ -265,6 +265,7 @@ internal static class NodeActors
 
         yield return new ChildSpec("incidents", settings => IncidentActor.Props(Replication(settings), services.Incidents))
             .Handles<IIncidentQuery>()
+            .Receives<TrafficMessages.ListenersReady>()
             .Receives<ClusterSnapshot>()
             .Receives<EventMessages.CommandExecuted>()
             .Receives<SettingsChanged>();

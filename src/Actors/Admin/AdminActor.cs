@@ -86,7 +86,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             ClusterTables.BuildNodeTable(_settings, _snapshot, time).Rows,
             BuildServerTable().Rows,
             ClusterTables.BuildHealthTable(_settings, _snapshot).Rows,
-            BuildTrafficRows(withServers: true))
+            BuildTrafficRows(withServers: false))
         {
             Problems = BuildProblemRows(),
             Service = BuildServiceReport(),

@@ -138,13 +138,13 @@ internal static class ClusterTables
     /// <summary>Lists each node's health state for every server of the checked backends.</summary>
     public static AdminMessages.HealthTable BuildHealthTable(NodeConfiguration settings, ClusterSnapshot? snapshot)
     {
+        var pages = (snapshot?.Health.Pages.Where(page => page.Node == settings.Node.Name || snapshot.HasCurrentReport(page.Node)) ?? [])
+            .ToLookup(page => page.Backend);
         var rows = from backend in settings.Backends
                    let watched = backend.Servers.Where(server => backend.IsChecked(server) || server.Health.Agent is not null)
                        .Select(server => server.Name)
                        .ToHashSet()
-                   from report in snapshot?.Health.Pages.Where(report =>
-                       report.Backend == backend.Name
-                       && (report.Node == settings.Node.Name || snapshot.HasCurrentReport(report.Node))) ?? []
+                   from report in pages[backend.Name]
                    from health in report.Servers
                    where watched.Contains(health.Server)
                    select new AdminMessages.HealthRow(

@@ -40,7 +40,7 @@ internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
         _incidents = incidents;
         _settings = settings;
         _onChanged = entries => self.Tell(new TableChanged(entries));
-        Receive<TableChanged>(changed => Publish(changed.Entries));
+        Receive<TableChanged>(OnTableChanged);
         Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
         Receive<ReviewTakeovers>(_ => OnReviewTakeovers());
         Receive<IncidentMessages.GetSilences>(_ => Sender.Tell(new IncidentMessages.SilenceList(
@@ -50,7 +50,11 @@ internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
     public static Props Props(ReplicationContext context, AlertTable table, IncidentTable incidents, ActiveSettings settings) =>
         Akka.Actor.Props.Create(() => new AlertActor(context, table, incidents, settings));
 
-    protected override void PreStart() => _table.Changed += _onChanged;
+    protected override void PreStart()
+    {
+        _table.Changed += _onChanged;
+        SilenceRecorder.Record(ReadAll(), _incidents, ServiceMap.Of(_settings.Effective));
+    }
 
     protected override void PostStop() => _table.Changed -= _onChanged;
 
@@ -65,6 +69,12 @@ internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
             _owners[vip] = (owner, snapshot.IsDrainedOrStopping(owner));
         foreach (var removed in _owners.Keys.Except(_settings.Effective.Vips.Select(vip => vip.Name)).ToList())
             _owners.Remove(removed);
+    }
+
+    private void OnTableChanged(TableChanged changed)
+    {
+        Publish(changed.Entries);
+        SilenceRecorder.Record(changed.Entries, _incidents, ServiceMap.Of(_settings.Effective));
     }
 
     private void OnVipStateChanged(VipMessages.VipStateChanged change)

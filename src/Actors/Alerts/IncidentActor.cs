@@ -26,6 +26,7 @@ internal sealed class IncidentActor : ReplicatedTableActor<Incident>
     private readonly IncidentTable _table;
     private readonly Action<Incident[]> _onChanged;
     private long _snapshotAt;
+    private SettingsChanged? _pending;      // until the worker has accepted it
     private Incident? _edit;
 
     public IncidentActor(ReplicationContext context, IncidentTable table)
@@ -37,6 +38,7 @@ internal sealed class IncidentActor : ReplicatedTableActor<Incident>
         _onChanged = entries => self.Tell(new TableChanged(entries));
         Receive<TableChanged>(changed => Publish(changed.Entries));
         Receive<EventMessages.CommandExecuted>(OnCommand);
+        Receive<TrafficMessages.ListenersReady>(_ => RecordEdit());
         Receive<IncidentMessages.GetHistory>(_ => Sender.Tell(new IncidentMessages.History(table.Read(), table.Now)));
     }
 
@@ -62,6 +64,25 @@ internal sealed class IncidentActor : ReplicatedTableActor<Incident>
 
     protected override void OnSettingsChanged(SettingsChanged changed)
     {
+        _table.OnClusterChanged();
+
+        // A reload that the worker rejects is undone at once.
+        if (changed.Next.Revision == _pending?.Previous.Revision)
+        {
+            _pending = null;
+            return;
+        }
+
+        RecordEdit();
+        _pending = changed;
+    }
+
+    private void RecordEdit()
+    {
+        if (_pending is not { } changed)
+            return;
+        _pending = null;
+
         // All sites share their frontends.
         var names = ServiceMap.Of(changed.Next).Entries.Concat(ServiceMap.Of(changed.Previous).Entries)
             .Where(entry => entry.Backends.Any(changed.Backends.Names.Contains) || changed.Frontends.Names.Contains(entry.Name))
@@ -69,7 +90,6 @@ internal sealed class IncidentActor : ReplicatedTableActor<Incident>
         var text = names.Count == 0 ? "the configuration changed" : $"the configuration of {NameList.Format(names, MaxNames)} changed";
         _edit = Incident.At(IncidentKind.Edit, changed.Next.Fingerprint?.Hash ?? "", _context.Node, _table.Now, text, names);
         _table.Write(_edit);
-        _table.OnClusterChanged();
     }
 
     private void OnCommand(EventMessages.CommandExecuted command)

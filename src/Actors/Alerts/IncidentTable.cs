@@ -10,8 +10,6 @@ public sealed class IncidentTable(TimeProvider time)
     /// <summary>The limits for outages and runs, and for all else, so that a series of edits or warnings displaces no outage.</summary>
     public const int MaxOutageBytes = 1_500_000, MaxOtherBytes = 490_000;
 
-    public static readonly TimeSpan Retention = TimeSpan.FromDays(90);
-
     private static readonly Incident NoHorizon = new(IncidentKind.Horizon, "", "", 0, "");
 
     private readonly Lock _lock = new();
@@ -71,7 +69,8 @@ public sealed class IncidentTable(TimeProvider time)
 
     private static Id IdOf(Incident entry) => new(entry.Kind, entry.Key, entry.Node, entry.Start);
 
-    private static bool AffectsAvailability(Incident entry) => entry.Kind is IncidentKind.Outage or IncidentKind.Run;
+    private static bool AffectsAvailability(Incident entry) =>
+        entry.Kind is IncidentKind.Outage or IncidentKind.Run or IncidentKind.Silence;
 
     private static bool IsPermanent(Incident entry) => entry.Kind == IncidentKind.Horizon || entry is { IsOpen: true, End: 0 };
 
@@ -113,17 +112,16 @@ public sealed class IncidentTable(TimeProvider time)
         return true;
     }
 
-    /// <summary>Drops what is too old or does not fit. Returns the horizon if it has moved.</summary>
+    /// <summary>Drops what does not fit, but nothing by age, because the clock may be wrong. Returns the horizon if it has moved.</summary>
     private Incident[] Prune()
     {
-        var oldest = Now - (long)Retention.TotalMilliseconds;
-        var horizon = NoHorizon with { End = DropExcess(AffectsAvailability, MaxOutageBytes, oldest) };
-        DropExcess(entry => !AffectsAvailability(entry), MaxOtherBytes, oldest);
+        var horizon = NoHorizon with { End = DropExcess(AffectsAvailability, MaxOutageBytes) };
+        DropExcess(entry => !AffectsAvailability(entry), MaxOtherBytes);
         return horizon.End > 0 && TryAdd(horizon) ? [horizon] : [];
     }
 
     /// <summary>Returns the end of the latest entry that did not fit, or 0.</summary>
-    private long DropExcess(Func<Incident, bool> selects, int room, long oldest)
+    private long DropExcess(Func<Incident, bool> selects, int room)
     {
         long horizon = 0;
         var ranked = _entries.Values.Where(each => selects(each.Entry))
@@ -131,12 +129,11 @@ public sealed class IncidentTable(TimeProvider time)
             .ThenByDescending(each => IsPermanent(each.Entry)).ThenByDescending(each => each.Entry.End);
         foreach (var (entry, size) in ranked.ToList())
         {
-            var isExpired = !IsPermanent(entry) && entry.End < oldest;
             room -= size;
-            if (isExpired || room < 0)
-                _entries.Remove(IdOf(entry));
-            if (!isExpired && room < 0)
-                horizon = Math.Max(horizon, Math.Max(entry.Start, entry.End));
+            if (room >= 0)
+                continue;
+            _entries.Remove(IdOf(entry));
+            horizon = Math.Max(horizon, Math.Max(entry.Start, entry.End));
         }
 
         return horizon;

@@ -62,6 +62,9 @@ public sealed record StatusReport(Observations Observations, ImmutableArray<Find
         _ => StatusLevel.Warning,
     };
 
+    /// <summary>The key of the finding about a backend's failed requests.</summary>
+    public static string KeyOfRequests(BackendView backend) => $"{FindingKey.OfServers(backend)}";
+
     /// <summary>Returns what has become of an earlier finding. The arguments are its latest values.</summary>
     public Outcome OutcomeOf(string key, IEnumerable<string> nodes, IEnumerable<string> unavailable, bool needsRequest) =>
         new OutcomeJudge(this, FindingKey.Parse(key)).Judge([.. nodes], [.. unavailable], needsRequest);

@@ -27,9 +27,19 @@ public static class StatusMessages
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public FailureShare? Share { get; init; }
 
+        /// <summary>The <see cref="ShareLines"/> of <see cref="OmittedSubjects"/>. Null before release 0.8.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? OmittedShares { get; init; }
+
         /// <summary>Returns this problem, or one for each omitted subject.</summary>
-        public IEnumerable<ReportedProblem> Expand() =>
-            OmittedSubjects?.Split('\n').Select(subject => this with { Subject = subject }) ?? [this];
+        public IEnumerable<ReportedProblem> Expand()
+        {
+            if (OmittedSubjects is null)
+                return [this];
+            var shares = OmittedShares is null ? null : ShareLines.Decode(OmittedShares, SinceUnixMs).ToList();
+            return OmittedSubjects.Split('\n')
+                .Select((subject, i) => this with { Subject = subject, Share = shares is null ? Share : shares.ElementAtOrDefault(i) });
+        }
     }
 
     /// <summary>The part of a node's <see cref="SegmentSnapshot"/> that its peers need.</summary>

@@ -29,6 +29,9 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
     /// <summary>True if this node has seen a request succeed on any node, after the last failures.</summary>
     public bool IsWorking { get; init; }
 
+    /// <summary>Null if its requests have not failed lately.</summary>
+    public Downtime? Downtime { get; init; }
+
     /// <summary>True if it has a server for its clients even if all fail their checks: by <c>fail-open</c>, or a slow one.</summary>
     public bool FailsOpen { get; init; }
 

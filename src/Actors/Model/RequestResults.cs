@@ -37,3 +37,17 @@ public sealed record RequestFailure(string Node, string Backend, RequestVerdict 
     /// <summary>Null from release 0.5, and for the failures that a report only lists.</summary>
     public FailureShare? Share { get; init; }
 }
+
+/// <summary>The latest period in which the requests to a backend have failed on any node. Times are Unix milliseconds.</summary>
+/// <param name="End">The last failure; 0 while the failures continue.</param>
+/// <param name="RecoveredAt">The first success after it; 0 if there was none.</param>
+public sealed record Downtime(long Start, long End, long RecoveredAt = 0)
+{
+    /// <summary>Returns the period that covers all of them.</summary>
+    public static Downtime Join(IReadOnlyCollection<Downtime> all)
+    {
+        return new(all.Min(each => each.Start), Latest(each => each.End), Latest(each => each.RecoveredAt));
+
+        long Latest(Func<Downtime, long> time) => all.Min(time) == 0 ? 0 : all.Max(time);
+    }
+}

@@ -73,7 +73,8 @@ internal static class ReportedProblems
         var omitted = ranked[(MaxPerKind - 1)..];
         var text = $"{omitted.Length} more problems of this kind, none worse than those listed. The node's log has each one.";
         var count = Convert(omitted[0] with { Subject = "", Text = text, Since = omitted.Min(each => each.Since) });
-        return ranked[..(MaxPerKind - 1)].Select(Convert).Append(count with { OmittedSubjects = Join(listSubjects(omitted)) });
+        count = count with { OmittedSubjects = Join(listSubjects(omitted)), OmittedShares = ShareLines.Encode(omitted, count.SinceUnixMs) };
+        return ranked[..(MaxPerKind - 1)].Select(Convert).Append(count);
     }
 
     private static string? Join(IEnumerable<string> subjects)

@@ -14,24 +14,24 @@ internal sealed class LastingErrors
     private const int MinRepeats = 10;
     private const int MinFailuresInARow = 5;
 
-    // While the probe passes, a bot or a feed reader explains fewer failures than these in a minute.
-    private const int MinUnexplainedFailures = 40;
+    // Bots explain fewer successive failures than these.
+    private const int MinUnexplainedFailures = 40, MinFailuresWithProbe = 10;
 
     private readonly Queue<(long Time, VisitCounts Visits)> _recent = [];
-    private (long Count, long Since) _inARow;
+    private (long Count, long Unrepeated, long Since) _inARow;
     private long _lastFailureAt;
 
     public bool IsFound { get; private set; }
 
     public int Percent { get; private set; }
 
-    public void Add(VisitCounts visits, bool probePasses, long now)
+    public void Add(VisitCounts visits, ProbeJudge judge, long now)
     {
         var failed = visits.Failed + visits.Stale;
         if (failed > 0)
             _lastFailureAt = now;
         if (visits.All > 0 && (failed > 0 || _recent.Count > 0))
-            Count(visits, probePasses, now);
+            Count(visits, judge, now);
         if (_inARow.Count == 0 && now - _lastFailureAt >= RecoverySeconds)
             Clear();
     }
@@ -43,7 +43,7 @@ internal sealed class LastingErrors
         IsFound = false;
     }
 
-    private void Count(VisitCounts visits, bool probePasses, long now)
+    private void Count(VisitCounts visits, ProbeJudge judge, long now)
     {
         _recent.Enqueue((now, visits));
         while (now - _recent.Peek().Time > WindowSeconds)
@@ -54,14 +54,19 @@ internal sealed class LastingErrors
         // A 4xx response shows that something responds, but not that the failures have ended.
         var responds = visits.Good > 0 || (!IsFound && visits.All > visits.Failed + visits.Stale);
         _inARow.Count = responds ? 0 : _inARow.Count + visits.Failed + visits.Stale;
+        _inARow.Unrepeated = responds ? 0 : _inARow.Unrepeated + visits.Failed - visits.Polled;
 
         var failed = _recent.Sum(each => each.Visits.Failed + each.Visits.Stale);
         Percent = (int)(100 * failed / _recent.Sum(each => each.Visits.All));
-        var isUnexplained = !probePasses || visits.Stale > 0 || failed >= MinUnexplainedFailures;
+
+        // After a restart, the only URL of a broken API looks like a polled one that has never worked.
+        var isUnexplained = visits.Stale > 0 || (!judge.HasEverSucceeded && failed >= MinUnexplainedFailures)
+            || _inARow.Unrepeated >= (judge.Probes.Failure is null ? MinUnexplainedFailures : MinFailuresWithProbe);
         var hasOnlyErrors = isUnexplained && _inARow.Count >= MinFailuresInARow && now - _inARow.Since >= MinSeconds;
-        IsFound = IsFound ? Percent >= FailureQuota.RecoveredPercent : hasOnlyErrors || HasBrokenUrl();
+        IsFound = IsFound ? Percent >= FailureQuota.RecoveredPercent : hasOnlyErrors || HasBrokenUrl(judge);
     }
 
-    private bool HasBrokenUrl() => Percent >= FailureQuota.FailingPercent && _lastFailureAt - _recent.Peek().Time >= MinSeconds
-        && _recent.Sum(each => each.Visits.Repeated + each.Visits.HomeFailures) >= MinRepeats;
+    private bool HasBrokenUrl(ProbeJudge judge) =>
+        Percent >= FailureQuota.FailingPercent && _lastFailureAt - _recent.Peek().Time >= MinSeconds
+        && _recent.Sum(each => each.Visits.Repeated + (judge.LacksHomePage ? 0 : each.Visits.HomeFailures)) >= MinRepeats;
 }

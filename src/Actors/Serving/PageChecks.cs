@@ -7,7 +7,8 @@ namespace HaActors.Actors.Serving;
 /// <summary>Derives from a backend's settings the request with which status probes its servers. Pure.</summary>
 internal static class PageChecks
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
+    // A probe has failed long before this. The node still waits, because servers such as PHP-FPM also run abandoned requests.
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
 
     /// <summary>False if a visitor's request gets a host name or headers that the probe lacks, so that only the probe may fail.</summary>
     public static bool ResemblesVisit(BackendSettings backend) =>

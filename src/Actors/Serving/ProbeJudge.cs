@@ -6,112 +6,113 @@ namespace HaActors.Actors.Serving;
 /// <param name="resemblesVisit">See <see cref="PageChecks.ResemblesVisit"/>.</param>
 internal sealed class ProbeJudge(ExchangeCounters first, bool resemblesVisit)
 {
-    private const int QuietSeconds = 10;
+    // The time without a page before a probe is sent, and before its failure counts.
+    private const int SecondsBeforeProbe = 5, QuietSeconds = 10;
 
-    // Applies once pages have succeeded beside a failing probe. It is also the pause between such probes.
+    // Applies once pages have succeeded although the probe got an error.
     private const int ContradictedSeconds = 30;
 
-    // A probe that is not known to have worked needs this many failed visitors beside it.
-    private const int MinWitnesses = 3;
+    // A probe that is not known to work needs this many failed visitors. A site that has never worked needs more than a crawler causes.
+    private const int MinWitnesses = 3, MinFailuresFromStart = 10;
 
     private long _now;
     private long _lastPageAt = -ContradictedSeconds;
-    private long? _silentSince;
-    private bool _hasWorked = first.HomeResponses > 0;
-    private bool _hasPassed;
+    private bool _hasHomePage = first.HomeResponses > 0;
     private bool _hasHadPages = first.GoodPages > 0;
-    private bool _hasNewFailure;
-    private bool _hasNewAbandonment;
+    private bool _hasPassed;
+    private bool _isContradicted;
 
-    // Since the last page, or the last probe that passed.
-    private long _witnesses;
-    private bool _hasRegressed;
+    // The last probe got its response while visitors waited, as long polls do.
+    private bool _waitsByDesign;
 
     public ProbeSeries Probes { get; } = new();
 
+    public VisitorTrouble Trouble { get; } = new();
+
     public bool IsDown { get; private set; }
 
-    /// <summary>Since when visitors have failed or waited without a page in between. Null if they have not.</summary>
-    public long? TroubledSince { get; private set; }
+    /// <summary>True while an outage from before a restart, a reload or a move of the VIP has not ended.</summary>
+    public bool InheritsOutage { get; set; }
 
-    /// <summary>How the probe fails. Null if it passes, or if it has failed while pages succeeded.</summary>
-    public string? Failure => IsDown || !IsContradicted ? Probes.Failure : null;
+    public bool HasEverSucceeded => _hasHadPages || _lastPageAt >= 0;
 
-    public bool WantsProbe
+    /// <summary>True if the site has worked, but neither its home page nor the probe ever has.</summary>
+    public bool LacksHomePage => HasEverSucceeded && !_hasHomePage && !_hasPassed;
+
+    /// <summary>True if the probe is known to pass while the site works.</summary>
+    public bool IsReliable => (_hasPassed || (_hasHomePage && resemblesVisit)) && !_isContradicted;
+
+    public bool HasJustServedPage => _lastPageAt == _now;
+
+    /// <inheritdoc cref="DueProbe.IsUrgent"/>
+    public bool IsUrgent => Probes.Failure is null && (Trouble.HasBrokenPath || MayHang);
+
+    /// <inheritdoc cref="DueProbe.SharesTimeout"/>
+    public bool MayHang => Trouble.IsStalled && (!_waitsByDesign || Trouble.HasRegressed);
+
+    /// <param name="awaitsRecovery">True if a finding would end with a probe that passes.</param>
+    public bool WantsProbe(bool awaitsRecovery)
     {
-        get
-        {
-            if (Probes.Failure is not null)
-                return Failure is not null || _now - Probes.EndedAt >= ContradictedSeconds;
-            return _hasNewFailure || IsOverdue || (_hasNewAbandonment && _now - _lastPageAt >= QuietSeconds);
-        }
+        var isUndecided = IsReliable && Probes is { Failure: not null, HasTimedOut: false };
+        var hasReason = awaitsRecovery || isUndecided || Trouble.LastAt > Probes.StartedAt;
+        var backOff = awaitsRecovery ? ProbeSeries.MediumPause : ProbeSeries.LongPause;
+
+        // The first probe shows whether the probe works, which makes the alert of a later outage quicker.
+        var isFirst = Probes.StartedAt < 0 && !IsReliable;
+        return hasReason && (isFirst || _now - _lastPageAt >= SecondsBeforeProbe)
+            && Probes.MayStart(_now, IsReliable || (MayHang && !IsDown) ? ProbeSeries.ShortPause : backOff);
     }
-
-    private bool IsOverdue => _now - _silentSince >= QuietSeconds;
-
-    private bool IsContradicted => _lastPageAt > Probes.FailingSince;
 
     public void Add(VisitCounts visits, long now)
     {
         _now = now;
-        Probes.Collect(now);
-        if (Probes.HasJustPassed)
-        {
-            _hasWorked = _hasPassed = true;
-            _hasNewFailure = false;
-            ForgetTrouble();
-        }
-
+        CollectProbe();
         CountSuccesses(visits);
-        CountFailures(visits);
-        IsDown = Probes.Failure is not null && now - _lastPageAt >= (IsContradicted ? ContradictedSeconds : QuietSeconds)
-            && (IsDown || HasWitnesses(IsOverdue ? visits.Waiting : 0));
+        if (visits.BrokenPaths > 0 && !Trouble.HasBrokenPath)
+            Probes.EndBackOff();
+        Trouble.Add(visits, now);
+
+        var quiet = _isContradicted && !Probes.HasTimedOut && !Trouble.HasBrokenPath ? ContradictedSeconds : QuietSeconds;
+        var continues = IsDown && (Trouble.Victims > 0 || (Probes.HasTimedOut && visits.Waiting > 0));
+        IsDown = Probes.Failure is not null && (continues || (now - _lastPageAt >= quiet && HasWitnesses()));
+    }
+
+    private void CollectProbe()
+    {
+        Probes.Collect(_now);
+        if (Probes.HasJustPassed || Probes is { HasJustFailed: true, HasTimedOut: false })
+            _waitsByDesign = Trouble.IsStalled && !Probes.HasJustRecovered;
+        if (!Probes.HasJustPassed)
+            return;
+        _hasPassed = true;
+        _isContradicted = false;
+        Trouble.Clear();
     }
 
     private void CountSuccesses(VisitCounts visits)
     {
-        if (visits.HomeResponses > 0)
-            _hasWorked = true;
-        else if (visits.Pages > 0 && Probes.Failure is not null)
-            _hasWorked = false;
-
         // A site without a working home page may consist of assets or redirects.
-        if (visits.Pages > 0 || (visits.Good > 0 && !_hasWorked && !_hasHadPages))
-        {
-            _lastPageAt = _now;
-            ForgetTrouble();
-        }
-
+        _hasHomePage |= visits.HomeResponses > 0;
         _hasHadPages |= visits.Pages > 0;
+        if (visits.Pages == 0 && (visits.Good == 0 || _hasHadPages || _hasHomePage || _hasPassed))
+            return;
+
+        var endsOutage = IsReliable && Trouble.HasRegressed;
+        _isContradicted |= Probes is { Failure: not null, HasTimedOut: false } && !endsOutage;
+        _lastPageAt = _now;
+        Probes.Dismiss();
+        Trouble.Clear();
     }
 
-    private void CountFailures(VisitCounts visits)
+    private bool HasWitnesses()
     {
-        var hasResponse = visits.All > visits.Abandoned;
-        _silentSince = visits.Waiting == 0 || hasResponse ? null : _silentSince ?? _now;
-        _hasNewFailure |= visits.Failed + visits.Stale > 0;
-        _hasNewAbandonment |= visits.Abandoned > 0;
-        _witnesses += visits.Failed + visits.Abandoned;
-        _hasRegressed |= visits.Outages > visits.HomeFailures || visits.Repeated > 0 || visits.Abandoned > 0;
-        if (_witnesses > 0 || IsOverdue)
-            TroubledSince ??= _silentSince ?? _now;
-    }
+        var needed = IsReliable ? 1 : MinWitnesses;
+        if (Probes.HasTimedOut)
+            return Trouble.Victims + Trouble.Overdue >= needed && (Trouble.HasRegressed || Trouble.Abandoned + Trouble.Overdue > 0);
 
-    private bool HasWitnesses(long overdue)
-    {
-        var isReliable = _hasWorked && (resemblesVisit || _hasPassed) && !IsContradicted;
-        if (isReliable)
-            return _witnesses + overdue > 0;
-
-        // Otherwise a scanner could take down an API whose home page has always been broken.
-        var hasNeverSucceeded = _lastPageAt < 0 && !_hasHadPages;
-        return _witnesses + overdue >= MinWitnesses && (_hasRegressed || overdue > 0 || hasNeverSucceeded);
-    }
-
-    private void ForgetTrouble()
-    {
-        _witnesses = 0;
-        _hasRegressed = _hasNewAbandonment = false;
-        _silentSince = TroubledSince = null;
+        // A scanner must not take down an API whose home page has always been broken.
+        if (IsReliable || Trouble.HasRegressed)
+            return Trouble.Victims >= needed;
+        return !HasEverSucceeded && Trouble.Failed >= (InheritsOutage ? MinWitnesses : MinFailuresFromStart);
     }
 }

@@ -3,26 +3,31 @@ using HaActors.Net.Health;
 namespace HaActors.Actors.Serving;
 
 /// <summary>
-/// The successive status probes of one backend or server, of which one runs at a time. Its owner collects each result with the next
-/// reading of the counters. Times are in seconds.
+/// The successive status probes of one backend or server. Its owner collects each result with the next reading of the counters. Times are
+/// in seconds.
 /// </summary>
 internal sealed class ProbeSeries
 {
-    private const int PauseAfterFailure = 4;
+    /// <summary>The limits of the pause after a failure, which starts at a second and doubles.</summary>
+    public const int ShortPause = 4, MediumPause = 40, LongPause = 600;
+
     private const int PauseAfterPass = 10;
+    private const int IntervalPerCost = 10, MaxSlowInterval = 180;
 
-    // The first repetitions come sooner, so that a few bad seconds do not look longer.
-    private const int FirstPause = 1, FirstSeconds = 5;
+    private static readonly string TimeoutText = $"no answer within {ProbeRun.TimeoutSeconds} s";
 
-    private Task? _running;
-    private ProbeResult[] _results = [];
-    private long _startedAt;
+    private List<ProbeRun> _runs = [];
+    private bool _awaitsResult;
+    private bool _awaitsLateResponse;
+    private double _previousCost;
+    private int _backOff;
 
     /// <summary>Why the last probe has failed on all servers. Null if it has passed, or there was none.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>The start of the first of the successive probes that have failed.</summary>
-    public long FailingSince { get; private set; }
+    public bool HasTimedOut => Failure == TimeoutText;
+
+    public long StartedAt { get; private set; } = -1;
 
     /// <summary>When the last result was collected.</summary>
     public long EndedAt { get; private set; } = -PauseAfterPass;
@@ -33,39 +38,80 @@ internal sealed class ProbeSeries
     /// <summary>Like <see cref="HasJustPassed"/>, if the probe before it had failed.</summary>
     public bool HasJustRecovered { get; private set; }
 
-    public bool MayStart(long now)
+    /// <summary>True if the last <see cref="Collect"/> has found an error, a timeout or a late response.</summary>
+    public bool HasJustFailed { get; private set; }
+
+    private double Cost => _runs.Select(run => run.Cost).DefaultIfEmpty().Min();
+
+    /// <summary>For how long the current probe has been without a result.</summary>
+    public long GetWait(long now) => _awaitsResult ? now - StartedAt : 0;
+
+    /// <param name="maxPause">One of the constants.</param>
+    public bool MayStart(long now, int maxPause) => !_awaitsResult
+        && now - EndedAt >= (_backOff == 0 ? PauseAfterPass : Math.Min(_backOff, maxPause))
+        && now - StartedAt >= Math.Min(IntervalPerCost * Math.Min(Cost, _previousCost), MaxSlowInterval);
+
+    public void Start(List<ProbeRun> runs, long now)
     {
-        var afterFailure = EndedAt - FailingSince < FirstSeconds ? FirstPause : PauseAfterFailure;
-        return _running is null && now - EndedAt >= (Failure is null ? PauseAfterPass : afterFailure);
+        _previousCost = Cost;
+        _runs = runs;
+        _awaitsResult = true;
+        _awaitsLateResponse = false;
+        StartedAt = now;
     }
 
-    public void Start(IEnumerable<IProbe> servers, long now)
+    /// <summary>No probe can start, because each server still owes the response to an earlier one.</summary>
+    public void ShareTimeout() => Failure = TimeoutText;
+
+    /// <summary>Discards the last and the outstanding result, because a visitor has given better evidence.</summary>
+    public void Dismiss()
     {
-        _startedAt = now;
-        _running = RunAsync([.. servers]);
+        Failure = null;
+        _awaitsResult = _awaitsLateResponse = false;
+    }
+
+    public void EndBackOff()
+    {
+        _backOff = Math.Min(_backOff, 1);
+        _previousCost = 0;
     }
 
     public void Collect(long now)
     {
-        HasJustPassed = HasJustRecovered = false;
-        if (_running is not { IsCompleted: true })
-            return;
-        _running = null;
-        EndedAt = now;
-        if (_results.Any(result => result.Ok))
+        HasJustPassed = HasJustRecovered = HasJustFailed = false;
+        if (_awaitsResult)
         {
-            HasJustPassed = true;
-            HasJustRecovered = Failure is not null;
-            Failure = null;
+            CollectResult(now);
         }
-        else if (_results is [{ Code: not ProbeCode.SOCKERR } first, ..])
+        else if (_awaitsLateResponse && _runs.TrueForAll(run => run.Outcome is not null))
         {
-            if (Failure is null)
-                FailingSince = _startedAt;
-            Failure = first.Detail;
+            _awaitsLateResponse = false;
+            HasJustFailed = Cost > 0;
         }
     }
 
-    private async Task RunAsync(IProbe[] servers) =>
-        _results = await Task.WhenAll(servers.Select(server => server.RunAsync(CancellationToken.None))).ConfigureAwait(false);
+    private void CollectResult(long now)
+    {
+        var outcomes = _runs.ConvertAll(run => run.Outcome);
+        var isIncomplete = outcomes.Exists(outcome => outcome is null);
+        HasJustPassed = outcomes.Exists(outcome => outcome is { Ok: true });
+        if (isIncomplete && !HasJustPassed && GetWait(now) < ProbeRun.TimeoutSeconds)
+            return;
+
+        _awaitsResult = false;
+        EndedAt = now;
+        if (HasJustPassed)
+        {
+            HasJustRecovered = Failure is not null;
+            Failure = null;
+            _backOff = 0;
+        }
+        else if (outcomes[0] is not { Code: ProbeCode.SOCKERR })
+        {
+            HasJustFailed = true;
+            Failure = outcomes[0]?.Detail ?? TimeoutText;
+            _awaitsLateResponse = isIncomplete;
+            _backOff = Math.Clamp(2 * _backOff, 1, LongPause);
+        }
+    }
 }

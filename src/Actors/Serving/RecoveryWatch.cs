@@ -16,6 +16,7 @@ public sealed class RecoveryWatch
 {
     private readonly Dictionary<string, RequestFailure> _failures = [];
     private readonly HashSet<string> _working = [];
+    private readonly HashSet<string> _resumedEntries = [];
     private HashSet<string> _reported = [];
     private Dictionary<(string Node, string Backend), BackendResults> _previous = [];
 
@@ -28,17 +29,21 @@ public sealed class RecoveryWatch
     /// <summary>The backends that this process has seen succeed, after their last reported failure.</summary>
     public IReadOnlySet<string> Working => _working;
 
+    internal DowntimeLedger? Downtimes { get; init; }
+
     /// <summary>The unconfirmed backends whose probe has failed, so that a probe from this node can show their recovery.</summary>
     public HashSet<string> ListAwaitingProbe() =>
         [.. Unconfirmed.Where(failure => failure.Share?.Probe is not null).Select(failure => failure.Backend)];
 
-    public void OnProbePassed(string backend) => _working.Add(backend);
+    public void OnProbePassed(string backend) => OnSuccess(backend);
 
-    /// <summary>Continues the open outages of an earlier process in which a probe had failed. Call it before the actors start.</summary>
+    /// <summary>Continues the outages of an earlier process that no success has followed. Call it before the actors start.</summary>
     public void Resume(IEnumerable<Incident> stored)
     {
-        foreach (var incident in stored.Where(incident => incident.IsOpen))
+        foreach (var incident in stored.Where(incident => incident.IsOpen || incident.AwaitsSuccess()))
         {
+            var failing = incident.SplitSpans().Where(span => span is { End: 0, AwaitsSuccess: true });
+            _resumedEntries.UnionWith(failing.Select(span => span.Names));
             var since = DateTimeOffset.FromUnixTimeMilliseconds(incident.Start);
             foreach (var backend in incident.Probed)
                 _failures[backend] = new(incident.Node, backend, RequestVerdict.Failing, since) { Share = new(100, 0) { Probe = "" } };
@@ -48,7 +53,10 @@ public sealed class RecoveryWatch
     public void OnSnapshot(NodeConfiguration settings, ClusterSnapshot snapshot)
     {
         var map = ServiceMap.Of(settings);
-        var reported = new ServiceCheck(settings, snapshot).FindFailedRequests().Where(failure => NeedsRequest(failure, map)).ToList();
+        var failures = new ServiceCheck(settings, snapshot).FindFailedRequests().ToList();
+        ResumeDowntimes(map);
+        Downtimes?.OnReports(failures, map);
+        var reported = failures.FindAll(failure => NeedsRequest(failure, map));
         foreach (var failure in reported)
             Remember(failure);
         _reported = [.. reported.Select(failure => failure.Backend)];
@@ -57,7 +65,7 @@ public sealed class RecoveryWatch
         {
             // A failing check explains the failures, and will show their end.
             if (map.LoginsOf(backend).Append(backend).Any(each => FailsChecks(each, map, snapshot)))
-                _working.Add(backend);
+                OnSuccess(backend);
             if (_working.Contains(backend) || map.FindBackend(backend) is null)
                 _failures.Remove(backend);
         }
@@ -73,9 +81,9 @@ public sealed class RecoveryWatch
             if (!_previous.TryGetValue(key, out var before))
                 continue;
             if (now.Succeeded > before.Succeeded)
-                _working.Add(key.Backend);
-            else if (now.Failed > before.Failed && _failures.ContainsKey(key.Backend))
-                _working.Remove(key.Backend);
+                OnSuccess(key.Backend);
+            else if (now.Failed > before.Failed)
+                OnFailure(key.Backend);
         }
 
         _previous = current;
@@ -89,6 +97,28 @@ public sealed class RecoveryWatch
     private static bool FailsChecks(string backend, ServiceMap map, ClusterSnapshot snapshot) => snapshot.Reports.Values.Any(report =>
         report.EmptyBackends?.Contains(backend) == true
         && (map.FindBackend(backend) is { NeedsServers: false } || snapshot.Health.AreAllServersDown(report.Node, backend)));
+
+    private void OnSuccess(string backend)
+    {
+        _working.Add(backend);
+        Downtimes?.OnSuccess(backend);
+    }
+
+    private void OnFailure(string backend)
+    {
+        if (_failures.ContainsKey(backend))
+            _working.Remove(backend);
+        Downtimes?.OnFailure(backend);
+    }
+
+    private void ResumeDowntimes(ServiceMap map)
+    {
+        if (_resumedEntries.Count == 0)
+            return;
+        foreach (var entry in map.Entries.Where(entry => _resumedEntries.Contains(entry.Name) && !entry.Backends.IsEmpty))
+            Downtimes?.Resume(entry.Backends[^1]);
+        _resumedEntries.Clear();
+    }
 
     private void Remember(RequestFailure failure)
     {

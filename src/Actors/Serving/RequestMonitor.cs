@@ -15,17 +15,17 @@ namespace HaActors.Actors.Serving;
 /// </summary>
 public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
 {
-    // A server behind hundreds of sites must not get a probe for each at once.
-    private const int MaxProbesPerReading = 10;
     private const int MaxServersPerProbe = 3;
 
     private readonly long _started = time.GetTimestamp();
+    private readonly ProbeQueue _probes = new(probes, time);
+    private long _origin;
     private Dictionary<string, RequestWindow> _frontends = [];
     private Dictionary<string, VisitHistory> _backends = [];
 
-    public RecoveryWatch Recoveries { get; } = new();
+    public RecoveryWatch Recoveries { get; } = new() { Downtimes = new(time) };
 
-    public SuspectServers Suspects { get; } = new(probes, time);
+    public SuspectServers Suspects { get; } = new(time);
 
     /// <summary>By frontend name.</summary>
     public ImmutableDictionary<string, SuccessTrend> Trends => _frontends.ToImmutableDictionary(each => each.Key, each => each.Value.Trend);
@@ -41,6 +41,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
     {
         var unreadable = problems.UnreadableFolders.ToHashSet();
         var now = Now;
+        FollowWallClock(now);
         var map = ServiceMap.Of(settings);
         _backends = (from backend in settings.Backends
                      where backend.NeedsServers || backend.Http.Folder is not null || map.LoginsOf(backend.Name).Any()
@@ -95,25 +96,38 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         }
     }
 
+    // The times in a report must not change with each reading, but only when the clock is set.
+    private void FollowWallClock(long now)
+    {
+        var origin = 1000 * (time.GetUtcNow().ToUnixTimeSeconds() - now);
+        if (Math.Abs(origin - _origin) > 2000)
+            _origin = origin;
+    }
+
     private void Probe(ServiceMap map, IReadOnlyDictionary<string, HealthMessages.BackendChanged> health, long now)
     {
         var awaited = Recoveries.ListAwaitingProbe();
-        List<(BackendSettings Backend, ProbeSeries Series)> due = [];
+        List<DueProbe> due = [];
         foreach (var (name, history) in _backends)
         {
-            var series = history.Judge.Probes;
-            if (series.HasJustRecovered || (series.HasJustPassed && awaited.Contains(name)))
+            var judge = history.Judge;
+            var isAwaited = awaited.Contains(name);
+            judge.InheritsOutage = isAwaited;
+            if (judge.Probes.HasJustRecovered || (judge.Probes.HasJustPassed && isAwaited))
                 Recoveries.OnProbePassed(name);
-            var isWanted = history.Judge.WantsProbe || awaited.Contains(name);
-            if (isWanted && series.MayStart(now) && map.FindBackend(name) is { NeedsServers: true } backend)
-                due.Add((backend, series));
+            if (judge.Probes.HasJustFailed && judge.IsReliable && isAwaited)
+                Recoveries.Downtimes?.OnProbeFailed(name);
+            var awaitsRecovery = isAwaited || (history.Verdict is not null && judge.Probes.Failure is not null);
+            if (judge.WantsProbe(awaitsRecovery) && map.FindBackend(name) is { NeedsServers: true } backend)
+            {
+                var servers = SelectServers(map, health.GetValueOrDefault(name));
+                due.Add(new(judge.Probes, backend, [.. servers]) { IsUrgent = judge.IsUrgent, SharesTimeout = judge.MayHang });
+            }
         }
 
-        foreach (var (backend, series) in due.OrderBy(each => each.Series.EndedAt).Take(MaxProbesPerReading))
-        {
-            var servers = SelectServers(map, health.GetValueOrDefault(backend.Name));
-            series.Start(servers.Select(server => probes.Create(backend.Name, PageChecks.Create(map, backend, server), server)), now);
-        }
+        due.AddRange(Suspects.ListDueProbes(map, now));
+        if (due.Count > 0)
+            _probes.Start(due, map, now);
     }
 
     /// <summary>Returns some of the servers that get the visitors.</summary>
@@ -143,7 +157,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
     {
         if (!_backends.TryGetValue(backend.Name, out var history) || !history.IsContinuedBy(read))
             history = new VisitHistory(read, PageChecks.ResemblesVisit(backend));
-        history.Add(read, now, (long)delay.TotalSeconds);
+        history.Add(read, now, (long)delay.TotalSeconds, _origin);
         return history;
     }
 

@@ -90,6 +90,7 @@ internal sealed class ServiceSurvey
             NeedsPrimary = settings.Check?.Probe.Role?.NeedsWrites == true,
             IsChecked = settings.Servers.All(settings.IsChecked),
             IsWorking = Recoveries.Working.Contains(backend),
+            Downtime = Recoveries.Downtimes?.Find(backend),
         };
     }
 

@@ -24,7 +24,7 @@ internal sealed class Suspect(ServerSettings server, ServerCounters first, long 
     public bool HasRecovered => _hasSucceeded || (Fault != ServerFault.Errors && Probes.Failure is null);
 
     /// <summary>A probe that has passed beside the failures cannot show their end.</summary>
-    public bool WantsProbe(long now) => Probes.MayStart(now) && (Probes.Failure is not null || Probes.EndedAt < 0);
+    public bool WantsProbe(long now) => Probes.MayStart(now, ProbeSeries.MediumPause) && (Probes.Failure is not null || Probes.EndedAt < 0);
 
     public void Add(ServerCounters read, long now)
     {

@@ -1,6 +1,5 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
-using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
 using HaActors.Net.Traffic;
@@ -12,10 +11,9 @@ namespace HaActors.Actors.Serving;
 /// Shows operators the failing servers that <c>server-failover</c> hides from clients. There is one problem per address, however many
 /// sites use it. The worker's suspicion lapses without requests, but the problem ends only on evidence. One per process.
 /// </summary>
-public sealed class SuspectServers(IProbeFactory probes, TimeProvider time)
+public sealed class SuspectServers(TimeProvider time)
 {
     private const int MaxNames = 3;
-    private const int MaxProbesPerReading = 5;
 
     // Most suspicions end sooner, with a restart of the server.
     private const int SecondsBeforeProbe = 10;
@@ -35,11 +33,10 @@ public sealed class SuspectServers(IProbeFactory probes, TimeProvider time)
             return [];
         var before = ReadProblems(problems);
         var map = ServiceMap.Of(settings);
-        var now = (long)time.GetElapsedTime(_started).TotalSeconds;
+        var now = (long)Math.Round(time.GetElapsedTime(_started).TotalSeconds);
         _suspects = counters.Servers.Select(read => Follow(read, map, now)).OfType<Suspect>()
             .Where(suspect => suspect.Read.Suspicion is not null || (!suspect.HasRecovered && IsUsable(suspect.Read, health)))
             .ToDictionary(suspect => (suspect.Read.Backend, suspect.Read.Server));
-        Probe(map, now);
         var suspects = _suspects.Values.ToLookup(suspect => suspect.Server.Address);
         problems.Clear(ProblemKind.SuspectServer, address => !suspects.Contains(address));
         foreach (var suspect in suspects)
@@ -63,6 +60,12 @@ public sealed class SuspectServers(IProbeFactory probes, TimeProvider time)
             suspect.SetPeerSuccesses(countSuccesses(backend, server));
     }
 
+    internal IEnumerable<DueProbe> ListDueProbes(ServiceMap map, long now) =>
+        from suspect in _suspects.Values
+        where now - suspect.Since >= SecondsBeforeProbe && suspect.WantsProbe(now)
+        where map.FrontendsOf(suspect.Read.Backend).Any(frontend => frontend.Http is not null)
+        select new DueProbe(suspect.Probes, map.FindBackend(suspect.Read.Backend)!, [suspect.Server]);
+
     private static bool IsUsable(ServerCounters read, IReadOnlyDictionary<string, HealthMessages.BackendChanged> health) =>
         health.TryGetValue(read.Backend, out var backend)
         && backend.Servers.Any(server => server.Server == read.Server && server.Condition == ServerCondition.Usable);
@@ -76,17 +79,6 @@ public sealed class SuspectServers(IProbeFactory probes, TimeProvider time)
             suspect = new Suspect(server, read, now);
         suspect.Add(read, now);
         return suspect;
-    }
-
-    private void Probe(ServiceMap map, long now)
-    {
-        var due = _suspects.Values.Where(suspect => now - suspect.Since >= SecondsBeforeProbe && suspect.WantsProbe(now))
-            .Where(suspect => map.FrontendsOf(suspect.Read.Backend).Any(frontend => frontend.Http is not null));
-        foreach (var suspect in due.OrderBy(each => each.Probes.EndedAt).Take(MaxProbesPerReading))
-        {
-            var backend = map.FindBackend(suspect.Read.Backend)!;
-            suspect.Probes.Start([probes.Create(backend.Name, PageChecks.Create(map, backend, suspect.Server), suspect.Server)], now);
-        }
     }
 
     private static Dictionary<string, string> ReadProblems(NodeProblems problems) => problems.Current

@@ -26,4 +26,13 @@ internal readonly struct VisitCounts(ExchangeCounters before, ExchangeCounters n
     public long Abandoned { get; } = now.AbandonedVisits - before.AbandonedVisits;
 
     public long Waiting { get; } = now.WaitingVisits;
+
+    public long Lost { get; } = now.LostVisits - before.LostVisits;
+
+    public long BrokenPaths { get; } = now.BrokenPaths - before.BrokenPaths;
+
+    public long Polled { get; } = now.PolledFailures - before.PolledFailures;
+
+    /// <summary>The failures of URLs that have worked with the same query, and those that reached no server.</summary>
+    public long KnownUrlFailures => Outages - HomeFailures + Repeated;
 }

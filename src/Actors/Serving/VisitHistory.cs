@@ -1,3 +1,4 @@
+using System.Net;
 using HaActors.Actors.Model;
 using HaActors.Net.Status;
 using HaActors.Net.Traffic.Stats;
@@ -17,14 +18,27 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
     // For how long a failure counts as current. Both are well below the delay of an alert.
     private const int MinCurrentSeconds = 2, MaxCurrentSeconds = 5;
 
+    // Visitors who leave need only a probe that has waited this long, so that a short hang is on record too.
+    private const int StalledProbeSeconds = 2;
+
+    // A period of failures has an end after this pause. A repeated probe needs the longer one.
+    private const int EndSeconds = 3, ProbedEndSeconds = 7;
+
+    // A lone failure this long before an outage is not its start.
+    private const int MaxUnprovenSeconds = 65;
+
+    private readonly OutageClock _clock = new();
+    private readonly LossStreak _streak = new();
     private readonly FailureQuota _quota = new();
     private readonly LastingErrors _errors = new();
     private ExchangeCounters _previous = first;
+    private FailurePeriod _period = FailurePeriod.None;
     private long _lastFailureAt;
     private long _otherPageAt = -ShortIdleSeconds;
     private int _idleLimit = MaxIdleSeconds;
     private int _leadSeconds;
     private bool _isBrief;
+    private bool _failsAll;
 
     public ProbeJudge Judge { get; } = new(first, resemblesVisit);
 
@@ -35,12 +49,13 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
     public bool HasJustRecovered { get; private set; }
 
     public FailureShare Share => Verdict == RequestVerdict.Doubtful
-        ? new(_errors.Percent, (int)_previous.FailedStatus)
-        : new(Judge.IsDown ? 100 : _quota.Percent, (int)_previous.FailedStatus)
+        ? new(_streak.IsLong ? 100 : _errors.Percent, (int)_previous.FailedStatus)
+        : new(_failsAll ? 100 : _quota.Percent, (int)_previous.FailedStatus)
         {
-            Probe = Judge.Failure,
+            Probe = Judge.Probes.Failure,
             IsBrief = _isBrief,
             LeadSeconds = _leadSeconds,
+            Period = _period,
         };
 
     /// <summary>False if the counters have started again, because a reload has recreated the backend.</summary>
@@ -50,7 +65,8 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
     public void ExpectRecovery() => _idleLimit = ShortIdleSeconds;
 
     /// <param name="delay">The delay of alerts.</param>
-    public void Add(ExchangeCounters reading, long now, long delay)
+    /// <param name="origin">Second 0, in Unix milliseconds.</param>
+    public void Add(ExchangeCounters reading, long now, long delay, long origin)
     {
         var visits = new VisitCounts(_previous, reading);
         var wasDown = Judge.IsDown;
@@ -61,12 +77,14 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
             Clear();
         else if (HasJustRecovered || (wasDown && !Judge.IsDown))
             _errors.Clear();
+        UpdateClock(visits, now);
         UpdateVerdict(now, delay);
+        UpdatePeriod(now, origin);
     }
 
     private void Count(VisitCounts visits, long now)
     {
-        if (visits.Failed + visits.Stale > 0)
+        if (visits.Failed + visits.Stale + visits.Lost > 0)
         {
             _lastFailureAt = now;
             _idleLimit = MaxIdleSeconds;
@@ -77,32 +95,76 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
             _otherPageAt = -ShortIdleSeconds;
         else if (visits.Pages > 0)
             _otherPageAt = now;
-        var outages = now - _otherPageAt < ShortIdleSeconds ? visits.Outages - visits.HomeFailures : visits.Outages;
-        var wasExceeded = _quota.IsExceeded;
-        _quota.Add(visits.Good + visits.Stale, outages, now);
-        HasJustRecovered = wasExceeded && !_quota.IsExceeded;
-        _errors.Add(visits, probePasses: Judge.Probes is { Failure: null, EndedAt: >= 0 }, now);
+        var wasFailing = _quota.IsExceeded || _streak.IsOutage;
+        _quota.Add(visits.Good + visits.Stale, CountOutages(visits, now), now);
+        _streak.Add(visits, now);
+        HasJustRecovered = wasFailing && !_quota.IsExceeded && !_streak.IsOutage;
+        _errors.Add(visits, Judge, now);
+    }
+
+    private long CountOutages(VisitCounts visits, long now) =>
+        Judge.LacksHomePage || now - _otherPageAt < ShortIdleSeconds ? visits.Outages - visits.HomeFailures : visits.Outages;
+
+    // The failures of unknown paths may be those of bots, unless the probe fails in the same way.
+    private long CountLikeProbe(VisitCounts visits)
+    {
+        if (Judge.Probes.HasTimedOut)
+            return visits.Abandoned + (_previous.FailedStatus == (int)HttpStatusCode.InternalServerError ? 0 : visits.Failed);
+        return Judge.Probes.Failure is not null && (Judge.IsReliable || !Judge.HasEverSucceeded) ? visits.Failed : 0;
+    }
+
+    private void UpdateClock(VisitCounts visits, long now)
+    {
+        var hasFailedProbe = Judge is { IsReliable: true, Probes.HasJustFailed: true, Trouble.Victims: > 0 }
+            && (_clock.IsRunning || !Judge.Probes.HasTimedOut || Judge.Trouble.Abandoned > 0);
+
+        // One broken page among working ones must not date an outage back.
+        var known = _clock.IsRunning || Verdict == RequestVerdict.Failing ? visits.Lost + visits.Repeated : visits.BrokenPaths;
+        var hasFailed = hasFailedProbe || known + CountLikeProbe(visits) + CountOutages(visits, now) > 0;
+        if (Verdict != RequestVerdict.Failing && now - _clock.LastFailureAt > MaxUnprovenSeconds)
+            _clock.Stop();
+        var hasSucceeded = Judge.HasJustServedPage || Judge.Probes.HasJustRecovered || (HasJustRecovered && !Judge.IsDown);
+        _clock.Add(visits, hasFailed, hasSucceeded, now);
     }
 
     private void UpdateVerdict(long now, long delay)
     {
-        _isBrief = Judge.Failure is null && _quota.LastFailureAt - _quota.FirstFailureAt < delay;
-        var isCurrent = now - _quota.LastFailureAt < Math.Clamp(delay / 6, MinCurrentSeconds, MaxCurrentSeconds);
-        var isFailing = Judge.IsDown || (_quota.IsExceeded && (isCurrent || !_isBrief));
-        if (!isFailing)
+        var hasLasted = _streak.IsConfirmed(delay) || (_quota.IsExceeded && _quota.LastFailureAt - _quota.FirstFailureAt >= delay);
+        _isBrief = Judge.Probes.Failure is null && !hasLasted;
+        var hangs = Judge.Trouble is { HasRegressed: true, Abandoned: > 0, IsStalled: true }
+            && Judge.Probes.GetWait(now) >= StalledProbeSeconds;
+        _failsAll = Judge.IsDown || hangs || (_streak.IsOutage && IsCurrent(_clock.LastFailureAt));
+        if (!_failsAll && !(_quota.IsExceeded && IsCurrent(_quota.LastFailureAt)))
         {
-            Verdict = _errors.IsFound ? RequestVerdict.Doubtful : null;
+            var hasBrokenPage = _streak is { IsLong: true, IsOutage: false };
+            Verdict = _errors.IsFound || hasBrokenPage ? RequestVerdict.Doubtful : null;
             return;
         }
 
         if (Verdict != RequestVerdict.Failing)
-            _leadSeconds = (int)(now - (Judge.IsDown ? Judge.TroubledSince ?? now : _quota.FirstFailureAt));
+            _leadSeconds = (int)(now - (_clock.IsRunning || _quota.IsExceeded ? _clock.Start : _clock.WaitingSince ?? now));
         Verdict = RequestVerdict.Failing;
+
+        bool IsCurrent(long failedAt) => !_isBrief || now - failedAt < Math.Clamp(delay / 6, MinCurrentSeconds, MaxCurrentSeconds);
+    }
+
+    private void UpdatePeriod(long now, long origin)
+    {
+        var hasVictim = _period.Start > 0 || _clock.IsRunning || _clock.LastFailureAt == now;
+        if (Verdict != RequestVerdict.Failing || !hasVictim)
+        {
+            _period = FailurePeriod.None;
+            return;
+        }
+
+        var hasEnded = now - _clock.LastFailureAt >= (Judge is { IsDown: true, IsReliable: true } ? ProbedEndSeconds : EndSeconds);
+        _period = new(origin + (1000 * _clock.Start), hasEnded ? origin + (1000 * _clock.LastFailureAt) : 0);
     }
 
     private void Clear()
     {
         _quota.Clear();
+        _streak.Clear();
         _errors.Clear();
     }
 }

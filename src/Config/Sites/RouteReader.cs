@@ -44,7 +44,10 @@ internal sealed partial class RouteReader(
 
     // The keys of a backend that do not affect how its servers are used.
     private static readonly string[] RequestKeys =
-        ["rules", "response-rules", "acls", "max-body-size", "compression", "buffer-requests", "request-buffer-size", "buffer-responses"];
+    [
+        "rules", "response-rules", "acls", "max-body-size", "compression", "buffer-requests", "request-buffer-size", "buffer-responses",
+        "status-probe",
+    ];
 
     public bool Responds => Target is not null || block.Find("rules") is not null;
 

@@ -268,6 +268,7 @@ internal static class TrafficReader
         {
             Notify = NotifyReader.Read(section),
             MayBeEmpty = section.GetBool("may-be-empty"),
+            UsesStatusProbe = section.GetBool("status-probe"),
             ResolveInterval = section.GetDuration("resolve-interval", TimeSpan.FromSeconds(1), BackendSettings.MaxResolveInterval),
             Timeouts = new ServerTimeouts(
                 section.GetDuration("timeout-connect", TimeSpan.Zero, MaxTimeout),

@@ -224,6 +224,9 @@ public sealed record BackendSettings(
     /// <summary>True if having no usable server is not a fault, as for a port of synchronous replicas in an asynchronous cluster.</summary>
     public bool MayBeEmpty { get; init; }
 
+    /// <summary>False if status judges the servers by their visitors and health checks alone.</summary>
+    public bool UsesStatusProbe { get; init; } = true;
+
     /// <summary>The programs to run when a server changes state.</summary>
     public NotifySettings Notify { get; init; } = NotifySettings.None;
 

@@ -35,4 +35,15 @@ public sealed record FailureShare(int Percent, int Status)
 
     /// <summary>For how long clients had been failing when the problem was raised.</summary>
     public int LeadSeconds { get; init; }
+
+    /// <summary>Null in mode tcp, and before release 0.8.</summary>
+    public FailurePeriod? Period { get; init; }
+}
+
+/// <summary>When visitors have failed, in Unix milliseconds.</summary>
+/// <param name="End">The last failure; 0 while the failures continue.</param>
+public sealed record FailurePeriod(long Start, long End)
+{
+    /// <summary>Visitors wait, but none has failed.</summary>
+    public static readonly FailurePeriod None = new(0, 0);
 }

@@ -14,6 +14,8 @@ internal sealed class UrlHistory
     private readonly int[] _urls = new int[1 << 15];
     private readonly int[] _lastFailureOfBackend = new int[1 << 10];
 
+    public PathHistory Paths { get; } = new();
+
     /// <param name="requestLine">With or without the HTTP version.</param>
     public static int Hash(bool isTls, ReadOnlySpan<byte> host, ReadOnlySpan<byte> requestLine)
     {

@@ -4,11 +4,13 @@ namespace HaActors.Proxy.Failures;
 
 /// <summary>What a request has asked for, which decides how much its result says about the site.</summary>
 /// <param name="Url">See <see cref="UrlHistory.Hash"/>.</param>
+/// <param name="Path">The same without the query.</param>
 /// <param name="IsAsset">True for a file that often still works while the application fails.</param>
-internal readonly record struct VisitTarget(int Url, bool IsHomePage, bool IsAsset)
+internal readonly record struct VisitTarget(int Url, int Path, bool IsHomePage, bool IsAsset)
 {
     private const int NotModified = 304;
     private const int MaxExtensionLength = 6;
+    private const int MaxPromptMilliseconds = 5000;
 
     private static ReadOnlySpan<byte> AssetExtensions => ".css.js.mjs.map.png.jpg.jpeg.gif.svg.ico.webp.avif.woff.woff2.ttf.txt."u8;
 
@@ -21,6 +23,13 @@ internal readonly record struct VisitTarget(int Url, bool IsHomePage, bool IsAss
         var extension = end[dot..];
         var at = AssetExtensions.IndexOf(extension);
         return at >= 0 && AssetExtensions[at + extension.Length] == '.';
+    }
+
+    /// <param name="milliseconds">The time until the response began.</param>
+    public void RememberSuccess(UrlHistory urls, long milliseconds)
+    {
+        urls.OnSuccess(Url);
+        urls.Paths.OnSuccess(Path, isPrompt: milliseconds <= MaxPromptMilliseconds);
     }
 
     /// <param name="isStale">True if the cache has replaced a failure.</param>
@@ -36,6 +45,11 @@ internal readonly record struct VisitTarget(int Url, bool IsHomePage, bool IsAss
     /// <summary>Counts what a 5xx response proves.</summary>
     public void CountError(CounterCell counters, UrlHistory urls, string backend, bool hasReachedServer)
     {
+        if (urls.Paths.HasWorked(Path))
+            CountLoss(counters, urls);
+        else if (!urls.Paths.OnFailure(Path))
+            counters.Add(ExchangeCounter.PolledFailures, 1);
+
         if (urls.OnFailure(Url, backend) || !hasReachedServer)
         {
             counters.Add(ExchangeCounter.OutageVisits, 1);
@@ -49,5 +63,20 @@ internal readonly record struct VisitTarget(int Url, bool IsHomePage, bool IsAss
         {
             counters.Add(ExchangeCounter.RepeatedFailures, 1);
         }
+    }
+
+    /// <summary>Counts a client that has left without a response.</summary>
+    public void CountAbandonment(CounterCell counters, UrlHistory urls)
+    {
+        counters.Add(ExchangeCounter.AbandonedVisits, 1);
+        if (urls.Paths.HasWorkedPromptly(Path))
+            CountLoss(counters, urls);
+    }
+
+    private void CountLoss(CounterCell counters, UrlHistory urls)
+    {
+        counters.Add(ExchangeCounter.LostVisits, 1);
+        if (urls.Paths.OnFailure(Path))
+            counters.Add(ExchangeCounter.BrokenPaths, 1);
     }
 }

@@ -75,7 +75,10 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _path.SetPath(host, head.Path(bytes));
         var path = head.Path(bytes);
         var isHomePage = head.Method is RequestMethod.Get or RequestMethod.Head && path is [(byte)'/'] && head.Query(bytes).IsEmpty;
-        _target = new(UrlHistory.Hash(session.IsTls, host, head.RequestLine(bytes)), isHomePage, VisitTarget.IsAssetPath(path));
+        var line = head.RequestLine(bytes);
+        var url = UrlHistory.Hash(session.IsTls, host, line);
+        var withoutQuery = line.IndexOf((byte)'?') is > 0 and var query ? UrlHistory.Hash(session.IsTls, host, line[..query]) : url;
+        _target = new(url, withoutQuery, isHomePage, VisitTarget.IsAssetPath(path));
         if (!session.Frontend.IsLogging)
             return;
         _logText = Loop.Messages.LogTexts.Rent();
@@ -273,7 +276,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var urls = Loop.Messages.Urls;
         var isSuccess = _record.Status is >= 100 and < 400;
         if (isSuccess)
-            urls.OnSuccess(_target.Url);
+            _target.RememberSuccess(urls, Math.Max(0, _responseAt - _headAt));
         else if (!LimitDecision.Blocks && urls.HasWorked(_target.Url))
             session.Frontend.Counters.Add(FrontendCounter.Regressions, 1);
 
@@ -296,7 +299,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         }
         else if (_waitingAt is not null && _record.Status < 0 && Loop.Now - _headAt >= MinAbandonedMilliseconds)
         {
-            route.Counters.Add(ExchangeCounter.AbandonedVisits, 1);
+            _target.CountAbandonment(route.Counters, urls);
         }
     }
 

@@ -20,7 +20,7 @@ public sealed class SuspectServersTests
     };
 
     private readonly NodeProblems _problems = new(TimeProvider.System);
-    private readonly SuspectServers _suspects = new(new FakeProbes(), new ManualClock());
+    private readonly SuspectServers _suspects = new(new ManualClock());
 
     [Fact]
     public void Address_that_two_backends_suspect_is_one_problem_with_one_event_at_each_end()

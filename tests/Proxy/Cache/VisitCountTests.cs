@@ -26,6 +26,19 @@ public sealed class VisitCountTests
     }
 
     [Fact]
+    public void Path_has_worked_whatever_its_query()
+    {
+        using var site = new CacheFixture();
+
+        Visit(site, "/a?q=1", status: 200);
+        foreach (var target in "/a?q=2 /a /a?q=3 /x?t=1 /x?t=2".Split(' '))
+            Visit(site, target, status: 500);
+
+        var counts = Read(site, requests: 6);
+        Assert.Equal((3, 1, 1), (counts.LostVisits, counts.BrokenPaths, counts.PolledFailures));
+    }
+
+    [Fact]
     public void Assets_and_redirects_are_no_pages()
     {
         using var site = new CacheFixture();

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace HaActors.Actors.Model.Alerts;
 
@@ -23,12 +24,28 @@ public enum IncidentKind
 
     /// <summary>Outages up to its end have been dropped for lack of space. Not listed.</summary>
     Horizon,
+
+    /// <summary>An operator had silenced the name in its key. Not listed. Release 0.7 keeps it without reading it.</summary>
+    Silence,
 }
 
 /// <summary>The sites, services and frontends that an incident has affected for the same time.</summary>
 /// <param name="Names">Separated by spaces.</param>
 /// <param name="End">0 while they are affected.</param>
-public sealed record IncidentSpan(string Names, long Start, long End);
+public sealed record IncidentSpan(string Names, long Start, long End)
+{
+    /// <summary>True if requests have failed, and none has succeeded since. The time after <see cref="End"/> is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AwaitsSuccess { get; init; }
+
+    /// <summary>The first success, if it came well after <see cref="End"/>; otherwise 0.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long UnknownUntil { get; init; }
+
+    /// <inheritdoc cref="Incident.Returns"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Returns { get; init; }
+}
 
 /// <summary>An entry of the cluster's history. Replicated and stored. Times are Unix milliseconds.</summary>
 /// <param name="Key">The key of its finding. Entries of one kind and key that overlap describe the same incident.</param>
@@ -36,7 +53,7 @@ public sealed record IncidentSpan(string Names, long Start, long End);
 public sealed record Incident(IncidentKind Kind, string Key, string Node, long Start, string Cause)
 {
     // An entry must fit into a cluster message.
-    private const int MaxSpanBytes = 40_000, BytesPerSpan = 60;
+    private const int MaxSpanBytes = 40_000, BytesPerSpan = 100;
 
     public bool IsOpen { get; init; }
 
@@ -77,6 +94,8 @@ public sealed record Incident(IncidentKind Kind, string Key, string Node, long S
         static bool IsTime(long time) => time >= 0 && time <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
     }
 
+    public bool AwaitsSuccess() => Spans.Any(span => span.AwaitsSuccess);
+
     /// <summary>Returns one span for each name.</summary>
     public IEnumerable<IncidentSpan> SplitSpans() =>
         Spans.SelectMany(span => span.Names.Split(' '), (span, name) => span with { Names = name });
@@ -88,11 +107,11 @@ public sealed record Incident(IncidentKind Kind, string Key, string Node, long S
     {
         List<IncidentSpan> spans = [];
         var room = MaxSpanBytes;
-        foreach (var same in single.GroupBy(span => (span.Start, span.End), span => span.Names))
+        foreach (var same in single.GroupBy(span => span with { Names = "" }, span => span.Names))
         {
             room -= BytesPerSpan;
             if (same.TakeWhile(name => (room -= name.Length + 1) > 0).ToList() is [_, ..] names)
-                spans.Add(new(string.Join(' ', names), same.Key.Start, same.Key.End));
+                spans.Add(same.Key with { Names = string.Join(' ', names) });
         }
 
         return this with { Spans = [.. spans], IsTruncated = IsTruncated || room <= 0 };

@@ -2,6 +2,7 @@ using HaActors.Actors;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.History;
 using HaActors.Host.State;
 using HaActors.Net.Model.Alerts;
 using HaActors.Net.Status;
@@ -20,6 +21,8 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
     // Without a target, an unchanged cluster is looked at only for findings that come with time, such as an overdue reboot.
     private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(1);
 
+    private static readonly AliveStamp Alive = new(Environment.GetEnvironmentVariable("RUNTIME_DIRECTORY")?.Split(':')[0]);
+
     private readonly IncidentRecorder _recorder = new(node, services.Incidents);
     private readonly AlertSender _sender =
         new(node, services.Alerts, services.Problems, services.Time, services.Logs.CreateLogger("alerts"));
@@ -31,7 +34,7 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
     private AlertView? _view;
     private long _viewedAt;
 
-    public RunRecorder Runs { get; } = new(node, services.Incidents, services.IsUpgraded, marker.WasLeftBehind);
+    public RunRecorder Runs { get; } = new(node, services.Incidents, services.IsUpgraded, marker.WasLeftBehind, Alive.Read());
 
     /// <summary>Polls once, and waits until the next poll is due.</summary>
     public async Task PollAsync()
@@ -59,6 +62,7 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
             Runs.Interrupt();
         else
             Runs.Continue();
+        Alive.Write(services.Time.GetUtcNow());
         _view = view;
     }
 

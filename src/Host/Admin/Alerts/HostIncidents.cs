@@ -1,5 +1,3 @@
-using HaActors.Actors.Common;
-using HaActors.Actors.Findings;
 using HaActors.Actors.Model.Alerts;
 
 namespace HaActors.Host.Admin.Alerts;
@@ -40,14 +38,10 @@ internal static class HostIncidents
     // Without the nodes, which notice a failure one after the other.
     private static string EvidenceOf(Incident incident) => incident.Cause.Split("): ", 2)[^1].Split(" on ")[0].TrimEnd(',');
 
-    private static Incident Summarize(List<Incident> group)
+    private static Incident Summarize(List<Incident> group) => group[0] with
     {
-        var names = NameList.Format(group.SelectMany(each => each.ListAffected()).Order(StringComparer.Ordinal), Finding.MaxNames);
-        return group[0] with
-        {
-            Cause = $"{group.Count} servers on {HostOf(group[0])} failed (affects {names}): {EvidenceOf(group[0])}",
-            End = group.Max(each => each.End),
-            Spans = [.. group.SelectMany(each => each.Spans)],
-        };
-    }
+        Cause = $"{group.Count} servers on {HostOf(group[0])} failed ({EvidenceOf(group[0])})",
+        End = group.Max(each => each.End),
+        Spans = [.. group.SelectMany(each => each.Spans)],
+    };
 }

@@ -4,6 +4,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Model;
 using HaActors.Actors.Model.Alerts;
+using HaActors.Host.Admin.History;
 using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Alerts;
@@ -14,18 +15,16 @@ namespace HaActors.Host.Admin.Alerts;
 /// </summary>
 internal sealed class IncidentRecorder(string node, IncidentTable table)
 {
-    private const int MaxCauseLength = 400, MaxProbed = 100;
+    private const int MaxCauseLength = 400, MaxProbed = 100, SpansPerOverflow = 100;
 
-    // How far a finding can date its own start back, in milliseconds. A hung server takes longest to prove.
-    private const long MaxRequestLead = 60_000, MaxOtherLead = 5000;
-
-    // From the fourth outage in ten minutes on, one that follows closely continues the previous one.
-    private const long SeriesMilliseconds = 600_000, ReturnMilliseconds = 60_000;
+    /// <summary>How far a finding can date its own start back, in milliseconds. A hung server takes longest to prove.</summary>
+    public const long MaxRequestLead = 60_000, MaxOtherLead = 5000;
 
     // After its network has returned, a node needs this long to learn what the others serve.
     private const long RejoinMilliseconds = 15_000;
 
     private readonly ClientFailures _failures = new();
+    private readonly SpanRecorder _spans = new();
     private Dictionary<(IncidentKind Kind, string Key), Sighting> _seen = [];
     private StatusReport _status = null!;
     private AlertView _view = null!;
@@ -51,18 +50,24 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
 
         _failures.Update(view, TimeSpan.FromMilliseconds(_now));
         _seen = view.Causes.Concat(FindClosedEntries()).ToDictionary(KeyOf, Follow);
-        var known = table.Read().ToLookup(entry => (entry.Kind, entry.Key));
-        var open = known.SelectMany(same => same)
-            .Where(entry => entry is { IsOpen: true, Kind: IncidentKind.Outage or IncidentKind.Warning }).ToList();
+        _spans.StartRound(view, _now);
+        var entries = table.Read();
+        var incidents = entries.Where(entry => entry.Kind is IncidentKind.Outage or IncidentKind.Warning).ToList();
+        var unfinished = incidents.FindAll(entry => entry.IsOpen || entry.AwaitsSuccess());
+        var known = incidents.Where(entry => _seen.ContainsKey(KeyOf(entry)) && !IsInFuture(entry)).ToLookup(KeyOf);
         var unrecorded = _seen.Where(each => !known[each.Key].Any(entry => entry.IsOpen)).ToList();
+        var due = unrecorded.Where(each => _now >= _mayBeginAt && IsDue(each.Value, delay));
+        var own = unfinished.Where(entry => entry.Node == node || !view.Senders.Contains(entry.Node));
         table.Write(
         [
-            .. unrecorded.Where(each => _now >= _mayBeginAt && IsDue(each.Value, delay)).Select(each => Begin(each.Value, known[each.Key])),
-            .. open.Where(entry => entry.Node == node || !view.Senders.Contains(entry.Node)).Select(Review).OfType<Incident>(),
-            .. UpdateCatalog(known[(IncidentKind.Catalog, "")].FirstOrDefault(entry => entry.Node == node)),
+            .. due.SelectMany(each => Begin(each.Value, known[each.Key])),
+            .. own.SelectMany(entry => Review(entry, known[KeyOf(entry)])),
+            .. UpdateCatalog(entries.FirstOrDefault(entry => entry.Kind == IncidentKind.Catalog && entry.Node == node)),
         ]);
-        IsWaiting = unrecorded.Count > 0 || open.Exists(entry => !_seen.ContainsKey((entry.Kind, entry.Key)));
+        IsWaiting = _spans.IsWaiting || unrecorded.Count > 0 || unfinished.Exists(each => each.IsOpen && !_seen.ContainsKey(KeyOf(each)));
     }
+
+    private static (IncidentKind Kind, string Key) KeyOf(Incident entry) => (entry.Kind, entry.Key);
 
     private static (IncidentKind Kind, string Key) KeyOf(Finding cause) =>
         (cause.Level == StatusLevel.Bad ? IncidentKind.Outage : IncidentKind.Warning, cause.Key);
@@ -100,68 +105,89 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
         return cause.Problem == ProblemKind.FailedRequests || (isCertain && _failures.AreCausedBy(cause, age));
     }
 
-    private Incident Begin(Sighting seen, IEnumerable<Incident> earlier)
+    private bool IsInFuture(Incident entry) => Math.Max(entry.Start, entry.End) > _now + IncidentHistory.MaxSkewMilliseconds;
+
+    private Incident[] Begin(Sighting seen, IEnumerable<Incident> earlier)
     {
         var (kind, key) = KeyOf(seen.Cause);
-        var recent = earlier.Where(entry => seen.Start - entry.End < SeriesMilliseconds).OrderBy(entry => entry.End).ToList();
+        var recent = earlier.Where(entry => seen.Start - entry.End < SpanRecorder.SeriesMilliseconds).OrderBy(entry => entry.End).ToList();
         var isSeries = recent.Sum(entry => 1 + entry.Returns) >= CauseHistory.SeriesLength;
-        var entry = isSeries && seen.Start - recent[^1].End < ReturnMilliseconds
-            ? recent[^1] with { Returns = recent[^1].Returns + 1, End = 0 }
-            : new Incident(kind, key, node, Math.Max(seen.Start, recent.LastOrDefault()?.End ?? 0), "");
-        return Describe(entry with { IsOpen = true }, seen.Cause, Math.Max(seen.Start, entry.Start));
+        var entry = isSeries && seen.Start - recent[^1].End < SpanRecorder.ReturnMilliseconds
+            ? recent[^1] with { Returns = recent[^1].Returns + 1, End = 0, IsOpen = true }
+            : new Incident(kind, key, node, Math.Max(seen.Start, recent.LastOrDefault()?.End ?? 0), "") { IsOpen = true };
+        var evidence = new OutageEvidence(_status, key, seen.Cause);
+        var spans = _spans.Update(entry, evidence, earlier.Where(other => other.Start != entry.Start), Math.Max(seen.Start, entry.Start));
+
+        // Visitors that only wait may still succeed.
+        if (evidence.Measured.Count > 0 && spans.TrueForAll(span => span.End > 0))
+            return [];
+        return Pack(Describe(entry, seen.Cause, spans), spans);
     }
 
-    /// <summary>Returns the changed entry, or null.</summary>
-    private Incident? Review(Incident open)
+    /// <summary>Returns the changed entries.</summary>
+    private Incident[] Review(Incident entry, IEnumerable<Incident> ofKey)
     {
-        if (_seen.TryGetValue((open.Kind, open.Key), out var seen))
+        if (IsInFuture(entry))
+            return entry.IsOpen ? [entry with { IsOpen = false, End = entry.Start + 1, Spans = [], Probed = [] }] : [];
+
+        var cause = entry.IsOpen ? _seen.GetValueOrDefault(KeyOf(entry))?.Cause : null;
+        var evidence = new OutageEvidence(_status, entry.Key, cause);
+        var spans = _spans.Update(entry, evidence, ofKey.Where(other => other.Start != entry.Start), _now);
+        var next = cause is null ? entry : Describe(entry, cause, spans);
+        if (cause is null && entry.IsOpen && HasEnded(entry, spans))
         {
-            var next = Describe(open, seen.Cause, _now);
-            var isSame = next.Spans.SequenceEqual(open.Spans) && next.Probed.SequenceEqual(open.Probed);
-            return isSame && next.NeedsRequest == open.NeedsRequest ? null : next;
+            next = entry with { IsOpen = false, End = Math.Max(_now, entry.Start + 1) };
+            spans = spans.ConvertAll(span => span.End == 0 ? span with { End = _now } : span);
         }
 
-        if (!HasEnded(open))
-            return null;
-        var spans = open.Spans.Select(span => span.End == 0 ? span with { End = _now } : span);
-        return open with { IsOpen = false, End = Math.Max(_now, open.Start + 1), Spans = [.. spans], Probed = [] };
+        if (!next.IsOpen && !spans.Exists(span => span.AwaitsSuccess))
+            next = next with { Probed = [] };
+        var packed = Pack(next, spans);
+        var isSame = packed is [var only] && only.Spans.SequenceEqual(entry.Spans) && only.Probed.SequenceEqual(entry.Probed);
+        return isSame && next.NeedsRequest == entry.NeedsRequest && next.IsOpen == entry.IsOpen ? [] : packed;
     }
 
-    private bool HasEnded(Incident open)
+    private bool HasEnded(Incident open, List<IncidentSpan> spans)
     {
         if (open.Kind == IncidentKind.Warning)
             return _view.OutcomeOf(open.Key, open.Nodes, [], open.NeedsRequest) is not (Outcome.Lasts or Outcome.Unconfirmed);
+        if (spans.Exists(span => span is { End: 0, AwaitsSuccess: true }))
+            return false;
 
         // The outage of a node that is lost ends when another node serves the clients.
-        var failing = open.SplitSpans().Where(span => span.End == 0).Select(span => span.Names);
-        return _view.OutcomeOf(open.Key, [], failing, open.NeedsRequest) != Outcome.Unconfirmed;
+        var failing = spans.Where(span => span.End == 0).Select(span => span.Names).ToList();
+        return (spans.Count > 0 && failing.Count == 0) || _view.OutcomeOf(open.Key, [], failing, open.NeedsRequest) != Outcome.Unconfirmed;
     }
 
-    /// <param name="start">For the names that the entry lacks.</param>
-    private Incident Describe(Incident entry, Finding cause, long start)
+    private Incident Describe(Incident entry, Finding cause, List<IncidentSpan> spans)
     {
-        var affected = (entry.Kind == IncidentKind.Outage ? cause.Unavailable : cause.Affected).ToHashSet();
-        var added = affected.Except(entry.ListAffected()).Select(name => new IncidentSpan(name, start, 0)).ToList();
+        var affected = cause.Affected.ToHashSet();
+        var hasSpread = spans.Select(span => span.Names).Except(entry.ListAffected()).Any();
         var probed = from failure in _status.Observations.Service.Requests
                      where failure.Share?.Probe is not null && cause.Problem == ProblemKind.FailedRequests
                      join backend in _status.Observations.Service.Backends on failure.Backend equals backend.Name
                      where backend.Entries.Any(affected.Contains)
                      select backend.Name;
-        return entry.WithSpans(entry.SplitSpans().Select(Continue).Concat(added)) with
+        return entry with
         {
             // The first text has the cause. A later one may only describe the repair.
-            Cause = entry.Cause.Length == 0 || added.Count > 0 ? cause.Text[..Math.Min(cause.Text.Length, MaxCauseLength)] : entry.Cause,
+            Cause = entry.Cause.Length == 0 || hasSpread ? cause.Text[..Math.Min(cause.Text.Length, MaxCauseLength)] : entry.Cause,
             Nodes = cause.Nodes,
             NeedsRequest = cause.NeedsRequest,
             Probed = [.. entry.Probed.Union(probed).Take(MaxProbed)],
         };
+    }
 
-        IncidentSpan Continue(IncidentSpan span)
-        {
-            if (affected.Contains(span.Names))
-                return span with { End = 0 };
-            return span.End == 0 && !_view.Unserved.Contains(span.Names) ? span with { End = _now } : span;
-        }
+    /// <summary>If the spans do not fit, moves the ended ones to further entries, which the history joins again.</summary>
+    private Incident[] Pack(Incident entry, List<IncidentSpan> spans)
+    {
+        var whole = entry.WithSpans(spans);
+        if (!whole.IsTruncated || entry.IsTruncated)
+            return [whole];
+        var end = entry.IsOpen ? _now : entry.End;
+        var overflow = spans.Where(span => span.End > 0).Chunk(SpansPerOverflow)
+            .Select((part, i) => new Incident(entry.Kind, entry.Key, node, end - i - 1, entry.Cause) { End = end }.WithSpans(part));
+        return [entry.WithSpans(spans.Where(span => span.End == 0)), .. overflow];
     }
 
     private Incident[] UpdateCatalog(Incident? known)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using HaActors.Actors.Alerts;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Model.Alerts;
@@ -155,7 +156,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         if (!open.IsBad && !isBad)
             return null;
         if (!open.IsBad)
-            return FindRepeatedOutage(cause, history, wait) ?? new(Describe(cause, StartOf(history.LevelSince)), levelAge, wait);
+            return FindRepeatedOutage(cause, history, wait) ?? new(Describe(cause, DateBack(cause, history.LevelSince)), levelAge, wait);
         if (!isBad)
             return HasEased(cause, open) ? new(Describe(cause, open.Since) with { Reason = AlertReason.Eased }, levelAge, Delay) : null;
         if (history.HasLapsed)
@@ -182,7 +183,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
 
     private Change? FindBeginning(Finding cause, CauseHistory history, TimeSpan wait)
     {
-        var entry = Describe(cause, StartOf(history.Since));
+        var entry = Describe(cause, DateBack(cause, history.Since));
         if (_settings.MinLevel == AlertLevel.Bad)
             return entry.IsBad ? new(entry, _now - history.LevelSince, wait) : null;
 
@@ -243,6 +244,14 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     private TimeSpan AgeOf(long unixMilliseconds) => TimeSpan.FromMilliseconds(table.Now - unixMilliseconds);
 
     private long StartOf(TimeSpan moment) => table.Now - (long)(_now - moment).TotalMilliseconds;
+
+    // Visitors have been waiting for a while when a hang is proven.
+    private long DateBack(Finding cause, TimeSpan noticed)
+    {
+        var start = StartOf(noticed);
+        var lead = DateTimeOffset.TryParse(cause.Since, CultureInfo.InvariantCulture, out var at) ? start - at.ToUnixTimeMilliseconds() : 0;
+        return cause.Problem == ProblemKind.FailedRequests && lead is > 0 and <= IncidentRecorder.MaxRequestLead ? start - lead : start;
+    }
 
     private AlertEntry Describe(Finding cause, long since)
     {

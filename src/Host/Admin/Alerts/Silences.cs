@@ -1,5 +1,6 @@
 using HaActors.Actors.Findings;
 using HaActors.Actors.Model.Alerts;
+using HaActors.Host.Admin.History;
 
 namespace HaActors.Host.Admin.Alerts;
 
@@ -31,9 +32,7 @@ internal sealed class Silences(IEnumerable<AlertEntry> entries, long now)
 
     public bool Covers(AlertEntry notice) => CoversKey(notice.Key) || notice.Nodes.Any(IsSilenced);
 
-    private bool CoversKey(string key) => Active.Select(entry => entry.Text).Any(name =>
-        name == All || key == name || key == AlertView.KeyOfNode(name) || key == $"vip {name}" || key == $"server {name}"
-        || key.StartsWith($"server {name}:", StringComparison.Ordinal));
+    private bool CoversKey(string key) => Active.Exists(entry => PlannedTime.CoversKey(entry.Text, key));
 
     private bool CoversAll(IEnumerable<string> names) => names.Any() && names.All(IsSilenced);
 

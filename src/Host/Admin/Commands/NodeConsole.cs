@@ -8,6 +8,7 @@ using HaActors.Actors.Model;
 using HaActors.Config.Routing;
 using HaActors.Config.Values;
 using HaActors.Host.Admin.Commands.Metrics;
+using HaActors.Host.Admin.History;
 using HaActors.Host.Peers;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Limits;
@@ -271,6 +272,9 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
     public Task<StatusMessages.ServiceReport> GetServiceAsync() => Ask<StatusMessages.ServiceReport>(new StatusMessages.GetService());
+
+    /// <exception cref="AskTimeoutException">No reply arrived in time.</exception>
+    public async Task<IncidentHistory> GetHistoryAsync() => new(await Ask<IncidentMessages.History>(new IncidentMessages.GetHistory()));
 
     /// <summary>Explains a VIP's placement: the deciding rule, why each other node was not chosen, and recent events.</summary>
     public Task<CommandResult> ExplainVipAsync(string vip, string output) => ExecuteAsync(output, async format =>

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Host.Admin.History;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 
@@ -20,7 +22,7 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="Expires">The certificate's expiry time, in UTC, ISO 8601 with milliseconds.</param>
 /// <param name="Aliases">Separated by spaces.</param>
 /// <param name="Backends">Separated by spaces.</param>
-[BriefColumns("site state servers requests errors certificate? failsOn?")]
+[BriefColumns("site state servers requests errors availability withoutPlanned certificate? failsOn?")]
 internal sealed record SiteRow(
     string Site,
     string State,
@@ -38,16 +40,35 @@ internal sealed record SiteRow(
 
     /// <summary>The nodes that cannot serve the site or one of its paths, separated by spaces.</summary>
     public string FailsOn { get; init; } = "";
+
+    /// <summary>In percent, over 30 days. Null if no time is known.</summary>
+    public double? Availability { get; init; }
+
+    /// <summary>The same without planned downtime.</summary>
+    [DisplayName("withoutPlanned")]
+    public double? AvailabilityWithoutPlanned { get; init; }
 }
 
-/// <summary>Adds traffic and certificates to the state of each site.</summary>
+/// <summary>Adds traffic, certificates and availability to the state of each site.</summary>
 internal static class SiteTable
 {
-    public static async Task<IReadOnlyCollection<SiteRow>> ReadAsync(NodeConsole console) => console.Settings.Sites.IsEmpty ? [] : Build(
-        console.Settings.Sites,
-        await console.GetServiceAsync(),
-        (await console.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows,
-        await console.Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance));
+    public static async Task<IReadOnlyCollection<SiteRow>> ReadAsync(NodeConsole console)
+    {
+        if (console.Settings.Sites.IsEmpty)
+            return [];
+        var month = AvailabilityStrips.OfMonth(await console.GetHistoryAsync());
+        var rows = Build(
+            console.Settings.Sites,
+            await console.GetServiceAsync(),
+            (await console.Ask<AdminMessages.TrafficTable>(AdminMessages.GetTraffic.WithoutServers)).Rows,
+            await console.Ask<AdminMessages.CertificateTable>(AdminMessages.GetCertificates.Instance));
+        return
+        [
+            .. from row in rows
+               let strip = month.Build(row.Site)
+               select row with { Availability = strip.Percent, AvailabilityWithoutPlanned = strip.PercentWithoutPlanned },
+        ];
+    }
 
     public static IReadOnlyCollection<SiteRow> Build(
         ImmutableArray<SiteSettings> sites,

@@ -55,7 +55,10 @@ internal static class ExchangeCounter
     public const int RepeatedFailures = Visits + 9;
     public const int AbandonedVisits = Visits + 10;
     public const int WaitingVisits = Visits + 11;
-    public const int Count = Visits + 12;
+    public const int LostVisits = Visits + 12;
+    public const int BrokenPaths = Visits + 13;
+    public const int PolledFailures = Visits + 14;
+    public const int Count = Visits + 15;
 
     public const int StatusRange = 1000;
 

@@ -83,6 +83,18 @@ public sealed record ExchangeCounters
     [Counter(CounterKind.Total, Cell = ExchangeCounter.AbandonedVisits)]
     public long AbandonedVisits { get; init; }
 
+    /// <summary>Visits of a path that has worked, with any query, which failed or were abandoned although the path is not slow.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.LostVisits)]
+    public long LostVisits { get; init; }
+
+    /// <summary>Those of <see cref="LostVisits"/> whose path had succeeded the previous time.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.BrokenPaths)]
+    public long BrokenPaths { get; init; }
+
+    /// <summary>The further failures of a path that has never worked.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.PolledFailures)]
+    public long PolledFailures { get; init; }
+
     /// <summary>Visits that wait for the response of a server.</summary>
     [Counter(CounterKind.Gauge, Cell = ExchangeCounter.WaitingVisits)]
     public long WaitingVisits { get; init; }

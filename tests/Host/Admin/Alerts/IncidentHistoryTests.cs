@@ -1,7 +1,8 @@
 using HaActors.Actors.Alerts;
+using HaActors.Actors.Model;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Host.Admin.Alerts;
-using HaActors.Host.Admin.Web.Live;
+using HaActors.Host.Admin.History;
 using HaActors.Host.State;
 using HaActors.Tests.Fakes;
 
@@ -46,7 +47,7 @@ public sealed class IncidentHistoryTests
         Run(24);
 
         Assert.Equal(rows, List("shop"));
-        Assert.Equal(new AvailabilityStrip("--uooo", percent), BuildStrip("shop"));
+        Assert.Equal(new AvailabilityStrip("--uooo", percent, percent), BuildStrip("shop"));
     }
 
     [Theory]
@@ -120,18 +121,18 @@ public sealed class IncidentHistoryTests
         _table.Write(Outage("h1", 30, 21), Outage("h2", 29, 20), Edit("h1", 31), Edit("h2", 31));
 
         Assert.Equal(("edit , outage 10m 0s", "outage 10m 0s", ""), (List("shop"), List("10.0.0.21"), List("blog")));
-        Assert.Equal([new("--uudu", 90), new("--uuuu", 100)], new[] { BuildStrip("shop"), BuildStrip("blog") });
+        Assert.Equal([new("--uudu", 90, 90), new("--uuuu", 100, 100)], new[] { BuildStrip("shop"), BuildStrip("blog") });
     }
 
     [Theory]
-    [InlineData("10.0.0.21:25", 20, "2 servers on 10.0.0.21 failed (affects shop): down")]
-    [InlineData("10.0.0.21:25", 10, "down (affects shop)")]
-    [InlineData("10.0.0.22:80", 20, "down (affects shop)")]
+    [InlineData("10.0.0.21:25", 20, "shop unavailable: 2 servers on 10.0.0.21 failed (down)")]
+    [InlineData("10.0.0.21:25", 10, "shop unavailable: down")]
+    [InlineData("10.0.0.22:80", 20, "shop unavailable: down")]
     public void Servers_of_a_host_that_fail_and_return_together_are_one_row(string other, int endMinutesAgo, string cause)
     {
         _table.Write(Outage("h1", 30, 20), Outage("h1", 30, endMinutesAgo) with { Key = $"server {other}" });
 
-        Assert.Equal([cause], IncidentCommands.ListRows(History, "", 0).Select(row => row.Cause).Distinct());
+        Assert.Equal([cause], new IncidentRows(History, "").List(0).Select(row => row.Cause).Distinct());
     }
 
     [Fact]
@@ -167,14 +168,13 @@ public sealed class IncidentHistoryTests
     }
 
     [Fact]
-    public void Incident_is_dropped_90_days_after_its_end()
+    public void Incident_is_listed_until_90_days_after_its_end()
     {
         const int Day = 24 * 60;
 
-        _table.Write(Outage("h1", 92 * Day, 91 * Day), Outage("h1", 91 * Day, 89 * Day));
+        _table.Write(Outage("h1", 93 * Day, 92 * Day), Outage("h1", 91 * Day, 89 * Day));
 
         Assert.Equal("outage 2d 0h", List(""));
-        Assert.Single(_table.Read(), entry => entry.Kind == IncidentKind.Outage);
     }
 
     [Fact]
@@ -198,7 +198,73 @@ public sealed class IncidentHistoryTests
         Run(10);
         _table.Write(Outage("h1", 8, 5), Outage("h2", 5, 4));
 
-        Assert.Equal(240, Assert.Single(IncidentCommands.ListRows(History, "shop", 0)).Seconds);
+        Assert.Equal(240, Assert.Single(new IncidentRows(History, "shop").List(0)).Seconds);
+    }
+
+    [Theory]
+    [InlineData(365)]
+    [InlineData(-365)]
+    public void Start_with_a_wrong_clock_erases_and_invents_nothing(int days)
+    {
+        Run(100);
+        _table.Write(Outage("h1", 30, 20));
+        _runs.End();
+        var wrong = new IncidentTable(new ManualClock { Start = _clock.Start.AddDays(days) });
+        wrong.Merge(_table.Read());
+        new RunRecorder("h1", wrong, isUpgraded: false, hasCrashed: false).Continue();
+        _file = new IncidentFormat().Encode([.. wrong.Read()]);
+
+        _clock.AdvanceSeconds(60);
+        Start();
+
+        Assert.Equal("outage 10m 0s, offline 1m 0s", List("shop"));
+    }
+
+    [Fact]
+    public void Crash_is_offline_only_from_the_last_sign_of_life()
+    {
+        Run(8);
+        var lastAlive = _table.Now;
+        _clock.AdvanceSeconds(14);
+
+        Start(hasCrashed: true, lastAlive: lastAlive);
+
+        Assert.Equal("offline 14s, crash ", List(""));
+    }
+
+    [Theory]
+    [InlineData("shop", 30, 600, "--uupu", 100)]
+    [InlineData("", 30, 600, "--uupu", 100)]
+    [InlineData("10.0.0.21", 30, 600, "--uupu", 100)]
+    [InlineData("shop", 14, 240, "--uudu", 93.75)]
+    [InlineData("blog", 30, 0, "--uudu", 90)]
+    public void Outage_is_planned_until_its_silence_is_lifted(string name, int minutes, int planned, string bars, double percent)
+    {
+        var alerts = new AlertTable(_clock);
+        alerts.Changed += entries => SilenceRecorder.Record(entries, _table, ServiceMap.Of(Samples.Settings("h1", [])));
+        Run(60);
+        var since = _table.Now;
+        alerts.Write([Silences.CreateEntry(name, "h1", since, since + (120 * Minute))]);
+        Run(minutes);
+        alerts.Write([Silences.CreateEntry(name, "h1", since, until: 0)]);
+        Run(40 - minutes);
+
+        _table.Write(Outage("h1", 30, 20));
+
+        var row = Assert.Single(new IncidentRows(History, "").List(0));
+        Assert.Equal((planned, planned == 600), (row.PlannedSeconds, row.Planned));
+        Assert.Equal(new AvailabilityStrip(bars, 90, percent), BuildStrip("shop"));
+    }
+
+    [Fact]
+    public void Time_between_the_last_failure_and_the_next_success_is_left_out()
+    {
+        Run(100);
+        var outage = Outage("h1", 70, 60);
+
+        _table.Write(outage with { Spans = [outage.Spans[0] with { UnknownUntil = _table.Now - (10 * Minute) }] });
+
+        Assert.Equal(new AvailabilityStrip("--ud-u", 80, 80), BuildStrip("shop"));
     }
 
     private Incident Outage(string node, int fromMinutesAgo, int toMinutesAgo)
@@ -211,11 +277,11 @@ public sealed class IncidentHistoryTests
         Incident.At(IncidentKind.Edit, "hash", node, _table.Now - (minutesAgo * Minute), "changed", ["shop"]);
 
     private string List(string name) =>
-        string.Join(", ", IncidentCommands.ListRows(History, name, 0).Select(row => $"{row.Kind} {row.Duration}"));
+        string.Join(", ", new IncidentRows(History, name).List(0).Select(row => $"{row.Kind} {row.Duration}"));
 
     private AvailabilityStrip BuildStrip(string name) => new AvailabilityStrips(History, TimeSpan.FromMinutes(30), 6).Build(name);
 
-    private void Start(bool isUpgraded = false, bool hasCrashed = false)
+    private void Start(bool isUpgraded = false, bool hasCrashed = false, long lastAlive = 0)
     {
         _table = new IncidentTable(_clock);
         _table.Merge(new IncidentFormat().Decode(_file));
@@ -224,7 +290,7 @@ public sealed class IncidentHistoryTests
             _file = new IncidentFormat().Encode([.. _table.Read()]);
             _writes++;
         };
-        _runs = new RunRecorder("h1", _table, isUpgraded, hasCrashed);
+        _runs = new RunRecorder("h1", _table, isUpgraded, hasCrashed, lastAlive);
         _runs.Continue();
     }
 

@@ -321,6 +321,7 @@ public sealed partial class MetricsTests : IDisposable
                     new("uplink", "interface", "eth1", "passed", 0, "", "web", ""),
                     new("disk", "script", "", "priority -20", -20, "", "web", ""),
                 ])));
+            Receive<IncidentMessages.GetHistory>(_ => Sender.Tell(new IncidentMessages.History([], 0)));
             Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(new AdminMessages.CertificateTable(
             [
                 new("www", "ha.frontends.www.tls.certificates", "/etc/www.pem", "2026-01-02T03:04:05.000Z") { Warns = "2026-01-01T00:00Z" },

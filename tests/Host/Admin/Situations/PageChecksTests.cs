@@ -8,6 +8,22 @@ namespace HaActors.Host.Tests.Admin.Situations;
 public sealed class PageChecksTests
 {
     [Theory]
+    [InlineData("", true)]
+    [InlineData("ha.sites.\"shop.test\".backend.status-probe = off", false)]
+    [InlineData("ha.site-defaults.backend.status-probe = off", false)]
+    [InlineData("ha.backend-defaults.status-probe = off", false)]
+    public void One_key_turns_the_probe_off_for_a_site_and_its_paths(string key, bool isOn)
+    {
+        var settings = TestConfig.ReadValid($$"""
+            ha.node { name = h1, interface = eth0 }
+            ha.sites."shop.test" { to = "10.0.0.21:80", https = off, paths."/api".to = "10.0.0.22:80" }
+            {{key}}
+            """).Services;
+
+        Assert.Equal([isOn, isOn], settings.Backends.Where(backend => backend.NeedsServers).Select(backend => backend.UsesStatusProbe));
+    }
+
+    [Theory]
     [InlineData("", "/")]
     [InlineData("health = /up", "/up")]
     public void Probe_of_a_site_has_its_host_and_the_headers_of_its_visitors(string health, string uri)

@@ -2,7 +2,6 @@ using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Traffic.Stats;
-using HaActors.Proxy.Failures;
 using HaActors.Tests.Fakes;
 
 namespace HaActors.Host.Tests.Admin.Situations;
@@ -15,9 +14,8 @@ internal sealed class VirtualApplication(ManualClock clock) : IProbeFactory
 
     private const int HoldSeconds = 10, ServerTimeoutSeconds = 50;
 
-    private readonly CounterCell _cell = new(ExchangeCounter.Count);
-    private readonly UrlHistory _urls = new();
-    private readonly List<string> _paths = [];
+    private readonly VisitCounter _visits = new();
+    private readonly List<(VirtualProbe Probe, string Server)> _probes = [];
     private readonly List<(string Path, long SentAt)> _waiting = [];
 
     /// <summary>The status of each path. Status 302 leads to /login.</summary>
@@ -36,32 +34,23 @@ internal sealed class VirtualApplication(ManualClock clock) : IProbeFactory
 
     public long Now => (long)clock.Elapsed.TotalSeconds;
 
-    public ExchangeCounters Counters => ExchangeCounters.FromCells([_cell], 0);
+    public ExchangeCounters Counters => _visits.Read(_waiting.Count);
 
     /// <summary>Receives the requests of one second.</summary>
     public void Receive(IEnumerable<string> paths)
     {
         _waiting.AddRange(paths.Select(path => (path, Now)));
         _waiting.RemoveAll(request => TryEnd(request.Path, Now - request.SentAt));
-        _cell.Set(ExchangeCounter.WaitingVisits, _waiting.Count);
+        _probes.RemoveAll(each => TryEnd(each.Probe, each.Server));
     }
 
     public IProbe Create(string backend, CheckSettings check, ServerSettings server)
     {
         ProbeCount++;
-        var status = Respond(((PageProbeSettings)check.Probe).Request.Uri);
-        if (status == 302)
-            status = Respond("/login");
-        if (server.Address == BrokenServer)
-            status = 500;
-        var result = new TaskCompletionSource<ProbeResult>();
-        if (StoppedAt is not null)
-            result.SetResult(new(ProbeCode.L4CON, "Connection refused", default));
-        else if (status == Hangs)
-            clock.CreateTimer(_ => result.SetResult(new(ProbeCode.L7TOUT, "no answer", default)), null, check.Timeout, TimeSpan.Zero);
-        else
-            result.SetResult(new(status < 500 ? ProbeCode.L7OK : ProbeCode.L7STS, $"status {status}", default));
-        return new Probe(result.Task);
+        var probe = new VirtualProbe(check, Now);
+        if (!TryEnd(probe, server.Address))
+            _probes.Add((probe, server.Address));
+        return probe;
     }
 
     public IProbe CreateAgent(CheckSettings check, AgentSettings agent, ServerSettings server) => throw new NotSupportedException();
@@ -75,36 +64,19 @@ internal sealed class VirtualApplication(ManualClock clock) : IProbeFactory
             status = 504;
         if (status == Hangs && age < ClientTimeout)
             return false;
-        Count(path, status);
+        _visits.Count(path, status, age, hasReachedServer: StoppedAt is null);
         return true;
     }
 
-    private void Count(string path, int status)
+    private bool TryEnd(VirtualProbe probe, string server)
     {
-        if (!_paths.Contains(path))
-            _paths.Add(path);
-        var isAsset = VisitTarget.IsAssetPath(System.Text.Encoding.ASCII.GetBytes(path));
-        var target = new VisitTarget(4 * (_paths.IndexOf(path) + 1), path == "/", isAsset);
-        _cell.Add(ExchangeCounter.Visits, 1);
-        if (status == Hangs)
-        {
-            _cell.Add(ExchangeCounter.AbandonedVisits, 1);
-        }
-        else if (status >= 500)
-        {
-            _cell.Add(ExchangeCounter.FailedVisits, 1);
-            _cell.Set(ExchangeCounter.LastFailure, status);
-            target.CountError(_cell, _urls, "app", hasReachedServer: StoppedAt is null);
-        }
-        else if (status < 400)
-        {
-            _urls.OnSuccess(target.Url);
-            target.CountSuccess(_cell, status, isStale: false);
-        }
-    }
-
-    private sealed class Probe(Task<ProbeResult> result) : IProbe
-    {
-        public Task<ProbeResult> RunAsync(CancellationToken cancel) => result;
+        var status = Respond(probe.Uri);
+        if (status == 302)
+            status = Respond("/login");
+        if (StoppedAt is not null)
+            probe.Refuse();
+        else
+            probe.Respond(server == BrokenServer ? 500 : status, Now);
+        return probe.HasEnded;
     }
 }

@@ -379,6 +379,7 @@ public sealed class StatusPagesTests : IAsyncLifetime
                 [new("app", "s1", "10.77.0.12:8080", "up", "ready", "L4OK", 100, 0, 0)])));
             Receive<AdminMessages.GetTracks>(_ => Sender.Tell(new AdminMessages.TrackTable(
                 [new("uplink", "interface", "eth1", "passed", 0, "carrier", "web", "")])));
+            Receive<IncidentMessages.GetHistory>(_ => Sender.Tell(new IncidentMessages.History([], 0)));
             Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(new AdminMessages.CertificateTable(
                 [new("www", "ha.frontends.www.tls.certificates", "/etc/www.pem", "2026-01-02T03:04:05.000Z")])));
             Receive<ClientMessages.GetLimits>(_ =>

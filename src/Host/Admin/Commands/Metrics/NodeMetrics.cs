@@ -24,6 +24,7 @@ internal static class NodeMetrics
         StatusMetrics.AddMetrics(text, status);
         StatusMetrics.AddMetrics(text, seen.Service);
         StatusMetrics.AddMetrics(text, seen.Service.Sites, seen.Traffic);
+        StatusMetrics.AddMetrics(text, status.Entries, await node.GetHistoryAsync());
         text.AddGauge(
             "haactors_build_info",
             "Always 1. The labels identify the running program.",

@@ -1,6 +1,7 @@
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Host.Admin.History;
 using Sample = HaActors.Host.Admin.Commands.Metrics.PrometheusText.Sample;
 
 namespace HaActors.Host.Admin.Commands.Metrics;
@@ -39,6 +40,27 @@ internal static class StatusMetrics
             from site in sites
             from node in site.Backends.SelectMany(backend => rowsOf[backend.Name]).GroupBy(row => row.Node)
             select new Sample(node.Sum(count), ("site", site.Name), ("node", node.Key));
+    }
+
+    public static void AddMetrics(PrometheusText text, IEnumerable<EntryView> entries, IncidentHistory history)
+    {
+        var month = AvailabilityStrips.OfMonth(history);
+        var strips = entries.Select(entry => (Entry: entry, Strip: month.Build(entry.Name))).ToList();
+        text.AddGauge(
+                "haactors_entry_availability_ratio",
+                "The share of the known time of the last 30 days in which the site, service or other frontend was up.",
+                Select(strip => strip.Percent))
+            .AddGauge(
+                "haactors_entry_availability_without_planned_ratio",
+                "Like haactors_entry_availability_ratio, but downtime during a silence is left out.",
+                Select(strip => strip.PercentWithoutPlanned));
+
+        IEnumerable<Sample> Select(Func<AvailabilityStrip, double?> percentOf) =>
+            from each in strips
+            let percent = percentOf(each.Strip)
+            where percent is not null
+            let kind = each.Entry.Kind.ToString().ToLowerInvariant()
+            select new Sample(Math.Round(percent.Value / 100, 4), ("kind", kind), ("name", each.Entry.Name));
     }
 
     public static void AddMetrics(PrometheusText text, StatusMessages.ServiceReport service) => text

@@ -5,7 +5,8 @@ using HaActors.Host.Admin.Commands;
 namespace HaActors.Host.Admin.Web.Live;
 
 /// <summary>
-/// Polls the cluster state once a second for all viewers of the live page, and only while there are viewers. Thread-safe.
+/// Polls the cluster state for all viewers of the live page, and only while there are viewers. It polls once a second, or less often if
+/// polls are slow. Thread-safe.
 /// </summary>
 /// <param name="console">Returns null while the node is not in service.</param>
 internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory history, TimeProvider time)
@@ -20,6 +21,9 @@ internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory histor
     /// is down.
     /// </summary>
     private const int KeepAliveTicks = 5;
+
+    // Polling takes about 4% of a processor at most, until the interval reaches that of the keep-alive frames.
+    private const int IntervalPerCost = 25;
 
     private readonly Lock _lock = new();
     private TaskCompletionSource _framePublished = NewSignal();
@@ -88,13 +92,19 @@ internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory histor
     {
         using var timer = new PeriodicTimer(Interval, time);
         var (state, revision, unchangedTicks) = (LiveState.None, 0L, 0);
+        var previousCost = TimeSpan.Zero;
         do
         {
+            var started = time.GetTimestamp();
             var next = await LiveState.ReadAsync(console(), history.Lines, state);
             var now = time.GetUtcNow();
             var changes = next.ToJson(revision == 0 ? null : state, now);
             state = next;
-            if (changes is null && ++unchangedTicks < KeepAliveTicks)
+            unchangedTicks += (int)(timer.Period / Interval);
+            var cost = time.GetElapsedTime(started);
+            Pace(timer, cost < previousCost ? cost : previousCost);
+            previousCost = cost;
+            if (changes is null && unchangedTicks < KeepAliveTicks)
                 continue;
             unchangedTicks = 0;
             changes ??= System.Text.Encoding.UTF8.GetBytes(
@@ -102,6 +112,13 @@ internal sealed class LiveFeed(Func<NodeConsole?> console, TrafficHistory histor
             Publish(new LiveFrame(++revision, state, changes, now));
         }
         while (await timer.WaitForNextTickAsync() && TryContinuePolling());
+    }
+
+    private static void Pace(PeriodicTimer timer, TimeSpan cost)
+    {
+        var period = Math.Clamp(Math.Ceiling(IntervalPerCost * cost / Interval), 1, KeepAliveTicks) * Interval;
+        if (period != timer.Period)
+            timer.Period = period;
     }
 
     private void Publish(LiveFrame frame)

@@ -2,6 +2,7 @@ using HaActors.Actors.Messages;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Host.Admin.Alerts;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.History;
 
 namespace HaActors.Host.Admin.Web.Live;
 
@@ -17,14 +18,14 @@ internal sealed record PageHistory(
 
     public static async Task<CommandResult> ReadAsync(NodeConsole console, bool coversMonth)
     {
-        var history = await IncidentCommands.ReadAsync(console);
+        var history = await console.GetHistoryAsync();
         var silences = await console.Ask<IncidentMessages.SilenceList>(new IncidentMessages.GetSilences());
-        var strips = coversMonth ? new AvailabilityStrips(history, TimeSpan.FromDays(1), 30) : new(history, TimeSpan.FromHours(0.5), 48);
+        var strips = coversMonth ? AvailabilityStrips.OfMonth(history) : AvailabilityStrips.OfDay(history);
         var page = new PageHistory(
             strips.Start,
             strips.Step,
             console.Names.Entries.Select(entry => entry.Name).Distinct().ToDictionary(name => name, strips.Build),
-            [.. IncidentCommands.ListRows(history, "", strips.Start).TakeLast(MaxIncidents)],
+            new IncidentRows(history, "").List(strips.Start, MaxIncidents),
             silences.Entries.ToDictionary(entry => entry.Text, entry => entry.Until));
         return new CommandResult(true, Rows.ToJson([page]));
     }

@@ -1,11 +1,12 @@
 // Shows the past: a strip of availability for each site, service and frontend, and the incidents behind it.
 import { html, subject } from './html.js';
 import { table } from './orders.js';
-import { exact } from './time.js';
+import { exact, spoken } from './time.js';
 
-const barWords = { u: 'up', w: 'warning', d: 'outage', o: 'no node ran', '-': 'no data' };
+const barWords = { u: 'up', w: 'warning', d: 'outage', p: 'planned outage', o: 'no node ran', '-': 'no data' };
 const kindLooks = { outage: 'down', warning: 'going', crash: 'going', failover: 'drain', edit: 'drain' };
 const maxListed = 200;
+const day = 86400000;
 
 export const past = { period: 'day', strips: {}, incidents: [], silences: {} };
 
@@ -18,7 +19,28 @@ export async function loadHistory() {
 const minute = at => exact(at).slice(0, 16);
 const periodText = () => past.period === 'day' ? '24 hours' : '30 days';
 
-export const stripHead = () => ({ tag: 'th', look: 'uptime', content: `Last ${periodText()}` });
+// Marks every sixth hour in local time, or every seventh day. The bars of the month are days in UTC.
+function axis() {
+  const count = Object.values(past.strips)[0]?.bars.length ?? 0;
+  const marks = Array.from({ length: count }, (_, i) => ({ i, at: new Date(past.start + i * past.step) }))
+    .filter(({ i, at }) => past.step < day ? at.getHours() % 6 === 0 && at.getMinutes() < 30 : i % 7 === 1);
+  const label = at => past.step < day ? minute(at).slice(11) : at.toLocaleDateString('en', { month: 'short', day: 'numeric', timeZone: 'UTC' });
+  return html`<span class="strip"><svg class="axis" aria-hidden="true">${marks.map(({ i, at }) =>
+    html`<rect x="${100 * i / count}%" y="13" width="1" height="5"/><text x="${100 * i / count}%" y="10">${label(at)}</text>`)}</svg></span>`;
+}
+
+export const stripHead = (hasStrips = true) => ({ tag: 'th', look: 'uptime', content: hasStrips ? html`Last ${periodText()}${axis()}` : '' });
+
+export const hasStrip = name => Object.hasOwn(past.strips, name);
+
+const percentText = percent => percent === null ? '–' : `${percent} %`;
+
+export function availability(name) {
+  if (!hasStrip(name)) return '';
+  const { percent, percentWithoutPlanned } = past.strips[name];
+  const planned = percent === percentWithoutPlanned ? '' : `; ${percentText(percentWithoutPlanned)} without planned outages`;
+  return `${percentText(percent)} in the last ${periodText()}${planned}`;
+}
 
 // Neighbouring bars of one kind are one dashed line, so that hundreds of sites stay cheap.
 function strip(name) {
@@ -27,7 +49,7 @@ function strip(name) {
   const lines = [...bars.matchAll(/(.)\1*/g)].map(({ 0: run, 1: kind, index }) => html`<path class="bar-${kind}" d="M${index},1h${run.length}">
     <title>${minute(past.start + index * past.step)} to ${minute(past.start + (index + run.length) * past.step)}: ${barWords[kind]}</title></path>`);
   return html`<span class="strip"><svg viewBox="0 0 ${bars.length} 2" preserveAspectRatio="none" role="img" aria-label="Availability of ${name}">${lines}</svg>
-    <small>${percent === null ? '–' : `${percent} %`}</small></span>`;
+    <small title="${availability(name)}">${percentText(percent)}</small></span>`;
 }
 
 export const stripCell = name => ({ look: 'uptime', content: past.strips[name] ? subject('incidents', name, strip(name)) : '' });
@@ -37,13 +59,15 @@ export const silenceTag = name => Object.hasOwn(past.silences, name) ? html` <sp
 export const silenceFindings = () => Object.entries(past.silences)
   .map(([name, until]) => ({ level: 1, text: `${name ? `alerts about ${name}` : 'all alerts'} are silenced until ${minute(until)}` }));
 
-const incidentText = row => html`<span class="state ${kindLooks[row.kind]}">${row.kind}</span> <b>${row.duration}</b>
-  <span class="when">${exact(Date.parse(row.start)).slice(0, 19)}</span><br>${row.cause}`;
+const partlyPlanned = row => row.plannedSeconds && !row.planned ? html` <span class="tag">${spoken(1000 * row.plannedSeconds)} planned</span>` : '';
+
+const incidentText = row => html`<span class="state ${row.planned ? 'drain' : kindLooks[row.kind]}">${row.planned ? 'planned' : row.kind}</span> <b>${row.duration}</b>
+  <span class="when">${exact(Date.parse(row.start)).slice(0, 19)}</span><br>${row.cause}${partlyPlanned(row)}`;
 
 export const incidentRows = () => past.incidents.toReversed().map(row => ({
   key: `${row.start} ${row.cause}`,
   tag: 'li',
-  text: `${row.kind} ${row.cause} ${row.affected}`,
+  text: `${row.kind} ${row.planned ? 'planned' : ''} ${row.cause} ${row.affected}`,
   cells: [{ tag: 'div', content: incidentText(row) }],
 }));
 
@@ -53,7 +77,7 @@ export function incidentContent(name, loaded) {
   if (!loaded) return ['…'];
   const { rows, problem } = loaded;
   return [
-    strip(name),
+    html`<p>${availability(name)}</p>${axis()}${strip(name)}`,
     html`<h3>Incidents of the last ${periodText()}</h3><p>${problem ?? (rows.length ? '' : 'None.')}</p>
       <ul class="incidents">${rows.slice(-maxListed).reverse().map(row => html`<li>${incidentText(row)}</li>`)}</ul>`,
     html`<p class="quiet">Times are local. <code>haactors incidents ${name}</code> lists all of the last 90 days.</p>`,

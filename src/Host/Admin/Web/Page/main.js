@@ -14,6 +14,7 @@ import { refreshDetails, showDetails, showKeys } from './details.js';
 const $ = selector => document.querySelector(selector);
 const [filter, problems, pause] = [$('#filter'), $('#problems'), $('#pause')];
 const colours = ['#2da44e', '#4493f8', '#d29922', '#da3633'];
+const historyInterval = 5000;
 const isOn = button => button.ariaPressed === 'true';
 
 let pausedAt = 0;
@@ -33,7 +34,8 @@ function showAll() {
   showTable('#sites', siteHead(), siteRows(tables), fits);
   showTable('#services', serviceHead(), serviceRows(tables), fits);
   showTable('#addresses', addressHead(tables), addressRows(tables), fits);
-  showTable('#frontends', frontendHead(), frontendRows(tables), fits);
+  const frontends = frontendRows(tables);
+  showTable('#frontends', frontendHead(frontends), frontends, fits);
   const servers = serverRows(tables);
   const backends = new Set(servers.filter(row => !row.heads && fits(row)).map(row => row.backend));
   showTable('#servers', serverHead(tables), servers, row => row.heads ? backends.has(row.heads) : fits(row));
@@ -128,9 +130,16 @@ function keep() {
   tick();
 }
 
+// The next request waits for this one, and for longer if the node is slow.
 async function refreshHistory() {
-  if (document.hidden || isOn(pause)) return;
-  await loadHistory();
+  const started = performance.now();
+  try {
+    if (document.hidden || isOn(pause)) return;
+    await loadHistory();
+  } finally {
+    setTimeout(refreshHistory, Math.min(Math.max(historyInterval, 50 * (performance.now() - started)), 4 * historyInterval));
+  }
+
   render();
 }
 
@@ -174,5 +183,5 @@ filter.value = chosen.get('filter') ?? '';
 problems.ariaPressed = String(chosen.get('only') === 'problems');
 follow(render);
 setPeriod(chosen.get('period') === 'month' ? 'month' : 'day');
-setInterval(refreshHistory, 5000);
+setTimeout(refreshHistory, historyInterval);
 setInterval(tick, 1000);

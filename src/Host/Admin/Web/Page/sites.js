@@ -1,23 +1,33 @@
 // The tables of sites and services, in the format of showRows, and the details of a site.
 import { certificateState, date } from './certificates.js';
-import { silenceTag, stripCell, stripHead } from './history.js';
+import { availability, silenceTag, stripCell, stripHead } from './history.js';
 import { facts, html, subject } from './html.js';
 import { rankingContent } from './rankings.js';
-import { hitRate, short, trafficCells, trafficHead } from './traffic.js';
+import { hitRate, responseTime, short, trafficCells, trafficHead } from './traffic.js';
 
 const looks = { up: 'up', degraded: 'going', down: 'down' };
 const words = text => (text ?? '').split(' ').filter(Boolean);
 const namesOf = site => [site.site, ...words(site.aliases)];
 const siteState = site => html`<span class="state ${looks[site.state]}">${site.state}</span>`;
-const stateCell = site => html`${siteState(site)} <small class="detail">${site.servers ? `${site.servers} up` : ''}</small>${site.failsOn && site.state !== 'down' ? html` <small class="bad">fails on ${site.failsOn}</small>` : ''}`;
+const breakAtDots = name => name.split(/(?=\.)/).map(label => html`${label}<wbr>`);
+
+// The servers of a site that is down may still pass their health checks.
+function serverCount({ state, servers }) {
+  if (!servers) return '';
+  return state === 'down' && !servers.startsWith('0/') ? 'clients fail' : `${servers} up`;
+}
+
+const stateCell = site => html`${siteState(site)} <small class="detail">${serverCount(site)}</small>${site.failsOn && site.state !== 'down' ? html` <small class="bad">fails on ${site.failsOn}</small>` : ''}`;
 const certificate = site => site.certificate ? certificateState(site.certificate) : html`<span class="quiet">HTTP</span>`;
 
 // Returns the host names of each backend that belongs to a site, so that a filter by host name also finds the site's servers.
 export const hostsByBackend = tables =>
   new Map(Object.values(tables.sites ?? {}).flatMap(site => words(site.backends).map(backend => [backend, namesOf(site)])));
 
+const responseHead = { tag: 'th', look: 'number response', content: html`<span title="The recent average time until a server responds">Response</span>` };
+
 export const siteHead = () =>
-  [{ key: 'head', cells: ['Site', ...['State', 'Certificate'].map(content => ({ tag: 'th', content })), stripHead(), ...trafficHead] }];
+  [{ key: 'head', cells: ['Site', ...['State', 'Certificate'].map(content => ({ tag: 'th', content })), responseHead, stripHead(), ...trafficHead] }];
 
 // Sites that are down come first, then those with another problem.
 export function siteRows(tables) {
@@ -31,9 +41,10 @@ export function siteRows(tables) {
       hosts: namesOf(site),
       text: `${site.state} ${site.certificate ?? ''}`,
       cells: [
-        html`${subject('site', site.site)}${silenceTag(site.site)} <small>${site.aliases}</small> ${hitRate(tables, `site ${site.site}`)}`,
+        html`${subject('site', site.site, breakAtDots(site.site))}${silenceTag(site.site)} <small>${site.aliases}</small> ${hitRate(tables, `site ${site.site}`)}`,
         stateCell(site),
         html`${certificate(site)} <small class="detail">${site.expires ? `until ${site.expires.slice(0, 10)}` : ''}</small>`,
+        { look: 'number response', content: responseTime(traffic, site.servers && site.state !== 'down') },
         stripCell(site.site),
         ...trafficCells(traffic),
       ],
@@ -62,7 +73,8 @@ export function siteContent(site, backends, rankings) {
   if (!site) return [html`<p>It is no longer in the configuration.</p>`];
   return [
     facts([
-      ['State', siteState(site)], ['Aliases', site.aliases], ['Servers up', site.servers], ['Fails on', site.failsOn],
+      ['State', siteState(site)], ['Aliases', site.aliases], ['Usable servers', site.servers], ['Fails on', site.failsOn],
+      ['Availability', availability(site.site)],
       ['Certificate', html`${certificate(site)} ${site.expires ? `until ${date(site.expires)}` : ''}`],
       ['Requests', `${site.rate ?? 0}/s, ${site.requests ?? 0} so far`],
       ['Errors', site.errors ? subject('errors', `site ${site.site}`, `${site.errors} so far`) : 0],

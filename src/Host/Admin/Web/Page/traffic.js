@@ -1,5 +1,5 @@
 // Shows the traffic of sites, frontends and backends: the current values and the last hour.
-import { stripCell, stripHead } from './history.js';
+import { hasStrip, stripCell, stripHead } from './history.js';
 import { html, subject } from './html.js';
 import { frontendTitle } from './names.js';
 import { spoken } from './time.js';
@@ -59,8 +59,9 @@ export const trafficCells = row => [
   { look: 'number total', content: short(row.total) },
 ];
 
-export const frontendHead = () =>
-  [{ key: 'head', cells: ['Frontend', { tag: 'th', content: 'State' }, { tag: 'th', look: 'number', content: 'Sessions' }, stripHead(), ...trafficHead] }];
+// The frontends of the sites have no strip, because each site has its own.
+export const frontendHead = rows =>
+  [{ key: 'head', cells: ['Frontend', { tag: 'th', content: 'State' }, { tag: 'th', look: 'number', content: 'Sessions' }, stripHead(rows.some(row => hasStrip(row.key))), ...trafficHead] }];
 
 export function frontendRows(tables) {
   return Object.values(tables.traffic ?? {}).filter(row => row.type === 'frontend' && !tables.services?.[row.name]).map(row => {
@@ -80,9 +81,15 @@ export function frontendRows(tables) {
   });
 }
 
+export function responseTime(row, responds) {
+  if (!responds || !row.total) return '–';
+  if (row.latencyMs >= 1000) return `${(row.latencyMs / 1000).toFixed(1)} s`;
+  return row.latencyMs ? `${row.latencyMs} ms` : '< 1 ms';
+}
+
 // Renders the heading of a backend: its title, and then its traffic in columns of fixed width.
 export function backendHeading(title, row = {}, hasServer) {
-  const latency = !hasServer || !row.total ? '–' : row.latencyMs ? `${row.latencyMs} ms` : '< 1 ms';
+  const latency = responseTime(row, hasServer);
   return html`<div class="heading"><span>${title} <small>${count(row.sessions, 'session')}${row.waiting ? html`, <span class="bad">${short(row.waiting)} waiting</span>` : ''}</small></span>
     <span class="traffic"><span><small>Rate</small> ${short(row.rate)}/s</span>${rates(row)}</span>
     <span class="traffic latency"><span><small>Latency</small> ${latency}</span>${latencies(row)}</span><span>${failures(row)}</span></div>`;

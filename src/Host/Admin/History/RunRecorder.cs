@@ -1,12 +1,13 @@
 using HaActors.Actors.Alerts;
 using HaActors.Actors.Model.Alerts;
 
-namespace HaActors.Host.Admin.Alerts;
+namespace HaActors.Host.Admin.History;
 
 /// <summary>Records when this node runs, so that the history can tell a quiet night from a power cut. Thread-safe.</summary>
 /// <param name="isUpgraded">True if an upgrade started this program. The old worker has served meanwhile.</param>
 /// <param name="hasCrashed">True if the previous process ended without a planned stop. A full disk also leaves its run open.</param>
-internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgraded, bool hasCrashed)
+/// <param name="lastAlive">When that process was last known to run, in Unix milliseconds; 0 if unknown.</param>
+internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgraded, bool hasCrashed, long lastAlive = 0)
 {
     /// <summary>How often an idle node stores its run.</summary>
     public const long SaveMilliseconds = 600_000;
@@ -68,7 +69,10 @@ internal sealed class RunRecorder(string node, IncidentTable table, bool isUpgra
     private void ReviewLastRun(long now)
     {
         _hasStarted = true;
-        var last = table.Read().Where(entry => entry.Kind == IncidentKind.Run && entry.Node == node).MaxBy(run => run.End);
+        var last = table.Read().Where(entry => entry.Kind == IncidentKind.Run && entry.Node == node && entry.Start <= now)
+            .MaxBy(run => run.End);
+        if (hasCrashed && last is { IsOpen: true } && lastAlive - last.End is > 0 and < 2 * SaveMilliseconds)
+            table.Write(last with { End = Math.Min(lastAlive, now), IsOpen = false });
         if (isUpgraded && last is not null && now - last.End < SaveMilliseconds)
             _run = last with { End = now, IsOpen = false };
         if (hasCrashed)

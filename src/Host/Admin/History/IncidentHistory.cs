@@ -1,12 +1,16 @@
-using HaActors.Actors.Alerts;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model.Alerts;
 
-namespace HaActors.Host.Admin.Alerts;
+namespace HaActors.Host.Admin.History;
 
 /// <summary>Reads the table of incidents as one timeline. Times are Unix milliseconds. Pure.</summary>
 internal sealed class IncidentHistory
 {
+    /// <summary>A time that is further ahead comes from a wrong clock.</summary>
+    public const long MaxSkewMilliseconds = 60_000;
+
+    private const long ListedMilliseconds = 90 * TimeSpan.MillisecondsPerDay;
+
     // The nodes of a rollout reload one after the other.
     private const long SameEditMilliseconds = 60_000;
 
@@ -14,14 +18,18 @@ internal sealed class IncidentHistory
 
     public IncidentHistory(IncidentMessages.History table)
     {
-        var byKind = table.Entries.ToLookup(entry => entry.Kind);
-        var runs = byKind[IncidentKind.Run].OrderBy(run => run.Start).ToList();
-        var oldest = table.Now - (long)IncidentTable.Retention.TotalMilliseconds;
         Now = table.Now;
+        var oldest = Now - ListedMilliseconds;
+        var entries = table.Entries.Where(entry => entry.Start <= Now + MaxSkewMilliseconds).ToList();
+        var byKind = entries.ToLookup(entry => entry.Kind);
+        var runs = byKind[IncidentKind.Run].Where(run => run.End >= oldest).OrderBy(run => run.Start).ToList();
         Start = byKind[IncidentKind.Horizon].Select(each => each.End).Append(runs.FirstOrDefault()?.Start ?? Now).Append(oldest).Max();
-        _firstSeen = byKind[IncidentKind.Catalog].SelectMany(each => each.SplitSpans()).ToLookup(span => span.Names, span => span.Start);
-        var listed = table.Entries.Where(entry => entry.Kind < IncidentKind.Offline).GroupBy(entry => (entry.Kind, entry.Key));
-        Incidents = [.. listed.SelectMany(Combine).Concat(FindGaps(runs)).Where(each => EndOf(each) >= oldest).OrderBy(each => each.Start)];
+        Planned = new PlannedTime([.. byKind[IncidentKind.Silence]]);
+        _firstSeen = byKind[IncidentKind.Catalog].SelectMany(each => each.SplitSpans())
+            .Where(span => span.Start <= Now + MaxSkewMilliseconds).ToLookup(span => span.Names, span => span.Start);
+        var listed = entries.Where(entry => entry.Kind < IncidentKind.Offline).Select(entry => CutOffFuture(entry, runs))
+            .GroupBy(entry => (entry.Kind, entry.Key)).SelectMany(Combine).Select(FitToSpans);
+        Incidents = [.. listed.Concat(FindGaps(runs)).Where(each => EndOf(each) >= oldest).OrderBy(each => each.Start)];
     }
 
     public long Now { get; }
@@ -32,10 +40,37 @@ internal sealed class IncidentHistory
     /// <summary>In the order of their starts.</summary>
     public List<Incident> Incidents { get; }
 
+    public PlannedTime Planned { get; }
+
+    public Period PeriodOf(IncidentSpan span) => new(span.Start, span.End == 0 ? Now : span.End);
+
     public long EndOf(Incident incident) => incident.IsOpen ? Now : incident.End;
 
     /// <summary>Like <see cref="Start"/>, for a site, service or frontend that may have been added later.</summary>
     public long StartOf(string name) => Math.Max(Start, _firstSeen[name].DefaultIfEmpty().Min());
+
+    /// <summary>An outage lasts for as long as any of its sites, although its finding may begin and end later.</summary>
+    private static Incident FitToSpans(Incident incident)
+    {
+        if (incident is not { Kind: IncidentKind.Outage, IsTruncated: false, Spans: [_, ..] spans })
+            return incident;
+        var isOpen = spans.Any(span => span.End == 0);
+        return incident with { Start = spans.Min(span => span.Start), End = isOpen ? 0 : spans.Max(span => span.End), IsOpen = isOpen };
+    }
+
+    /// <summary>If a wrong clock has ended an incident, ends it with the run in which it began.</summary>
+    private Incident CutOffFuture(Incident entry, List<Incident> runs)
+    {
+        var limit = Now + MaxSkewMilliseconds;
+        if (entry.End <= limit && entry.Spans.All(span => Math.Max(span.Start, Math.Max(span.End, span.UnknownUntil)) <= limit))
+            return entry;
+        var spans = entry.Spans.Where(span => span.Start <= limit)
+            .Select(span => span with { End = Cut(span.Start, span.End), UnknownUntil = Cut(span.Start, span.UnknownUntil) });
+        return entry with { End = Cut(entry.Start, entry.End), Spans = [.. spans] };
+
+        long Cut(long start, long end) =>
+            end <= limit ? end : Math.Max(start, runs.FindLast(run => run.Node == entry.Node && run.Start <= start)?.End ?? 0);
+    }
 
     /// <summary>Makes one incident of those that several nodes have recorded.</summary>
     private List<Incident> Combine(IEnumerable<Incident> ofOneKey)

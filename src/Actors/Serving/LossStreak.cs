@@ -1,0 +1,41 @@
+namespace HaActors.Actors.Serving;
+
+/// <summary>The successive visitors that a backend has lost on paths that had worked. Times are in seconds.</summary>
+internal sealed class LossStreak
+{
+    // More than a bot's few requests, and longer than a hiccup.
+    private const int MinLosses = 8, MinSeconds = 7;
+    private const int LossesToConfirm = 20;
+    private const int MaxGapSeconds = 60;
+
+    private long _count;
+    private long _firstAt;
+    private long _lastAt;
+
+    // A path that was failing while others succeeded is one broken page.
+    private bool _hasBrokenPath;
+
+    public bool IsLong => _count >= MinLosses && _lastAt - _firstAt >= MinSeconds;
+
+    public bool IsOutage => IsLong && _hasBrokenPath;
+
+    /// <summary>True if it deserves an alert, even if no further visitor comes.</summary>
+    public bool IsConfirmed(long delay) => IsOutage && (_count >= LossesToConfirm || _lastAt - _firstAt >= delay);
+
+    public void Add(VisitCounts visits, long now)
+    {
+        if (visits.Good + visits.Stale > 0)
+            _hasBrokenPath = false;
+        if (visits.Good + visits.Stale > 0 || (!IsLong && now - _lastAt > MaxGapSeconds))
+            Clear();
+        if (visits.Lost == 0)
+            return;
+        if (_count == 0)
+            _firstAt = now;
+        _lastAt = now;
+        _count += visits.Lost;
+        _hasBrokenPath |= visits.BrokenPaths > 0;
+    }
+
+    public void Clear() => _count = 0;
+}

@@ -1,0 +1,67 @@
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model.Alerts;
+using HaActors.Net.Health;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Tests.Fakes;
+
+namespace HaActors.Host.Tests.Admin.Situations;
+
+public sealed class DowntimeTests
+{
+    private const string Calls = "/api/1 /api/2";
+
+    [Theory]
+    [InlineData(15)]
+    [InlineData(54)]
+    public Task Outage_of_a_quiet_api_ends_at_its_last_failure_and_is_unknown_until_a_success(int seconds) => Task.Run(() =>
+    {
+        var node = new VirtualNode(1).Run(6, Calls).Respond(path => path == "/" ? 404 : 500).Run(seconds, Calls).Respond(200).Run(200);
+        Assert.InRange(Assert.Single(node.Incidents).Seconds, seconds - 2, seconds + 2);
+
+        var span = Assert.Single(Assert.Single(node.Run(1, Calls).Run(60).Pipeline.History.Incidents).Spans);
+
+        Assert.InRange(span.UnknownUntil - span.End, 198_000, 204_000);
+    });
+
+    [Fact]
+    public Task Hang_has_one_duration_in_its_message_and_its_incident() => Task.Run(() =>
+    {
+        var node = new VirtualNode(1).Run(6, "/").Respond(VirtualApplication.Hangs).Run(60, "/").Respond(200).Run(60, "/");
+
+        var recovery = node.Messages[^1].Entries[0];
+        var row = Assert.Single(node.Incidents);
+        Assert.All([(recovery.Until - recovery.Since) / 1000, row.Seconds], seconds => Assert.InRange(seconds, 56, 64));
+        Assert.StartsWith("shop.test unavailable: requests to 10.0.0.21:80 fail (", row.Cause);
+    });
+
+    [Fact]
+    public Task Site_without_the_status_probe_is_judged_by_its_visitors() => Task.Run(() =>
+    {
+        var node = new VirtualNode(1) { Suspicion = ServerFault.Errors };
+        var settings = node.Pipeline.Settings;
+        node.Pipeline.Settings = settings with { Backends = [settings.Backends[0] with { UsesStatusProbe = false }] };
+
+        node.Run(6, "/").Respond(VirtualApplication.Hangs).Run(80, "/").Sent("CRITICAL");
+
+        Assert.Equal(0, node.App.ProbeCount);
+    });
+
+    [Fact]
+    public Task Outages_that_overflow_the_incident_of_a_broken_neighbour_stay_separate() => Task.Run(() =>
+    {
+        var clock = new ManualClock { Start = DateTimeOffset.UnixEpoch.AddYears(56) };
+        var sites = Enumerable.Range(0, 60).Select(i => (Name: $"{new string('s', 240)}{i}.test", Visits: new VisitCounter())).ToList();
+        var node = new StatusPipeline(sites.Select(site => site.Name), 1, new VirtualApplication(clock), clock);
+        var server = new HealthMessages.BackendServer("10_0_0_21_80", VirtualNode.First, 100, HealthState.Up, default, default);
+
+        for (var second = 0; second < 130; second++, clock.AdvanceSeconds(1))
+        {
+            foreach (var (i, site) in sites.Index())
+                site.Visits.Count("/", (i == 0 ? second : second % 40) >= 20 ? 500 : 200, 0);
+            node.Add(new([], [.. sites.Select(site => new BackendCounters(site.Name, 0) { Exchanges = site.Visits.Read(0) })]), [server]);
+        }
+
+        Assert.False(Assert.Single(node.History.Incidents, each => each.Kind == IncidentKind.Outage).IsTruncated);
+        Assert.All(sites.Skip(1), site => Assert.Equal(3, node.ListIncidents(site.Name).Count(row => row.Seconds is >= 17 and <= 24)));
+    });
+}

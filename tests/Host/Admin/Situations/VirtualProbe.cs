@@ -1,0 +1,26 @@
+using HaActors.Net.Health;
+using HaActors.Net.Model.Checks;
+
+namespace HaActors.Host.Tests.Admin.Situations;
+
+/// <summary>A status probe that a virtual server has received.</summary>
+internal sealed class VirtualProbe(CheckSettings check, long sentAt) : IProbe
+{
+    private readonly TaskCompletionSource<ProbeResult> _result = new();
+
+    public string Uri => ((PageProbeSettings)check.Probe).Request.Uri;
+
+    public bool HasEnded => _result.Task.IsCompleted;
+
+    public Task<ProbeResult> RunAsync(CancellationToken cancel) => _result.Task;
+
+    public void Refuse() => _result.TrySetResult(new(ProbeCode.L4CON, "Connection refused", default));
+
+    public void Respond(int status, long now)
+    {
+        if (status != VirtualApplication.Hangs)
+            _result.TrySetResult(new(status < 500 ? ProbeCode.L7OK : ProbeCode.L7STS, $"status {status}", default));
+        else if (now - sentAt >= check.Timeout.TotalSeconds)
+            _result.TrySetResult(new(ProbeCode.L7TOUT, "no answer", default));
+    }
+}

@@ -1,0 +1,45 @@
+using System.Text;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Failures;
+
+namespace HaActors.Host.Tests.Admin.Situations;
+
+/// <summary>Counts the requests of one site as the proxy does.</summary>
+internal sealed class VisitCounter
+{
+    private readonly CounterCell _cell = new(ExchangeCounter.Count);
+    private readonly UrlHistory _urls = new();
+    private readonly Dictionary<string, int> _hashes = [];
+
+    public ExchangeCounters Read(int waiting) => ExchangeCounters.FromCells([_cell], 0) with { WaitingVisits = waiting };
+
+    /// <param name="status"><see cref="VirtualApplication.Hangs"/> if the client has left.</param>
+    public void Count(string url, int status, long seconds, bool hasReachedServer = true)
+    {
+        var path = url.Split('?')[0];
+        var target = new VisitTarget(HashOf(url), HashOf(path), url == "/", VisitTarget.IsAssetPath(Encoding.ASCII.GetBytes(path)));
+        _cell.Add(ExchangeCounter.Visits, 1);
+        if (status == VirtualApplication.Hangs)
+        {
+            target.CountAbandonment(_cell, _urls);
+        }
+        else if (status >= 500)
+        {
+            _cell.Add(ExchangeCounter.FailedVisits, 1);
+            _cell.Set(ExchangeCounter.LastFailure, status);
+            target.CountError(_cell, _urls, "app", hasReachedServer);
+        }
+        else if (status < 400)
+        {
+            target.RememberSuccess(_urls, 1000 * seconds);
+            target.CountSuccess(_cell, status, isStale: false);
+        }
+    }
+
+    // The real hash differs from one process to the next, and so would its collisions.
+    private int HashOf(string text)
+    {
+        _hashes.TryAdd(text, 8 * (_hashes.Count + 1));
+        return _hashes[text];
+    }
+}
