@@ -17,6 +17,7 @@ internal sealed class DowntimeLedger(TimeProvider time)
     private const long Retention = 300_000;
 
     private readonly Dictionary<string, Item> _items = [];
+    private readonly HashSet<string> _succeeded = [];       // since the last reports
 
     private long Now => 1000 * time.GetUtcNow().ToUnixTimeSeconds();
 
@@ -39,14 +40,22 @@ internal sealed class DowntimeLedger(TimeProvider time)
                 item.IsInterrupted = true;
             }
 
+            // A path that nobody visits again must not leave the time of its busy site unknown.
+            var paths = map.EntriesOf(backend).SelectMany(entry => entry.Backends);
+            if (item.Period is { End: > 0, RecoveredAt: 0 } && Now - item.Period.End > MaxGap && _succeeded.Overlaps(paths))
+                item.Period = item.Period with { RecoveredAt = Now };
+
             var hasExpired = item.Period.RecoveredAt > 0 && Now - item.Period.RecoveredAt > Retention && !reported.Contains(backend);
             if (hasExpired || map.FindBackend(backend) is null)
                 _items.Remove(backend);
         }
+
+        _succeeded.Clear();
     }
 
     public void OnSuccess(string backend)
     {
+        _succeeded.Add(backend);
         if (!_items.TryGetValue(backend, out var item))
             return;
         item.SucceededAt = Now;

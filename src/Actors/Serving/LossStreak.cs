@@ -5,8 +5,10 @@ internal sealed class LossStreak
 {
     // More than a bot's few requests, and longer than a hiccup.
     private const int MinLosses = 8, MinSeconds = 7;
-    private const int LossesToConfirm = 20;
     private const int MaxGapSeconds = 60;
+
+    // A longer delay of alerts needs more losses in proportion.
+    private const int LossesToConfirm = 20, DefaultDelay = 30;
 
     private long _count;
     private long _firstAt;
@@ -20,7 +22,8 @@ internal sealed class LossStreak
     public bool IsOutage => IsLong && _hasBrokenPath;
 
     /// <summary>True if it deserves an alert, even if no further visitor comes.</summary>
-    public bool IsConfirmed(long delay) => IsOutage && (_count >= LossesToConfirm || _lastAt - _firstAt >= delay);
+    public bool IsConfirmed(long delay) =>
+        IsOutage && (_count >= LossesToConfirm * Math.Max(1, delay / DefaultDelay) || _lastAt - _firstAt >= delay);
 
     public void Add(VisitCounts visits, long now)
     {

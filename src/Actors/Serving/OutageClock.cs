@@ -13,6 +13,7 @@ internal sealed class OutageClock
     private const int MaxLeadSeconds = 60;
 
     private bool _hasSucceeded = true;
+    private bool _isStopped;
 
     /// <summary>When the first failed request was sent.</summary>
     public long Start { get; private set; }
@@ -30,17 +31,18 @@ internal sealed class OutageClock
         _hasSucceeded |= hasSucceeded;
         if (hasSucceeded)
             WaitingSince = null;
-        if (hasFailed && _hasSucceeded && now - LastFailureAt > MaxGapSeconds)
+        if (hasFailed && _hasSucceeded && (_isStopped || now - LastFailureAt > MaxGapSeconds))
             Start = Math.Max(WaitingSince ?? now, now - MaxLeadSeconds);
         if (hasFailed || (IsRunning && visits.Waiting > 0 && now - LastFailureAt <= RetrySeconds))
         {
             LastFailureAt = now;
             _hasSucceeded = hasSucceeded;
+            _isStopped = false;
         }
 
         WaitingSince = visits.Waiting == 0 ? null : WaitingSince ?? now;
     }
 
     /// <summary>Makes the next failure begin a new period.</summary>
-    public void Stop() => _hasSucceeded = true;
+    public void Stop() => _isStopped = _hasSucceeded = true;
 }

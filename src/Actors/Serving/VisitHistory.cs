@@ -118,10 +118,12 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
         var hasFailedProbe = Judge is { IsReliable: true, Probes.HasJustFailed: true, Trouble.Victims: > 0 }
             && (_clock.IsRunning || !Judge.Probes.HasTimedOut || Judge.Trouble.Abandoned > 0);
 
-        // One broken page among working ones must not date an outage back.
-        var known = _clock.IsRunning || Verdict == RequestVerdict.Failing ? visits.Lost + visits.Repeated : visits.BrokenPaths;
+        // Stray failures and a page that was broken already must not date an outage back.
+        var isProven = Verdict == RequestVerdict.Failing;
+        var known = isProven || _clock.IsRunning || Judge.Trouble.HasBrokenPath ? visits.Lost + visits.Repeated : 0;
         var hasFailed = hasFailedProbe || known + CountLikeProbe(visits) + CountOutages(visits, now) > 0;
-        if (Verdict != RequestVerdict.Failing && now - _clock.LastFailureAt > MaxUnprovenSeconds)
+        var unprovenSince = visits.Good > 0 && Judge.Probes.Failure is null ? _clock.Start : _clock.LastFailureAt;
+        if (!isProven && (!_clock.IsRunning || now - unprovenSince > MaxUnprovenSeconds))
             _clock.Stop();
         var hasSucceeded = Judge.HasJustServedPage || Judge.Probes.HasJustRecovered || (HasJustRecovered && !Judge.IsDown);
         _clock.Add(visits, hasFailed, hasSucceeded, now);

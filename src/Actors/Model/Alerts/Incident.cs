@@ -53,7 +53,7 @@ public sealed record IncidentSpan(string Names, long Start, long End)
 public sealed record Incident(IncidentKind Kind, string Key, string Node, long Start, string Cause)
 {
     // An entry must fit into a cluster message.
-    private const int MaxSpanBytes = 40_000, BytesPerSpan = 100;
+    private const int MaxSpanBytes = 40_000, BytesPerSpan = 60, BytesPerLongSpan = 100;
 
     public bool IsOpen { get; init; }
 
@@ -109,7 +109,7 @@ public sealed record Incident(IncidentKind Kind, string Key, string Node, long S
         var room = MaxSpanBytes;
         foreach (var same in single.GroupBy(span => span with { Names = "" }, span => span.Names))
         {
-            room -= BytesPerSpan;
+            room -= same.Key is { AwaitsSuccess: false, UnknownUntil: 0, Returns: 0 } ? BytesPerSpan : BytesPerLongSpan;
             if (same.TakeWhile(name => (room -= name.Length + 1) > 0).ToList() is [_, ..] names)
                 spans.Add(same.Key with { Names = string.Join(' ', names) });
         }

@@ -23,6 +23,18 @@ public sealed class DowntimeTests
         Assert.InRange(span.UnknownUntil - span.End, 198_000, 204_000);
     });
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(300)]
+    public Task Outage_begins_with_the_last_second_that_also_had_a_success(int mixedSeconds) => Task.Run(() =>
+    {
+        var node = new VirtualNode(1).Run(6, "/api?good").Respond(url => url == "/api?bad" ? 500 : 200);
+
+        node.Run(mixedSeconds, "/api?good /api?bad").Run(30, "/api?bad").Run(20, "/api?good");
+
+        Assert.InRange(Assert.Single(node.Incidents).Seconds, 28, 33);
+    });
+
     [Fact]
     public Task Hang_has_one_duration_in_its_message_and_its_incident() => Task.Run(() =>
     {

@@ -28,7 +28,6 @@ public sealed class StatusPromiseTests
     {
         var host = new GeneratedHost(seed);
         host.Run();
-        if (Environment.GetEnvironmentVariable("FIRST") is { } log) File.AppendAllText(log, $"{seed} {host.Node.Messages.Select(m => host.ToSeconds(m.Time)).FirstOrDefault(999)} {host.Node.Messages.Where(m => m.Level == "bad").Select(m => host.ToSeconds(m.Time)).FirstOrDefault(999)} {host.Probes.Count} {host} {host.Sites[0]}\n");
         if (host.MaxOutstandingProbes > 1)
             yield return $"seed {seed}: {host.MaxOutstandingProbes} probes at once; {host}";
         foreach (var site in host.Sites)
