@@ -14,12 +14,12 @@ internal sealed class LossStreak
     private long _firstAt;
     private long _lastAt;
 
-    // A path that was failing while others succeeded is one broken page.
-    private bool _hasBrokenPath;
+    /// <summary>False if its paths were already failing while others succeeded, as a broken page does.</summary>
+    public bool HasBrokenPath { get; private set; }
 
     public bool IsLong => _count >= MinLosses && _lastAt - _firstAt >= MinSeconds;
 
-    public bool IsOutage => IsLong && _hasBrokenPath;
+    public bool IsOutage => IsLong && HasBrokenPath;
 
     /// <summary>True if it deserves an alert, even if no further visitor comes.</summary>
     public bool IsConfirmed(long delay) =>
@@ -28,7 +28,7 @@ internal sealed class LossStreak
     public void Add(VisitCounts visits, long now)
     {
         if (visits.Good + visits.Stale > 0)
-            _hasBrokenPath = false;
+            HasBrokenPath = false;
         if (visits.Good + visits.Stale > 0 || (!IsLong && now - _lastAt > MaxGapSeconds))
             Clear();
         if (visits.Lost == 0)
@@ -37,7 +37,7 @@ internal sealed class LossStreak
             _firstAt = now;
         _lastAt = now;
         _count += visits.Lost;
-        _hasBrokenPath |= visits.BrokenPaths > 0;
+        HasBrokenPath |= visits.BrokenPaths > 0;
     }
 
     public void Clear() => _count = 0;

@@ -120,7 +120,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
 
         // Stray failures and a page that was broken already must not date an outage back.
         var isProven = Verdict == RequestVerdict.Failing;
-        var known = isProven || _clock.IsRunning || Judge.Trouble.HasBrokenPath ? visits.Lost + visits.Repeated : 0;
+        var known = isProven || _clock.IsRunning || _streak.HasBrokenPath ? visits.Lost + visits.Repeated : 0;
         var hasFailed = hasFailedProbe || known + CountLikeProbe(visits) + CountOutages(visits, now) > 0;
         var unprovenSince = visits.Good > 0 && Judge.Probes.Failure is null ? _clock.Start : _clock.LastFailureAt;
         if (!isProven && (!_clock.IsRunning || now - unprovenSince > MaxUnprovenSeconds))

@@ -10,7 +10,7 @@ namespace HaActors.Host.Revisions;
 /// </summary>
 internal sealed partial class FileCopies(string folder, Action<string, byte[]> write) : IDisposable
 {
-    /// <summary>systemd provides this folder in memory, so it has room when the disk is full, and removes it after a crash.</summary>
+    /// <summary>systemd provides this folder in memory, so it has room when the disk is full, and cleans it after a crash.</summary>
     private const string RuntimeVariable = "RUNTIME_DIRECTORY";
 
     private readonly Lock _lock = new();

@@ -90,6 +90,7 @@ public sealed class DetailConsoleTests : IDisposable
             Receive<StatusMessages.GetService>(_ => Sender.Tell(Views.Of([.. backends]) with { Entries = [.. sites] }));
             Receive<AdminMessages.GetServers>(_ => Sender.Tell(new AdminMessages.ServerTable([.. rows])));
             Receive<AdminMessages.GetTraffic>(_ => Sender.Tell(new AdminMessages.TrafficTable([])));
+            Receive<IncidentMessages.GetHistory>(_ => Sender.Tell(new IncidentMessages.History([], 0)));
             Receive<AdminMessages.GetCertificates>(_ => Sender.Tell(new AdminMessages.CertificateTable([])));
         }
     }
