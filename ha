@@ -6,7 +6,7 @@ cd "$root"
 artifacts=$root/artifacts
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en MSBUILDDISABLENODEREUSE=1
 # The analyzers take most of a build's time, so only ./ha format runs them.
-build_options=(-c Release -v minimal -tl:off -p:RunAnalyzers=false)
+build_options=(-c Release -v minimal -tl:off -p:RunAnalyzers=false -p:HaReportSteps=true)
 # Runtime settings for compilers and test hosts, which run for minutes at most and would spend much of that in the JIT or spinning. The
 # numbers are hexadecimal.
 short_run=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableWriteXorExecute=0)
@@ -57,17 +57,29 @@ TEXT
 say() { printf 'ha: %s\n' "$*" >&2; }
 die() { say "$*"; exit 1; }
 
-# show_progress DESCRIPTION LOG: reports the elapsed time and the projects that dotnet has compiled, until it is killed. A terminal gets one
-# line that changes, and a file a new line every 20 s.
+# running_step LOG: prints the build's oldest step that has begun and not ended. Directory.Build.targets reports the steps.
+running_step() {
+    awk '/Determining projects to restore/ { idle = "restoring packages" }
+        sub(/^ *step begins: /, "") { steps[++count] = $0; idle = "" }
+        sub(/^ *step ends: /, "") { ended[$0] = count }
+        END {
+            for (i = 1; i <= count; i++) if (ended[steps[i]] < i) { print steps[i]; exit }
+            print idle
+        }' "$1" 2>/dev/null
+}
+
+# show_progress DESCRIPTION LOG: reports the elapsed time and the running step, until it is killed. A terminal gets one line that changes,
+# and a file a new line every 20 s.
 show_progress() {
-    local start=$SECONDS next=20 elapsed built
+    local start=$SECONDS next=20 elapsed step
     while kill -0 $$ 2>/dev/null; do
         elapsed=$((SECONDS - start))
-        built=$(awk '$2 == "->" { n++; last = $1 } END { if (n) printf ", %d compiled, last %s", n, last }' "$2" 2>/dev/null) || true
+        step=$(running_step "$2") || true
         if [ -t 2 ]; then
-            printf '\r\033[Kha: %s, %d s%s' "$1" "$elapsed" "$built" >&2
+            # A line that wraps could not be overwritten.
+            printf '\r\033[K%.79s' "ha: $1, $elapsed s${step:+: $step}" >&2
         elif [ "$elapsed" -ge "$next" ]; then
-            say "$1, $elapsed s$built"
+            say "$1, $elapsed s${step:+: $step}"
             next=$((next + 20))
         fi
         sleep 1
