@@ -14,8 +14,8 @@ cp -r packaging/site/docfx.json packaging/site/template "$work"
 # DocFX warns of each link to a missing page or heading.
 step "building the site" env "${short_run[@]}" "$tool/docfx" build "$work/docfx.json" --warningsAsErrors
 step "indexing the sections" python3 packaging/site/index.py "$work/site"
-mv "$work/site/public/search-worker.min.js" "$work/site/public/docfx-search-worker.js"
-cp packaging/site/search-worker.js "$work/site/public/search-worker.min.js"
+cp -r packaging/site/search "$work/site/public"
+echo "import './search/worker.js';" >"$work/site/public/search-worker.min.js"
 cp "$work/site/README.html" "$work/site/index.html"
 find "$work/site" \( -name '*.map' -o -name manifest.json \) -delete
 say "built artifacts/docs/site"

@@ -8,6 +8,7 @@ from pathlib import Path
 
 LINK = re.compile(r"\[([^\]]*)\]\(([^):#\s]+)\)")
 IMAGES = (".png", ".svg")
+LANGUAGES = {".conf": "hocon", ".json": "json", ".yml": "yaml", ".yaml": "yaml"}
 output = Path(sys.argv[1])
 
 
@@ -21,7 +22,8 @@ def link_to_listing(page, link):
     target = Path(os.path.normpath(page.parent / link[2]))
     if target.suffix in (".md", *IMAGES) or not target.is_file():
         return link[0]
-    destination(f"{target}.md").write_text(f"---\n_noindex: true\n---\n# {target}\n\n````text\n{target.read_text()}````\n")
+    language = LANGUAGES.get(target.suffix, "text")
+    destination(f"{target}.md").write_text(f"---\n_noindex: true\n---\n# {target}\n\n````{language}\n{target.read_text()}````\n")
     return f"[{link[1]}]({link[2]}.md)"
 
 

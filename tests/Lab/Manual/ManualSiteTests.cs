@@ -17,13 +17,14 @@ public sealed class ManualSiteTests
     private static readonly (string Query, string Answer)[] Searches =
     [
         ("502", "haactors errors"), ("upload limit", "max-body-size"), ("nopreempt", "preempt = false"),
-        ("how to drain a node --wait", "node undrain"),
+        ("how to drain a node --wait", "node undrain"), ("reverse proxy", "Add a site"), ("SSL", "certificate"), ("mTLS", "client-ca"),
+        ("whitelist", "allow = "), ("bad gateway", "haactors errors"), ("sticky sessions for zebras", "sticky"), ("wildcrad", "DNS-01"),
     ];
 
     [SkippableTheory]
     [InlineData(1400)]
     [InlineData(400)]
-    public async Task Sidebar_diagram_and_first_search_results_work_without_another_host(int width)
+    public async Task Sidebar_diagram_examples_and_first_search_results_work_without_another_host(int width)
     {
         BrowserSession.Require();
         Skip.IfNot(File.Exists($"{Folder}/site/index.html"), "needs the site: ./ha test release builds it");
@@ -47,6 +48,9 @@ public sealed class ManualSiteTests
         foreach (var (query, answer) in Searches)
             Assert.Contains(answer, await ReadFirstResultAsync(browser, query));
 
+        await page.GotoAsync("/site/docs/web/recipes.html");
+        await page.Locator(".lang-hocon .hljs-attr").First.WaitForAsync();
+        Assert.True(await page.Locator("pre, pre code").EvaluateAllAsync<bool>("all => all.every(e => e.scrollWidth <= e.clientWidth)"));
         Assert.All(requests, url => Assert.StartsWith(Origin, url));
     }
 

@@ -1,3 +1,5 @@
+import { registerLanguages } from './languages.js';
+
 // DocFX appends "?q=QUERY" to the link of a search result. That would become part of the fragment that names the section.
 function linkResultsToSections() {
     const results = document.getElementById('search-results');
@@ -19,5 +21,5 @@ function linkResultsToSections() {
 
 export default {
     start: linkResultsToSections,
-    configureHljs: hljs => hljs.registerAliases('hocon', { languageName: 'plaintext' }),
+    configureHljs: registerLanguages,
 };
