@@ -12,7 +12,7 @@ public static class PbmClient
 
         pbm [NODE] PALETTE COMMAND [-switch value ...]   runs one command
         pbm [NODE] PALETTE COMMAND --help                describes a command, also without a running node
-        pbm [NODE] status                                lists problems, most severe first
+        pbm [NODE] status                                shows what is served, and lists problems
         pbm [NODE] status -check yes                     the same as a Nagios plugin; exits with 0 ok, 1 warning, 2 critical, 3 unknown
         pbm [NODE] top                                   servers, addresses and nodes, live; h lists the keys
         pbm [NODE]                                       opens a prompt

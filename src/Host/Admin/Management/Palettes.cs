@@ -23,7 +23,7 @@ internal static class Palettes
     [
         .. ClusterPalette.Commands,
 
-        new("status", "show", PbmLevel.User, "Shows how many sites and addresses are served and lists problems, most severe first.",
+        new("status", "show", PbmLevel.User, "Shows how many sites and addresses are served, and lists problems and warnings.",
             [Output, Optional("check", "yes: use the output format and exit status of a Nagios plugin.", "no", "yes")],
             run => run.Console.ShowStatusAsync(run["check"], run.Output))
         { RowType = typeof(StatusRow), ReadTable = (node, format) => node.ShowStatusAsync(format) },
