@@ -23,4 +23,16 @@ public sealed class HaproxyCaptureTests
         Assert.Equal(isReturned, response.Contains("X-Origin: http://a.test\r\n"));
         Assert.Equal(isReturned, import.Warnings.IsEmpty);
     }
+
+    [Theory]
+    [InlineData("", "%bi:%bp %{+Q}[fhdr(X-Team)]")]
+    [InlineData("http-request capture src len 9", "%bi:%bp -")]
+    public void Log_format_reads_a_captured_header_whose_number_is_known(string earlier, string expected)
+    {
+        var import = ImportRun.Of(haproxy: $"listen web\nmode http\nbind *:80\nserver a 10.0.10.4:80\n{earlier}\n"
+            + "capture request header X-Team len 9\nlog-format \"%bi:%bp %{+Q}[capture.req.hdr(0)]\"");
+
+        import.AssertValid();
+        Assert.Contains($"\"{expected}\"", import.Text);
+    }
 }

@@ -5,8 +5,8 @@ using HaActors.Import.Haproxy.Syntax;
 namespace HaActors.Import.Haproxy;
 
 /// <summary>
-/// Copies a default backend for each port of its frontends, if its servers use the port that the client connected to. A server in HaActors
-/// has one fixed port.
+/// Copies a default backend for each port of its frontends, if its servers use the port that the client connected to. Unlike
+/// <c>keep-port</c>, that also works in mode http and with an offset.
 /// </summary>
 internal static class BackendsByPort
 {
@@ -29,6 +29,26 @@ internal static class BackendsByPort
 
         return [.. all.Values];
     }
+
+    /// <summary>Writes <c>keep-port</c> for a TCP backend that was not copied. Returns its servers' port, or null.</summary>
+    public static string? TryKeepPort(HaproxySection backend, HoconBlock block, ProxyRoutes routes, ImportWarnings warnings)
+    {
+        var frontends = routes.FrontendsOf(backend.Name).ToList();
+        if (frontends.Append(backend).Any(section => section.IsHttp) || !backend.HasServers || !backend.Lines.All(FitsKeptPort))
+            return null;
+        if (frontends.SelectMany(PortsOf).ToList() is not [var first, ..] ports || ports.Contains(0))
+            return null;
+        block.Set("keep-port", "on");
+        warnings.AddChanged(backend.Head, backend.Title, $"imported with keep-port. Only failed connections to port {first} are retried.");
+        return $"{first}";
+    }
+
+    private static bool FitsKeptPort(Statement line) => line.Keyword switch
+    {
+        "server" => UsesClientPort(line) && line[2].Split(':')[^1] is not ['+' or '-', ..],
+        "server-template" or "use-server" => false,
+        _ => true,
+    };
 
     /// <returns>The sections that change, and the copies.</returns>
     private static HaproxySection[] Expand(HaproxySection backend, List<HaproxySection> frontends, ImportWarnings warnings)

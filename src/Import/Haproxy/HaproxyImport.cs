@@ -26,7 +26,9 @@ internal static class HaproxyImport
         foreach (var (backend, section) in file.Backends.Where(each => file.IsNeeded(each.Value)).ToArray())
         {
             var block = ha.GetOrAddBlock("backends").GetOrAddBlock(file.BackendName(backend)!, section.Head);
-            new BackendImport(section, file).Write(block, section.ClientPort ?? ports.GetValueOrDefault(section.GeneratedFrom ?? backend));
+            var clientPort = section.ClientPort ?? ports.GetValueOrDefault(section.GeneratedFrom ?? backend)
+                ?? BackendsByPort.TryKeepPort(section, block, routes, warnings);
+            new BackendImport(section, file).Write(block, clientPort);
             new DatabaseChecks(section, warnings).Adapt(block);
         }
 

@@ -7,6 +7,9 @@ namespace HaActors.Import.Haproxy.Sections;
 /// <summary>Imports <c>log-format</c>, replacing unsupported variables by a dash.</summary>
 internal static partial class LogFormatImport
 {
+    // The headers that one log format may have.
+    private const int MaxHeaders = 10;
+
     public static void Write(HoconBlock frontend, HaproxySection section, ImportWarnings warnings)
     {
         section.ConsumeOption("httplog");
@@ -22,6 +25,7 @@ internal static partial class LogFormatImport
         }
 
         var unknown = new List<string>();
+        var headers = FindCapturedHeaders(section);
         var text = VariablePattern().Replace(line[1], variable =>
         {
             var name = variable.Groups[1].Value;
@@ -34,6 +38,12 @@ internal static partial class LogFormatImport
                 return UnknownFlagPattern().Replace(variable.Value, "");
             }
 
+            if (headers.TryGetValue(name, out var header))
+            {
+                warnings.AddCosmetic(line, $"log-format {variable.Value}", "the header is truncated to 256 bytes, not to len.");
+                return UnknownFlagPattern().Replace(variable.Value.Replace(name, $"[fhdr({header})]"), "");
+            }
+
             unknown.Add(variable.Value);
             return "-";
         });
@@ -41,6 +51,12 @@ internal static partial class LogFormatImport
         if (unknown.Count > 0)
             warnings.AddCosmetic(line, $"log-format {string.Join(' ', unknown.Distinct())}", "not supported, logged as a dash.");
     }
+
+    /// <summary>Returns the names of headers by their sample. Other kinds of captures shift the numbers of the later ones.</summary>
+    private static Dictionary<string, string> FindCapturedHeaders(HaproxySection section) => section.Lines
+        .Where(line => section.IsHttp && line.Words.Take(3).Contains("capture") && line[1] is not ("response" or "cookie"))
+        .TakeWhile(line => line.Words is ["capture", "request", "header", _, ..]).Take(MaxHeaders)
+        .Index().ToDictionary(each => $"[capture.req.hdr({each.Index})]", each => each.Item[3]);
 
     [GeneratedRegex(@"%(?:\{[^}]*\})?(%|[A-Za-z]+|\[[^\]]*\])")]
     private static partial Regex VariablePattern();
