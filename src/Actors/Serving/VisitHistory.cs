@@ -106,22 +106,26 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
         Judge.LacksHomePage || now - _otherPageAt < ShortIdleSeconds ? visits.Outages - visits.HomeFailures : visits.Outages;
 
     // The failures of unknown paths may be those of bots, unless the probe fails in the same way.
-    private long CountLikeProbe(VisitCounts visits)
+    private long CountLikeProbe(VisitCounts visits, long now)
     {
         if (Judge.Probes.HasTimedOut)
             return visits.Abandoned + (_previous.FailedStatus == (int)HttpStatusCode.InternalServerError ? 0 : visits.Failed);
-        return Judge.Probes.Failure is not null && (Judge.IsReliable || !Judge.HasEverSucceeded) ? visits.Failed : 0;
+
+        // The site may have recovered since a probe that has backed off.
+        var isCurrent = now - Math.Max(Judge.Probes.EndedAt, _clock.LastFailureAt) <= ShortIdleSeconds;
+        return isCurrent && Judge.Probes.Failure is not null && (Judge.IsReliable || !Judge.HasEverSucceeded) ? visits.Failed : 0;
     }
 
     private void UpdateClock(VisitCounts visits, long now)
     {
-        var hasFailedProbe = Judge is { IsReliable: true, Probes.HasJustFailed: true, Trouble.Victims: > 0 }
+        var confirmsVisitor = Judge is { IsDown: true, HasEverSucceeded: false } && Judge.Trouble.LastAt > _clock.LastFailureAt;
+        var hasFailedProbe = (Judge.IsReliable || confirmsVisitor) && Judge is { Probes.HasJustFailed: true, Trouble.Victims: > 0 }
             && (_clock.IsRunning || !Judge.Probes.HasTimedOut || Judge.Trouble.Abandoned > 0);
 
         // Stray failures and a page that was broken already must not date an outage back.
         var isProven = Verdict == RequestVerdict.Failing;
         var known = isProven || _clock.IsRunning || _streak.HasBrokenPath ? visits.Lost + visits.Repeated : 0;
-        var hasFailed = hasFailedProbe || known + CountLikeProbe(visits) + CountOutages(visits, now) > 0;
+        var hasFailed = hasFailedProbe || known + CountLikeProbe(visits, now) + CountOutages(visits, now) > 0;
         var unprovenSince = visits.Good > 0 && Judge.Probes.Failure is null ? _clock.Start : _clock.LastFailureAt;
         if (!isProven && (!_clock.IsRunning || now - unprovenSince > MaxUnprovenSeconds))
             _clock.Stop();

@@ -21,6 +21,7 @@ public sealed class StatusPromiseTests
     [Theory]
     [InlineData(96, "a crawler comes after a restart during an outage")]
     [InlineData(119, "long polls and a crawler share a server with a hung site")]
+    [InlineData(1003, "a crawler comes between the recovery and a probe that has backed off")]
     public Task Named_situation_keeps_the_promises(int seed, string name) =>
         Task.Run(() => Assert.All(Check(seed), fault => Assert.Fail($"{name}: {fault}")));
 
