@@ -157,7 +157,7 @@ public sealed partial class KeywordCoverageTests
     {
         var (ha, warnings) = (new HoconBlock(), new ImportWarnings());
         if (program == "haproxy")
-            HaproxyImport.Read([(program, text)], ha, warnings);
+            TransparentBinds.Report(HaproxyImport.Read([(program, text)], ha, warnings).Sections, ha, warnings);
         else
             KeepalivedImport.Read(program, text, ha, warnings);
         using var output = new StringWriter();
