@@ -10,7 +10,7 @@ namespace HaActors.Host.Tests.Admin.Rollout.Sequences;
 public sealed class FileSequenceTests(ITestOutputHelper output)
 {
     public static TheoryData<int> Seeds =>
-        Read("HA_FILE_SEEDS") is { } count ? [.. Enumerable.Range(Read("HA_TEST_SEED") ?? 0, count)] : [7, 9, 12, 34];
+        Read("HA_FILE_SEEDS") is { } count ? [.. Enumerable.Range(Read("HA_TEST_SEED") ?? 0, count)] : [5, 9, 15, 34, 92];
 
     [Theory]
     [MemberData(nameof(Seeds))]
