@@ -31,6 +31,8 @@ try
             return new ProxyBench(programs, ProxyBenchOptions.Parse(options)).Run();
         case ["first-minute"]:
             return FirstMinuteBench.Run(programs);
+        case ["failover", "--web-clients"]:
+            return WebClientFigures.Run(programs);
         case ["failover", .. string[] options]:
             return FailoverBench.Parse(programs, options).Run();
         case ["idle", "--from", var commit]:
@@ -70,7 +72,8 @@ try
             Console.Error.WriteLine("""
                 usage: bench NAME [OPTION...]
                   figures [SECTION...]               writes the tables of docs/figures.md and README.md, and docs/failover.svg; needs
-                                                     HAProxy 3; SECTION repeats a part: failover, idle, reloads, proxy, servers, visitors
+                                                     HAProxy 3; SECTION repeats a part: failover, idle, reloads, proxy, servers, visitors,
+                                                     web-clients
                   proxy [--from COMMIT] [SCENARIO...] [--rounds N] [--seconds N] [--latency]
                                                      a VIP of two nodes vs. HAProxy, nginx and a bare relay: CPU time, packets, system
                                                      calls, memory; SCENARIO filters by a part of the name (tcp, http, h2, tls, bbr, site,
@@ -82,6 +85,7 @@ try
                   first-minute                       CPU time and latency of a node under load, from the moment that it serves
                   failover [--trials N] [--only TEXT]  the outage when an owner fails or returns, vs. keepalived and ucarp: ten
                                                      trials, or N; TEXT filters by fault or contender; status 1 if a target is missed
+                  failover --web-clients             the wait of a new and a connected client after a host loss, vs. keepalived
                   servers [--alone]                  the requests that fail while servers freeze, fail or restart, vs. HAProxy and nginx,
                                                      default and tuned, unless --alone; status 1 if the target is missed
                   capacity                           the takeover of 250 VIPs at once; status 1 if a median misses its target

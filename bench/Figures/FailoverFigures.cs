@@ -21,7 +21,7 @@ internal static class FailoverFigures
         return new SectionResult(
             Markdown.Table(["", "median outage", "longest outage"], cells),
             [
-                new("outage after the loss of a host, with defaults", Outage(ours.Median), Outage(theirs.Median)),
+                new("gap in pings after the loss of a host, with defaults", Outage(ours.Median), Outage(theirs.Median)),
                 new("the same, with adverts every 10 ms", Outage(oursFast.Median), Outage(theirsFast.Median)),
             ]);
     }

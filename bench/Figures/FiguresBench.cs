@@ -8,6 +8,7 @@ internal static class FiguresBench
     // In the order of the README's table.
     private static readonly Section[] Sections =
     [
+        new("web-clients", 3, WebClientFigures.Measure),
         new("failover", 3, FailoverFigures.Measure),
         new("servers", 3, ServerFigures.Measure),
         new("visitors", 12, VisitorFigures.Measure),

@@ -6,7 +6,8 @@ namespace HaActors.Bench.Idle;
 
 /// <summary>Two nodes with a cluster key, default settings, and the variables of the systemd unit.</summary>
 /// <param name="programs">The folder that contains haactors and pbm.</param>
-internal sealed class HaActorsSite(string lab, string programs) : IdleSite(lab)
+/// <param name="settings">Further lines of the configuration.</param>
+internal sealed class HaActorsSite(string lab, string programs, string settings = "") : IdleSite(lab)
 {
     private string Program => Path.Combine(programs, "haactors");
 
@@ -32,6 +33,7 @@ internal sealed class HaActorsSite(string lab, string programs) : IdleSite(lab)
             ha.node { name = {{host}}, interface = eth0, address = {{LabCluster.AddressOf(host)}} }
             ha.cluster.seeds = {{LabCluster.FormatSeeds(Hosts.Select(each => LabCluster.AddressOf(each)))}}
             ha.admin.pbm.socket = "{{PathOf($"{host}.pbm")}}"
+            {{settings}}
             ha.vips.web { id = 51, addresses = ["{{Vip}}/24"] }
             {{ForEachSite(sites, site => $"ha.sites.\"{site}\" {{ https = off, to = \"{Server}\" }}")}}
             """);

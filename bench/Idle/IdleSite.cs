@@ -11,9 +11,8 @@ internal abstract class IdleSite(string lab) : IDisposable
 {
     public const string Vip = "10.77.0.100";
 
+    public const string Client = "c";
     protected const string Server = "10.77.0.50:8080";
-
-    private const string Client = "c";
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
@@ -29,6 +28,14 @@ internal abstract class IdleSite(string lab) : IDisposable
     public double OwnMegabytes => _processes.Sum(process => new ProcessTree(process.Id).ReadOwnBytes()) / 1048576.0 / RunningHosts;
 
     private int RunningHosts { get; set; }
+
+    /// <summary>Requests the first site, and returns true for status 200.</summary>
+    public static bool Request(Socket socket)
+    {
+        socket.Send("GET / HTTP/1.1\r\nHost: s0.test\r\n\r\n"u8);
+        Span<byte> response = stackalloc byte[1024];
+        return response[..socket.Receive(response)].StartsWith("HTTP/1.1 200"u8);
+    }
 
     /// <summary>Ends all programs, and creates the network and the server again.</summary>
     public void Reset()
@@ -113,9 +120,7 @@ internal abstract class IdleSite(string lab) : IDisposable
             // The send timeout also limits the connect, whose SYN would be repeated only after a second.
             (socket.SendTimeout, socket.ReceiveTimeout) = (50, 5000);
             socket.Connect(IPAddress.Parse(address), 80);
-            socket.Send("GET / HTTP/1.1\r\nHost: s0.test\r\n\r\n"u8);
-            Span<byte> response = stackalloc byte[1024];
-            return response[..socket.Receive(response)].StartsWith("HTTP/1.1 200"u8);
+            return Request(socket);
         }
         catch (SocketException)
         {

@@ -218,7 +218,7 @@ internal static class ThreeNodes
     {
         reporter.RecordMeasurement(
             $"longest gap {seen.WorstPing.Longest.TotalMilliseconds,4:0} ms, "
-            + $"{seen.Connects.Sum(gap => gap.Lost)} of {seen.Connects.Sum(gap => gap.Sent)} connections failed");
+            + $"{FormatLossCount(seen.Connects)} connections and {FormatLossCount(seen.Requests)} requests failed");
         reporter.Log(
             $"longest gap: ping {FormatWorstGap(seen.Pings)}, TCP connect {FormatWorstGap(seen.Connects)}, "
             + $"request {FormatWorstGap(seen.Requests)}");
