@@ -11,6 +11,8 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="progress">Receives a line on every change.</param>
 internal sealed class NodeDrain(NodeConsole console, string node, Action<string> progress)
 {
+    private const string NoSuccessor = "; it keeps its VIPs until another node or router can take them";
+
     /// <summary>Returns a reason other than its own VIPs and connections why the node is still needed, or null.</summary>
     /// <param name="moved">The VIPs that the node owned before the drain.</param>
     public static string? FindObstacle(string node, IReadOnlySet<string> moved, StatusMessages.ServiceReport service)
@@ -59,7 +61,9 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
 
         var served = moved.Union(KeptIn(service).Vips.Select(each => each.Vip)).ToHashSet();
         var lines = drained.Text.Split('\n');
-        lines[0] += DescribeDeadline(console.Settings.Vips.Where(vip => served.Contains(vip.Name)));
+        var nodes = (await console.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;
+        var stays = moved.Count > 0 && IsLastInService(nodes);
+        lines[0] += stays ? NoSuccessor : DescribeDeadline(console.Settings.Vips.Where(vip => served.Contains(vip.Name)));
         drained = drained with { Text = string.Join('\n', lines) };
         if (maxWait is null)
             return drained;
@@ -70,6 +74,9 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
     }
 
     private static string DescribeResets(long count) => count > 0 ? $"; the drain has reset {KeptConnections.FormatCount(count)}" : "";
+
+    private bool IsLastInService(IEnumerable<AdminMessages.NodeRow> nodes) =>
+        !nodes.Any(other => other.Name != node && other is { Status: NodeStatus.Up, Drained: false });
 
     private KeptConnections KeptIn(StatusMessages.ServiceReport service) => service.Kept.GetValueOrDefault(node, KeptConnections.None);
 
@@ -130,8 +137,9 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
             var resets = DescribeResets(KeptIn(service).Resets - earlierResets);
             if (watch.Confirm(isEmpty))
                 return new CommandResult(true, $"{node} is empty{resets}");
+            var reason = row is { Vips: > 0 } && IsLastInService(nodes) ? NoSuccessor : "";
             if (!isEmpty && elapsed.Elapsed >= maxWait)
-                return new CommandResult(false, $"{left} after {Durations.Format(maxWait)}; the node stays drained{resets}");
+                return new CommandResult(false, $"{left} after {Durations.Format(maxWait)}; the node stays drained{reason}{resets}");
             await watch.WaitAsync(stop);
         }
     }
