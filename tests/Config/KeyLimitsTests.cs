@@ -14,6 +14,7 @@ public sealed class KeyLimitsTests
         { "ha.node.max-descriptors", "0|512|1073741824", "-1|511|1073741825" },
         { "ha.node.name", "h-1|a.b_c|7", "\"a b\"|-x|\"../x\"|\"h\\n\"" },
         { "ha.node.silence-grace", "0s|3s|1h", "61m|3|-1s" },
+        { "ha.node.http-silence-grace", "0s|300ms|3s", "4s|3|-1s" },
         { "ha.node.shutdown-timeout", "1s|90s|1h", "0s|61m|10|10sec|-1s" },
         { "ha.cluster.name", "ha|x-1", "1x|\"a b\"" },
         { "ha.cluster.port", "1|65535", "0|65536|http" },

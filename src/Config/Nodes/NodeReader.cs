@@ -34,6 +34,12 @@ internal static class NodeReader
             MaxDescriptors = GetIntOrZero(section, "max-descriptors", 512, 1 << 30),
             Threads = section.GetInt("threads", 0, 64),
         };
+        if (section.Find("http-silence-grace") is not null && section.GetScalar("http-silence-grace") is { } httpGrace)
+        {
+            var limit = $"; the upper limit is {section.Path}.silence-grace";
+            node = node with { HttpSilenceGrace = section.GetDuration(httpGrace, TimeSpan.Zero, node.SilenceGrace, limit) };
+        }
+
         var shutdownTimeout = section.GetDuration("shutdown-timeout", TimeSpan.FromSeconds(1), OneHour);
         section.RejectUnknownKeys();
         return (node, shutdownTimeout);

@@ -53,6 +53,7 @@ internal static class KeepalivedImport
         if (ha.Has("vips") && blocks.LastOrDefault(block => block.Keyword == "vrrp_instance") is { } last)
             PreferredNodeImport.ReportBalancing(ha.GetOrAddBlock("vips"), last.Head, warnings);
         PlainVipImport.Write(ha, blocks, groups, warnings);
+        HttpGraceImport.Write(ha);
         tracks.ReportUnused();
         KeepalivedDifferences.Report(blocks, warnings);
         KeepalivedDifferences.ReportLateDefaults(blocks, warnings);

@@ -1,8 +1,6 @@
-using System.Buffers.Binary;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
 using HaActors.Net.Link;
+using HaActors.Net.Steering;
 using HaActors.Net.Steering.Flows;
 using HaActors.Net.Wire;
 
@@ -11,10 +9,6 @@ namespace HaActors.Net.Connections;
 /// <summary>The sockets and conntrack entries of the calling thread's network namespace.</summary>
 internal sealed class ConnectionKernel : IConnectionKernel
 {
-    private const int TcpHeaderSize = 20;
-    private const byte SynAck = 0x12;
-    private const ushort TickleWindow = 1024;
-
     private List<ClientConnection> _sockets = [];
     private string _socketCounters = "";
 
@@ -69,49 +63,9 @@ internal sealed class ConnectionKernel : IConnectionKernel
             TrackedConnections.DeleteEntries(connections.Select(each => (ConntrackEntry.FamilyOf(each), ConntrackEntry.IdOf(each))));
     }
 
-    public void Tickle(IEnumerable<ClientConnection> connections)
-    {
-        foreach (var toVip in connections.GroupBy(connection => connection.Vip.Address.ToIPAddress()))
-        {
-            using var socket = new Socket(toVip.Key.AddressFamily, SocketType.Raw, ProtocolType.Tcp) { Blocking = false };
-            if (!TryTransient(() => socket.Bind(new IPEndPoint(toVip.Key, 0))))
-                continue;
-            foreach (var connection in toVip)
-                TryTransient(() => socket.SendTo(BuildTickle(connection), new IPEndPoint(connection.Client.Address.ToIPAddress(), 0)));
-        }
-    }
+    public void Tickle(IEnumerable<ClientConnection> connections) =>
+        TcpTickle.Send(connections.Select(each => new TcpTickle(each.Client.Address, each.Client.Port, each.Vip.Address, each.Vip.Port)));
 
     private static string[] ReadTcpStatistics(string file, string label) =>
         File.ReadLines($"/proc/thread-self/net/{file}").Last(line => line.StartsWith(label, StringComparison.Ordinal)).Split();
-
-    /// <summary>
-    /// A SYN on an open connection draws a challenge ACK (RFC 5961 section 4.2). Stateful firewalls pass a SYN-ACK, whereas they drop the
-    /// out-of-window ACK that CTDB sends.
-    /// </summary>
-    private static byte[] BuildTickle(ClientConnection connection)
-    {
-        var header = new byte[TcpHeaderSize];
-        BinaryPrimitives.WriteUInt16BigEndian(header, (ushort)connection.Vip.Port);
-        BinaryPrimitives.WriteUInt16BigEndian(header.AsSpan(2), (ushort)connection.Client.Port);
-        header[12] = (TcpHeaderSize / 4) << 4;
-        header[13] = SynAck;
-        BinaryPrimitives.WriteUInt16BigEndian(header.AsSpan(14), TickleWindow);
-        var sum = InternetChecksum.AddPseudoHeader(connection.Vip.Address, connection.Client.Address, TrackedConnection.Tcp, header.Length);
-        BinaryPrimitives.WriteUInt16BigEndian(header.AsSpan(16), InternetChecksum.Finish(InternetChecksum.Add(header, sum)));
-        return header;
-    }
-
-    /// <summary>Returns false if the VIP has just moved, the client is unreachable or a queue is full. The tickle is repeated.</summary>
-    private static bool TryTransient(Action operation)
-    {
-        try
-        {
-            operation();
-            return true;
-        }
-        catch (SocketException e) when (e.SocketErrorCode != SocketError.AccessDenied)
-        {
-            return false;
-        }
-    }
 }

@@ -82,6 +82,9 @@ public sealed record NodeSettings(string Name, string Interface, IPAddress Addre
     /// <summary>How long a peer may be silent before this node resets its connections, 0 s-1 h.</summary>
     public TimeSpan SilenceGrace { get; init; } = TimeSpan.FromSeconds(3);
 
+    /// <summary>The same for the ports of HTTP frontends, from 0 s to <see cref="SilenceGrace"/>. Null to treat all ports alike.</summary>
+    public TimeSpan? HttpSilenceGrace { get; init; }
+
     public static TimeSpan MaxTicketKeyRotation { get; } = TimeSpan.FromHours(24);
 
     /// <summary>How long a key encrypts new TLS session tickets, 1 s-24 h.</summary>

@@ -41,6 +41,7 @@ public sealed partial class ConnectionRelay(
     private ImmutableHashSet<string> _soleVips = [];
     private HashSet<string> _blockedInterfaces = [];
     private TimeSpan _grace;
+    private HttpGrace _http = HttpGrace.None;
     private int _expectedPeers;
     private TimeSpan? _listeningSince;
     private bool _hasHadClients;
@@ -93,11 +94,13 @@ public sealed partial class ConnectionRelay(
     /// <summary>Applies a configuration. Called by one actor at a time.</summary>
     /// <param name="grace">How long a silent node stays in the list.</param>
     /// <param name="expectedPeers">The number of other nodes according to the configuration.</param>
-    public void Configure(ImmutableArray<VipSettings> vips, TimeSpan grace, int expectedPeers = 0, QuicRouting? quic = null)
+    public void Configure(
+        ImmutableArray<VipSettings> vips, TimeSpan grace, int expectedPeers = 0, QuicRouting? quic = null, HttpGrace? http = null)
     {
         Update(() =>
         {
             _grace = grace;
+            _http = http ?? HttpGrace.None;
             _quic.Configure(quic, Now + _vips.Select(vip => vip.DrainTimeout).DefaultIfEmpty().Max());
             _sole.Doubt(Now);
             foreach (var (former, vip) in VipRenames.Find(_vips, vips))
@@ -367,6 +370,7 @@ public sealed partial class ConnectionRelay(
         {
             LastResorts = _lastResorts,
             Sole = _soleVips,
+            HttpBinds = _http.Binds,
             Quic = _quic.GetRouting(Now) is { } quic ? quic with { Peers = NamePeers() } : null,
         };
     }
@@ -422,7 +426,8 @@ public sealed partial class ConnectionRelay(
             _sole.Doubt(Now);
         AbortUselessDrains(link, observed);
 
-        var left = link.Nodes.Update(observed.Select(each => each.Peer), _peers.IsIsolated(link.Vips[0].Interface), Now, _grace);
+        var isIsolated = _peers.IsIsolated(link.Vips[0].Interface);
+        var left = link.Nodes.Update(observed.Select(each => each.Peer), isIsolated, Now, _grace, _http.Time);
         foreach (var node in observed.Where(each => left.Contains(each.Peer.Mac)))
         {
             LogNodeLeft(logger, node.Name, link.Interface, node.Peer.State == RelayPeerState.Left ? "ended" : "stayed silent");
@@ -435,7 +440,10 @@ public sealed partial class ConnectionRelay(
         var awaitsUnheard = IsAwaitingUnheard && observed.Count < _expectedPeers && _peers.DoAllMembersRelay && _lastResorts.IsEmpty;
         var peers = link.Nodes.PeersToAsk.Select(peer => IsBlocked(link, peer) ? peer with { State = RelayPeerState.Left } : peer)
             .ToImmutableArray();
-        return new RelayLink(link.Interface, link.Vips, awaitsUnheard ? peers.Add(RelayPeer.Unheard) : peers);
+        return new RelayLink(link.Interface, link.Vips, awaitsUnheard ? peers.Add(RelayPeer.Unheard) : peers)
+        {
+            IsHttpGraceOver = link.Nodes.IsHttpGraceOver && !awaitsUnheard,
+        };
     }
 
     private void OnApplied(RelayResult result, Action[] callbacks)

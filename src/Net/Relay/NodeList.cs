@@ -39,11 +39,16 @@ public sealed class NodeList
     /// <summary>When the list changes next without new observations; null for never.</summary>
     public TimeSpan? NextDeadline { get; private set; }
 
+    /// <inheritdoc cref="RelayLink.IsHttpGraceOver"/>
+    public bool IsHttpGraceOver { get; private set; }
+
     /// <param name="observed">The peers as they appear now, before the grace time is applied.</param>
     /// <param name="isIsolated">True if no other host on the link replies.</param>
     /// <param name="now">A monotonic time.</param>
+    /// <param name="httpGrace">Null if the HTTP frontends have no grace time of their own.</param>
     /// <returns>The nodes that have just left.</returns>
-    public ImmutableArray<MacAddress> Update(IEnumerable<RelayPeer> observed, bool isIsolated, TimeSpan now, TimeSpan grace)
+    public ImmutableArray<MacAddress> Update(
+        IEnumerable<RelayPeer> observed, bool isIsolated, TimeSpan now, TimeSpan grace, TimeSpan? httpGrace = null)
     {
         var left = Peers.Where(HasLeft).Select(peer => peer.Mac).ToHashSet();
         var silent = Peers.Where(IsSilent).Select(peer => peer.Mac).ToHashSet();
@@ -63,6 +68,7 @@ public sealed class NodeList
         if (Peers.Any(HasLeft) && Peers.Any(peer => IsRunning(peer) && silent.Contains(peer.Mac)))
             _healedAt = now + Margin;
         SelectPeersToAsk(now);
+        ApplyHttpGrace(now, httpGrace);
         return [.. Peers.Where(HasLeft).Select(peer => peer.Mac).Except(left)];
 
         RelayPeer Judge(RelayPeer peer) =>
@@ -94,6 +100,17 @@ public sealed class NodeList
             : Peers;
         if (isHealing && _healedAt < (NextDeadline ?? TimeSpan.MaxValue))
             NextDeadline = _healedAt;
+    }
+
+    // A node that is probably cut off itself, or knows that a peer is running, has no reason to hurry.
+    private void ApplyHttpGrace(TimeSpan now, TimeSpan? grace)
+    {
+        var applies = _factor < MinorityFactor && Peers.All(peer => peer.State != RelayPeerState.Indirect);
+        var silentSince = Peers.Where(IsSilent).Max(peer => (TimeSpan?)_silentSince.GetValueOrDefault(peer.Mac, now));
+        var due = applies ? silentSince + grace : null;
+        IsHttpGraceOver = now >= due;
+        if (now < due && due < NextDeadline)
+            NextDeadline = due;
     }
 
     private static double FactorFor(RelayPeer[] peers, bool isIsolated)

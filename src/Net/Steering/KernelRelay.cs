@@ -53,6 +53,7 @@ internal sealed class KernelRelay(
             _routes.Remove(address);
 
         Held = plan.Held;
+        var previous = _links;
         _links =
         [
             .. plan.Links.Where(link => own.ContainsKey(link.Interface))
@@ -77,7 +78,10 @@ internal sealed class KernelRelay(
             IsForwarding = !plan.Moved.IsEmpty && SystemSettings.Read("net/ipv4/ip_forward") != 0,
             OwnAddresses = [.. _interfaces.Values.SelectMany(OwnAddressesOf)],
         };
+        var waiting = plan.HttpBinds.IsEmpty ? [] : WaitingClients.Read(nft, previous, _links);
         var error = _tables.Apply(active, own, hasNewInterface);
+        if (waiting.Count > 0)
+            WaitingClients.Tickle(waiting);
         var probes = error is null ? _probes.Run(_links, _interfaces) : ImmutableDictionary<RelayPath, bool>.Empty;
         ForgetPortForwards(active);
         error ??= failures.FirstOrDefault().Error;

@@ -1,5 +1,3 @@
-using System.Net;
-using HaActors.Net.Model;
 using static HaActors.Net.Common.QuicConnectionId;
 
 namespace HaActors.Net.Steering;
@@ -33,7 +31,8 @@ internal sealed class QuicRules(RelayRuleSet rules, QuicRouting routing)
         rules.AddRule(chain, "fib daddr type != local return");
         WriteOwn(n, link);
         List<RelayPeer> unnamed = [];
-        foreach (var (i, peer) in link.Peers.Where(peer => peer.State != RelayPeerState.Left).Index())
+        var peers = link.IsHttpGraceOver ? link.Present : link.Peers.Where(peer => peer.State != RelayPeerState.Left);
+        foreach (var (i, peer) in peers.Index())
         {
             if (routing.Peers.TryGetValue(peer.Mac, out var name))
             {
@@ -70,12 +69,7 @@ internal sealed class QuicRules(RelayRuleSet rules, QuicRouting routing)
     private static string[] RouteById(string node, string chain) =>
         [$"{IsShort} {TagAt(InShortHeader)} {TagOf(node)} goto {chain}", $"{IsLong} {TagAt(InLongHeader)} {TagOf(node)} goto {chain}"];
 
-    private IEnumerable<string> MatchBinds(string address, string port) =>
-        from bind in routing.Binds
-        where bind.AddressFamily == rules.Family
-        let unscoped = new IPAddress(bind.Address.GetAddressBytes())
-        group bind.Port by bind.IsOnAllAddresses() ? "" : $" {rules.Ip} {address} {unscoped}" into ports
-        select $"udp {port} {{ {string.Join(", ", ports.Distinct())} }}{ports.Key}";
+    private IEnumerable<string> MatchBinds(string address, string port) => rules.MatchBinds(routing.Binds, address, $"udp {port}");
 
     private void WriteOwn(int n, RelayLink link)
     {

@@ -20,6 +20,9 @@ public sealed record RelayPlan(ImmutableArray<RelayLink> Links, ImmutableArray<V
     /// <summary>The names of the owned VIPs to which no present peer has connections. The kernel gets all their packets.</summary>
     public ImmutableHashSet<string> Sole { get; init; } = [];
 
+    /// <summary>The TCP endpoints of the HTTP frontends.</summary>
+    public ImmutableArray<IPEndPoint> HttpBinds { get; init; } = [];
+
     /// <summary>Null without HTTP/3.</summary>
     public QuicRouting? Quic { get; init; }
 
@@ -35,6 +38,11 @@ public sealed record RelayLink(string Interface, ImmutableArray<VipSettings> Vip
     public IEnumerable<RelayPeer> Present => Peers.Where(peer => peer.State == RelayPeerState.Present);
 
     public bool HasAbsentPeer => Peers.Any(peer => peer.IsAbsent);
+
+    /// <summary>True if every absent peer has outlasted the separate grace time of the HTTP frontends.</summary>
+    public bool IsHttpGraceOver { get; init; }
+
+    internal bool HoldsWebClients => HasAbsentPeer && !IsHttpGraceOver;
 
     internal bool HasStrictRpFilter { get; init; }
 }

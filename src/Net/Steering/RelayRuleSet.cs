@@ -1,5 +1,7 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 
 namespace HaActors.Net.Steering;
@@ -50,6 +52,16 @@ internal sealed class RelayRuleSet(string table, bool isV4, RelayExits exits)
 
     // The kernel compares a few IPv4 addresses faster than it searches a set.
     public string[] MatchesFor(string set) => isV4 && Sets[set].Length <= MaxComparedAddresses ? Sets[set] : [$"@{set}"];
+
+    /// <summary>One match for each address of the binds in this family.</summary>
+    /// <param name="address">Such as <c>daddr</c>.</param>
+    /// <param name="port">Such as <c>udp dport</c>.</param>
+    public IEnumerable<string> MatchBinds(IEnumerable<IPEndPoint> binds, string address, string port) =>
+        from bind in binds
+        where bind.AddressFamily == Family
+        let unscoped = new IPAddress(bind.Address.GetAddressBytes())
+        group bind.Port by bind.IsOnAllAddresses() ? "" : $" {Ip} {address} {unscoped}" into ports
+        select $"{port} {{ {string.Join(", ", ports.Distinct())} }}{ports.Key}";
 
     public void AddAddressSet(string name, IEnumerable<VipSettings> vips)
     {

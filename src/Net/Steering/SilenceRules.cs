@@ -26,8 +26,9 @@ internal sealed class SilenceRules
         // Before connection tracking, which must not see the reset either.
         rules.AddBaseChain(Output, "filter hook output priority -310");
         rules.AddFlowSet("refused", "10s");
-        rules.AddChain("refuse", $"update @refused {{ {rules.Ip} daddr . tcp dport . {rules.Ip} saddr . tcp sport }}", "drop");
     }
+
+    private string FlowOfReply => $"{_rules.Ip} daddr . tcp dport . {_rules.Ip} saddr . tcp sport";
 
     public void WriteLink(int n, RelayLink link)
     {
@@ -45,9 +46,20 @@ internal sealed class SilenceRules
             $"{_rules.IsOriginal} {NotSyn} {_rules.Flow} @refused limit rate {RelayScript.MaxNewFlows} jump absent{n}");
 
         // Only the reset of an unknown segment lacks the ACK flag. A closed port and an aborted socket still reset their clients.
-        _rules.AddRule(Output, $"tcp flags & (rst | ack) == rst {ip} saddr @link{n} goto refuse");
+        _rules.AddRule(Output, $"tcp flags & (rst | ack) == rst {ip} saddr @link{n} goto refuse{n}");
+        WriteRefusals(n, link);
         if (_isTracking)
             WriteTranslations(n, link);
+    }
+
+    private void WriteRefusals(int n, RelayLink link)
+    {
+        var waiting = WaitingClients.SetName(n);
+        var binds = _rules.MatchBinds(_plan.HttpBinds, "saddr", "tcp sport").ToList();
+        if (link.HoldsWebClients && binds.Count > 0)
+            _rules.AddFlowSet(waiting, WaitingClients.Timeout);
+        var action = link.HoldsWebClients ? $"update @{waiting} {{ {FlowOfReply} }}" : "accept";
+        _rules.AddChain($"refuse{n}", [.. binds.Select(bind => $"{bind} {action}"), $"update @refused {{ {FlowOfReply} }}", "drop"]);
     }
 
     /// <summary>A present peer passes a copy on to the nodes that only it can reach.</summary>

@@ -33,6 +33,19 @@ public sealed class PlainVipImportTests
     public void Track_keeps_the_connections_only_if_it_watches_a_proxy(string track, string keyword, string plain) =>
         Assert.Equal(plain, ListPlain(ImportRun.Of($"{track}\n{Instance(1, $"{keyword} {{\nt\n}}")}{Instance(2)}")));
 
+    [Theory]
+    [InlineData("http", "", 3000)]
+    [InlineData("http", "version 3\nadvert_int 0.1", 300)]
+    [InlineData("http", "version 3\nadvert_int 1.5", 3000)]
+    [InlineData("http", "advert_int 2", null)]
+    [InlineData("tcp", "", null)]
+    public void Web_clients_wait_no_longer_than_keepaliveds_timeout(string mode, string interval, int? milliseconds)
+    {
+        var import = ImportRun.Of(Instance(1, interval), $"listen a\nmode {mode}\nbind :80\nserver s 10.0.0.9:80\n");
+
+        Assert.Equal(milliseconds, (int?)import.AssertValid().Node.HttpSilenceGrace?.TotalMilliseconds);
+    }
+
     private static string ListPlain(ImportRun import) =>
         string.Join(' ', import.AssertValid().Vips.Where(vip => vip.DrainTimeout == TimeSpan.Zero).Select(vip => vip.Name));
 

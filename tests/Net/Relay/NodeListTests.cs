@@ -4,11 +4,12 @@ using HaActors.Net.Wire;
 
 namespace HaActors.Net.Tests.Relay;
 
-/// <summary>Each peer is one letter: Present, Silent or Left.</summary>
+/// <summary>Each peer is one letter: Present, Silent, Left or Indirect.</summary>
 public sealed class NodeListTests
 {
     private readonly NodeList _list = new();
     private int _departures;
+    private TimeSpan? _httpGrace;
 
     [Theory]
     [InlineData("PS", false, 3.25)]
@@ -52,10 +53,27 @@ public sealed class NodeListTests
         Assert.Equal("PL", Update(23.25, "PS"));
     }
 
+    [Theory]
+    [InlineData("S", false, true)]
+    [InlineData("PS", false, true)]
+    [InlineData("S", true, false)]
+    [InlineData("SS", false, false)]
+    [InlineData("PIS", false, false)]
+    public void Http_grace_ends_first_unless_a_peer_probably_still_runs(string peers, bool isIsolated, bool ends)
+    {
+        _httpGrace = TimeSpan.FromSeconds(0.5);
+
+        Update(0, peers, isIsolated);
+        Assert.Equal((false, ends), (_list.IsHttpGraceOver, _list.NextDeadline == _httpGrace));
+
+        Assert.Equal(peers, Update(0.5, peers, isIsolated));
+        Assert.Equal(ends, _list.IsHttpGraceOver);
+    }
+
     private string Update(double now, string peers, bool isIsolated = false, double grace = 3)
     {
-        var observed = peers.Select((state, index) => new RelayPeer(new MacAddress((ulong)index), (RelayPeerState)"PSL".IndexOf(state)));
-        _departures += _list.Update(observed, isIsolated, TimeSpan.FromSeconds(now), TimeSpan.FromSeconds(grace)).Length;
+        var observed = peers.Select((state, index) => new RelayPeer(new MacAddress((ulong)index), (RelayPeerState)"PSLI".IndexOf(state)));
+        _departures += _list.Update(observed, isIsolated, TimeSpan.FromSeconds(now), TimeSpan.FromSeconds(grace), _httpGrace).Length;
         return string.Concat(_list.Peers.Select(peer => peer.State.ToString()[0]));
     }
 }

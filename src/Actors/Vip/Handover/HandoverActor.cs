@@ -69,7 +69,8 @@ internal sealed class HandoverActor : ReceiveActor, IWithTimers
     {
         _settings = settings;
         _relay.AddFrontendPorts(settings.Frontends.SelectMany(frontend => frontend.Binds, (_, bind) => bind.Port));
-        _relay.Configure(_settings.Vips, _settings.Node.SilenceGrace, expectedPeers: _settings.Seeds.Length - 1, QuicRouting.Of(_settings));
+        var expectedPeers = settings.Seeds.Length - 1;
+        _relay.Configure(settings.Vips, settings.Node.SilenceGrace, expectedPeers, QuicRouting.Of(settings), HttpGrace.Of(settings));
         _services.DataPlane.SetDrainingAddresses(_relay.DrainingAddresses);
     }
 
