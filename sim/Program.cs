@@ -27,6 +27,9 @@ internal static class Program
         var root = new RootCommand("Runs the nodes in virtual time under random faults.") { seed, count, minutes, file, trace, settings };
         var rollouts = new Command("rollouts", "Runs only the changes of the configuration.") { seed, count, minutes, trace };
         rollouts.SetAction(parsed => RunRollouts(SeedsOf(parsed), parsed.GetValue(trace) ? Console.Out : null));
+        var outages = new Command("outages", "Runs only the outages of sites with one VIP.") { seed, count, minutes, trace };
+        outages.SetAction(parsed => Run(SeedsOf(parsed).Select(OutageSchedule.Generate), "", parsed.GetValue(trace) ? Console.Out : null));
+        root.Add(outages);
         root.Add(rollouts);
         root.Validators.Add(result =>
         {

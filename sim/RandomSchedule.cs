@@ -44,6 +44,8 @@ internal sealed class RandomSchedule
 
     public static Schedule Generate(int seed)
     {
+        if (seed % 8 == 6)
+            return OutageSchedule.Generate(seed);
         var site = new RandomSchedule(seed);
         site.AddFaults();
         site.AddOperatorActions();

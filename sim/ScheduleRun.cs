@@ -14,6 +14,9 @@ internal sealed class ScheduleRun
     /// <summary>Longer than the grace time of the invariants, so that each of them sees the recovered site.</summary>
     private static readonly TimeSpan StableTime = TimeSpan.FromSeconds(1.5);
 
+    /// <summary>Also covers the protocol's timeout, and a late plan.</summary>
+    private static readonly TimeSpan SingleVipStableTime = TimeSpan.FromSeconds(7);
+
     private readonly Site _site;
     private readonly FaultInjector _faults;
     private readonly List<Invariant> _invariants;
@@ -31,7 +34,7 @@ internal sealed class ScheduleRun
     public static RunResult Execute(Schedule schedule, TextWriter? trace = null, string settings = "")
     {
         var simulation = new Simulation(schedule.TimingSeed, trace);
-        var run = new ScheduleRun(new Site(simulation, schedule.Nodes, schedule.HasSpread, settings));
+        var run = new ScheduleRun(Site.Create(simulation, schedule, settings));
         run.StartSite();
         foreach (var round in schedule.Rounds.TakeWhile(_ => run.FirstViolation is null))
             run.RunRound(round);
@@ -51,6 +54,7 @@ internal sealed class ScheduleRun
 
     private void RunRound(Round round)
     {
+        _invariants.ForEach(invariant => invariant.OnRound(round));
         foreach (var step in round.Steps)
             _faults.Begin(step);
         AwaitRecovery(_site.Now + TimeSpan.FromSeconds(round.Steps.Select(step => step.Start + step.Duration).DefaultIfEmpty().Max()));
@@ -61,7 +65,7 @@ internal sealed class ScheduleRun
     private void AwaitRecovery(TimeSpan lastStepEnd)
     {
         var unsettledAt = lastStepEnd;
-        while (FirstViolation is null && _site.Now < unsettledAt + StableTime)
+        while (FirstViolation is null && _site.Now < unsettledAt + (_site.Layout is null ? StableTime : SingleVipStableTime))
         {
             _site.Simulation.RunFor(PollInterval);
             if (_site.Now < lastStepEnd || _invariants.Find(invariant => invariant.FindUnsettled() is not null) is not { } unsettled)

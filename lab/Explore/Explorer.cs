@@ -23,6 +23,8 @@ internal sealed class Explorer(string programs, string evidenceFolder, TextWrite
     /// </returns>
     public List<Outcome> Run(Schedule schedule)
     {
+        if (schedule.SingleVip is not null)
+            throw new LabException("the explorer has no site with one VIP; run this schedule with ./ha sim --file");
         if (schedule.HasSpread)
             throw new LabException($"{schedule.Name}: the explorer has no spread VIP; run the schedule with ./ha sim");
 

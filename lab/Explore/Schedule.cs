@@ -15,6 +15,9 @@ internal sealed record Schedule(string Name, int Nodes, IReadOnlyList<Round> Rou
     /// <summary>True if all nodes serve the first VIP. Only the simulator supports it.</summary>
     public bool HasSpread { get; init; }
 
+    /// <summary>Null for the site of <see cref="SiteLayout"/>.</summary>
+    public SingleVipSite? SingleVip { get; init; }
+
     /// <summary>Selects the delays and lost frames in the simulator. The explorer has no control over them.</summary>
     public int TimingSeed { get; init; }
 

@@ -10,6 +10,7 @@ internal static partial class ScheduleFile
 {
     public static string Format(Schedule schedule) =>
         $"format 1, {schedule.Nodes} nodes, timing {schedule.TimingSeed}{(schedule.HasSpread ? ", spread" : "")}"
+        + (schedule.SingleVip is null ? "" : $", {schedule.SingleVip}")
         + $"{string.Concat(schedule.Rounds.Select(round => $"\nround{round}"))}\n";
 
     /// <exception cref="LabException">The file is not a schedule.</exception>
@@ -43,7 +44,18 @@ internal static partial class ScheduleFile
         {
             TimingSeed = int.Parse(header.Groups["timing"].Value),
             HasSpread = header.Groups["spread"].Success,
+            SingleVip = header.Groups["owner"].Success ? ParseSite(path, header, nodes) : null,
         };
+    }
+
+    private static SingleVipSite ParseSite(string path, Match header, List<string> nodes)
+    {
+        var site = new SingleVipSite(header.Groups["owner"].Value, [.. header.Groups["option"].Captures.Select(each => each.Value)]);
+        if (!nodes.Contains(site.Owner))
+            throw new LabException($"{path}: {site.Owner} is not one of h1-{nodes[^1]}");
+        if (site.Options.Except(SingleVipSite.AllOptions).FirstOrDefault() is { } unknown)
+            throw new LabException($"{path}: \"{unknown}\" is not one of: {string.Join(", ", SingleVipSite.AllOptions)}");
+        return site;
     }
 
     private static void AddStep(List<Step> round, Step step)
@@ -81,6 +93,9 @@ internal static partial class ScheduleFile
             ["drop", "all", "frames", "from", var some] => new OneWayPartition(Many(some), Direction.Outbound),
             ["drop", "all", "frames", "from", var from, "to", var to] => new OneWayCut(One(from), One(to)),
             ["pull", "the", "cable", "of", var node] => new PulledCable(One(node)),
+            ["block", "the", "switch", "port", "of", var node] => new BlockedSwitchPort(One(node)),
+            ["restart", "the", "switch"] => new SwitchRestart(nodes),
+            ["cut", var node, "off", "the", "private", "network"] => new PrivateOutage(One(node)),
             ["block", "the", "cluster", "port", "between", "all", "nodes"] => new BlockedClusterPort(nodes, nodes),
             ["block", "the", "cluster", "port", "between", var some, "and", var others] => new BlockedClusterPort(Many(some), Many(others)),
             ["lose", var percent, "%", "of", "the", "frames", "between", var node, "and", "its", "peers"] =>
@@ -101,7 +116,8 @@ internal static partial class ScheduleFile
          from value in setting.PossibleValues(nodes)
          select new OperatorCommand(via, setting, value)).FirstOrDefault(command => command.Description == text);
 
-    [GeneratedRegex("^format 1, (?<nodes>[2-9]) nodes, timing (?<timing>[0-9]{1,9})(?<spread>, spread)?$")]
+    [GeneratedRegex("^format 1, (?<nodes>[2-9]) nodes, timing (?<timing>[0-9]{1,9})"
+        + "((?<spread>, spread)|, one VIP on (?<owner>[^,]+)(, (?<option>[^,]+))*)?$")]
     private static partial Regex Header();
 
     [GeneratedRegex("^at +(?<start>[0-9.]{1,8}) s (?<fault>.+?)( for (?<duration>[0-9.]{1,8}) s)?$")]

@@ -36,10 +36,11 @@ internal static class SiteLayout
 
     /// <summary>The file that all nodes share. Every second VIP requires the backend.</summary>
     /// <param name="revision">Each revision replaces a server and a frontend.</param>
-    public static string BuildConfig(IReadOnlyList<string> nodes, int revision)
+    /// <param name="hasRequires">False if no VIP requires the backend.</param>
+    public static string BuildConfig(IReadOnlyList<string> nodes, int revision, bool hasRequires = true)
     {
         var vips = VipAddresses(nodes.Count).Select((address, i) =>
-            $$"""v{{i + 1}} { id = {{51 + i}}, addresses = ["{{address}}/24"], requires = [{{(i % 2 == 0 ? "app" : "")}}] }""");
+            $$"""v{{i + 1}} { id = {{51 + i}}, addresses = ["{{address}}/24"], requires = [{{(hasRequires && i % 2 == 0 ? "app" : "")}}] }""");
         var servers = new[] { "s1", "s2", "s3", $"r{revision}" }.Select(name => $"{name}.address = \"{ServerAddress}:{ServerPort}\"");
         return $$"""
             ha {

@@ -8,7 +8,7 @@ internal sealed class ClientsServed : Invariant
     public ClientsServed(Site site, FaultInjector faults)
         : base("clients are served", site) => site.Clients.Requested += (vip, failure) =>
         {
-            if (failure is not null && faults.QuietFor > Grace)
+            if (failure is not null && faults.QuietFor > ElectionGrace)
                 Fail($"a request to {vip.Name} failed: {failure}");
         };
 }

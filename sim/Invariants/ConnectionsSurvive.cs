@@ -47,7 +47,8 @@ internal sealed class ConnectionsSurvive : Invariant
         var hasEnded = node.Scope.HasEnded || (node.IsStopping && by == node.Machine);
         var wasUnreachable =
             _overdueAt[node.Machine.Index] >= connection.OpenedAt || _cuts.OverdueAt(node.Machine, by) >= connection.OpenedAt;
-        if (!hasEnded && !wasUnreachable)
+        // A plain VIP ends its connections when it moves. OwnerStays checks that it does not move needlessly.
+        if (!hasEnded && !wasUnreachable && !Site.IsPlain)
             Fail($"{by.Name} has reset {connection}");
     }
 }

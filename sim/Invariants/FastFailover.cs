@@ -17,9 +17,10 @@ internal sealed class FastFailover : Invariant
         site.Clients.Requested += OnRequest;
     }
 
-    private static TimeSpan MaxOutage(Fault fault) => TimeSpan.FromMilliseconds(fault switch
+    private TimeSpan MaxOutage(Fault fault) => TimeSpan.FromMilliseconds(fault switch
     {
         Restart => 0,
+        _ when Site.IsPlain => 3_300,
         Kill or Pause or Partition or PulledCable or OneWayPartition { Dropped: Direction.Outbound } => 60,
         Freeze => 3_300,        // Master_Down_Interval of the first backup
         _ => 500,
@@ -31,7 +32,7 @@ internal sealed class FastFailover : Invariant
         {
             _servedAt[vip.Index] = Site.Now;
         }
-        else if (_faults is { Injected: 1, Active: [{ Disturbs.Count: 1 } fault and not PacketLoss] }
+        else if (_faults is { Injected: 1, Active: [{ Disturbs.Count: 1, Impact: not Impact.Degraded } fault] }
             && Site.Now - _servedAt[vip.Index] - Clients.Interval >= MaxOutage(fault))
         {
             Fail($"{vip.Name} is not served for more than {MaxOutage(fault).TotalMilliseconds} ms: {failure}");

@@ -1,3 +1,4 @@
+using HaActors.Lab.Explore;
 using HaActors.Sim.Model;
 
 namespace HaActors.Sim.Invariants;
@@ -15,6 +16,9 @@ internal abstract class Invariant(string name, Site site)
 
     protected Site Site => site;
 
+    /// <summary>The <see cref="Grace"/>, after the protocol's timeout if the VIP has no fast takeover.</summary>
+    protected TimeSpan ElectionGrace => Grace + TimeSpan.FromSeconds(site.IsPlain ? 4 : 0);
+
     /// <summary>Creates the invariants that apply once the site has started.</summary>
     public static Invariant[] CreateAll(Site site, FaultInjector faults) =>
     [
@@ -25,7 +29,14 @@ internal abstract class Invariant(string name, Site site)
         new TruthfulStatus(site, faults),
         new CommandsPersist(site, faults),
         new ReturnDecidedOnce(site, faults),
+        new OwnerStays(site),
+        new OwnerGivesWay(site),
     ];
+
+    /// <summary>Called before the steps of a round are scheduled.</summary>
+    public virtual void OnRound(Round round)
+    {
+    }
 
     /// <summary>Called every 50 ms. Calls <see cref="Fail"/> on a violation.</summary>
     public virtual void Observe()

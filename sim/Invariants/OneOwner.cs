@@ -14,7 +14,7 @@ internal sealed class OneOwner(Site site, FaultInjector faults) : Invariant("one
 
     public override void Observe()
     {
-        var isQuiet = faults.QuietFor > Grace;
+        var isQuiet = faults.QuietFor > ElectionGrace;
         foreach (var vip in Site.Vips)
         {
             ref var last = ref _vips[vip.Index];

@@ -23,7 +23,8 @@ internal sealed class Recovery(Site site) : Invariant("the cluster recovers", si
             var inService = Site.Machines.Where(each => !plan.Drains.Contains(each.Name));
             if (vip.IsSpread && !Site[first].Process!.Kernel.SlotHolders.ToHashSet().SetEquals(inService))
                 return $"{first} does not spread {vip.Name} over the nodes in service";
-            if (!Site[first].Process!.Kernel.IsSole(vip) && Site.Machines.Count(each => each.Process!.Kernel.Accepts(vip)) == 1)
+            var asksPeers = !Site.IsPlain && !Site[first].Process!.Kernel.IsSole(vip);
+            if (asksPeers && Site.Machines.Count(each => each.Process!.Kernel.Accepts(vip)) == 1)
                 return $"{first} still asks its peers about {vip.Name}, which none of them drains";
         }
 

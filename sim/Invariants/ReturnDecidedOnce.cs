@@ -38,7 +38,9 @@ internal sealed class ReturnDecidedOnce : Invariant
         {
             if (Array.FindAll(Site.Machines, machine => machine.Owns(vip) && machine.IsReachable) is not [var owner])
                 continue;
-            if (!isAway && _owners.GetValueOrDefault(vip, owner) != owner && !_moved.Add(vip))
+            // The first sample after a short outage can be the first to show the takeover itself.
+            var isTakeover = _faults.QuietFor <= Clients.Interval && _owners.GetValueOrDefault(vip) == _node;
+            if (!isAway && !isTakeover && _owners.GetValueOrDefault(vip, owner) != owner && !_moved.Add(vip))
                 Fail($"{vip.Name} has moved twice since the return of {_node.Name}");
             _owners[vip] = owner;
         }

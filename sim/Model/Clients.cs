@@ -42,18 +42,35 @@ internal sealed class Clients(Site site)
         SendSegments();
     }
 
+    /// <summary>The gateway has lost its carrier, and with it its ARP entries. It asks for each VIP once a second.</summary>
+    public void ForgetNextHops()
+    {
+        Array.Clear(_arp);
+        Array.ForEach(site.Vips, Resolve);
+
+        void Resolve(SiteVip vip)
+        {
+            if (_arp[vip.Index] is not null)
+                return;
+            site.Lan.Resolve(vip);
+            site.Simulation.After(TimeSpan.FromSeconds(1), () => Resolve(vip));
+        }
+    }
+
     /// <summary>Sends on every connection. Also called whenever a path changes, so that even a momentary gap is hit.</summary>
     public void SendSegments()
     {
         for (var i = Connections.Count - 1; i >= 0; i--)
         {
             var connection = Connections[i];
+            if (_arp[connection.Vip.Index] is null)
+                continue;
             var machine = Route(connection.Vip, connection.Slot, out var arrives);
             var kernel = arrives ? machine.Process?.Kernel : null;
             connection.LastFate = kernel?.Receive(connection) ?? SegmentFate.Dropped;
             if (connection.LastFate == SegmentFate.Reset && site.Lan.IsOpen(machine, null))
                 Reset(connection, machine);
-            else if (connection.LastFate == SegmentFate.Delivered && connection.Process.Machine.IsReachable)
+            else if (connection.LastFate == SegmentFate.Delivered && connection.Process.Machine.IsReachable && !site.IsPlain)
                 connection.Process.DataPlane.BytesIn++;
         }
     }
@@ -116,6 +133,7 @@ internal sealed class Clients(Site site)
             return failure;
 
         var process = Route(vip, slot, out _).Process!;
+        process.Machine.ResolveNeighbour();
         var connection = Connections.Find(open => open.Vip == vip && open.Slot == slot && open.Process == process);
         if (connection is null)
             Connections.Add(connection = new OpenConnection(vip, slot, process));

@@ -26,8 +26,7 @@ internal sealed class ClusterChannel(ActorHost sender, ActorHost receiver)
 
     private void Transmit()
     {
-        var lan = sender.Site.Lan;
-        if (!lan.IsClusterPortOpen(sender.Machine, receiver.Machine) || !lan.Delivers(sender.Machine, receiver.Machine))
+        if (!sender.Site.Lan.DeliversToClusterPort(sender.Machine, receiver.Machine))
         {
             sender.Site.Simulation.After(_timeout, Transmit);
             _timeout = _timeout < MaxTimeout ? _timeout * 2 : MaxTimeout;

@@ -66,8 +66,16 @@ internal sealed class FaultInjector(Site site)
             case SwitchFault dropped:
                 site.Lan.Apply(dropped, 1);
                 break;
-            case PulledCable cable:
-                site[cable.Node].SetCarrier(false);
+            case PulledCable or SwitchRestart:
+                foreach (var node in fault.Disturbs)
+                    site[node].SetCarrier(false);
+                if (fault is SwitchRestart && site.HasGateway)
+                    site.Clients.ForgetNextHops();
+                break;
+            case PrivateOutage when !site.HasPrivateNetwork:
+                throw new LabException($"\"{fault.Description}\" needs a site with \"{SingleVipSite.TwoNetworks}\"");
+            case PrivateOutage outage:
+                site[outage.Node].HasPrivateLink = false;
                 break;
             case Freeze freeze:
                 site[freeze.Node].Process!.Scope.Freeze();
@@ -106,8 +114,12 @@ internal sealed class FaultInjector(Site site)
             case SwitchFault dropped:
                 site.Lan.Apply(dropped, -1);
                 break;
-            case PulledCable cable:
-                site[cable.Node].SetCarrier(true);
+            case PulledCable or SwitchRestart:
+                foreach (var node in fault.Disturbs)
+                    site[node].SetCarrier(true);
+                break;
+            case PrivateOutage outage:
+                site[outage.Node].HasPrivateLink = true;
                 break;
             case Freeze freeze:
                 site[freeze.Node].Process!.Scope.Resume();

@@ -34,7 +34,16 @@ internal sealed class Lan(Site site)
 
     public bool IsOpenBothWays(Machine? one, Machine? other) => IsOpen(one, other) && IsOpen(other, one);
 
-    public bool IsClusterPortOpen(Machine one, Machine other) => IsOpenBothWays(one, other) && PathOf(one, other).PortBlocks == 0;
+    public bool IsClusterPortOpen(Machine one, Machine other) => PathOf(one, other).PortBlocks == 0
+        && (site.HasPrivateNetwork ? one.HasPrivateLink && other.HasPrivateLink : IsOpenBothWays(one, other));
+
+    /// <summary>Decides the fate of one segment of a cluster connection.</summary>
+    public bool DeliversToClusterPort(Machine from, Machine to) =>
+        IsClusterPortOpen(from, to) && (site.HasPrivateNetwork || Delivers(from, to));
+
+    /// <summary>The program behind a plain VIP runs on the machine itself.</summary>
+    public bool ReachesServers(Machine machine) =>
+        site.IsPlain || (site.HasPrivateNetwork ? machine.HasPrivateLink : IsOpenBothWays(machine, null));
 
     /// <summary>Decides the fate of one frame.</summary>
     public bool Delivers(Machine? from, Machine? to) =>
@@ -56,6 +65,14 @@ internal sealed class Lan(Site site)
         var frame = bytes.ToArray();
         Sent?.Invoke(from, frame);
         site.Simulation.After(Latency, () => Forward(from, frame));
+    }
+
+    /// <summary>Broadcasts the gateway's ARP request for a VIP.</summary>
+    public void Resolve(SiteVip vip)
+    {
+        Span<byte> request = stackalloc byte[ArpFrame.FrameSize];
+        ArpFrame.WriteRequest(request, Gateway.Mac, Gateway.Address.V4, MacAddress.Broadcast, vip.Wire);
+        Send(null, request);
     }
 
     public void ReplyTo(in ArpFrame request, Machine? from)

@@ -3,6 +3,7 @@ using HaActors.Actors.Intent;
 using HaActors.Actors.Model;
 using HaActors.Lab.Explore;
 using HaActors.Net.Link;
+using HaActors.Net.Link.Netlink;
 using HaActors.Net.Wire;
 
 namespace HaActors.Sim.Model;
@@ -17,6 +18,7 @@ internal sealed class Machine : IAddressTable, IStateStore<OperatorIntent>
     private static readonly TimeSpan ExpiryDelay = TimeSpan.FromSeconds(0.1);
 
     private readonly TimeSpan[] _addressExpiry;
+    private int _carrierFaults;
 
     public Machine(Site site, string name, int index)
     {
@@ -40,7 +42,12 @@ internal sealed class Machine : IAddressTable, IStateStore<OperatorIntent>
 
     public MacAddress Mac => new(0x0200_0000_0001ul + (ulong)Index);
 
-    public bool HasCarrier { get; private set; } = true;
+    public bool HasCarrier => _carrierFaults == 0;
+
+    public bool HasPrivateLink { get; set; } = true;
+
+    /// <summary>The kernel's neighbour table. Traffic fills it, and a lost carrier empties it.</summary>
+    public NeighbourEntry[] Neighbours { get; private set; } = [];
 
     public TimeSpan ClockSkew { get; set; }
 
@@ -67,8 +74,16 @@ internal sealed class Machine : IAddressTable, IStateStore<OperatorIntent>
 
     public void SetCarrier(bool hasCarrier)
     {
-        HasCarrier = hasCarrier;
-        Process?.Engine.OnCarrierChanged(hasCarrier);
+        _carrierFaults += hasCarrier ? -1 : 1;
+        Neighbours = [];
+        Process?.Engine.OnCarrierChanged(HasCarrier);
+    }
+
+    /// <summary>Resolves the host through which the clients are reached, if it replies.</summary>
+    public void ResolveNeighbour()
+    {
+        if (Neighbours.Length == 0 && Site.Lan.IsOpenBothWays(this, null))
+            Neighbours = [Lan.Gateway with { IsGateway = Site.HasGateway }];
     }
 
     public void Receive(byte[] frame)

@@ -36,6 +36,15 @@ internal sealed class Site
     /// <summary>An actor has logged an error.</summary>
     public event Action<string>? ErrorLogged;
 
+    /// <summary>Null for the explorer's site.</summary>
+    public SingleVipSite? Layout { get; private init; }
+
+    public bool IsPlain => Layout?.Has(SingleVipSite.Plain) == true;
+
+    public bool HasPrivateNetwork => Layout?.Has(SingleVipSite.TwoNetworks) == true;
+
+    public bool HasGateway => Layout?.Has(SingleVipSite.NoGateway) != true;
+
     public Simulation Simulation { get; }
 
     public TimeSpan Now => Simulation.Now;
@@ -52,6 +61,10 @@ internal sealed class Site
     public int Revision { get; set; }
 
     public Machine this[string name] => Machines.First(machine => machine.Name == name);
+
+    public static Site Create(Simulation simulation, Schedule schedule, string settings) => schedule.SingleVip is { } layout
+        ? new Site(simulation, schedule.Nodes, hasSpread: false, $"{layout.Settings}\n{settings}", vips: 1) { Layout = layout }
+        : new Site(simulation, schedule.Nodes, schedule.HasSpread, settings);
 
     /// <summary>Replaces the random identifiers of processes and actor systems.</summary>
     public int NextId() => ++_lastId;
@@ -70,7 +83,7 @@ internal sealed class Site
     {
         var addresses = ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty.Add(Machine.Interface, [new(machine.Address, 24)]);
         var result = new HaConfigReader(new Interfaces(addresses), machine.Name).ReadText($$"""
-            {{SiteLayout.BuildConfig(SiteLayout.NodeNames(Machines.Length), Revision)}}
+            {{SiteLayout.BuildConfig(SiteLayout.NodeNames(Machines.Length), Revision, Layout?.Has(SingleVipSite.Requires) ?? true)}}
             {{_extra}}
             ha.node { name = {{machine.Name}}, interface = {{Machine.Interface}}, address = {{machine.Address}} }
             """);

@@ -5,7 +5,7 @@ using HaActors.Sim.Time;
 
 namespace HaActors.Sim.Model;
 
-/// <summary>Health checks of servers that never fail. A probe times out if the node cannot reach the gateway.</summary>
+/// <summary>Health checks of servers that never fail. A probe times out if the node cannot reach them.</summary>
 internal sealed class VirtualChecks(Machine machine, EventScope process) : ICheckScheduler
 {
     public IScheduledCheck Start(CheckSettings check, IProbe probe, CheckStart start, Action<CheckReport> onReport)
@@ -28,7 +28,7 @@ internal sealed class VirtualChecks(Machine machine, EventScope process) : IChec
         public void Connect()
         {
             var result = new ProbeResult(ProbeCode.L4OK, "", TimeSpan.FromMilliseconds(1));
-            if (!machine.Site.Lan.IsOpenBothWays(machine, null))
+            if (!machine.Site.Lan.ReachesServers(machine))
                 result = new ProbeResult(ProbeCode.L4TOUT, "", check.EffectiveTimeout);
             scope.After(result.Duration, () => Complete(result));
         }

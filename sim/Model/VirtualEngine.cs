@@ -21,6 +21,7 @@ internal sealed class VirtualEngine : IRedundancyEngine, IBackgroundWork
 {
     private static readonly TimeSpan WakeUpTime = TimeSpan.FromMicroseconds(30);
 
+    private readonly Machine _machine;
     private readonly EventScope _scope;
     private readonly TimeProvider _time;
     private readonly Notifier _notifier;
@@ -31,6 +32,7 @@ internal sealed class VirtualEngine : IRedundancyEngine, IBackgroundWork
 
     public VirtualEngine(Machine machine, EventScope scope, TimeProvider time, SegmentMonitor wire, RelayKernel kernel)
     {
+        _machine = machine;
         _scope = scope;
         _time = time;
         Nic = new VirtualNic(machine);
@@ -74,6 +76,8 @@ internal sealed class VirtualEngine : IRedundancyEngine, IBackgroundWork
 
     public void ExpectNodes(int others, bool mayReturn = false) => _loop.Post(() => _loop.ExpectNodes(others, mayReturn));
 
+    public void SetOffers(IReadOnlySet<string> vips) => _loop.Post(() => _loop.SetOffers(vips));
+
     public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) => _loop.Post(() => _loop.SetRelayProofs(proofs));
 
     public void Announce(string vip) => _loop.Post(() => _loop.Vips.Announce(vip));
@@ -101,11 +105,17 @@ internal sealed class VirtualEngine : IRedundancyEngine, IBackgroundWork
     public void Dispose() => _loop.Post(() => _loop.Stop("engine stopped"));
 
     void IBackgroundWork.FindNeighbours(VipMachine machine) =>
-        _loop.Post(() => _loop.Announcer.StartProbes(machine, [new NeighbourProbe(Lan.Gateway, machine.Addresses[0].Address)]));
+        ReadNeighbours(found => _loop.Announcer.StartProbes(machine, [new NeighbourProbe(found[0], machine.Addresses[0].Address)]));
 
-    void IBackgroundWork.FindProbeTargets(EngineLink link) => _loop.Post(() => link.Isolation.Neighbours = [Lan.Gateway]);
+    void IBackgroundWork.FindProbeTargets(EngineLink link) => ReadNeighbours(found => link.Isolation.Neighbours = found);
 
-    void IBackgroundWork.FindGateways(EngineLink link) => _loop.Post(() => link.Gateways = [Lan.Gateway]);
+    void IBackgroundWork.FindGateways(EngineLink link)
+    {
+        if (!_machine.Site.HasGateway)
+            return;
+        ReadNeighbours(found => link.Gateways = found);
+        _machine.ResolveNeighbour();
+    }
 
     void IBackgroundWork.ResetFailedNeighbours(EngineLink link)
     {
@@ -124,6 +134,14 @@ internal sealed class VirtualEngine : IRedundancyEngine, IBackgroundWork
     void IBackgroundWork.DeleteLink(VipMachine machine) => throw new NotSupportedException();
 
     void IBackgroundWork.SetLinkDown(VipMachine machine) => throw new NotSupportedException();
+
+    // The explorer's site has a permanent entry for its gateway.
+    private void ReadNeighbours(Action<NeighbourEntry[]> use)
+    {
+        var found = _machine.Site.Layout is null ? [Lan.Gateway] : _machine.Neighbours;
+        if (found.Length > 0)
+            _loop.Post(() => use(found));
+    }
 
     private void RunNotifier()
     {

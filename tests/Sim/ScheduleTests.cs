@@ -15,6 +15,7 @@ public sealed class ScheduleTests
         var parsed = ScheduleFile.Parse("file", ScheduleFile.Format(schedule));
 
         Assert.Equal((schedule.Nodes, seed, schedule.HasSpread), (parsed.Nodes, parsed.TimingSeed, parsed.HasSpread));
+        Assert.Equal(schedule.SingleVip?.Settings, parsed.SingleVip?.Settings);
         Assert.Equal(StepsOf(schedule), StepsOf(parsed));
     });
 
@@ -22,6 +23,8 @@ public sealed class ScheduleTests
     [InlineData("", "file: must begin with")]
     [InlineData("format 2, 2 nodes, timing 0", "file: must begin with")]
     [InlineData(Header + "at 1 s kill h3 for 1 s", "file:3: \"at 1 s kill h3 for 1 s\": h3 is not one of h1-h2")]
+    [InlineData("format 1, 2 nodes, timing 0, one VIP on h3", "h3 is not one of h1-h2")]
+    [InlineData("format 1, 2 nodes, timing 0, one VIP on h1, plane", "\"plane\" is not one of: plain")]
     [InlineData(Header + "at 1 s kill h1", "needs a duration")]
     [InlineData(Header + "at 1 s kil h1 for 1 s", "unknown fault")]
     [InlineData(Header + "at 1 s kill h1 for 1 s\nat 1 s freeze h1 for 1 s", "cannot be in the same round as \"kill h1\"")]

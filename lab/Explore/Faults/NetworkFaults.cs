@@ -43,7 +43,7 @@ internal enum Direction
 }
 
 /// <summary>Isolates the given nodes, which then reach only each other. The client and the servers stay with the other nodes.</summary>
-internal sealed record Partition(IReadOnlyList<string> Nodes) : SwitchFault
+internal record Partition(IReadOnlyList<string> Nodes) : SwitchFault
 {
     public override string Description => $"partition {string.Join('+', Nodes)} off";
 
@@ -115,4 +115,40 @@ internal sealed record PulledCable(string Node) : Fault
     public override void Inject(ExplorerSite site) => LabNetwork.SetCable(Node, plugged: false);
 
     public override void Heal(ExplorerSite site) => LabNetwork.SetCable(Node, plugged: true);
+}
+
+/// <summary>A port that has a carrier but forwards nothing, as while the spanning tree converges.</summary>
+internal sealed record BlockedSwitchPort(string Node) : Partition([Node])
+{
+    public override string Description => $"block the switch port of {Node}";
+}
+
+/// <summary>All nodes lose their carrier.</summary>
+internal sealed record SwitchRestart(IReadOnlyList<string> Nodes) : Fault
+{
+    public override string Description => "restart the switch";
+
+    public override IReadOnlyList<string> Disturbs => Nodes;
+
+    public override void Inject(ExplorerSite site) => SetCables(plugged: false);
+
+    public override void Heal(ExplorerSite site) => SetCables(plugged: true);
+
+    private void SetCables(bool plugged)
+    {
+        foreach (var node in Nodes)
+            LabNetwork.SetCable(node, plugged);
+    }
+}
+
+/// <summary>A node loses the cluster and the servers. Its clients, adverts and heartbeats use another network.</summary>
+internal sealed record PrivateOutage(string Node) : Fault
+{
+    public override string Description => $"cut {Node} off the private network";
+
+    public override IReadOnlyList<string> Disturbs => [Node];
+
+    public override Impact Impact => Impact.Degraded;
+
+    public override void Inject(ExplorerSite site) => throw new LabException("the explorer has no private network; use ./ha sim --file");
 }

@@ -61,6 +61,7 @@ public sealed record LocalNodeState(
             .Select(vip => new ClusterMessages.OwnedVip(vip.Vip, vip.Since.ToUnixTimeMilliseconds(), vip.Cause)
             {
                 HasPreempted = vip.Trigger == TransitionCause.Preempted,
+                IsTentative = vip.Priority == RedundancyMachine.MinPriority,
             })],
         new ClusterMessages.NodeLoad(
             Traffic.Sessions,

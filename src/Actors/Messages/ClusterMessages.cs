@@ -167,6 +167,10 @@ public static class ClusterMessages
         /// <summary>True if the node took the VIP from an owner that was still advertising.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool HasPreempted { get; init; }
+
+        /// <summary>True if the node yields to any other owner, as after an outage of its own link.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool IsTentative { get; init; }
     }
 
     /// <summary>Describes how the owner of a spread VIP forwards packets to a node.</summary>

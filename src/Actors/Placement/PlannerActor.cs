@@ -32,6 +32,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     private readonly FlapScores _flaps;
     private readonly MoveBudget _budget;
     private readonly SiteLosses _losses;
+    private readonly SharedOutages _shared;
     private readonly Dictionary<string, ImmutableArray<SpreadMessages.SlotShare>> _slots = [];
     private readonly HashSet<string> _unreached = [];       // the VIPs that have not arrived where this node's plans have sent them
     private ImmutableHashSet<string> _flapping = [];        // as last published
@@ -52,6 +53,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         (_settings, _timings, _time, _outside) = (settings, timings, time, outside);
         (_flaps, _budget) = (new FlapScores(settings.Placement, time), new MoveBudget(settings.Placement, time));
         _losses = new SiteLosses(time);
+        _shared = new SharedOutages(time);
         _unsettledSince = time.GetTimestamp();
 
         Receive<ClusterSnapshot>(OnSnapshot);
@@ -126,7 +128,8 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         _losses.Observe(_settings, snapshot).ForEach(_flaps.RecordFailure);
         PublishFlapping();
         _unreached.RemoveWhere(vip => snapshot.Owners().TryGetValue(vip, out var owner) && snapshot.RankOf(vip, owner) == 0);
-        if (_losses.NextDue is { } due)
+        _shared.Observe(_settings, snapshot);
+        if (new[] { _losses.NextDue, _shared.NextDue }.Min() is { } due)
             Timers.StartSingleTimer(nameof(LossDue), new LossDue(), due);
         if (!PlanningPolicy.MayPlan(snapshot, SyncTimedOut))
         {
@@ -256,10 +259,8 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
     {
         var isMoving = _time.GetElapsedTime(_planSince) < _timings.HandoverTimeout;
         var constraints = PlanConstraints.From(snapshot.Intent);
-        return PlanningPolicy.InputFrom(snapshot, _settings, constraints, _flaps, isMoving, _losses, _unreached) with
-        {
-            Now = _time.GetUtcNow(),
-        };
+        var input = PlanningPolicy.InputFrom(snapshot, _settings, constraints, _flaps, isMoving, _losses, _unreached);
+        return input with { Now = _time.GetUtcNow(), Frozen = input.Frozen.Union(_shared.FindRecovering(_settings, snapshot)) };
     }
 
     private AdminMessages.ExplainTable Explain(string vip)

@@ -87,6 +87,7 @@ internal static class PlanningPolicy
                 .DistinctBy(each => each.Key).ToImmutableSortedDictionary(StringComparer.Ordinal),
             Terms = snapshot.Owners().Keys.ToImmutableDictionary(vip => vip, vip => snapshot.TermOf(vip)!),
             Returns = returns.FindReturns(),
+            Frozen = [.. settings.Vips.Where(vip => IsVacant(snapshot, vip)).Select(vip => vip.Name)],
             FlappingVips = flaps.Vips,
             CatalogHashes = string.Join(
                 ' ',
@@ -152,6 +153,14 @@ internal static class PlanningPolicy
         where !snapshot.View.Nodes.TryGetValue(name, out var node) || !node.IsFullMember
         select new PlannerNode(name, 0, drains.Contains(name), false, []);
 
+    /// <summary>Whether the first node has lost its link, and no successor has shown that its own link works.</summary>
+    private static bool IsVacant(ClusterSnapshot snapshot, VipSettings vip) =>
+        snapshot.Plan.Rankings.GetValueOrDefault(vip.Name)?.Nodes is [var first, _, ..]
+        && snapshot.Reports.GetValueOrDefault(first) is { Load: { } load } report
+        && load.Idle.Contains(vip.Name)
+        && report.FailedTracks?.Any(vip.Track.Contains) != true
+        && snapshot.FindOwned(vip.Name) is null or { IsTentative: true };
+
     // A backup may win the election before the first node has received the plan.
     private static bool IsInTransit(ClusterSnapshot snapshot, string vip, bool isUnreached) =>
         !snapshot.HasUnplannedOwner(vip) || (isUnreached && snapshot.RankOf(vip, snapshot.Owners()[vip]) > 0);
@@ -188,7 +197,7 @@ internal static class PlanningPolicy
         + $"|{input.CatalogHashes}|{string.Join(';', input.Nodes.Select(node =>
             string.Join('+', node.MissingVips.Union(node.Gaps.Keys).Order(StringComparer.Ordinal))))}"
         + $"|{string.Join(',', input.Drains)}|{string.Join(',', input.Pins)}|{string.Join(',', input.Reclaims)}"
-        + $"|{string.Join(',', FindUndecided(input).Order(StringComparer.Ordinal))}"
+        + $"|{string.Join(',', FindUndecided(input).Order(StringComparer.Ordinal))}|{string.Join(',', input.Frozen)}"
         // Without preemption a VIP stays with its current owner, so a change of owner requires a new plan.
         + $"|{string.Join(',', input.Vips.Where(vip => !vip.Preempt).Select(vip => input.Owners.GetValueOrDefault(vip.Name)))}"
         // A node that is alone plans only the VIPs that it owns.

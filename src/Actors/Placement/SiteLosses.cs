@@ -42,6 +42,7 @@ internal sealed class SiteLosses(TimeProvider time)
         return [.. _settled.Select(loss => loss.Node).Except(before)];
     }
 
-    private static TimeSpan SettleTimeOf(BackendSettings backend) => backend.Servers
+    /// <summary>The time after which all nodes have seen a change of the backend's servers.</summary>
+    public static TimeSpan SettleTimeOf(BackendSettings backend) => backend.Servers
         .Select(server => (backend.CheckOf(server)?.LongestReaction() ?? TimeSpan.Zero) + ReportDelay).Append(MinSettleTime).Max();
 }

@@ -35,6 +35,8 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private readonly Dictionary<string, IActorRef> _vips = [];
     private readonly Dictionary<string, Assignment> _assignments = [];      // the last one sent to each VIP actor
     private readonly VipStates _states;
+    private readonly ServiceOffers _offers;
+    private readonly HashSet<string> _renamed = [];     // lately, so that a plan may not know of it
     private NodeConfiguration _settings;
     private ImmutableDictionary<string, ImmutableArray<string>> _configuredRankings;
     private IActorRef _network = ActorRefs.Nobody;
@@ -60,6 +62,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         _latest = new StrongBox<NodeConfiguration>(settings);
         _configuredRankings = FallbackRanking.Compute(settings);
         _states = new VipStates(services.Time);
+        _offers = new ServiceOffers(services.Time);
 
         Receive<VipMessages.VipTransitioned>(OnTransition);
         Receive<VipMessages.VipStatesReported>(_ => OnInitialStatesReceived());
@@ -87,6 +90,8 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         Receive<ServerMessages.ServersReplaced>(replaced => _settings = replaced.Next);
         Receive<SettingsChanged>(OnSettingsChanged);
         Receive<DeafnessConfirmed>(_ => AssignAll());
+        Receive<LossSettled>(_ => AssignAll());
+        Receive<RenamesReported>(_ => _renamed.Clear());
         Receive<Terminated>(ChildSupervision.Escalate);
     }
 
@@ -141,6 +146,9 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     private void OnSettingsChanged(SettingsChanged changed)
     {
         var renamed = VipRenames.Find(_settings.Vips, changed.Next.Vips);
+        _renamed.UnionWith(renamed.Values.Select(vip => vip.Name));
+        if (renamed.Count > 0)
+            Timers.StartSingleTimer(nameof(RenamesReported), new RenamesReported(), _timings.ReportTimeout);
         foreach (var (former, vip) in renamed)
             _services.VipPrograms.Rename(former, vip.Name);
         _latest.Value = _settings = changed.Next;
@@ -243,6 +251,7 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
         // The network actor may have restarted and lost the requests.
         foreach (var (name, actor) in _vips)
             actor.Tell(new VipMessages.ConfigureVip(_vipSettings[name]));
+        _network.Tell(new NetworkMessages.Offer(_offers.Own));
         if (_snapshot is not null)
             _network.Tell(_snapshot);
         if (_hasInitialStates)
@@ -358,9 +367,11 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     {
         var snapshot = _snapshot ?? ClusterSnapshot.Empty(Self.Path.Address);
         var lastPlan = snapshot.Plan.Epoch > 0 ? snapshot.Plan : _services.Memory.Last;
+        UpdateOffers(snapshot);
         _assigner = new Assigner(_settings, snapshot, lastPlan, Evidence, _view.Peers, _services.Outside.ArePresent)
         {
             AwaitsListeners = _awaitsListeners,
+            GivesWay = _offers.GivesWay,
         };
         _deafSince = _assigner.Connectivity >= Connectivity.Unconfirmed ? _deafSince ?? _services.Time.GetTimestamp() : null;
         foreach (var vip in _vips.Keys)
@@ -374,9 +385,13 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
             return;
 
         var isMaster = _states.GetState(vip) == VipState.Master;
-        var assignment = _assigner!.Assign(_vipSettings[vip], _configuredRankings[vip], isMaster, _source == RankingSource.Plan);
+        // A plan from the middle of a rollout ranks only the nodes that already had the new name.
+        var followsPlan = _source == RankingSource.Plan && !(_renamed.Contains(vip) && _snapshot?.RankOf(vip, _settings.Node.Name) < 0);
+        var assignment = _assigner!.Assign(_vipSettings[vip], _configuredRankings[vip], isMaster, followsPlan);
         if (isMaster && MustOutlastDeafness(_vipSettings[vip]))
             assignment = assignment with { Connectivity = Connectivity.IdleMinority };
+        if (isMaster && assignment.Connectivity == Connectivity.Uncertain && !Evidence.IsCutOff)
+            assignment = assignment with { IsIncumbent = HasOwnedBeforeSilence(vip) };
         if (assignment.IsEquivalentTo(_assignments.GetValueOrDefault(vip)))
             return;
 
@@ -399,6 +414,20 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
 
         Timers.StartSingleTimer(vip.AdvertInterval, new DeafnessConfirmed(), left);
         return true;
+    }
+
+    // The news of a lost peer can arrive after the takeover that it has caused, hence the margin.
+    private bool HasOwnedBeforeSilence(string vip) => _view.Peers.IsSilent && _view.Vips.TryGetValue(vip, out var last)
+        && _services.Time.GetElapsedTime(0, last.Timestamp) + _timings.CutOffAfter < _view.Peers.All.Max(peer => peer.Since);
+
+    private void UpdateOffers(ClusterSnapshot snapshot)
+    {
+        var before = _offers.Own;
+        _offers.Observe(_settings, snapshot, _view.Peers);
+        if (!_offers.Own.SetEquals(before))
+            _network.Tell(new NetworkMessages.Offer(_offers.Own));
+        if (_offers.NextDue is { } due)
+            Timers.StartSingleTimer(nameof(LossSettled), new LossSettled(), due);
     }
 
     private void PublishIsolation()
@@ -442,6 +471,10 @@ public sealed class VipSupervisor : ReceiveActor, IWithTimers, IWithStash
     }
 
     private static bool IsSpread(VipSettings vip) => vip.Spread != VipSpread.None;
+
+    private sealed record RenamesReported : INodeMessage;
+
+    private sealed record LossSettled : INodeMessage;
 
     private sealed record DeafnessConfirmed : INodeMessage;
 

@@ -50,6 +50,8 @@ public sealed class DeferredRedundancyEngine(Func<IRedundancyEngine> start) : IR
     public void ExpectNodes(int others, bool mayReturn = false) =>
         Call(nameof(ExpectNodes), engine => engine.ExpectNodes(others, mayReturn));
 
+    public void SetOffers(IReadOnlySet<string> vips) => Call(nameof(SetOffers), engine => engine.SetOffers(vips));
+
     public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) =>
         Call(nameof(SetRelayProofs), engine => engine.SetRelayProofs(proofs));
 

@@ -46,6 +46,9 @@ public interface IRedundancyEngine : IRedundancyCounters, IDisposable
     /// <summary>Sets the relay's evidence for the <see cref="TakeoverPolicy"/>, by VIP. The caller must not change it afterwards.</summary>
     void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs);
 
+    /// <summary>Lists the VIPs that this node could serve in its heartbeats. The caller must not change the set afterwards.</summary>
+    void SetOffers(IReadOnlySet<string> vips);
+
     /// <summary>Sends one round of gratuitous ARP or neighbour advertisements, if this node owns the VIP.</summary>
     void Announce(string vip);
 

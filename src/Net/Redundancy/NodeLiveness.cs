@@ -31,6 +31,9 @@ public sealed record NodeLiveness(ImmutableArray<IPAddress> Addresses, PeerPhase
     /// <summary>The other nodes whose heartbeats the node receives.</summary>
     public ImmutableArray<MacAddress> Hears { get; init; } = [];
 
+    /// <summary>The VIPs that the node could serve. It lists them only while its cluster is incomplete.</summary>
+    public RouterIdSet Offers { get; init; }
+
     /// <summary>True once when a one-way partition ends, in which only the local node's own frames were lost.</summary>
     public bool HearsThisNodeAgain { get; init; }
 

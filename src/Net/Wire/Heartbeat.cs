@@ -30,6 +30,7 @@ public readonly ref struct Heartbeat
     // The first bytes of an entry that is not an incarnation.
     private const ulong TraitMarker = 0x4841_5400_0000_0000, TraitMask = 0xffff_ff00_0000_0000;
     private const ulong HeardMarker = 0x4848_0000_0000_0000, HeardMask = 0xffff_0000_0000_0000;
+    private const ulong OfferMarker = 0x4841_4f00_0000_0000, OfferMask = 0xffff_ff00_0000_0000;
 
     /// <summary>The locally administered group address on which all nodes listen.</summary>
     public static readonly MacAddress Group = new(0x0348_4142_4541);
@@ -121,6 +122,35 @@ public readonly ref struct Heartbeat
         foreach (var trait in traits)
             length = Append(frame, length, TraitMarker | (trait & ~TraitMask));
         return length;
+    }
+
+    /// <summary>
+    /// Appends the VIPs that the sender could serve, as far as the frame has room. Each entry has an index and 32 bits of the set. They
+    /// must follow the traits.
+    /// </summary>
+    /// <returns>The new length of the frame.</returns>
+    public static int AppendOffers(Span<byte> frame, int length, in RouterIdSet offers)
+    {
+        for (var index = 0; index < RouterIdSet.Words; index++)
+        {
+            if (offers.GetWord(index) is not 0 and var word)
+                length = Append(frame, length, OfferMarker | ((ulong)index << 32) | word);
+        }
+
+        return length;
+    }
+
+    /// <summary>The VIPs that the sender could serve.</summary>
+    public RouterIdSet ReadOffers()
+    {
+        var offers = default(RouterIdSet);
+        for (var rest = FindMarkedEntries(); rest.Length >= EntrySize; rest = rest[EntrySize..])
+        {
+            if ((BinaryPrimitives.ReadUInt64BigEndian(rest) & OfferMask) == OfferMarker)
+                offers = offers.AddWord(rest[3], BinaryPrimitives.ReadUInt32BigEndian(rest[4..]));
+        }
+
+        return offers;
     }
 
     /// <summary>True if both the sender and the receiver have traits, and none in common.</summary>

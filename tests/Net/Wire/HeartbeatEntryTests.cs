@@ -22,6 +22,19 @@ public sealed class HeartbeatEntryTests
     }
 
     [Fact]
+    public void Offers_name_only_their_own_ids_and_families_and_are_no_traits() => Assert.All(Enumerable.Range(0, 512), router =>
+    {
+        var frame = new byte[Heartbeat.MaxFrameLength];
+        var length = Heartbeat.AppendTraits(frame, Heartbeat.Write(frame, default, 1, 7, [0x0a4d000c]), []);
+        Heartbeat.AppendOffers(frame, length, default(RouterIdSet).Add((byte)(router % 256), isV6: router >= 256));
+
+        Assert.True(Heartbeat.TryRead(frame, out var heartbeat));
+        var offers = heartbeat.ReadOffers();
+        Assert.Equal([router], Enumerable.Range(0, 512).Where(each => offers.Contains((byte)(each % 256), isV6: each >= 256)));
+        Assert.False(heartbeat.HasOnlyOtherTraits([5]));
+    });
+
+    [Fact]
     public void Heard_peers_are_read_without_the_receiver_and_the_silent_peers()
     {
         var frame = new byte[Heartbeat.MaxFrameLength];

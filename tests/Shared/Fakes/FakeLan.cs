@@ -152,6 +152,10 @@ public sealed class FakeRedundancyEngine(string node, FakeLan lan) : IRedundancy
     /// <summary>The VIPs for which an announcement was ordered.</summary>
     public System.Collections.Concurrent.ConcurrentQueue<string> Announced { get; } = new();
 
+    public void SetOffers(IReadOnlySet<string> vips)
+    {
+    }
+
     public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) => RelayProofs = proofs;
 
     public void Announce(string vip) => Announced.Enqueue(vip);

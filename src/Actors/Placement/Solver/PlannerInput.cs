@@ -43,6 +43,9 @@ public sealed record PlannerInput(
     /// <summary>The reported owners, by VIP name. Unlike <see cref="Owners"/>, they never anticipate a move.</summary>
     public ImmutableDictionary<string, OwnerTerm> Terms { get; init; } = [];
 
+    /// <summary>The VIPs that keep their rankings, because the fault of the first node may be an outage that all nodes share.</summary>
+    public ImmutableSortedSet<string> Frozen { get; init; } = [];
+
     /// <summary>The returns on which no plan has decided, by VIP name.</summary>
     public ImmutableDictionary<string, VipReturn> Returns { get; init; } = [];
 

@@ -150,7 +150,7 @@ internal sealed class PlannerState
         // that. So the VIP's ranking is frozen until that node is downed or reachable again. If this node is alone, it has already downed
         // the owner, but still assumes that the owner may be serving its VIPs.
         var frozen = lastFirst >= 0
-            && !Nodes[lastFirst].Reachable
+            && (!Nodes[lastFirst].Reachable || _input.Frozen.Contains(vip.Name))
             && fitness[lastFirst] != FitnessTable.None
             && !(_input.IsAlone && holder != lastFirst);
         var returned = _input.Returns.GetValueOrDefault(vip.Name) is { GoesBack: true } back ? IndexOf(back.Node) : -1;

@@ -55,6 +55,7 @@ internal sealed partial class NetworkActor : ReceiveActor, IWithTimers
         Receive<NetworkMessages.Advertise>(Advertise);
         Receive<NetworkMessages.Withdraw>(request => Withdraw(request.Vip, request.Cause));
         Receive<NetworkMessages.SuspectNode>(suspect => _engine.SuspectNode(suspect.Address));
+        Receive<NetworkMessages.Offer>(offer => _engine.SetOffers(offer.Vips));
         Receive<SettingsChanged>(OnSettingsChanged);
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<GossipMessages.ConnectionLost>(OnConnectionLost);

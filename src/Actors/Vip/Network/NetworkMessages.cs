@@ -19,6 +19,9 @@ internal static class NetworkMessages
     /// <summary>Leaves a VIP's election. An owner first offers the VIP to the backups.</summary>
     public sealed record Withdraw(string Vip, string Cause) : INodeMessage;
 
+    /// <summary>Replaces the VIPs that this node offers to serve in its heartbeats.</summary>
+    public sealed record Offer(IReadOnlySet<string> Vips) : INodeMessage;
+
     /// <summary>Reports that the process of the node with this address seems to have ended.</summary>
     public sealed record SuspectNode(IPAddress Address) : INodeMessage;
 }

@@ -20,6 +20,9 @@ internal sealed class Assigner(
     HeardPeers peers,
     bool hasOutsideNodes)
 {
+    private static readonly Assignment Unable =
+        new(VipRole.Fallback, RankPriority.Spared, "this node cannot serve the VIP, and a peer can") { Tenure = Tenure.None };
+
     private readonly string _self = settings.Node.Name;
     private readonly ImmutableDictionary<string, ClusterMessages.ForeignVip> _foreign = snapshot.ExternalMasters();
 
@@ -27,6 +30,9 @@ internal sealed class Assigner(
 
     /// <summary>True while a starting node has not opened its frontends, so that it would refuse the clients of a VIP.</summary>
     public bool AwaitsListeners { get; init; }
+
+    /// <summary>See <see cref="ServiceOffers.GivesWay"/>.</summary>
+    public Func<string, bool> GivesWay { get; init; } = _ => false;
 
     /// <param name="configured">The VIP's ranking according to the configuration alone.</param>
     /// <param name="followsPlan">False until this node is a member and has the other members' reports and the latest plan.</param>
@@ -41,6 +47,8 @@ internal sealed class Assigner(
             assignment = FromFallback(vip, last, "the last plan");
         else
             assignment = FromFallback(vip, configured, "the configuration");
+        if (assignment.Role is not (VipRole.Excluded or VipRole.Unranked) && GivesWay(vip.Name))
+            assignment = Unable;
 
         return assignment with
         {
@@ -67,7 +75,7 @@ internal sealed class Assigner(
             var expectsPeer = peers.IsAnyRunning || (evidence.HasClients && snapshot.Absent.Lost.Any());
             return new(VipRole.Fallback, RankPriority.Spared, $"plan {epoch}: this node yields to any other router, {ranking.Reason}")
             {
-                Tenure = IsHealthy(vip) && expectsPeer ? Tenure.UntilMoved : Tenure.None,
+                Tenure = (IsHealthy(vip) && expectsPeer) || AwaitsOffer(vip) ? Tenure.UntilMoved : Tenure.None,
             };
         }
 
@@ -122,7 +130,7 @@ internal sealed class Assigner(
         var priority = isFit ? RankPriority.ForFallbackRank(rank, nodes.Length) : RankPriority.Spared;
         return new Assignment(VipRole.Fallback, priority, $"no plan: rank {rank} of {nodes.Length} according to {source}")
         {
-            Tenure = IsHealthy(vip) ? Tenure.UntilMoved : Tenure.None,
+            Tenure = IsHealthy(vip) || AwaitsOffer(vip) ? Tenure.UntilMoved : Tenure.None,
         };
     }
 
@@ -133,6 +141,10 @@ internal sealed class Assigner(
     /// <summary>True if every backend that the VIP requires has a usable server, as seen from this node.</summary>
     private bool IsHealthy(VipSettings vip) =>
         snapshot.Reports.GetValueOrDefault(_self) is not { FailedBackends: [_, ..] failed } || !vip.Requires.Any(failed.Contains);
+
+    /// <summary>A peer may have lost the same servers, so <see cref="ServiceOffers"/> decides whether an unhealthy owner yields.</summary>
+    private bool AwaitsOffer(VipSettings vip) =>
+        peers.All.Any(peer => peer.Node.Interface == vip.Interface && peers.Judge(peer) <= PeerVerdict.Stalled);
 
     private bool HasWeightedTrack(VipSettings vip) => settings.Tracks.Any(track => track.Weight != 0 && vip.Track.Contains(track.Name));
 }

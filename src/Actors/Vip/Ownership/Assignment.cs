@@ -15,6 +15,9 @@ internal sealed record Assignment(VipRole Role, byte BackupPriority, string Caus
     /// <summary>True if the last known plan ranks this node first, even if the node does not follow that plan now.</summary>
     public bool IsPlannedOwner { get; init; }
 
+    /// <summary>True if this node owned the VIP before its half of the cluster lost the other half.</summary>
+    public bool IsIncumbent { get; init; }
+
     /// <summary>For <see cref="VipRole.First"/>: the node or router that is reported to own the VIP. Null if there is none.</summary>
     public string? Owner { get; init; }
 

@@ -34,6 +34,7 @@ internal static class PriorityTable
 
         // Owners that outrank every backup. These rows decide between two of them when a partition heals.
         (_, _, IdleMinority) => OwnerPriority.Isolated,
+        (_, _, Uncertain) when assignment.IsIncumbent => OwnerPriority.Provisional,
         (_, _, Uncertain or Unconfirmed) => OwnerPriority.Uncertain,
         (_, _, ServingMinority) or (VipRole.Fallback, _, _) => OwnerPriority.Provisional,
         (VipRole.Successor or VipRole.Unranked, _, _) => OwnerPriority.Holding,

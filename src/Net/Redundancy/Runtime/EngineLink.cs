@@ -24,6 +24,7 @@ internal sealed class EngineLink
     private readonly string _missingInterfaceMessage;
     private readonly string _missingV6Message;
     private ulong _mac;
+    private long _heardAt;
     private WireAddress _source;
     private WireAddress[] _ownV4 = [];
     private WireAddress[] _globals = [];
@@ -113,6 +114,16 @@ internal sealed class EngineLink
     public string MissingV4Message { get; }
 
     public bool IsUp => HasCarrier && !IsCaptureStopped;
+
+    /// <summary>When the link last came up, in ticks; 0 if it has been up from the start.</summary>
+    public long UpAt { get; set; }
+
+    /// <summary>When a frame of another host last arrived, in ticks. Thread-safe.</summary>
+    public long HeardAt
+    {
+        get => Volatile.Read(ref _heardAt);
+        set => Volatile.Write(ref _heardAt, value);
+    }
 
     public ILinkPort Port { get; set; }
 
@@ -286,7 +297,10 @@ internal sealed class EngineLink
         if (!_isCapturePrioritySet && CapturePriority > 0)
             _ = RealtimeThread.TrySetFifo(CapturePriority);
         _isCapturePrioritySet = true;
-        if (IsUnrelatedClaim(frame) || IsReflected(frame) || IsIgnoredVirtualMacFrame(frame))
+        if (IsReflected(frame) || IsIgnoredVirtualMacFrame(frame))
+            return;
+        HeardAt = Now;
+        if (IsUnrelatedClaim(frame))
             return;
         if (!Frames.TryWrite(frame, Now))
             Drop(DropReason.QueueFull);

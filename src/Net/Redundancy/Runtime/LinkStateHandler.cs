@@ -239,7 +239,11 @@ internal sealed class LinkStateHandler(
         if (link.IsUp == before)
             return;
         if (link.IsUp)
+        {
+            link.UpAt = vips.Now;
             background.ResetFailedNeighbours(link);
+        }
+
         if (link.IsUp && vips.All.Any(machine => machine.Link == link && machine.Vip.IsV6))
             background.FindLinkLocal(link);
         foreach (var machine in link.ByVrid)

@@ -146,6 +146,8 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 
     public void ExpectNodes(int others, bool mayReturn = false) => _loop.Post(() => _loop.ExpectNodes(others, mayReturn));
 
+    public void SetOffers(IReadOnlySet<string> vips) => _loop.Post(() => _loop.SetOffers(vips));
+
     public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) => _loop.Post(() => _loop.SetRelayProofs(proofs));
 
     public void Announce(string vip) => _loop.Post(() => _loop.Vips.Announce(vip));

@@ -31,6 +31,7 @@ internal sealed class RedundancyLoop
     private readonly IsolationDetector _isolation;
     private readonly SyncGroupMonitor _syncGroups;
     private readonly SoleNodeMonitor _soleNode;
+    private readonly LinkOutageMonitor _outages;
     private readonly SegmentObserver _observer;
     private readonly DropLog _drops;
     private readonly Notifier _notifier;
@@ -60,6 +61,7 @@ internal sealed class RedundancyLoop
         _isolation = new IsolationDetector(_vips, _peers.Prober, _peers.Events, background);
         _syncGroups = new SyncGroupMonitor(_vips, _stepper);
         _soleNode = new SoleNodeMonitor(_vips, _stepper);
+        _outages = new LinkOutageMonitor(_vips, _stepper, Announcer);
         Vips = new VipControl(_vips, _stepper, addresses, Announcer, background, notifier, _newVips) { Opened = OnVipOpened };
         VipLinks = new VipLinks(_vips, _stepper, addresses, background, find);
         Links = new LinkStateHandler(
@@ -114,6 +116,9 @@ internal sealed class RedundancyLoop
     /// <inheritdoc cref="IRedundancyEngine.SetRelayProofs"/>
     public void SetRelayProofs(IReadOnlyDictionary<string, RelayProof> proofs) => _vips.RelayProofs = proofs;
 
+    /// <inheritdoc cref="IRedundancyEngine.SetOffers"/>
+    public void SetOffers(IReadOnlySet<string> vips) => _vips.Offers = vips;
+
     /// <summary>Starts processing the frames of an interface.</summary>
     public void AddLink(EngineLink link)
     {
@@ -157,6 +162,7 @@ internal sealed class RedundancyLoop
         _demotion.RestoreIfDue(now);
         _peers.Poll();
         _soleNode.Poll(isSoleMember: _vips.ExpectedPeers == 0);
+        _outages.Poll(now);
         FireTimers();
         _syncGroups.Poll();
         _conflicts.ProbeConflicts(now);
@@ -179,6 +185,7 @@ internal sealed class RedundancyLoop
         }
 
         Stalls.BeginPass();
+        AnnouncementDelay.OnWakeUp(_vips, _vips.Now - _peers.Next);
         _peers.Poll();
         _isolation.Poll(_vips.Now);
     }
@@ -226,6 +233,7 @@ internal sealed class RedundancyLoop
                 continue;
             if (timer == RedundancyTimer.MasterDown
                 && (_newVips.TryDeferTakeover(machine, now)
+                    || _outages.TryDeferTakeover(machine, now)
                     || _syncGroups.TryDeferTakeover(machine, now)
                     || ReturningOwner.TryDeferPreemption(_vips, machine, now)
                     || Announcer.TryDeferPreemption(machine, now)))

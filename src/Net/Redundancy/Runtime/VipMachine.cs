@@ -68,9 +68,11 @@ internal sealed class VipMachine
     /// </summary>
     public bool WasStalled { get; set; }
 
+    public LinkOutage Outage { get; } = new();
+
     /// <summary>The priority on the wire.</summary>
     public byte EffectivePriority =>
-        Vip.IsAddressOwner ? byte.MaxValue : OwnerPriority.Adjust(PlannedPriority, TrackWeight, IsSoleNode, WasStalled);
+        Vip.IsAddressOwner ? byte.MaxValue : OwnerPriority.Adjust(Outage.Limit(PlannedPriority), TrackWeight, IsSoleNode, WasStalled);
 
     /// <summary>Index in the timer table.</summary>
     public int Slot { get; }

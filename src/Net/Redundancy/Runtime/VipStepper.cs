@@ -39,6 +39,8 @@ internal sealed class VipStepper(
         var before = machine.State;
         _stepStartedAt = vips.Now;
         var parameters = machine.Parameters with { TrustsSilence = TrustsSilence(machine) };
+        if (before.State == VipState.Backup && MustRelieveMaster(machine, e))
+            parameters = parameters with { Preempt = true, PreemptDelay = 0 };
         machine.State = RedundancyMachine.Step(parameters, machine.State, e, ref effects);
         if (notifier.IsTracing && machine.State.DiffersIgnoringCounters(before))
             notifier.Post(Notification.ForDecision(machine, before, e));
@@ -53,6 +55,26 @@ internal sealed class VipStepper(
             Remove(machine);
         else if (before.State == VipState.Master && machine.State.State != VipState.Master)
             DropOwnerPriority(machine);
+    }
+
+    /// <summary>
+    /// Whether the Master is replaced regardless of the settings for preemption. That needs a peer with the lowest priority, which has
+    /// either only stood in during a shared outage, or cannot serve what this node offers.
+    /// </summary>
+    private bool MustRelieveMaster(VipMachine machine, in RedundancyEvent e)
+    {
+        var isAdvert = e.Kind == RedundancyEventKind.AdvertReceived;
+        if ((isAdvert ? e.Priority : machine.State.MasterPriority) > RedundancyMachine.MinPriority + Math.Max(0, machine.TrackWeight))
+            return false;
+        if (machine.Outage is { IsOpen: true, WasOwner: true })
+            return true;
+        foreach (var peer in machine.Link.Peers)
+        {
+            if (peer.HasAddress(isAdvert ? e.Source : machine.State.Master))
+                return vips.IsOffered(machine) && !peer.Offers.Contains(machine.Vip.Id, machine.Vip.IsV6);
+        }
+
+        return false;
     }
 
     // An owner that returns from a short loss of its carrier has no successor yet, unless that one replies. Unicast peers may be on another

@@ -53,6 +53,24 @@ internal sealed class VipTable(TimeProvider time)
     /// <summary>By the name of the VIP.</summary>
     public IReadOnlyDictionary<string, RelayProof> RelayProofs { get; set; } = new Dictionary<string, RelayProof>();
 
+    /// <summary>See <see cref="IRedundancyEngine.SetOffers"/>.</summary>
+    public IReadOnlySet<string> Offers { get; set; } = new HashSet<string>();
+
+    public bool IsOffered(VipMachine machine) =>
+        machine is { IsClosing: false, State.State: not VipState.Initialize } && Offers.Contains(machine.Vip.Name);
+
+    public RouterIdSet FindOffers(EngineLink link)
+    {
+        var offers = default(RouterIdSet);
+        foreach (var machine in _bySlot)
+        {
+            if (machine?.Link == link && IsOffered(machine))
+                offers = offers.Add(machine.Vip.Id, machine.Vip.IsV6);
+        }
+
+        return offers;
+    }
+
     public VipMachine? Find(string name) => _byName.GetValueOrDefault(name);
 
     /// <summary>Applies the <see cref="TakeoverPolicy"/> to a VIP and the rest of its sync group.</summary>

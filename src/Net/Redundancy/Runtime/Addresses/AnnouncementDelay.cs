@@ -27,7 +27,8 @@ internal static class AnnouncementDelay
     public static bool AppliesTo(VipMachine machine, long now) =>
         now < machine.AnnounceAfter
         // The frames of an isolated node may still arrive, and would draw the clients away from its successor.
-        || (machine.Link.Isolation.IsIsolated && machine.State.State == VipState.Master && now - machine.Since > TakeoverTime);
+        || ((machine.Link.Isolation.IsIsolated || machine.Outage.AwaitsOwner)
+            && machine.State.State == VipState.Master && now - machine.Since > TakeoverTime);
 
     /// <summary>
     /// A long stall starts the delay. A short one extends a running delay, because no rules were updated meanwhile. It also starts the

@@ -198,7 +198,9 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
             var (neighbour, address) = machine.Probes[BitOperations.TrailingZeroCount(machine.Unsent)];
             if (isRetry && !neighbour.IsGateway && link.IsPeer(neighbour.Address))
                 continue;
-            if (address.IsV4 && !link.Arp.TrySpend(neighbour.IsGateway ? ArpUse.Urgent : ArpUse.Repetition, isRetry ? 2 : 1, vips.Now))
+            // A node that receives nothing needs the rest of its budget to find that out.
+            var isUrgent = neighbour.IsGateway && !(isRetry && link.Isolation.LacksReplies);
+            if (address.IsV4 && !link.Arp.TrySpend(isUrgent ? ArpUse.Urgent : ArpUse.Repetition, isRetry ? 2 : 1, vips.Now))
                 return;
 
             if (isRetry)

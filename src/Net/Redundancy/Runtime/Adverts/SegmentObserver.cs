@@ -138,7 +138,9 @@ internal sealed class SegmentObserver
             var own = link.SelectSource(v6: link.SelectSource(v6: false).IsNone);
             if (link.Heartbeats is not null && link.IsUp && !own.IsNone)
                 _sample.Add(new SampleEntry(SampleEntryKind.OwnAddress, "", own));
-            if (link.IsUp && link.Isolation.LacksReplies)
+            // A lost carrier empties the neighbour table, so a node without a gateway has no host to probe.
+            var isBlocked = link.FormerPeers.Count + link.Peers.Count > 0 && LinkOutageMonitor.IsClosed(link, _vips.Now);
+            if (link.IsUp && (link.Isolation.LacksReplies || isBlocked))
                 _sample.Add(new SampleEntry(SampleEntryKind.IsolatedLink, "", default) { Interface = link.Name });
 
             foreach (var peer in link.FormerPeers)

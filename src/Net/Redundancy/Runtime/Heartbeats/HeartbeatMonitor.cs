@@ -176,6 +176,8 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                 length = Heartbeat.AppendHeardPeer(link.HeartbeatFrame, length, peer.Mac);
         }
 
+        if (vips.Offers.Count > 0)
+            length = Heartbeat.AppendOffers(link.HeartbeatFrame, length, vips.FindOffers(link));
         link.Heartbeats!.Send(link.HeartbeatFrame.AsSpan(0, length));
     }
 
@@ -234,6 +236,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
     {
         if (heartbeat.Cluster != _cluster || heartbeat.Incarnation == _incarnation || heartbeat.Count == 0)
             return;
+        link.HeardAt = Math.Max(link.HeardAt, at * Ticks.PerMicrosecond);
         foreach (var peer in link.Peers)
         {
             if (peer.Incarnation != heartbeat.Incarnation || peer.Mac != mac)
@@ -241,6 +244,8 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
             var missedThisNode = peer.MissesThisNode;
             peer.MissesThisNode = heartbeat.ReportsSilent(_incarnation);
             var hearsOthers = peer.UpdateHears(heartbeat, link.Mac);
+            var offered = peer.Offers;
+            peer.Offers = heartbeat.ReadOffers();
             if (unchecked((int)(heartbeat.Sequence - peer.State.Sequence)) > 1)
                 HeartbeatsLost();
             DetectFalseTakeover(link, peer, heartbeat, at);
@@ -248,7 +253,7 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
             Step(link, peer, new PeerEvent(PeerEventKind.Heartbeat, at, heartbeat.Sequence));
             if (missedThisNode && !peer.MissesThisNode)
                 Events.PublishHearsAgain(peer);
-            else if (hearsOthers || missedThisNode != peer.MissesThisNode)
+            else if (hearsOthers || offered != peer.Offers || missedThisNode != peer.MissesThisNode)
                 Events.Publish(peer);
             var hasMoved = !peer.HasSameAddresses(heartbeat);
             if (hasMoved)

@@ -20,6 +20,9 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
             var isolation = link.Isolation;
             // Peers from before a link flap count too. Otherwise the flap would hide that this node receives nothing.
             var peers = link.Peers.Count + link.FormerPeers.Count;
+            // A standby may never use its gateway, and cannot resolve it once it is cut off.
+            if (link.Peers.Count > 0 && isolation.TryBeginGatewayLookup(now))
+                background.FindGateways(link);
             var silent = CountSilent(link.Peers, now) + CountSilent(link.FormerPeers, now);
             // A peer that has never replied to a probe does not end an isolation, because this node may still be unable to send.
             var doubted = silent + (isolation.IsIsolated ? CountHeardUnproven(link.Peers, now) : 0);
@@ -86,9 +89,8 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
     }
 
     /// <summary>Returns the host that replied last. After a round without a reply, returns the next one.</summary>
-    private static NeighbourEntry? FindTarget(EngineLink link)
+    private static NeighbourEntry? FindTarget(EngineLink link, NeighbourEntry[] hosts)
     {
-        var hosts = link.Isolation.Neighbours;
         var last = hosts.AsSpan().IndexOf(link.Isolation.Target);
         var first = last < 0 || link.Isolation.UnansweredRounds > 0 ? last + 1 : last;
         for (var i = 0; i < hosts.Length; i++)
@@ -112,7 +114,7 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
         }
 
         var isolation = link.Isolation;
-        if (FindTarget(link) is not { } target)
+        if ((FindTarget(link, isolation.Neighbours) ?? FindTarget(link, link.Gateways)) is not { } target)
             return;
 
         // The verdict on the earlier rounds does not wait for the budget.
@@ -124,7 +126,7 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
         isolation.Target = target;
 
         // The last round got no reply. The probed hosts may have left, so look for current ones.
-        if (isolation.UnansweredRounds == 1)
+        if (isolation.UnansweredRounds == 1 || isolation.IsIsolated)
             background.FindProbeTargets(link);
         isolation.OnRoundSent(now);
     }

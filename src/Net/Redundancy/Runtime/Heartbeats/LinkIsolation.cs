@@ -20,6 +20,11 @@ internal sealed class LinkIsolation
 
     private static readonly long IsolatedInterval = Ticks.PerSecond / 5;
 
+    // A lookup reads all routes, so it becomes rarer. The first one may only make the kernel resolve the gateway.
+    private static readonly long MaxLookupInterval = 300 * Ticks.PerSecond;
+
+    private long _lookupInterval = Ticks.PerSecond / 2;
+    private long _nextLookup;
     private long _nextProbe;
     private long _settledAt = TimerTable.Never;
 
@@ -53,6 +58,16 @@ internal sealed class LinkIsolation
     public void BeginProbing() => _nextProbe = 0;
 
     public bool IsProbeDue(long now) => now >= _nextProbe;
+
+    /// <summary>Returns true if a lookup of the gateways is due, and assumes that it is made.</summary>
+    public bool TryBeginGatewayLookup(long now)
+    {
+        if (now < _nextLookup)
+            return false;
+        _nextLookup = now + _lookupInterval;
+        _lookupInterval = Math.Min(2 * _lookupInterval, MaxLookupInterval);
+        return true;
+    }
 
     public void OnRoundSent(long now)
     {

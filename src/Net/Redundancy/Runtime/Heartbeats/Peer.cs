@@ -72,6 +72,9 @@ internal sealed class Peer
     /// <summary>See <see cref="NodeLiveness.Hears"/>.</summary>
     public ImmutableArray<MacAddress> Hears { get; private set; } = [];
 
+    /// <summary>See <see cref="NodeLiveness.Offers"/>.</summary>
+    public RouterIdSet Offers { get; set; }
+
     /// <summary>The value of <see cref="NodeLiveness.IsLinkIsolated"/> that observers were last told.</summary>
     public bool IsLinkIsolated { get; set; }
 

@@ -72,6 +72,7 @@ internal sealed class PeerEvents(Notifier notifier, Action<ImmutableArray<IPAddr
             IsLinkIsolated = peer.IsLinkIsolated,
             MissesThisNode = peer.MissesThisNode,
             Hears = peer.Hears,
+            Offers = peer.Offers,
             IsHeardUnproven = phase == PeerPhase.Unproven && peer.IsHeardUnproven,
         };
     }
