@@ -59,7 +59,11 @@ internal sealed class TruthfulStatus : Invariant
     private void Check(Machine machine, AdminMessages.Overview overview)
     {
         var findings = StatusReport.Evaluate(Observations.From(overview)).Findings;
-        var unserved = findings.Single(finding => finding.Kind == FindingKinds.Addresses).Subjects.ToArray();
+        // If only servers have failed, the count of the services replaces that of the addresses.
+        var addresses = findings.SingleOrDefault(finding => finding.Kind == FindingKinds.Addresses);
+        if (addresses is null && findings.Any(finding => finding is { Kind: FindingKinds.Services, Level: StatusLevel.Bad }))
+            return;
+        var unserved = addresses?.Subjects.ToArray() ?? [];
 
         // The outage may have ended since the last request, as when a frozen owner resumes and replies. The next request decides.
         Site.Simulation.After(Clients.Interval, () =>
