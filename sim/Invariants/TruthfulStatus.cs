@@ -28,9 +28,16 @@ internal sealed class TruthfulStatus : Invariant
             return;
 
         _nextQuery = Site.Now + QueryInterval;
-        foreach (var machine in Site.Machines)
+        foreach (var machine in Site.Machines.Where(machine => !LacksOwnersReport(machine)))
             machine.Process?.Actors.Ask<AdminMessages.Overview>(AdminMessages.GetOverview.Instance, overview => Check(machine, overview));
     }
+
+    // A known fault in docs/limits.md: adverts do not show that their sender has lost its servers.
+    private bool LacksOwnersReport(Machine machine) =>
+        Site.HasPrivateNetwork
+        && Site.Clients.NextHopOf(Site.Vips[0]) is { IsReachable: true } owner
+        && owner != machine
+        && machine.Process?.Actors.Member.View.Nodes.GetValueOrDefault(owner.Name) is not { Reachable: true };
 
     private void OnRequested(SiteVip vip, string? failure)
     {
@@ -59,9 +66,9 @@ internal sealed class TruthfulStatus : Invariant
     private void Check(Machine machine, AdminMessages.Overview overview)
     {
         var findings = StatusReport.Evaluate(Observations.From(overview)).Findings;
-        // If only servers have failed, the count of the services replaces that of the addresses.
+        // If only servers have failed, the count of the frontends replaces that of the addresses.
         var addresses = findings.SingleOrDefault(finding => finding.Kind == FindingKinds.Addresses);
-        if (addresses is null && findings.Any(finding => finding is { Kind: FindingKinds.Services, Level: StatusLevel.Bad }))
+        if (addresses is null && findings.Any(finding => finding is { Kind: FindingKinds.Frontends, Level: StatusLevel.Bad }))
             return;
         var unserved = addresses?.Subjects.ToArray() ?? [];
 

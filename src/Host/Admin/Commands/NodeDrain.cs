@@ -61,8 +61,7 @@ internal sealed class NodeDrain(NodeConsole console, string node, Action<string>
 
         var served = moved.Union(KeptIn(service).Vips.Select(each => each.Vip)).ToHashSet();
         var lines = drained.Text.Split('\n');
-        var nodes = (await console.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows;
-        var stays = moved.Count > 0 && IsLastInService(nodes);
+        var stays = moved.Count > 0 && IsLastInService((await console.Ask<AdminMessages.NodeTable>(AdminMessages.GetNodes.Instance)).Rows);
         lines[0] += stays ? NoSuccessor : DescribeDeadline(console.Settings.Vips.Where(vip => served.Contains(vip.Name)));
         drained = drained with { Text = string.Join('\n', lines) };
         if (maxWait is null)

@@ -134,7 +134,8 @@ public sealed class PalettesTests : IDisposable
         var console = new NodeConsole(_system.ActorOf(Props.Create(() => new Guardian())), TestTimeout, TestReloader.Create());
         var result = await console.DrainAsync("h1", "yes", "1ms", output.Add, CancellationToken.None);
         Assert.Equal(["h1 drained", "h1: 1 VIPs, 0 connections left"], output);
-        Assert.Equal(new CommandResult(false, "h1: 1 VIPs, 0 connections left after 1ms; the node stays drained"), result);
+        const string Reason = "it keeps its VIPs until another node or router can take them";
+        Assert.Equal(new CommandResult(false, $"h1: 1 VIPs, 0 connections left after 1ms; the node stays drained; {Reason}"), result);
     }
 
     [Fact]
