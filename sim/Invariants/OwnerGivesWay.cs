@@ -2,7 +2,7 @@ using HaActors.Sim.Model;
 
 namespace HaActors.Sim.Invariants;
 
-/// <summary>On a site with one VIP, the clients do not stay with a node that lacks its link or its servers while another has both.</summary>
+/// <summary>With one VIP, the clients do not stay with a node that lacks its link or its servers while another has both.</summary>
 internal sealed class OwnerGivesWay(Site site) : Invariant("an owner that serves nothing gives way", site)
 {
     private static readonly TimeSpan WithoutLink = TimeSpan.FromSeconds(5.5);

@@ -11,6 +11,9 @@ internal sealed class LinkOutage
 
     public long BeganAt { get; set; }
 
+    /// <summary>Until when a blocking switch port explains that the gateway is silent.</summary>
+    public long BlockedUntil { get; set; }
+
     /// <summary>When frames began to arrive again; null until then.</summary>
     public long? ReconnectedAt { get; set; }
 

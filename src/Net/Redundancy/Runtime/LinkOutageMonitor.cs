@@ -16,6 +16,9 @@ internal sealed class LinkOutageMonitor(VipTable vips, VipStepper stepper, Annou
     // A more recent takeover may be a result of the outage, because Linux reports a lost carrier up to a second late.
     private static readonly long MinOwnership = 2 * Ticks.PerSecond;
 
+    // An isolation ends only some time after the first frame has arrived.
+    private static readonly long IsolationLag = Ticks.PerSecond * 3 / 2;
+
     // The time in which an owner that was isolated restores its priority.
     private static readonly long RecoveryTime = Ticks.PerSecond / 2;
     private static readonly long RetryInterval = Ticks.PerSecond / 10;
@@ -44,7 +47,7 @@ internal sealed class LinkOutageMonitor(VipTable vips, VipStepper stepper, Annou
         if (!machine.Outage.AwaitsOwner || machine.State.FastTakeoverReason != FastTakeoverReason.None)
             return false;
         // Only a gateway is sure to show when the port opens. Without one, the clients may be waiting for an announcement.
-        var isBlocked = machine.Link.Gateways.Length > 0 && IsClosed(machine.Link, now);
+        var isBlocked = machine.Link.Gateways.Length > 0 && now < machine.Outage.BlockedUntil;
         if (machine.Outage.ReconnectedAt is null && !isBlocked)
             return false;
         vips.Timers.Start(machine.Slot, RedundancyTimer.MasterDown, now + RetryInterval);
@@ -94,6 +97,8 @@ internal sealed class LinkOutageMonitor(VipTable vips, VipStepper stepper, Annou
         var wasWaiting = outage.AwaitsOwner;
         if (!outage.IsOpen)
             outage.BeganAt = now;
+        if (IsClosed(machine.Link, now))
+            outage.BlockedUntil = now + IsolationLag;
         outage.ReconnectedAt = isCutOff ? null : outage.ReconnectedAt ?? now;
         var hasHeardOwner = machine.State.State == VipState.Backup && machine.LastHealthyAdvertAt > Math.Max(machine.Since, outage.BeganAt);
         outage.WasOwner &= !hasHeardOwner;
