@@ -1,6 +1,8 @@
+@REMOVE_UNUSED@
+
 # The package manager replaces the previous version's files while its node is running. Each version therefore runs from its own folder of
 # hard links, so that a node keeps its files until it is upgraded or restarted, and a worker until its last connection ends.
-cd /usr/lib/haactors
+cd @PROGRAMS@
 version=@VERSION@
 previous=$(readlink current) || true
 if [ ! -d "$version" ]; then
@@ -10,16 +12,7 @@ if [ ! -d "$version" ]; then
 fi
 ln -sfn "$version" current.new
 mv -T current.new current
-for old in */; do
-    old=$(basename "$old")
-    case $old in files | current | "$version") continue ;; esac
-    used=
-    for program in /proc/[0-9]*/exe; do
-        # The node has its own mount namespace, so in a chroot its path has a prefix.
-        case $(readlink "$program" 2>/dev/null) in *"/usr/lib/haactors/$old/"*) used=1 ;; esac
-    done
-    [ -n "$used" ] || rm -rf "$old"
-done
+remove_unused @PROGRAMS@ "$version"
 
 # Members of the group have full access through pbm. One account runs check, track and notify programs, the other the proxy.
 getent group haactors >/dev/null || groupadd --system haactors
@@ -31,7 +24,7 @@ if [ -d /run/systemd/system ]; then
     systemctl --system daemon-reload >/dev/null || true
     # The node may be older than the package that was replaced.
     node=$(systemctl show --property=MainPID --value haactors) || true
-    running=$(readlink "/proc/$node/exe" | sed -n 's#.*/usr/lib/haactors/\([0-9][^/]*\)/haactors$#\1#p')
+    running=$(readlink "/proc/$node/exe" | sed -n 's#.*/usr/lib[a-z]*/haactors/\([0-9][^/]*\)/haactors$#\1#p')
     if [ -n "$running" ] && [ "$running" != "$version" ]; then
         case $(($(echo "$version" | cut -d. -f2) - $(echo "$running" | cut -d. -f2))) in
         -1 | 0 | 1) echo "haactors: the node still runs version $running; haactors upgrade starts this one" ;;

@@ -4,4 +4,4 @@ if grep -qrs 'service name="haactors"' /etc/firewalld && [ ! -e /etc/firewalld/s
     install -D -m 644 -t /etc/firewalld/services /usr/lib/firewalld/services/haactors.xml || true
 fi
 # Remove the folders that the package manager does not know.
-for made in /usr/lib/haactors/*; do [ "$made" = /usr/lib/haactors/files ] || rm -rf "$made"; done
+for made in @PROGRAMS@/*; do [ "$made" = @PROGRAMS@/files ] || rm -rf "$made"; done

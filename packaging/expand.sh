@@ -1,5 +1,8 @@
 #!/bin/sh
-# expand.sh FILE VERSION: prints a package's script or spec file, with the version and the steps that all packages share filled in.
+# expand.sh FILE VERSION FOLDER: prints a package's script or spec file. It fills in the version, the folder of the programs, and the steps
+# that all packages share.
 set -eu
 here=$(dirname "$0")
-sed -e "/^@ACTIVATE@$/{r $here/activate.sh" -e 'd}' -e "/^@DEACTIVATE@$/{r $here/deactivate.sh" -e 'd}' "$1" | sed "s/@VERSION@/$2/"
+insert() { sed -e "/^@$1@$/{r $here/$2" -e 'd}'; }
+insert ACTIVATE activate.sh <"$1" | insert DEACTIVATE deactivate.sh | insert REMOVE_UNUSED remove-unused.sh \
+    | sed -e "s/@VERSION@/$2/" -e "s#@PROGRAMS@#$3#g"

@@ -27,10 +27,13 @@ amd64 | x86_64) architecture=amd64 runtime=linux-x64 machine=x86_64 ;;
 arm64 | aarch64) architecture=arm64 runtime=linux-arm64 machine=aarch64 ;;
 *) die "no package for $architecture: use amd64, arm64, rpm, image or tool" ;;
 esac
+programs=lib/haactors
 if [ $kind = image ]; then
     need_debian "the image" mmdebstrap=mmdebstrap /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || exit 1
 elif [ $kind = rpm ]; then
     units=usr/lib/systemd/system
+    # SELinux labels this folder bin_t. A service from /usr/lib would stay in the domain init_t, which has no executable memory.
+    programs=libexec/haactors
     need_debian "the package" rpmbuild=rpm || exit 1
 else
     units=lib/systemd/system
@@ -49,14 +52,14 @@ choose_packages
 work=$artifacts/package/$architecture
 rm -rf "$work"
 tree=$work/deb
-files=$tree/usr/lib/haactors/files
+files=$tree/usr/$programs/files
 mkdir -p "$files"
 log=$work/log
 
 # publish_whole PROJECT SWITCH...: with the runtime.
 publish_whole() {
-    patiently "compiling $1 for $runtime" "$log" sdk publish "$@" "${build_options[@]}" -r "$runtime" -o "$files" \
-        || { cat "$log" >&2; die "compiling $1 failed"; }
+    patiently "building $1 for $runtime" "$log" sdk publish "$@" "${build_options[@]}" -r "$runtime" -o "$files" \
+        || { cat "$log" >&2; die "building $1 failed"; }
 }
 publish_whole src/Pbm --self-contained true -p:PublishReadyToRun=true
 # Both programs share the node's runtime, part of which is in its composite image (src/Host/Precompiled.props).
@@ -94,10 +97,11 @@ for page in haactors.8 pbm.1; do
 done
 # Each version runs from its own folder of hard links; see activate.sh.
 mkdir "$tree/usr/bin"
-ln -s ../lib/haactors/current/haactors ../lib/haactors/current/pbm "$tree/usr/bin/"
+ln -s "../$programs/current/haactors" "../$programs/current/pbm" "$tree/usr/bin/"
 
 # Keep only one version of each kind, so that haactors_*.deb matches one file.
 if [ $kind = rpm ]; then
+    sed -i "s#usr/lib/haactors#usr/$programs#g" "$tree/usr/share/doc/haactors/copyright"
     place 644 LICENSE usr/share/licenses/haactors/LICENSE
     package=$artifacts/package/haactors-$number-$revision.$machine.rpm
     rm -f "$artifacts"/package/haactors-*".$machine.rpm"
@@ -113,7 +117,9 @@ fi
 whole=haactors-$version-$architecture tarball=$artifacts/package/$whole.tar.gz
 rm -f "$artifacts"/package/haactors*"-$architecture.tar.gz"
 mkdir "$work/$whole"
-cp -al "$files" "$work/$whole/haactors"
+# SELinux labels a folder named bin as bin_t. Scripts that install earlier releases use the name haactors.
+cp -al "$files" "$work/$whole/bin"
+ln -s bin "$work/$whole/haactors"
 cp -r LICENSE ./*.md docs hocon systemd packaging/{completion,debian/copyright,dns,firewalld,logrotate,man} "$work/$whole/"
 tar --owner=0 --group=0 --mtime="@$SOURCE_DATE_EPOCH" --sort=name -C "$work" -czf "$tarball" "$whole"
 rm -rf "$work"

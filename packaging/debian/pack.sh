@@ -8,7 +8,7 @@ sed -e "s/@VERSION@/$version/" -e "s/@MAINTAINER@/$maintainer/" -e "s/@ARCHITECT
 (cd "$tree" && find etc -type f | sed 's#^#/#') >"$tree/DEBIAN/conffiles"
 (cd "$tree" && find . -path ./DEBIAN -prune -o -type f -printf '%P\0' | LC_ALL=C sort -z | xargs -0 md5sum) >"$tree/DEBIAN/md5sums"
 for script in postinst prerm postrm; do
-    sh packaging/expand.sh "packaging/debian/$script" "$version" >"$tree/DEBIAN/$script"
+    sh packaging/expand.sh "packaging/debian/$script" "$version" "/usr/$programs" >"$tree/DEBIAN/$script"
     chmod 755 "$tree/DEBIAN/$script"
 done
 # Set the compression explicitly: Debian 12 may not read the default of other distributions.

@@ -43,7 +43,7 @@ public sealed class KernelMatrixTests(ITestOutputHelper output)
                 Platform.PathOf("vm.sh"), cache, suite, architecture, files,
                 "env", "DOTNET_EnableWriteXorExecute=0", "DOTNET_TC_CallCounting=0",
                 $"NODE_LIBRARY_PATH={(libraries is null ? "" : "/opt/test/libraries")}",
-                "python3", "scenario.py", "haactors/haactors", scenario));
+                "python3", "scenario.py", "bin/haactors", scenario));
         }
         finally
         {
