@@ -16,7 +16,7 @@ const endings = [
 ];
 // The exceptions, to which each computed stem is added.
 const stems = new Map(Object.entries({
-    https: 'https', ips: 'ip', keepalived: 'keepalived', configuration: 'configur', installation: 'instal',
+    cors: 'cors', https: 'https', ips: 'ip', keepalived: 'keepalived', configuration: 'configur', installation: 'instal',
 }));
 
 function stem(word) {
