@@ -11,13 +11,17 @@ internal sealed class OwnerGivesWay(Site site) : Invariant("an owner that serves
     private static readonly TimeSpan WithoutServers = TimeSpan.FromSeconds(20);
 
     private TimeSpan _soundAt = site.Now;
+    private int _reachable;
 
     public override void Observe()
     {
         if (Site.Layout is null)
             return;
         var target = Site.Clients.NextHopOf(Site.Vips[0]);
-        if (CanServe(target) || !Site.Machines.Any(CanServe))
+        // A standby waits again for a peer that has just returned, because that may be the owner.
+        var before = _reachable;
+        _reachable = Site.Machines.Count(machine => machine.IsReachable);
+        if (_reachable > before || CanServe(target) || !Site.Machines.Any(CanServe))
             _soundAt = Site.Now;
         else if (Site.Now - _soundAt > (target is { IsReachable: true } ? WithoutServers : WithoutLink))
             Fail($"the clients have gone to {target?.Name ?? "no node"} in vain since {_soundAt.TotalSeconds:0.000} s");

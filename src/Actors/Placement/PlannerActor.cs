@@ -221,6 +221,9 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         _upAtLastPlan = [.. UpNodes(snapshot)];
         _unreachableAtLastPlan = [.. input.Nodes.Where(node => !node.Reachable).Select(node => node.Name)];
         (_plannedTrigger, _pendingTrigger) = (GetReplanKey(_snapshot!), null);
+        // If two nodes report a VIP, the new ranking can make the other one count as its owner. The first node then needs a further plan.
+        if (input.Terms.Any(term => _snapshot!.TermOf(term.Key) != term.Value))
+            _plannedTrigger = null;
     }
 
     private string GetReplanKey(ClusterSnapshot snapshot) =>
