@@ -29,3 +29,18 @@ jobs:
         with:
           name: test-results
           path: artifacts/test-results
+
+  fuzz:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          global-json-file: global.json
+      - run: ./ha bench fuzz --inputs 2000000 --seed "$(date +%Y%m%d)"
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: fuzz-inputs
+          path: fuzz-*

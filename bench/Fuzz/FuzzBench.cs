@@ -6,7 +6,7 @@ namespace HaActors.Bench.Fuzz;
 /// <summary><c>./ha bench fuzz</c>: fuzzes each parser in turn.</summary>
 internal sealed class FuzzBench(FuzzTarget[] targets, long inputs, int seed)
 {
-    public static readonly FuzzTarget[] All = [.. WireParsers.All, .. HttpParsers.All, .. TextParsers.All];
+    public static readonly FuzzTarget[] All = [.. NetworkParsers.All, .. TextParsers.All];
 
     /// <exception cref="BenchException">An option is wrong.</exception>
     public static FuzzBench Parse(string[] options)

@@ -105,7 +105,7 @@ internal static class WireParsers
     }
 
     /// <summary>Fixes the lengths and checksums of the IP header and the message.</summary>
-    private static int RepairFrame(Span<byte> buffer, int length)
+    public static int RepairFrame(Span<byte> buffer, int length)
     {
         if (!EthernetHeader.TryRead(buffer[..length], out var ethernet))
             return length;

@@ -8,7 +8,7 @@ public sealed class ParserFuzzTests
 {
     private const int Inputs = 50_000;
 
-    private static readonly FuzzTarget[] All = [.. WireParsers.All, .. HttpParsers.All];
+    private static readonly FuzzTarget[] All = [.. NetworkParsers.All];
 
     public static TheoryData<string> Names => [.. All.Select(target => target.Name)];
 

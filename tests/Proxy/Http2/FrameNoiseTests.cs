@@ -97,7 +97,7 @@ public sealed class FrameNoiseTests
         var stream = 1;
         for (var i = 0; i < Frames; i++)
         {
-            var type = (FrameType)random.Next(10);
+            var type = random.Next(6) == 0 ? FrameType.PriorityUpdate : (FrameType)random.Next(10);
             var flags = (FrameFlags)(random.Next(8) == 0 ? random.Next(256) : random.Next(2) + 4);
             var payload = new byte[random.Next(4) switch { 0 => 0, 1 => random.Next(64), 2 => 4, _ => random.Next(20_000) }];
             random.NextBytes(payload);
@@ -109,6 +109,7 @@ public sealed class FrameNoiseTests
                 FrameType.WindowUpdate when random.Next(10) > 0 => Http2TestPeer.Number((uint)random.Next(1, 100_000)),
                 FrameType.ResetStream when random.Next(10) > 0 => Http2TestPeer.Number((uint)random.Next(14)),
                 FrameType.Ping when random.Next(10) > 0 => new byte[8],
+                FrameType.PriorityUpdate when random.Next(10) > 0 => CreatePriorityUpdate(random, stream),
                 FrameType.Data => payload[..Math.Min(payload.Length, 16_384)],
                 _ => payload,
             };
@@ -116,6 +117,8 @@ public sealed class FrameNoiseTests
             if (random.Next(10) > 0 && type is FrameType.PushPromise or FrameType.GoAway or FrameType.Continuation)
                 continue;
             var at = type is FrameType.Settings or FrameType.Ping ? 0 : random.Next(4) == 0 ? random.Next(stream + 1) : stream;
+            if (type == FrameType.PriorityUpdate && random.Next(10) > 0)
+                at = 0;
             if (type == FrameType.Headers && random.Next(3) > 0 && !isServer)
                 at = stream += 2;
             var frame = Http2TestPeer.Frame(type, flags, at, payload);
@@ -123,6 +126,13 @@ public sealed class FrameNoiseTests
             socket.Send(frame.AsSpan(0, cut));
             socket.Send(frame.AsSpan(cut));
         }
+    }
+
+    /// <summary>The update is for a stream that is closed, open or not yet opened.</summary>
+    private static byte[] CreatePriorityUpdate(Random random, int lastStream)
+    {
+        byte[] value = [.. "u="u8, (byte)('0' + random.Next(10)), .. ", i=?0"u8];
+        return [.. Http2TestPeer.Number((uint)random.Next(lastStream + 6) | 1), .. value[..random.Next(value.Length + 1)]];
     }
 
     private static void RunServer(Socket listener, CancellationToken stop, Action<Socket, Random> serve)

@@ -1,0 +1,8 @@
+namespace HaActors.Bench.Fuzz;
+
+/// <summary>The fuzz targets of HaActors.Net and HaActors.Proxy.</summary>
+internal static class NetworkParsers
+{
+    public static IEnumerable<FuzzTarget> All =>
+        [.. WireParsers.All, .. PeerFrameParsers.All, .. HttpParsers.All, .. HeaderParsers.All, ControlStreamParser.Target];
+}
