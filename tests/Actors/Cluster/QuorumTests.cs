@@ -23,6 +23,31 @@ public sealed class QuorumTests
         Assert.Equal(mayPlan, PlanningPolicy.MayPlan(snapshot, waited: true));
     }
 
+    [Theory]
+    [InlineData(2, 1, false)]
+    [InlineData(2, 2, true)]
+    [InlineData(4, 2, false)]
+    [InlineData(4, 3, true)]
+    public void Exactly_half_of_the_members_elect_no_leader(int members, int votes, bool isElected)
+    {
+        var snapshot = Snapshots.Of(members);
+        for (var node = 2; node <= members; node++)
+            snapshot = Following(snapshot, $"h{node}", leader: node <= votes ? 1 : 2);
+
+        Assert.Equal(isElected, Quorum.FindLeader(snapshot) is not null);
+    }
+
+    [Theory]
+    [InlineData(1, ReachableShare.Minority)]
+    [InlineData(2, ReachableShare.Half)]
+    [InlineData(3, ReachableShare.Majority)]
+    internal void Majority_of_four_seeds_needs_three_reachable_nodes(int reachable, ReachableShare share)
+    {
+        var seeds = Snapshots.Of(4).View.Nodes.Values.Select(node => node.Endpoint);
+
+        Assert.Equal(share, Quorum.GetReachableShare(Snapshots.Of(reachable), [.. seeds]));
+    }
+
     [Fact]
     public void Plan_from_a_node_that_is_not_the_leader_is_rejected()
     {
