@@ -24,6 +24,13 @@ jobs:
           global-json-file: global.json
       - run: git config --global --add safe.directory "$PWD"
       - run: ./ha test full
+      - name: Promises on new seeds
+        run: HA_TEST_SEED=$((GITHUB_RUN_NUMBER * 1000)) ./ha test Host Proxy --filter 'FileSequence|StatusPromise|Starvation|SlowPage'
+        env:
+          HA_FILE_SEEDS: 160
+          HA_STATUS_SEEDS: 500
+          HA_PRIORITY_SEEDS: 500
+          HA_BALANCE_SEEDS: 50
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

@@ -47,6 +47,33 @@ public sealed class ReleaseChangesTests
         Assert.DoesNotMatch($"since 0.6: {change}", Check($"{entry}{unaffected} }}", "--since", "0.6"));
     }
 
+    [Theory]
+    [InlineData(Service + "protocol = mysql, role = single-writer, ", "check {}", "check.on-blocked-writer = keep", "backend x: a Galera")]
+    [InlineData(Service, "backend.server-defaults.on-marked-down = shutdown-sessions", "protocol = tcp", "backend x: .*maint")]
+    [InlineData(Site, "to = [\"a:80\", \"b:80\"]", "to = \"a:80\"", "x: least-busy")]
+    [InlineData(
+        "ha.sites.\"a.example.com\".respond = ok, ha.frontends.sites-https { accept-proxy = on, ",
+        "bind = \"127.0.0.1:8443\"",
+        "bind = \"*:8443\"",
+        "frontend sites-https: .*port 443")]
+    public void Change_since_07_is_named_only_for_what_it_affects(string entry, string affected, string unaffected, string change)
+    {
+        Assert.Matches($"since 0.7: {change}", Check($"{entry}{affected} }}", "--since", "0.7"));
+        Assert.DoesNotMatch($"since 0.7: {change}", Check($"{entry}{unaffected} }}", "--since", "0.7"));
+    }
+
+    [Theory]
+    [InlineData("0.6", true)]
+    [InlineData("0.7", false)]
+    public void Steps_of_every_later_release_are_listed_without_a_warning(string since, bool skipsRelease)
+    {
+        var output = Check(Site + "to = [\"a:80\", \"b:80\"] }", "--since", since);
+
+        Assert.Contains("changed since 0.7: x", output);
+        Assert.Equal(skipsRelease, output.Contains("changed since 0.6: x"));
+        Assert.DoesNotContain("upgrade all nodes", output);
+    }
+
     private static string Check(string text, params string[] options)
     {
         using var files = new TempFiles();

@@ -1,10 +1,11 @@
+using HaActors.Tests.Shared;
+
 namespace HaActors.Proxy.Tests.Scheduling;
 
-/// <summary>What priorities promise, on generated mixes of requests. HA_PRIORITY_SEEDS=N runs the first N seeds.</summary>
+/// <summary>What priorities promise, on generated mixes of requests. HA_PRIORITY_SEEDS=N runs N seeds.</summary>
 public sealed class StarvationTests
 {
-    private static readonly int[] Seeds =
-        [.. Enumerable.Range(0, int.TryParse(Environment.GetEnvironmentVariable("HA_PRIORITY_SEEDS"), out var count) ? count : 40)];
+    private static readonly int[] Seeds = [.. TestSeeds.List("HA_PRIORITY_SEEDS", 40)];
 
     [Fact]
     public void Responses_take_about_twice_as_long_at_most_beside_endless_urgent_requests()

@@ -5,15 +5,14 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Backends.Failover;
 
-/// <summary>What <c>least-busy</c> promises, on generated sites in virtual time. HA_BALANCE_SEEDS=N runs the first N seeds.</summary>
+/// <summary>What <c>least-busy</c> promises, on generated sites in virtual time. HA_BALANCE_SEEDS=N runs N seeds.</summary>
 [Trait("Tier", "Full")]
 public sealed class SlowPageTests
 {
     private const int Pages = 120, Long = 100_000;
     private const string Html = "Content-Type: text/html; charset=utf-8";
 
-    public static TheoryData<int> Seeds =>
-        [.. Enumerable.Range(0, int.TryParse(Environment.GetEnvironmentVariable("HA_BALANCE_SEEDS"), out var count) ? count : 6)];
+    public static TheoryData<int> Seeds => [.. TestSeeds.List("HA_BALANCE_SEEDS", 6)];
 
     [Theory]
     [MemberData(nameof(Seeds))]
