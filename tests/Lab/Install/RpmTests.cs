@@ -56,7 +56,7 @@ public sealed class RpmTests
         machine.Run("haactors check && systemctl enable --now haactors firewalld");
 
         OpenFirewall(machine);
-        Assert.Contains("skips a release", InstallAs($"{release.Major}.{release.Minor + 2}.0+1", rpm, machine));
+        Assert.Contains("skips a release", InstallAs($"{release.Major}.{release.Minor + 3}.0+1", rpm, machine));
         Upgrade(rpm, machine);
         Remove(machine);
     }
