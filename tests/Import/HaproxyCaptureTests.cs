@@ -26,6 +26,7 @@ public sealed class HaproxyCaptureTests
 
     [Theory]
     [InlineData("", "%bi:%bp %{+Q}[fhdr(X-Team)]")]
+    [InlineData("capture request header Authorization len 9", "%bi:%bp -")]
     [InlineData("http-request capture src len 9", "%bi:%bp -")]
     public void Log_format_reads_a_captured_header_whose_number_is_known(string earlier, string expected)
     {

@@ -24,7 +24,7 @@ internal sealed record HaproxySource(ImmutableArray<HaproxySection> Sections, Li
 
         // Several files may have a section global or defaults, so only their lines tell them apart.
         var isHead = statements.ToLookup(HaproxySection.StartsSection, TextOf);
-        var isCopied = !isHead[false].Any() || isHead[false].Any(Lines.Contains);
+        var isCopied = !isHead[false].Any() || (isHead[true].All(Lines.Contains) && isHead[false].Any(Lines.Contains));
         return (isCopied ? [] : [.. isHead[true]], isCopied);
     }
 

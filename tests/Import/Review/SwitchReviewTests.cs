@@ -54,6 +54,7 @@ public sealed class SwitchReviewTests : IDisposable
     [InlineData("use_backend missing if { path /a }", "--haproxy")]
     [InlineData("http-response set-header A b unless { path /a }", "clients do not get")]
     [InlineData("cookie S insert\nforce-persist if { path /a }", "another server")]
+    [InlineData("http-request del-header Upgrade", "no equivalent")]
     [InlineData("future-keyword", "no equivalent")]
     [InlineData("source 10.0.10.9", "another source address")]
     [InlineData("stick on req.rdp_cookie(mstshash)", "another server")]
@@ -67,6 +68,17 @@ public sealed class SwitchReviewTests : IDisposable
     [InlineData("bind 10.0.10.77:81 transparent", "no equivalent")]
     public void Loss_blocks_and_has_a_way_on(string line, string expected) =>
         Assert.Contains(expected, string.Concat(Assert.Single(Review(Instance(""), Web + line).Blockers).Format().Skip(1)));
+
+    [Theory]
+    [InlineData("a", 1)]
+    [InlineData("Other", 0)]
+    public void Late_rule_of_a_backend_blocks_if_its_frontend_changes_the_same_header(string header, int blockers)
+    {
+        var lines = "http-response set-header A 1\nuse_backend late if { path /a }\n"
+            + $"backend late\nmode http\nserver a 10.0.10.4:80\nhttp-after-response set-header {header} 2";
+
+        Assert.Equal(blockers, Review(null, Web + lines).Blockers.Count);
+    }
 
     [Theory]
     [InlineData("timeout client-fin 1s\noption httpclose\noption http-ignore-probes\nglobal\nnoreuseport")]

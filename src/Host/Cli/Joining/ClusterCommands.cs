@@ -104,9 +104,7 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
         };
         return WithAction(command, async parsed =>
         {
-            var reader = new HaConfigReader(Interfaces.ReadLocal(), Environment.MachineName);
-            var own = reader.ReadFile(ConfigOf(parsed), revision: 1);
-            var node = new LocalNode((own.Settings ?? reader.ReadMachine(own.Own))?.Admin.Pbm.Socket ?? LocalNode.DefaultSocket);
+            var node = FindLocalNode(ConfigOf(parsed));
             var keyboard = Console.IsInputRedirected ? null : Console.In;
             var consent = new EditConsent(parsed.GetValue(allowRemoval) || keyboard is not null, parsed.GetValue(allowMinority));
             var target = (parsed.GetValue(file), parsed.GetValue(local)) switch
@@ -138,5 +136,13 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
             }
         });
         return command;
+    }
+
+    private static LocalNode FindLocalNode(string config)
+    {
+        using var variables = ServiceEnvironment.Borrow(config, TextWriter.Null);
+        var reader = new HaConfigReader(Interfaces.ReadLocal(), Environment.MachineName);
+        var own = reader.ReadFile(config, revision: 1);
+        return new LocalNode((own.Settings ?? reader.ReadMachine(own.Own))?.Admin.Pbm.Socket ?? LocalNode.DefaultSocket);
     }
 }

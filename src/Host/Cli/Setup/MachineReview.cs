@@ -1,5 +1,4 @@
 using HaActors.Config;
-using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Preflight;
 using HaActors.Import;

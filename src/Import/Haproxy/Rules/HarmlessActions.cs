@@ -18,6 +18,8 @@ internal static class HarmlessActions
         ["disable-l7-retry" or "wait-for-body", ..] => true,
         ["del-header", var name, ..] when IsHost(name) =>
             section.LinesOf("http-request").Any(line => line[1] is "add-header" or "set-header" && IsHost(line[2])),
+        // This rule forbids tunnels.
+        ["del-header", var name, ..] when name.Equals("Upgrade", StringComparison.OrdinalIgnoreCase) => false,
         ["set-header" or "add-header" or "del-header", var name, ..] =>
             HttpNames.IsFramingHeader(name) || TimingHeaders.Contains(name, StringComparer.OrdinalIgnoreCase),
         [var word, ..] when word.Split('(')[0] is "set-var" or "set-var-fmt" or "unset-var" =>

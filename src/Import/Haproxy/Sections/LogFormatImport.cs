@@ -38,7 +38,8 @@ internal static partial class LogFormatImport
                 return UnknownFlagPattern().Replace(variable.Value, "");
             }
 
-            if (headers.TryGetValue(name, out var header))
+            // HAProxy logs only the first bytes of a captured credential.
+            if (headers.TryGetValue(name, out var header) && !CredentialPattern().IsMatch(header))
             {
                 warnings.AddCosmetic(line, $"log-format {variable.Value}", "the header is truncated to 256 bytes, not to len.");
                 return UnknownFlagPattern().Replace(variable.Value.Replace(name, $"[fhdr({header})]"), "");
@@ -57,6 +58,9 @@ internal static partial class LogFormatImport
         .Where(line => section.IsHttp && line.Words.Take(3).Contains("capture") && line[1] is not ("response" or "cookie"))
         .TakeWhile(line => line.Words is ["capture", "request", "header", _, ..]).Take(MaxHeaders)
         .Index().ToDictionary(each => $"[capture.req.hdr({each.Index})]", each => each.Item[3]);
+
+    [GeneratedRegex("auth|cookie|token|key|secret|pass|session|jwt", RegexOptions.IgnoreCase)]
+    private static partial Regex CredentialPattern();
 
     [GeneratedRegex(@"%(?:\{[^}]*\})?(%|[A-Za-z]+|\[[^\]]*\])")]
     private static partial Regex VariablePattern();

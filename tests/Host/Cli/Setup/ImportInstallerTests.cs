@@ -116,6 +116,7 @@ public sealed class ImportInstallerTests : IDisposable
     [Theory]
     [InlineData("listen other\nbind *:81", 1, 0)]
     [InlineData("global\nmaxconn 5", 1, 0)]
+    [InlineData("defaults shared\ntimeout client 9s\noption forwardfor", 1, 0)]
     [InlineData("# empty", 0, 0)]
     [InlineData(Haproxy + "source 10.0.0.9", 0, 0)]
     [InlineData("listen renamed\nbind *:80", 0, 0)]
