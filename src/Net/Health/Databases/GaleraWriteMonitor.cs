@@ -64,12 +64,17 @@ internal sealed class GaleraWriteMonitor(TimeProvider time)
 
     private void CountWaitingWrites(GaleraCounters before, GaleraCounters now, bool mayBeNewLock)
     {
-        var started = Math.Max(now.StartedWrites - before.StartedWrites, now.StartedCommits - before.StartedCommits);
+        var writes = now.StartedWrites - before.StartedWrites;
+        // A write that was running at the last probe must not count again when its commit starts.
+        var started = Math.Max(_waitingWrites + writes, now.StartedCommits - before.StartedCommits);
         var finished = now.LastCommitted - before.LastCommitted;
         // A commit may end several writes. If the donor has just shown that it commits, any finished statement counts as one of them.
         if (!mayBeNewLock && finished > 0)
             finished = Math.Max(finished, now.FinishedStatements - before.FinishedStatements);
         _idleThreads = Math.Min(_idleThreads, now.RunningThreads);
-        _waitingWrites = Math.Max(0, Math.Min(_waitingWrites + started - finished, now.RunningThreads - _idleThreads));
+        var unfinished = Math.Min(started - finished, now.RunningThreads - _idleThreads);
+        // The status is not atomic: it may show a commit, and the start of that write only to the next probe.
+        var early = writes > 0 ? _waitingWrites + writes - (now.LastCommitted - before.LastCommitted) : 0;
+        _waitingWrites = unfinished > 0 ? unfinished : Math.Min(0, early);
     }
 }

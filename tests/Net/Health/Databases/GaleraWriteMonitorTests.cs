@@ -29,6 +29,8 @@ public sealed class GaleraWriteMonitorTests
     [InlineData("lock", "")]
     [InlineData("commit lock select select", "")]
     [InlineData("transaction, lock select", "")]
+    [InlineData("wait, finish commit lock select", "")]
+    [InlineData("commit select finish, wait give-up lock select", "")]
     [InlineData("", "lock wait, , , , , , unlock")]
     [InlineData("wait", "")]
     [InlineData("desync select, transaction", "no-change")]
@@ -73,6 +75,7 @@ public sealed class GaleraWriteMonitorTests
             "select" => "Threads_running",
             "wait" => "Com_update Threads_running",
             "wait-at-commit" => "wsrep_replicated Threads_running",
+            "finish" => $"-Threads_running Handler_update Handler_commit {commit}",
             "give-up" => "-Threads_running",
             "commit" => $"{update} {commit}",
             "transaction" => $"{update} {update} Handler_commit {commit}",
