@@ -1,4 +1,5 @@
 using HaActors.Net.Redundancy.Runtime.Addresses;
+using HaActors.Net.Redundancy.Runtime.Heartbeats;
 using HaActors.Net.Redundancy.Runtime.Timing;
 
 namespace HaActors.Net.Redundancy.Runtime;
@@ -47,7 +48,7 @@ internal sealed class LinkOutageMonitor(VipTable vips, VipStepper stepper, Annou
         if (!machine.Outage.AwaitsOwner || machine.State.FastTakeoverReason != FastTakeoverReason.None)
             return false;
         // Only a gateway is sure to show when the port opens. Without one, the clients may be waiting for an announcement.
-        var isBlocked = machine.Link.Gateways.Length > 0 && now < machine.Outage.BlockedUntil;
+        var isBlocked = IsolationDetector.CanProbeGateway(machine.Link) && now < machine.Outage.BlockedUntil;
         if (machine.Outage.ReconnectedAt is null && !isBlocked)
             return false;
         vips.Timers.Start(machine.Slot, RedundancyTimer.MasterDown, now + RetryInterval);

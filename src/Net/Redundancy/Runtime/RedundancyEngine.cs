@@ -250,7 +250,18 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 
     void IBackgroundWork.FindNeighbours(VipMachine machine) => _links.FindNeighbours(machine);
 
-    void IBackgroundWork.FindProbeTargets(EngineLink link) => _notifier.Post(() => _links.FindProbeTargets(link));
+    // With a large routing table, a lookup can take longer than an isolated node's round of probes.
+    void IBackgroundWork.FindProbeTargets(EngineLink link)
+    {
+        if (link.Isolation.IsLookupQueued)
+            return;
+        link.Isolation.IsLookupQueued = true;
+        _notifier.Post(() =>
+        {
+            link.Isolation.IsLookupQueued = false;
+            _links.FindProbeTargets(link);
+        });
+    }
 
     void IBackgroundWork.FindGateways(EngineLink link) => _notifier.Post(() => _links.FindGateways(link));
 

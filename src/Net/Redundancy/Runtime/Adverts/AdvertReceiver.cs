@@ -177,7 +177,7 @@ internal sealed class AdvertReceiver(VipStepper stepper, Notifier notifier)
         if (machine.LastAdvertAt < machine.Since || now - machine.LastAdvertAt > Ticks.PerSecond)
             machine.ContestedSince = now;
         (machine.LastAdvertAt, machine.LastAdvertSource) = (now, advert.Source);
-        if (advert.Priority > OwnerPriority.Deaf)
+        if (advert.Priority > OwnerPriority.Deaf + Math.Max(0, machine.TrackWeight))
             machine.LastHealthyAdvertAt = now;
         stepper.Step(machine, advert);
 

@@ -88,6 +88,8 @@ internal sealed class IsolationDetector(VipTable vips, HostProber prober, PeerEv
         return false;
     }
 
+    public static bool CanProbeGateway(EngineLink link) => FindTarget(link, link.Gateways) is not null;
+
     /// <summary>Returns the host that replied last. After a round without a reply, returns the next one.</summary>
     private static NeighbourEntry? FindTarget(EngineLink link, NeighbourEntry[] hosts)
     {

@@ -31,6 +31,9 @@ internal sealed class LinkIsolation
     /// <summary>The hosts that this node recently communicated with, gateways first.</summary>
     public NeighbourEntry[] Neighbours { get; set; } = [];
 
+    /// <summary>True while the notifier thread has a lookup of <see cref="Neighbours"/> in its queue.</summary>
+    public bool IsLookupQueued { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The host that the last round has probed.</summary>
     public NeighbourEntry Target { get; set; }
 
