@@ -18,7 +18,7 @@ internal sealed class ChangesSince07(ConfigResult read) : ReleaseChanges("0.7", 
             "a Galera writer that a backup blocks is replaced; dump with --single-transaction, or set check.on-blocked-writer = keep"),
         new(
             Backends(backend => backend.Servers.Append(backend.ServerDefaults).Any(server => server.Health.ShutdownSessions)),
-            "with on-marked-down = shutdown-sessions, maint now closes the server's sessions; drain it to keep them"),
+            "with on-marked-down = shutdown-sessions, maint and disabled now close the server's sessions; drain it to keep them"),
         new(Frontends(IsBehindPassthrough), "redirects to HTTPS now lead to port 443 instead of the port of this loopback bind"),
         new(
             Backends(backend => backend is { Balance: BalanceAlgorithm.LeastBusy, Servers.Length: > 1 }),

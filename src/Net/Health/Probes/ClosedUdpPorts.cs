@@ -9,8 +9,10 @@ namespace HaActors.Net.Health.Probes;
 /// </summary>
 internal sealed class ClosedUdpPorts(TimeProvider time)
 {
+    private const int Burst = 6;
+
     // Half of the burst, because concurrent probes may not have recorded their errors yet.
-    private const int ManyPorts = 3;
+    private const int ManyPorts = Burst / 2;
 
     private static readonly TimeSpan ErrorInterval = TimeSpan.FromMilliseconds(1100);
 
@@ -53,12 +55,13 @@ internal sealed class ClosedUdpPorts(TimeProvider time)
             var turn = check.DownInter + ErrorInterval;
             closed.PlannedAt = time.GetTimestamp();
             var others = _ports.Values.Count(each => each != closed && time.GetElapsedTime(each.PlannedAt) < 2 * turn);
-            // With more ports, a restarted one would wait minutes for its turn. Such a host must do without the limit.
-            closed.TakesTurns = others < UdpProbeSettings.MaxPortsPerHost;
-            if (!closed.TakesTurns)
-                return UdpTest.Send;
             // Until the server is down, every check counts: a quick restart must not take it down.
             var isFalling = time.GetElapsedTime(closed.Since) < check.Fall * check.FastInter;
+            var fitsIntoBurst = isFalling && others == 0 && check.FastInter < ErrorInterval && check.Fall < Burst;
+            // With more ports, a restarted one would wait minutes for its turn. Such a host must do without the limit.
+            closed.TakesTurns = !fitsIntoBurst && others < UdpProbeSettings.MaxPortsPerHost;
+            if (!closed.TakesTurns)
+                return UdpTest.Send;
             var isDue = isFalling || closed.ConfirmedAt is not { } confirmed || time.GetElapsedTime(confirmed) >= others * turn;
             if (!isDue || HasRecentError)
                 return UdpTest.Skip;

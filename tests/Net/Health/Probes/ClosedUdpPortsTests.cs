@@ -58,6 +58,17 @@ public sealed class ClosedUdpPortsTests
         Assert.False(closed.Contains(7));
     }
 
+    [Fact]
+    public void One_error_fails_only_one_of_a_ports_fast_checks()
+    {
+        var closed = new ClosedUdpPorts(new ManualClock());
+        closed.OnUnreachable(7);
+
+        Assert.Equal(UdpTest.Send, closed.Plan(7, Check with { FastInter = TimeSpan.FromMilliseconds(200) }));
+        closed.OnSilent(7);
+        Assert.False(closed.Contains(7));
+    }
+
     private sealed class Port(int number, int phase)
     {
         public int Number => number;
