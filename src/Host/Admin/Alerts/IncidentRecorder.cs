@@ -124,11 +124,19 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
         return Pack(Describe(entry, seen.Cause, spans), spans);
     }
 
+    /// <summary>Either this node's clock is wrong or that of the entry was, so its spans must stay.</summary>
+    private static Incident CloseAtLastKnownTime(Incident entry)
+    {
+        var end = entry.Spans.Select(span => Math.Max(span.Start, span.End)).Append(entry.Start).Max() + 1;
+        var spans = entry.Spans.Select(span => span with { End = span.End == 0 ? end : span.End, AwaitsSuccess = false });
+        return entry with { IsOpen = false, End = end, Spans = [.. spans], Probed = [] };
+    }
+
     /// <summary>Returns the changed entries.</summary>
     private Incident[] Review(Incident entry, IEnumerable<Incident> ofKey)
     {
         if (IsInFuture(entry))
-            return entry.IsOpen ? [entry with { IsOpen = false, End = entry.Start + 1, Spans = [], Probed = [] }] : [];
+            return entry.IsOpen ? [CloseAtLastKnownTime(entry)] : [];
 
         var cause = entry.IsOpen ? _seen.GetValueOrDefault(KeyOf(entry))?.Cause : null;
         var evidence = new OutageEvidence(_status, entry.Key, cause);

@@ -35,4 +35,19 @@ public sealed class IncidentWitnessTests
 
         Assert.Equal(isRecorded, table.Read().Any(entry => entry.Kind == IncidentKind.Outage));
     }
+
+    [Fact]
+    public void Node_whose_clock_is_behind_keeps_the_downtime_of_an_open_incident()
+    {
+        var status = new VirtualNode(1).Run(10).Status;
+        var table = new IncidentTable(new ManualClock { Start = DateTimeOffset.UnixEpoch.AddYears(56) });
+        var start = table.Now + 3_600_000;
+        var ended = new IncidentSpan("shop", start, start + 20_000);
+        table.Write(new Incident(IncidentKind.Outage, "server a", "h2", start, "") { IsOpen = true, Spans = [ended] });
+
+        new IncidentRecorder("h1", table).Update(status, AlertView.From(status), TimeSpan.FromSeconds(30));
+
+        var kept = Assert.Single(table.Read(), entry => entry is { Kind: IncidentKind.Outage, IsOpen: false });
+        Assert.Equal(ended, Assert.Single(kept.Spans));
+    }
 }
