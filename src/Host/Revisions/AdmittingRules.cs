@@ -14,22 +14,27 @@ internal static partial class AdmittingRules
     {
         var acls = values.Where(value => value.Path.Contains(Acls, StringComparison.Ordinal))
             .ToLookup(value => value.Path.Split(Acls)[^1].Split('[')[0]);
-        return from rule in values
-               where RuleKey().IsMatch(rule.Path)
-               let words = RuleTokenizer.Scan(rule.Value)
-               from test in ListTests(rule.Path, words[RuleTokenizer.FindCondition(words)..], acls)
-               from list in ListFiles(test.Words)
-               where Admits(words, test)
-               select (test.Key, list.Name, list.Kind);
+        var uses = (from rule in values
+                    where RuleKey().IsMatch(rule.Path)
+                    let words = RuleTokenizer.Scan(rule.Value)
+                    from test in ListTests(rule.Path, words[RuleTokenizer.FindCondition(words)..], acls)
+                    from list in ListFiles(test.Words)
+                    select (Test: test, list.Name, list.Kind, Action: words[0].Value, Admits: Admits(words, test))).ToList();
+        var blockLists = uses.Where(use => use is { Action: "deny" or "reject", Admits: false }).Select(use => use.Name)
+            .Concat(values.Where(value => BlockListKey().IsMatch(value.Path)).Select(value => value.Value)).ToHashSet();
+        return from use in uses
+               let mayAdmit = !RequestProperty().IsMatch(use.Test.Words[0]) && !blockLists.Contains(use.Name)
+               where use.Admits ?? mayAdmit
+               select (use.Test.Key, use.Name, use.Kind);
     }
 
-    /// <summary>Where the action does not show whether it admits, as with <c>use-backend</c>, any list of clients may.</summary>
-    private static bool Admits(Match[] rule, Test test) => rule[0].Value.Replace('_', '-') switch
+    /// <summary>Null if the action does not show it, as with <c>use-backend</c>.</summary>
+    private static bool? Admits(Match[] rule, Test test) => rule[0].Value.Replace('_', '-') switch
     {
         "allow" or "accept" => !test.IsNegated,
         "deny" or "reject" or "basic-auth" or "forward-auth" or "redirect" or "track-src" => test.IsNegated,
         "return" when !rule[1].Value.StartsWith('2') => test.IsNegated,
-        _ => !RequestProperty().IsMatch(test.Words[0]),
+        _ => null,
     };
 
     /// <param name="words">The condition, from its <c>if</c> or <c>unless</c>.</param>
@@ -90,6 +95,9 @@ internal static partial class AdmittingRules
 
     [GeneratedRegex(@"\.(connection-)?rules(\[\d+\])?\z")]
     private static partial Regex RuleKey();
+
+    [GeneratedRegex(@"\.(deny|banned)(\[\d+\])?\z")]
+    private static partial Regex BlockListKey();
 
     [GeneratedRegex(@"^.*?(?=\.(paths\.|(backend\.|frontend\.)?(acls\.|(connection-)?rules\b)))")]
     private static partial Regex Owner();

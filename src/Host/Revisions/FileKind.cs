@@ -51,9 +51,9 @@ internal static partial class FileKinds
             return ClassifyInRule(value.Value, name);
         if (key == "password-file" || value.Path.StartsWith("ha.userlists.", StringComparison.Ordinal))
             return FileKind.Passwords;
-        if (key is "allow" or "allowed")
+        if (key is "allow" or "allowed" or "trusted-proxies")
             return FileKind.AllowList;
-        return key is "deny" or "banned" or "trusted-proxies" ? FileKind.List : FileKind.Opaque;
+        return key is "deny" or "banned" ? FileKind.List : FileKind.Opaque;
     }
 
     private static FileKind ClassifyInRule(string rule, string name)

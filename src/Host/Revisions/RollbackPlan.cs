@@ -37,9 +37,8 @@ internal sealed record RollbackPlan(ConfigBundle? Bundle, IReadOnlyList<string> 
             .Where(file => Covers(earlier, old, file.Key) && !AreEqual(old.GetValueOrDefault(file.Key), file.Value)).ToDictionary();
         var next = earlier.WithFiles(kept);
         var head = store.Versions.TryRead(history.Head.Bundle);
-        // A deployment can change the text and delete a user at once. If the text is the same, the operator means the files.
-        var undoesText = head?.HasSameText(earlier) != true
-            && history.Revisions.Any(later => later.Number > target.Number && later is { TextId: null, IsRollback: false });
+        // A deployment can change the text and delete a user at once.
+        var undoesText = history.Revisions.Any(later => later.Number > target.Number && later is { TextId: null, IsRollback: false });
         List<string> deleted = [];
         if (choice == RollbackFiles.Default && undoesText)
             next = RemoveDeletedUsers(store, next, target, deleted);

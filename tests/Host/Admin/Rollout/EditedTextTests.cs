@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using HaActors.Config;
+using HaActors.Config.Syntax;
 using HaActors.Host.Revisions;
 
 namespace HaActors.Host.Tests.Admin.Rollout;
@@ -58,6 +59,34 @@ public sealed class EditedTextTests : IDisposable
         Assert.Equal([expected, expected], _cluster.Weights);
         Assert.Contains(Line, H1.Coordinator.Export());
         Assert.Equal(2, _cluster.Progress.Count(line => line.Contains(Variable)));
+    }
+
+    [Theory]
+    [InlineData(1, "5", "6")]
+    [InlineData(2, "5", "6")]
+    [InlineData(2, "7", "7")]
+    public async Task Edit_restores_no_value_of_a_revision_from_07(int oldRevisions, string value, string expected)
+    {
+        Environment.SetEnvironmentVariable(Variable, "5");
+        await EditAsync(text => text + $"{Weight} = ${{{Variable}}}\n");
+        Environment.SetEnvironmentVariable(Variable, "6");
+        await EditAsync(text => text);
+        using var store = RevisionStore.Open(_cluster.Files.Folder, "upgraded");
+        store.Save(H1.History with { Revisions = [.. H1.History.Revisions.Select(Copy)] });
+        Environment.SetEnvironmentVariable(Variable, value);
+
+        var export = ExportedText.Write(H1.Reloader.Loaded, store);
+        var chosen = TextVariables.Choose(ConfigLoader.FromText("", export), ExportedText.Find(export)!, store, _ => { });
+
+        Assert.Equal(expected, WrittenValue.FromTree(ConfigTree.Parse(chosen, [])!).Single(each => each.Path == Weight).Value);
+
+        Revision Copy(Revision revision)
+        {
+            var bundle = H1.Agent.Follower.Store.ReadBundle(revision.Bundle)!;
+            var encoded = RevisionJson.Encode(revision.Number <= oldRevisions ? bundle with { Variables = null } : bundle);
+            store.AddBundle(encoded);
+            return revision with { Bundle = ConfigBundle.IdOf(encoded) };
+        }
     }
 
     private async Task EditAsync(Func<string, string> edit)

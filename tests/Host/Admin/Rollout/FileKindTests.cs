@@ -36,6 +36,15 @@ public sealed class FileKindTests : IDisposable
     [InlineData(Site + ", backend.acls.a = \"src ::1\", rules = [\"allow if a\"] }, ha.frontends.www.acls.a = \"src -f FILE\"", false)]
     public Task List_in_an_acl_admits_by_the_rules_that_use_it(string keys, bool admits) => AssertKindAsync(keys, admits);
 
+    [Theory]
+    [InlineData("ha.frontends.www.rules = [\"set-header X-Bad 1 if { src -f FILE }\", \"deny if { src -f FILE }\"]", false)]
+    [InlineData("ha.frontends.www.rules = [\"use-backend app if { src -f FILE }\"], ha.clients.banned = [\"FILE\"]", false)]
+    [InlineData("ha.frontends.www.rules = [\"allow if { src -f FILE } { path /a }\", \"deny if { src -f FILE }\"]", true)]
+    public Task Block_list_admits_only_by_a_rule_that_clearly_does(string keys, bool admits) => AssertKindAsync(keys, admits);
+
+    [Fact]
+    public Task List_of_trusted_proxies_admits() => AssertKindAsync("ha.clients.trusted-proxies = [\"FILE\"]", admits: true);
+
     private async Task AssertKindAsync(string keys, bool admits)
     {
         var file = _cluster.Files.Write("list", "10.0.0.1 #office");

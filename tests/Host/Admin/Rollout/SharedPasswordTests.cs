@@ -185,6 +185,18 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
     }
 
     [Fact]
+    public async Task Repeated_rollback_still_leaves_a_deleted_user_out()
+    {
+        Write("alice");
+        Assert.True((await _cluster.ApplyAsync(3, Line)).Ok);
+        Assert.True((await H1.Coordinator.RollBackAsync(1, _cluster.Options)).Ok);
+
+        Assert.True((await H3.Coordinator.RollBackAsync(1, _cluster.Options)).Ok);
+
+        Assert.Equal("alice", Users);
+    }
+
+    [Fact]
     public async Task Rollback_keeps_a_file_whose_revision_was_pruned_and_whose_key_was_removed()
     {
         await PublishAsync("alice");
