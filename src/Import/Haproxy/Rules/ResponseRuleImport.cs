@@ -9,18 +9,6 @@ internal static class ResponseRuleImport
     public static List<ImportedRule> Read(HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings) =>
         [.. Read("http-response", section, facts, backend, warnings), .. Read("http-after-response", section, facts, backend, warnings)];
 
-    /// <summary>HAProxy runs a backend's late rules after the frontend's <c>http-response</c>. The proxy runs them before it.</summary>
-    public static void ReportChangedOrder(HaproxySection backend, IEnumerable<HaproxySection> frontends, ImportWarnings warnings)
-    {
-        var headers = frontends.Where(frontend => frontend.Title != backend.Title).SelectMany(frontend => frontend.LinesOf("http-response"))
-            .Where(ChangesHeader).Select(line => line[2]).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        foreach (var line in backend.LinesOf("http-after-response").Where(line => ChangesHeader(line) && headers.Contains(line[2])))
-            warnings.AddLoss(line, $"runs before the frontend's rule for {line[2]}, not after it. Move it to the frontend.");
-    }
-
-    private static bool ChangesHeader(Statement line) =>
-        line[1] is "set-header" or "add-header" or "del-header" or "replace-header" or "replace-value";
-
     private static List<ImportedRule> Read(
         string keyword, HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings)
     {

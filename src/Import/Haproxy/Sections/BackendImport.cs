@@ -96,7 +96,6 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
 
         HttpSectionImport.Write(
             block, section, [.. rules.Rules, .. lastRules], ResponseRuleImport.Read(section, facts, section.Name, _warnings), file);
-        ResponseRuleImport.ReportChangedOrder(section, file.FrontendsOf(section), _warnings);
         // Without servers, HAProxy responds with 503.
         if (isEmpty && !block.Has("rules"))
             block.SetList("rules", ["deny 503"]);
