@@ -90,7 +90,7 @@ internal static class Rows
         }
     }
 
-    private static string HeadingOf(PropertyInfo column) =>
+    internal static string HeadingOf(PropertyInfo column) =>
         column.GetCustomAttribute<DisplayNameAttribute>()?.DisplayName ?? JsonNamingPolicy.CamelCase.ConvertName(column.Name);
 
     /// <summary>Pads each column to the width of its widest cell.</summary>

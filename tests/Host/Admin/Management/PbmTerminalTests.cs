@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Text.Json;
 using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Commands;
 using HaActors.Net.Common;
@@ -62,7 +61,7 @@ public sealed class PbmTerminalTests
 
         Assert.Contains(typeof(AdminMessages.VipRow), rows);
         Assert.All(rows, row => Assert.Empty(row.GetCustomAttribute<BriefColumnsAttribute>()!.Names.Replace("?", "").Split(' ')
-            .Except(row.GetProperties().Select(property => JsonNamingPolicy.CamelCase.ConvertName(property.Name)))));
+            .Except(row.GetProperties().Select(Rows.HeadingOf))));
     }
 
     [Fact]
