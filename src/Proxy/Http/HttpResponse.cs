@@ -248,7 +248,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
 
     private void SendLocal(ReadOnlySpan<byte> head, ReadOnlySpan<byte> body, ReadOnlyMemory<byte> content)
     {
-        if (request.Context is { } context && OwnResponseRules.Exist(context))
+        if (request.Context is { HasBegun: true } context && OwnResponseRules.Exist(context))
             DeliverLocal(OwnResponseRules.Apply(context, head, Loop.Messages.Response, stackalloc byte[MaxOwnHead]), body, content);
         else
             DeliverLocal(head, body, content);

@@ -35,6 +35,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public IPipelineClient Client { get; private set; } = null!;
 
+    /// <summary>False if the request was refused before <see cref="Begin"/>. It then has neither a client nor a frontend.</summary>
+    public bool HasBegun => Client is not null;
+
     public LoopFrontend Frontend { get; private set; } = null!;
 
     /// <summary>The frontend's settings when the request began.</summary>
