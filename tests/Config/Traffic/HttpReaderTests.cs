@@ -88,10 +88,10 @@ public sealed class HttpReaderTests
     [InlineData("use-backend app", "UseBackend { Backend = app }")]
     [InlineData("deny", "Deny { Status = 403 }")]
     [InlineData("deny 429", "Deny { Status = 429 }")]
-    [InlineData("return 200 text/plain 'a b'", "Return { Status = 200, ContentType = text/plain, Body = a b, Fields =  }")]
+    [InlineData("return 200 text/plain 'a b'", "Return { Status = 200, ContentType = text/plain, Body = a b, Fields = , Template =  }")]
     [InlineData(
         "return 200 text/plain '%[src] 100%' hdr X %[x]",
-        "Return { Status = 200, ContentType = text/plain, Body = %[src] 100%, Fields = X: %[x]\r\n }")]
+        "Return { Status = 200, ContentType = text/plain, Body = %[src] 100%, Fields = X: %[x]\r\n, Template =  }")]
     [InlineData("redirect scheme https code 301", "Redirect { Code = 301, Location = https://%[host]%[uri] }")]
     [InlineData("redirect prefix https://x", "Redirect { Code = 302, Location = https://x%[uri] }")]
     [InlineData("redirect location /x%[query]", "Redirect { Code = 302, Location = /x%[query] }")]

@@ -31,6 +31,7 @@ internal sealed class ClusterUpgradeSite(ITestOutputHelper log) : IDisposable
         {
             node.Programs = Directory.CreateDirectory($"{_folder}/{node.Name}").FullName;
             Link(node.Name, Path.Combine(earlier ?? $"{_folder}/old", "haactors"));
+            File.CreateSymbolicLink($"{node.Programs}/pbm", Programs.Find("pbm"));
         }
 
         LabSite.AppendSharedConfig($"{ClusterUpgradeTraffic.Settings}\n{settings}");
