@@ -77,12 +77,21 @@ public sealed class FrameNoiseTests
             });
         }
 
-        await stop.CancelAsync();
-        await server;
-        ProxyFixture.WaitUntil(() => plane.Plane.GetHeldResources() == (0, 0), "all memory is given back");
+        await StopServerAsync(plane, stop, server);
         var client = plane.Connect();
         client.SendText(HttpProxyFixture.Get);
         Http2TestPeer.ForServer(plane.Accept()).Expect("HEADERS 1 end :method=GET :scheme=http :authority=a :path=/ te=trailers");
+    }
+
+    /// <summary>Leaves no request that could still connect, and no connection in the listener's queue.</summary>
+    private static async Task StopServerAsync(HttpProxyFixture plane, CancellationTokenSource stop, Task server)
+    {
+        ProxyFixture.WaitUntil(() => plane.Plane.ReadCounters().Frontends[0] is { Total: >= Connections, Sessions: 0 }, "all clients left");
+        await stop.CancelAsync();
+        await server;
+        while (plane.Listeners[0].Poll(TimeSpan.Zero, SelectMode.SelectRead))
+            plane.Listeners[0].Accept().Dispose();
+        ProxyFixture.WaitUntil(() => plane.Plane.GetHeldResources() == (0, 0), "all memory is given back");
     }
 
     private static void SendRandomFrames(Socket socket, Random random, bool isServer)
