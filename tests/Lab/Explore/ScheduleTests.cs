@@ -55,7 +55,9 @@ public sealed class ScheduleTests
     [InlineData(5)]
     public void Every_fault_kind_and_operator_setting_occurs_in_the_schedules_for_every_cluster_size(int nodes)
     {
-        var kinds = typeof(Fault).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Fault)) && !type.IsAbstract);
+        // Only the simulator generates these; see its OutageScheduleTests.
+        Type[] outages = [typeof(BlockedSwitchPort), typeof(SwitchRestart), typeof(PrivateOutage)];
+        var kinds = typeof(Fault).Assembly.GetTypes().Where(type => type.IsSubclassOf(typeof(Fault)) && !type.IsAbstract).Except(outages);
         var faults = Schedules.Where(schedule => schedule.Nodes == nodes).Select(ProviderSchedule.WithProvider)
             .SelectMany(schedule => schedule.Rounds).SelectMany(round => round.Steps, (_, step) => step.Fault).ToList();
 
