@@ -30,9 +30,10 @@ public sealed class LostOwnerTests
         using var idle = Connect(vip, HttpPort);
         using var other = Connect(vip, TcpPort);
         DropRetransmissions(isV6 ? [HttpPort] : [HttpPort, TcpPort]);
+        var mac = Programs.RunIn(successor.Name, "cat", "/sys/class/net/eth0/address").Output.Trim();
 
         LabNetwork.SetCable(owner.Name, plugged: false);
-        site.Await("the successor serves", () => site.Lab.VipsOn(successor).Count == 2);
+        site.Await("the client sends to the successor", () => Programs.RunIn(LabSite.Client, "ip", "neigh", "show", vip).Output.Contains(mac));
         other.Send(Request);
         web.Send(Request);
 
