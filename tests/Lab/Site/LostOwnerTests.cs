@@ -33,7 +33,8 @@ public sealed class LostOwnerTests
         var mac = Programs.RunIn(successor.Name, "cat", "/sys/class/net/eth0/address").Output.Trim();
 
         LabNetwork.SetCable(owner.Name, plugged: false);
-        site.Await("the client sends to the successor", () => Programs.RunIn(LabSite.Client, "ip", "neigh", "show", vip).Output.Contains(mac));
+        site.Await(
+            "the client sends to the successor", () => Programs.RunIn(LabSite.Client, "ip", "neigh", "show", vip).Output.Contains(mac));
         other.Send(Request);
         web.Send(Request);
 
