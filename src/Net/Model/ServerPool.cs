@@ -43,6 +43,9 @@ public sealed record ServerPool : BackendPolicy
     /// <summary>True if checks select servers by database role. A server that has left the pool may then work in another role.</summary>
     public bool SelectsByRole { get; init; }
 
+    /// <summary>True while new TCP sessions wait, each for at most <see cref="Checks.RoleSettings.WriterGap"/>.</summary>
+    public bool IsPaused { get; init; }
+
     /// <summary>
     /// Takes the state of the servers that a pool of a later configuration uses alike. The other servers keep their last state, and no
     /// server is added, because this pool's guards say nothing about it.
@@ -67,6 +70,7 @@ public sealed record ServerPool : BackendPolicy
             BoundOnly = [.. usable.ExceptBy(servers.Select(server => server.Name), server => server.Name)],
             Restarting = [.. Others(Restarting), .. Common(later.Restarting)],
             AwaitsRestart = AwaitsRestart || later.AwaitsRestart,
+            IsPaused = later.IsPaused,
             Unresponsive = [.. Unresponsive.Except(common.Keys), .. later.Unresponsive.Where(common.ContainsKey)],
         };
 
@@ -88,7 +92,7 @@ public sealed record ServerPool : BackendPolicy
     public bool Equals(ServerPool? other) =>
         base.Equals(other) && Servers.SequenceEqual(other.Servers) && BoundOnly.SequenceEqual(other.BoundOnly)
         && Unresponsive.SequenceEqual(other.Unresponsive) && Revision == other.Revision && Members.SequenceEqual(other.Members)
-        && Undecided.SequenceEqual(other.Undecided)
+        && Undecided.SequenceEqual(other.Undecided) && IsPaused == other.IsPaused
         && Restarting.SequenceEqual(other.Restarting) && AwaitsRestart == other.AwaitsRestart && SelectsByRole == other.SelectsByRole;
 
     public override int GetHashCode() => HashCode.Combine(Name, Servers.Length);

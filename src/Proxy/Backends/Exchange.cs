@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.FastCgi;
@@ -18,7 +19,7 @@ namespace HaActors.Proxy.Backends;
 /// <remarks>
 /// Transitions:
 /// <list type="bullet">
-/// <item>None, on AcquireServer: Connecting; Open if a connection is reused; Queued if all servers are full.</item>
+/// <item>None, on AcquireServer: Connecting; Open if a connection is reused; Queued if all servers are full; Pausing with the pool.</item>
 /// <item>Queued, on a free slot: as for AcquireServer.</item>
 /// <item>Connecting, once connected: Open, or first Settling if the server may be restarting.</item>
 /// <item>Connecting, Settling or Open, on TryAgain: as for AcquireServer, or Pausing before retrying the same server.</item>
@@ -350,6 +351,9 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
 
     private ReadOnlySpan<LoopServer> Tried => CollectionsMarshal.AsSpan(_tried);
 
+    private bool MustAwaitPool => reuse is null && Backend!.Settings is ServerPool { IsPaused: true }
+        && Loop.Now - Search.Assigned < RoleSettings.WriterGap.TotalMilliseconds;
+
     // A TLS handshake already shows that the application runs.
     private bool MustSettle =>
         reuse is not null && Failover is { RetriesConnections: true } && Server is { Tls: null } server
@@ -425,6 +429,13 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
 
         if (Search.Assigned < 0)
             Search.Assigned = Loop.Now;
+        if (MustAwaitPool)
+        {
+            State = ExchangeState.Pausing;
+            SetTimer(RequestFailover.HoldIntervalMilliseconds);
+            return;
+        }
+
         // A request that is sent for the last time must not meet a stale connection.
         forceNew |= IsResent && !server.UsesHttp2;
         Connection = forceNew ? null : reuse?.TryAcquire(server, this);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.ProxyFixture;
@@ -192,6 +193,21 @@ public sealed class RetryTests
         using var server = Accept(promoted);
         client.SendText("INSERT");
         server.Expect("INSERT");
+    }
+
+    [Fact]
+    [Trait("Tier", "Full")]
+    public void Paused_pool_delays_a_session_but_not_for_ever()
+    {
+        using var plane = new ProxyFixture(loops: 1);
+        using var writer = plane.Listen();
+        PoolServer successor = new("s2", (IPEndPoint)writer.LocalEndPoint!, 100);
+        plane.Plane.ReplacePool(new ServerPool("app", BalanceAlgorithm.RoundRobin, [successor]) { IsPaused = true });
+        using var client = plane.Connect();
+
+        using var server = Accept(writer);
+
+        Assert.InRange(Assert.Single(plane.Plane.ListSessions(new(), 1)).Age, RoleSettings.WriterGap, TimeSpan.MaxValue);
     }
 
     private static ServerPool UnreachablePool(int retries) =>

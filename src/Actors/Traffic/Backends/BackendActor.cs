@@ -249,6 +249,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         if (usesSlowServers)
             eligible = ReserveServers.AdmitSlowServers(_backend, eligible);
         var pool = ReserveServers.AddTo(PoolBuilder.Build(_backend, eligible, _node.Address), _backend, eligible);
+        if (_roles.RemainingGap is not null)
+            pool = pool with { IsPaused = true };
         var starting = _backend.IsDiscoveryPending || candidates.Exists(server => server.State == HealthState.Starting);
         var previous = _pool;
         // While startup has checked only one sample server, that server must not get all the clients.
@@ -275,7 +277,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         _pools.WhenApplied(() => _closer.CloseServersInMaintenance(candidates));
         CloseBackupSessions(previous, pool, changes.Where(change => !change.IsFirst).Select(change => change.Server.Name));
         changes.ForEach(change => OnServerStateChanged(change.Server, change.IsUp, change.IsFirst));
-        if (new[] { _changes.NextStep, _roles.RemainingWait, _closer.RemainingGrace }.Min() is { } step)
+        if (new[] { _changes.NextStep, _roles.RemainingWait, _roles.RemainingGap, _closer.RemainingGrace }.Min() is { } step)
             Timers.StartSingleTimer(nameof(UpdateNow), UpdateNow.Instance, step);
     }
 

@@ -29,6 +29,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     private Dictionary<string, PrimaryCandidate> _writers = [];
     private HashSet<string> _stalled = [];
     private bool _hasPeerWaitEnded;
+    private TimeSpan? _gapEndsAt;
 
     public PrimaryChoice Primary
     {
@@ -42,6 +43,9 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
 
     /// <inheritdoc cref="SharedWriters.RemainingWait"/>
     public TimeSpan? RemainingWait => _shared.RemainingWait;
+
+    /// <summary>The rest of the <see cref="RoleSettings.WriterGap"/>; null if new sessions need not wait.</summary>
+    public TimeSpan? RemainingGap { get; private set; }
 
     public static DatabaseRole? RoleOf(BackendSettings backend, ServerSettings server) => backend.RoleOf(server)?.Required;
 
@@ -87,6 +91,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
         var before = Primary with { AwaitsPeers = !_hasPeerWaitEnded };
         var now = services.Time.GetUtcNow();
         Primary = _shared.TakeTurns ? before.TakeTurns(candidates, now) : before.Next(candidates, now);
+        UpdateGap(before.Latest);
         if (before.Server is { } former && Primary.HasReplaced(former) && MayFinishTransactions(former))
         {
             log.Info(
@@ -138,6 +143,14 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     public void Dispose() => _warnings.Dispose();
 
     private static bool MayBePrimary(BackendSettings backend, ServerSettings server) => RoleOf(backend, server) == DatabaseRole.Primary;
+
+    private void UpdateGap(string? former)
+    {
+        var now = services.Time.GetElapsedTime(_startedAt);
+        if (former is not null && former != Primary.Latest && _shared.WasLocked(former))
+            _gapEndsAt = now + RoleSettings.WriterGap;
+        RemainingGap = now < _gapEndsAt ? _gapEndsAt - now : null;
+    }
 
     private HealthMessages.ServerChecked Excuse(HealthMessages.ServerChecked result) => _shared.Apply(_logins.Apply(result));
 }

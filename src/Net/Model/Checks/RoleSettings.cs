@@ -24,6 +24,12 @@ public sealed record RoleSettings(DatabaseRole Required, TimeSpan MaxLag)
     /// <summary>How long a lock may hold up all writes of a Galera donor before it counts as blocked.</summary>
     public static readonly TimeSpan MaxWriteWait = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// How long new sessions wait for the successor of a locked Galera writer. Closing a dump ends its lock, so the writes that were
+    /// waiting may still commit. The server abandons them within a second of their disconnection.
+    /// </summary>
+    public static readonly TimeSpan WriterGap = TimeSpan.FromSeconds(1.5);
+
     /// <summary>Null if the servers' own reports decide.</summary>
     public FailoverManagerSettings? Manager { get; init; }
 

@@ -60,4 +60,18 @@ public sealed class GaleraBackupTests : GaleraTest
 
         Assert.All([first, second], node => Assert.Equal(("s2", true), (node.Writer, node.HasClosed("s1"))));
     }
+
+    [Theory]
+    [InlineData(true, "stalled synced synced", "blocked synced synced")]
+    [InlineData(false, "cut-off synced synced")]
+    [InlineData(false, "synced synced dead", "synced synced silent", "rsync synced silent")]
+    public void New_sessions_wait_briefly_only_if_closing_the_old_ones_may_release_writes(bool wait, params string[] steps)
+    {
+        var node = StartNode("h1");
+        Probe(node, steps);
+        Assert.Equal(("s2", wait), (node.Writer, node.Plane.Pools["app"].IsPaused));
+
+        Advance(RoleSettings.WriterGap + Tick);
+        Assert.False(node.Plane.Pools["app"].IsPaused);
+    }
 }
