@@ -61,7 +61,7 @@ public sealed record LocalNodeState(
             .Select(vip => new ClusterMessages.OwnedVip(vip.Vip, vip.Since.ToUnixTimeMilliseconds(), vip.Cause)
             {
                 HasPreempted = vip.Trigger == TransitionCause.Preempted,
-                IsTentative = vip.Priority == RedundancyMachine.MinPriority,
+                IsTentative = IsTentative(vip),
             })],
         new ClusterMessages.NodeLoad(
             Traffic.Sessions,
@@ -121,4 +121,12 @@ public sealed record LocalNodeState(
         Marks = server.Marks,
         WriterTerm = server.Last.WriterTerm,
     };
+
+    // The weights of tracks also raise the lowest priority.
+    private bool IsTentative(VipMessages.VipStateChanged owned)
+    {
+        var tracks = Tracks.IsEmpty ? [] : Settings.Vips.Where(vip => vip.Name == owned.Vip).SelectMany(vip => vip.Track);
+        var weight = tracks.Sum(track => Tracks.GetValueOrDefault(track)?.Effect.Priority ?? 0);
+        return owned.Priority == OwnerPriority.Adjust(RedundancyMachine.MinPriority, weight, isSoleNode: false, wasStalled: false);
+    }
 }

@@ -35,6 +35,27 @@ public sealed class LocalNodeStateTests
     }
 
     [Theory]
+    [InlineData(0, 2, true)]
+    [InlineData(0, 22, false)]
+    [InlineData(20, 22, true)]
+    [InlineData(20, 234, false)]
+    public void Claim_with_the_lowest_priority_is_tentative_whatever_a_track_adds(int weight, byte priority, bool isTentative)
+    {
+        var track = new TrackSettings("t", new InterfaceTarget("eth1"), TimeSpan.FromSeconds(1), 1, 1, weight, false, false);
+        var facts = LocalNodeState.Initial(Samples.Settings("h1", [Samples.Vip("web") with { Track = ["t"] }]));
+        facts = facts with
+        {
+            Vips = facts.Vips.Add("web", new("web", VipState.Master, priority, default, "")),
+            Tracks = facts.Tracks.Add("t", new(track, IsPending: false, new(IsFault: false, weight), "", 0)),
+        };
+
+        var report = facts.BuildReport(
+            1, 1, Plan.None, Snapshots.Of(1).View, new RedundancyCounters(0, 0, ImmutableSortedDictionary<string, long>.Empty, default, 0));
+
+        Assert.Equal(isTentative, Assert.Single(report.Owned).IsTentative);
+    }
+
+    [Theory]
     [InlineData(20, 21)]
     [InlineData(21, 1)]
     public void Unprobed_servers_are_omitted_from_reports_when_there_are_many(int unprobed, int reported)
