@@ -13,8 +13,8 @@ public sealed class LostOwnerTests
     private static ReadOnlySpan<byte> Request => "GET / HTTP/1.1\r\nHost: lab\r\n\r\n"u8;
 
     [SkippableTheory]
-    [InlineData(false, "silence-grace = 2s")]
-    [InlineData(true, "silence-grace = 10m, http-silence-grace = 3s")]
+    [InlineData(false, "silence-grace = 3s")]
+    [InlineData(true, "silence-grace = 10m, http-silence-grace = 5s")]
     public void Web_client_that_has_sent_is_reset_without_a_retransmission_and_no_other_is(bool isV6, string grace)
     {
         using var site = new SiteUnderTest(nodes: 2, addresses: 2, ipv6: true, slowTimers: false);
@@ -35,6 +35,9 @@ public sealed class LostOwnerTests
         LabNetwork.SetCable(owner.Name, plugged: false);
         site.Await(
             "the client sends to the successor", () => Programs.RunIn(LabSite.Client, "ip", "neigh", "show", vip).Output.Contains(mac));
+        // Until its rules follow, the successor passes a segment to the owner. A real client repeats that segment within 0.2 s.
+        site.Await("the successor holds web clients", () => Programs
+            .RunIn(successor.Name, "nft", "list", "table", isV6 ? "ip6" : "ip", "haactors_relay").Output.Contains("@waiting_0"));
         other.Send(Request);
         web.Send(Request);
 
