@@ -64,7 +64,8 @@ public sealed class StatusPromiseTests
 
         // The sites of one server share an alert. A restarted node does not know which paths have worked.
         var isDue = site is { Length: >= 90, Period: <= 4 } && host.RestartAt < site.Start;
-        return isDue && !alerts.Exists(alert => host.ToSeconds(alert.Time) <= site.Start + 90) ? "no message within 90 s" : null;
+        var latest = host.Node.Messages.FindLast(message => host.ToSeconds(message.Time) <= site.Start + 90);
+        return isDue && latest?.Event != AlertEvent.Alert ? "no open alert after 90 s" : null;
 
         static bool HasWaited(GeneratedHost.Request probe) => probe.StartedAt != probe.SentAt || probe.Site.Fault == SiteFault.Hang;
     }
