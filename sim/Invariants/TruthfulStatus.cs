@@ -28,16 +28,9 @@ internal sealed class TruthfulStatus : Invariant
             return;
 
         _nextQuery = Site.Now + QueryInterval;
-        foreach (var machine in Site.Machines.Where(machine => !LacksOwnersReport(machine)))
+        foreach (var machine in Site.Machines)
             machine.Process?.Actors.Ask<AdminMessages.Overview>(AdminMessages.GetOverview.Instance, overview => Check(machine, overview));
     }
-
-    // A known fault in docs/limits.md: adverts do not show that their sender has lost its servers.
-    private bool LacksOwnersReport(Machine machine) =>
-        Site.HasPrivateNetwork
-        && Site.Clients.NextHopOf(Site.Vips[0]) is { IsReachable: true } owner
-        && owner != machine
-        && machine.Process?.Actors.Member.View.Nodes.GetValueOrDefault(owner.Name) is not { Reachable: true };
 
     private void OnRequested(SiteVip vip, string? failure)
     {

@@ -34,7 +34,7 @@ internal sealed class ActorHost
     {
         Process = process;
         Scope = new EventScope(Site.Simulation, process.Scope);
-        Self = new UniqueAddress(new Address("akka.tcp", "ha", $"{Machine.Address}", process.Settings.Cluster.Port), Site.NextId());
+        Self = new UniqueAddress(new Address("akka.tcp", "ha", $"{Machine.ClusterAddress}", process.Settings.Cluster.Port), Site.NextId());
         Member = new MemberModel(this);
         Replicator = new ReplicatorModel(this);
         var cluster = new ClusterAccess.Replacement { Self = Self, Replicator = new CallbackRef(Replicator.Receive), Select = Select };
@@ -99,9 +99,9 @@ internal sealed class ActorHost
     {
         if (isSudden)
         {
-            Process.Engine.SuspectNode(peer.Address);
+            Process.Engine.SuspectNode(peer.ClusterAddress);
             Member.OnConnectionLost(peer);
-            _system.EventStream.Publish(new GossipMessages.ConnectionLost($"{peer.Address}"));
+            _system.EventStream.Publish(new GossipMessages.ConnectionLost($"{peer.ClusterAddress}"));
         }
 
         Publish(new VipMessages.NodeDisconnected(peer.Name));

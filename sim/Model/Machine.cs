@@ -38,6 +38,8 @@ internal sealed class Machine : IAddressTable, IStateStore<OperatorIntent>
 
     public IPAddress Address { get; }
 
+    public IPAddress ClusterAddress => Site.HasPrivateNetwork ? IPAddress.Parse($"10.78.0.{11 + Index}") : Address;
+
     public uint Wire { get; }
 
     public MacAddress Mac => new(0x0200_0000_0001ul + (ulong)Index);

@@ -82,10 +82,14 @@ internal sealed class Site
     private HostSettings Parse(Machine machine)
     {
         var addresses = ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty.Add(Machine.Interface, [new(machine.Address, 24)]);
+        var clusterInterface = HasPrivateNetwork ? "eth1" : Machine.Interface;
+        addresses = addresses.SetItem(clusterInterface, [new(machine.ClusterAddress, 24)]);
         var result = new HaConfigReader(new Interfaces(addresses), machine.Name).ReadText($$"""
             {{SiteLayout.BuildConfig(SiteLayout.NodeNames(Machines.Length), Revision, Layout?.Has(SingleVipSite.Requires) ?? true)}}
+            ha.cluster.seeds = [{{string.Join(", ", Machines.Select(each => $"\"{each.ClusterAddress}:4053\""))}}]
+            ha.vips.v1.interface = {{Machine.Interface}}
             {{_extra}}
-            ha.node { name = {{machine.Name}}, interface = {{Machine.Interface}}, address = {{machine.Address}} }
+            ha.node { name = {{machine.Name}}, interface = {{clusterInterface}}, address = {{machine.ClusterAddress}} }
             """);
         return result.Settings ?? throw new InvalidOperationException(string.Join('\n', result.Errors));
     }

@@ -1,5 +1,6 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Peers;
 using HaActors.Net.Status;
 
@@ -8,6 +9,9 @@ namespace HaActors.Actors.Monitoring;
 /// <summary>Finds the VIPs that have an owner only according to outdated reports, so that they do not count as served. Pure.</summary>
 internal static class UnconfirmedOwners
 {
+    // An owner that returns from an outage announces its VIPs within this time, unless a successor appears.
+    private static readonly TimeSpan AnnouncementTime = TimeSpan.FromSeconds(0.6);
+
     /// <param name="hasStalled">True if all observations of this node may be outdated.</param>
     public static IEnumerable<StatusMessages.ProblemRow> Find(
         IEnumerable<AdminMessages.VipRow> vips, ClusterObservation observation, bool hasStalled)
@@ -20,6 +24,7 @@ internal static class UnconfirmedOwners
             .ToHashSet();
         var isolated = observation.Settings.Vips.Where(vip => observation.Wire.IsolatedInterfaces.Contains(vip.Interface))
             .Select(vip => vip.Name).ToHashSet();
+        var withServers = new Lazy<HashSet<string>>(() => ListVipsWithServers(ServiceMap.Of(observation.Settings)));
         var doubtsAll = hasStalled || IsUnheardByMajority(observation.Wire);
         var names = vips.Where(vip => vip.Owner.Length > 0 && (doubtsAll || isolated.Contains(vip.Name) || !IsConfirmed(vip)))
             .Select(vip => vip.Name).ToList();
@@ -41,10 +46,31 @@ internal static class UnconfirmedOwners
             if (claimed.Contains(vip.Name))
                 return true;
             if (observation.Wire.Owners.TryGetValue(vip.Name, out var advertised))
-                return observation.FindSendingNode(advertised.Address) is not { } sender || (IsPresent(sender) && !advertised.IsUnproven);
+                return observation.FindSendingNode(advertised.Address) is not { } sender || IsServing(sender, advertised, vip.Name);
             return IsPresent(vip.Owner) && !late.Contains(vip.Owner) && IsReached(vip.Owner, vip.Name);
         }
+
+        bool IsServing(string node, ObservedOwner advertised, string vip)
+        {
+            if (!IsPresent(node) || advertised.IsUnproven)
+                return false;
+            if (observation.Snapshot.HasCurrentReport(node) && !late.Contains(node))
+                return true;
+            var hasJustReturned = observation.PeersOf(node).All(peer => observation.Time.GetElapsedTime(peer.Since) < AnnouncementTime);
+            // An owner may have lost its servers together with the cluster's network, and adverts on another network do not show that.
+            var isHeardOnClusterNetwork = observation.PeersOf(node).Where(peer => !peer.IsSilent).SelectMany(peer => peer.Addresses)
+                .Any(address => observation.Snapshot.MayRunNode(address, observation.Settings.Seeds));
+            return !hasJustReturned && (isHeardOnClusterNetwork || !withServers.Value.Contains(vip));
+        }
     }
+
+    private static HashSet<string> ListVipsWithServers(ServiceMap map) =>
+    [
+        .. from entry in map.Entries
+           where entry.Backends.Any(backend => map.FindBackend(backend) is { NeedsServers: true })
+           from vip in entry.Frontends.SelectMany(map.VipsOf)
+           select vip.Name,
+    ];
 
     /// <summary>The peers that still hear such a node are probably cut off together with it.</summary>
     private static bool IsUnheardByMajority(SegmentSnapshot wire) =>
