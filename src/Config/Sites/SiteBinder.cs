@@ -21,7 +21,8 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
         var bound = services with { Sites = [.. sites.Select(BindBackends)] };
         // Visitors reach a loopback bind with accept-proxy only through another proxy, which has the standard port.
         if (services.Frontends.FirstOrDefault(frontend => frontend.Name == SiteSettings.TlsFrontend) is { Binds: [var first, ..] } secure
-            && !secure.Binds.Any(bind => bind.Port == 443) && !(secure.AcceptProxy && IPAddress.IsLoopback(first.Address)))
+            && !secure.Binds.Any(bind => bind.Port == 443)
+            && !(secure.AcceptProxy && secure.Binds.All(bind => IPAddress.IsLoopback(bind.Address))))
         {
             ChangeRoute(SiteSettings.RedirectBackend, route => route with { HttpsPort = first.Port });
         }

@@ -29,7 +29,6 @@ internal sealed class ChangesSince07(ConfigResult read) : ReleaseChanges("0.7", 
         backend.Check?.Probe is MysqlProbeSettings { Role: { Required: DatabaseRole.Primary, KeepsBlockedWriter: false } };
 
     private static bool IsBehindPassthrough(FrontendSettings frontend) =>
-        frontend is { Name: SiteSettings.TlsFrontend, AcceptProxy: true, Binds: [var first, ..] }
-        && IPAddress.IsLoopback(first.Address)
-        && frontend.Binds.All(bind => bind.Port != 443);
+        frontend is { Name: SiteSettings.TlsFrontend, AcceptProxy: true, Binds: [_, ..] }
+        && frontend.Binds.All(bind => IPAddress.IsLoopback(bind.Address) && bind.Port != 443);
 }

@@ -49,6 +49,17 @@ public sealed class SiteAdviceTests
         Assert.Equal(port, services.Backends.Single(each => each.Name == SiteSettings.RedirectBackend).Http.Route!.HttpsPort);
     }
 
+    [Theory]
+    [InlineData("127.0.0.1:8443", "[::1]:8443", 443)]
+    [InlineData("127.0.0.1:8443", "[::]:8443", 8443)]
+    [InlineData("[::]:8443", "127.0.0.1:8443", 8443)]
+    public void Redirect_keeps_the_port_unless_all_binds_are_loopback_addresses(string first, string second, int port)
+    {
+        var services = TestConfig.ReadValid($"{Site}ha.frontends.sites-https {{ bind = [\"{first}\", \"{second}\"], accept-proxy = on }}")
+            .Services;
+        Assert.Equal(port, services.Backends.Single(each => each.Name == SiteSettings.RedirectBackend).Http.Route!.HttpsPort);
+    }
+
     private static void AssertWarning(string text, string? warning)
     {
         var result = TestConfig.Text(Site + text);
