@@ -82,8 +82,6 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             return unknown with { Reason = "the condition depends on a rule that is not imported" };
         if (IsGuard && words[0].Split(',')[0] == StaleSample.OriginalUri && facts.StaleSamples.Contains(StaleSample.OriginalUri))
             return unknown with { Reason = "the original URI is not available after the path is rewritten" };
-        if (isResponse && words[0].StartsWith("req.", StringComparison.Ordinal))
-            return unknown;
         if (ReadsOtherMessage(words[0], fetch))
         {
             return unknown with
@@ -93,6 +91,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             };
         }
 
+        if (isResponse && words[0].StartsWith("req.", StringComparison.Ordinal))
+            return unknown;
         if (facts.InspectsContent && fetch.Name is "req.payload" or "payload")
         {
             facts.Lists.ReportCopies(patterns, at, "payload tests cannot read files");
