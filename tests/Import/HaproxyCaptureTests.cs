@@ -25,6 +25,24 @@ public sealed class HaproxyCaptureTests
     }
 
     [Theory]
+    [InlineData("", "METH_GET", true)]
+    [InlineData("", "METH_OPTIONS", false)]
+    [InlineData("", "!{ method GET }", false)]
+    [InlineData("acl reads method GET\nhttp-request allow if reads", "reads", true)]
+    [InlineData("default_backend app\nbackend app\nmode http", "METH_GET", true)]
+    public void Response_rule_tests_the_method(string earlier, string condition, bool matches)
+    {
+        var import = ImportRun.Of(haproxy: $"listen web\nmode http\nbind *:80\n{earlier}\n"
+            + $"http-response set-header X-Match yes if {condition}\nserver a 10.0.10.4:80");
+        using var proxy = new ImportedProxy(import.AssertValid());
+
+        proxy.SendRequest("/", "HTTP/1.1 204 No Content\r\n\r\n", out var response);
+
+        Assert.Equal(matches, response.Contains("X-Match: yes\r\n"));
+        Assert.DoesNotContain("not imported", import.ErrorText);
+    }
+
+    [Theory]
     [InlineData("", "%bi:%bp %{+Q}[fhdr(X-Team)]")]
     [InlineData("capture request header Authorization len 9", "%bi:%bp -")]
     [InlineData("http-request capture src len 9", "%bi:%bp -")]

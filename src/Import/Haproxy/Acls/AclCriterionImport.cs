@@ -11,6 +11,9 @@ namespace HaActors.Import.Haproxy.Acls;
 /// <param name="isResponse">True if the ACLs test responses rather than requests.</param>
 internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bool isResponse)
 {
+    /// <summary>Holds the method for response rules, which cannot read the request.</summary>
+    public const string MethodVariable = "capture.method";
+
     private static readonly string[] MatchSuffixes = ["beg", "end", "sub", "reg", "dir", "dom", "len"];
 
     // The name prefixes of HAProxy sample fetches that describe the target of a request or the state of the proxy. Any other fetch is
@@ -93,6 +96,13 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
 
         if (isResponse && words[0].StartsWith("req.", StringComparison.Ordinal))
             return unknown;
+        if (isResponse && words[0] == "method" && patterns.Files.IsEmpty)
+        {
+            return new SampleLocation($"var({MethodVariable})").ToAclLines(match, facts.Lists.Copy(patterns)) is { } methodLines
+                ? Formula.AclTest.Create(name, methodLines, at)
+                : unknown;
+        }
+
         if (facts.InspectsContent && fetch.Name is "req.payload" or "payload")
         {
             facts.Lists.ReportCopies(patterns, at, "payload tests cannot read files");

@@ -18,7 +18,7 @@ internal static class HttpSectionImport
     {
         file.NamePlaceholders.AddRules(section, requests.Concat(responses));
         var writer = new RuleWriter(block);
-        writer.Write("rules", [.. requests, .. WriteCompression(block, section, file)]);
+        writer.Write("rules", [.. StoreMethod(responses), .. requests, .. WriteCompression(block, section, file)]);
         if (section.ConsumeOption("forwarded") is not null)
             block.Set("forwarded", "true");
         writer.Write("response-rules", responses);
@@ -31,6 +31,12 @@ internal static class HttpSectionImport
 
         return writer;
     }
+
+    /// <summary>The rule must come first, because <c>allow</c> and the node's own responses skip later rules.</summary>
+    private static IEnumerable<ImportedRule> StoreMethod(IEnumerable<ImportedRule> responses) => responses
+        .Where(rule => rule.When.Acls.SelectMany(acl => acl.Lines).Any(test => test.Subject == $"var({AclCriterionImport.MethodVariable})"))
+        .Take(1)
+        .Select(rule => new ImportedRule($"set-var {AclCriterionImport.MethodVariable} %[method]", Formula.True, rule.At));
 
     /// <summary><c>compression algo</c>, <c>type</c> and <c>offload</c>.</summary>
     private static IEnumerable<ImportedRule> WriteCompression(HoconBlock block, HaproxySection section, HaproxyFile file)
