@@ -19,6 +19,14 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
 {
     private const int MaxConcurrentServers = 32;
     private const TlsVersion Tls10 = (TlsVersion)0x0301;
+    private const int RepeatedLookups = 8;
+
+    // RFC 1122, 1918, 4193, 4291 and 6598.
+    private static readonly IPNetwork[] PrivateNetworks =
+    [
+        IPNetwork.Parse("127.0.0.0/8"), IPNetwork.Parse("10.0.0.0/8"), IPNetwork.Parse("172.16.0.0/12"), IPNetwork.Parse("192.168.0.0/16"),
+        IPNetwork.Parse("fc00::/7"), IPNetwork.Parse("::1/128"), IPNetwork.Parse("100.64.0.0/10"),
+    ];
 
     private readonly ILookup<string, OriginalServer> _originals =
         originals.ToLookup(each => each.Address, StringComparer.OrdinalIgnoreCase);
@@ -62,9 +70,14 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
     {
         var original = _originals[server.Address].MaxBy(each => each.Backend == backend.Name);
         var address = await LookUpAsync(server.Host);
-        var finding = await CompareLookupAsync(server.Host, address, original)
-            ?? await TryTrafficAsync(backend, server, address!, original)
-            ?? await TryCheckAsync(backend, server, original);
+        var finding = await CompareLookupAsync(server.Host, address, original);
+        if (address is not null && finding?.Original is null)
+        {
+            finding = await TryTrafficAsync(backend, server, address, original)
+                ?? await TryCheckAsync(backend, server, original)
+                ?? finding;
+        }
+
         return finding is null ? null : finding with { Text = $"server {backend.Describe(server)} ({server.Address}): {finding.Text}" };
     }
 
@@ -83,6 +96,8 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
             return new("the name does not resolve, and HAProxy then uses init-addr.", original, AddToHosts(fallback));
         if (theirs is [] || theirs.Contains(own))
             return own is null ? new("the name does not resolve.") : null;
+        if (own is not null && await MayRotateAsync(host, own, theirs, original!))
+            return new($"the system's resolver gives {own}, and HAProxy's give {theirs[0]}. The name's addresses may rotate.");
 
         var text = own is null ? "only HAProxy's resolvers know the name." : "HAProxy's resolvers give another address than the system's.";
         var forward = new Correction(
@@ -90,6 +105,19 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
         return new(text, original, forward, AddToHosts(theirs[0]));
 
         Correction AddToHosts(IPAddress address) => new("If the address is fixed, add to /etc/hosts on each node:", $"{address} {host}");
+    }
+
+    /// <summary>
+    /// Different responses prove nothing if each has only some of the addresses. Caches hide that rotation, so it is assumed for public
+    /// addresses, such as those of a CDN.
+    /// </summary>
+    private static async Task<bool> MayRotateAsync(string host, IPAddress own, IPAddress[] theirs, OriginalServer original)
+    {
+        if (!theirs.Append(own).Any(address => PrivateNetworks.Any(network => network.Contains(address))))
+            return true;
+        var repeated = await Task.WhenAll(
+            Enumerable.Range(0, RepeatedLookups).Select(_ => NameServerQuery.FindAddressesAsync(original.NameServers, host)));
+        return repeated.Any(addresses => addresses.Except(theirs).Any());
     }
 
     private async Task<Finding?> TryTrafficAsync(

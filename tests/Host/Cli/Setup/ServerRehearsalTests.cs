@@ -63,7 +63,7 @@ public sealed class ServerRehearsalTests : IDisposable
     public async Task Lookup_blocks_only_if_haproxy_gets_another_result(string options, string? systemAddress, int blockers)
     {
         using var dns = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
-        _ = RespondAsync(dns);
+        _ = RespondAsync(dns, "127.0.0.7", "127.0.0.7");
 
         var review = await RehearseAsync($"app.test:80 {options}\nresolvers own\nnameserver a {dns.Client.LocalEndPoint}", systemAddress);
 
@@ -71,14 +71,28 @@ public sealed class ServerRehearsalTests : IDisposable
         Assert.All(review.Blockers, blocker => Assert.Equal(["127.0.0.7 app.test"], blocker.Corrections[^1].Lines));
     }
 
-    // Responds to both queries of a lookup with an A record (RFC 1035 section 4.1).
-    private static async Task RespondAsync(UdpClient dns)
+    [Theory]
+    [InlineData("127.0.0.7", "127.0.0.9", "127.0.0.8", 0)]
+    [InlineData("192.0.2.7", "192.0.2.7", "192.0.2.8", 0)]
+    [InlineData("127.0.0.7", "127.0.0.7", "192.0.2.8", 1)]
+    public async Task Other_address_is_only_named_if_the_name_may_rotate(string first, string later, string systemAddress, int blockers)
     {
-        for (var i = 0; i < 2; i++)
+        using var dns = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        _ = RespondAsync(dns, first, later);
+
+        var review = await RehearseAsync($"app.test:80 resolvers r\nresolvers r\nnameserver a {dns.Client.LocalEndPoint}", systemAddress);
+
+        Assert.Equal((blockers, 1 - blockers), (review.Blockers.Count, review.Findings.Count));
+    }
+
+    // Responds to both queries of each lookup with an A record (RFC 1035 section 4.1).
+    private static async Task RespondAsync(UdpClient dns, string first, string later)
+    {
+        for (var i = 0; i < 100; i++)
         {
             var query = await dns.ReceiveAsync();
             var question = query.Buffer[12..(Array.IndexOf(query.Buffer, (byte)0, 12) + 5)];
-            byte[] record = [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 9, 0, 4, 127, 0, 0, 7];
+            byte[] record = [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 9, 0, 4, .. IPAddress.Parse(i < 2 ? first : later).GetAddressBytes()];
             byte[] response = [.. query.Buffer[..2], 0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0, .. question, .. record];
             await dns.SendAsync(response, query.RemoteEndPoint);
         }
