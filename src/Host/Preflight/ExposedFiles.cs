@@ -30,8 +30,10 @@ internal static class ExposedFiles
     // Unlike the body of a health check, this text is meant for visitors.
     private static bool IsResponse(string path) => path.Split('.') is ["ha", "sites", .., "respond"] or ["ha", .., "respond", "body"];
 
+    // In USER:PASSWORD, a variable for the user does not keep the password out of the file.
     private static bool IsHidden(string part, WrittenValue value, WrittenValue shown) =>
-        value.Value.Contains(part, StringComparison.Ordinal) && !shown.Value.Contains(part, StringComparison.Ordinal);
+        value.Value.Contains(part, StringComparison.Ordinal) && !shown.Value.Contains(part, StringComparison.Ordinal)
+        && !value.Value.Contains($"{part}:", StringComparison.Ordinal);
 
     /// <summary>Returns the values that a file takes from the environment, and does not contain itself.</summary>
     private static string[] ReadVariables(string file)

@@ -67,6 +67,20 @@ public sealed class ExposedFilesTests : IDisposable
         Assert.Equal(count, Notes().Count(note => note.Contains("this secret", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData("${EXPOSED_FILES_LOGIN}\":written\"", 1)]
+    [InlineData("\"admin:\"${EXPOSED_FILES_LOGIN}", 0)]
+    public void Login_produces_a_warning_if_its_password_is_in_the_file(string login, int count)
+    {
+        Environment.SetEnvironmentVariable("EXPOSED_FILES_LOGIN", "hunter2");
+        System.IO.File.WriteAllText(
+            File, $"{TestConfig.Node}ha.sites.\":80\".respond = hi\nha.admin.http {{ bind = \"127.0.0.1:8404\", auth = [{login}] }}");
+        Set(WorldReadable, File);
+        new DirectoryInfo(_ca.Folder).UnixFileMode |= UnixFileMode.OtherExecute;
+
+        Assert.Equal(count, Notes().Count(note => note.Contains("this secret", StringComparison.Ordinal)));
+    }
+
     private static void Set(UnixFileMode mode, params string[] files)
     {
         foreach (var file in files)
