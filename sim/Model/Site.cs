@@ -84,10 +84,11 @@ internal sealed class Site
         var addresses = ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty.Add(Machine.Interface, [new(machine.Address, 24)]);
         var clusterInterface = HasPrivateNetwork ? "eth1" : Machine.Interface;
         addresses = addresses.SetItem(clusterInterface, [new(machine.ClusterAddress, 24)]);
+        var vips = SiteLayout.VipAddresses(Machines.Length).Select((_, index) => $"v{index + 1}.interface = {Machine.Interface}");
         var result = new HaConfigReader(new Interfaces(addresses), machine.Name).ReadText($$"""
             {{SiteLayout.BuildConfig(SiteLayout.NodeNames(Machines.Length), Revision, Layout?.Has(SingleVipSite.Requires) ?? true)}}
             ha.cluster.seeds = [{{string.Join(", ", Machines.Select(each => $"\"{each.ClusterAddress}:4053\""))}}]
-            ha.vips.v1.interface = {{Machine.Interface}}
+            ha.vips { {{string.Join(", ", vips)}} }
             {{_extra}}
             ha.node { name = {{machine.Name}}, interface = {{clusterInterface}}, address = {{machine.ClusterAddress}} }
             """);
