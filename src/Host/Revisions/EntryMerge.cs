@@ -47,10 +47,12 @@ internal sealed class EntryMerge
 
     public bool IsConflict => _differences.Values.Any(NeedsConsent);
 
+    public bool RestoresRevoked => _differences.ContainsValue(MergeConsent.Explicit);
+
     /// <summary>True if the file has nothing to apply. With an export, an unchanged file never brings a revoked entry back.</summary>
     public bool IsStale =>
         ((_differences.Count > 0 || !_file.IsChanged) && _differences.Values.All(need => need == MergeConsent.WholeFile))
-        || (_deployment is { IsExport: true } && !_file.IsChanged && _differences.ContainsValue(MergeConsent.Explicit));
+        || (_deployment is { IsExport: true } && !_file.IsChanged && RestoresRevoked);
 
     public string Differences => Describe(_differences.Keys);
 

@@ -104,6 +104,22 @@ public sealed class FileExampleTests : IDisposable
         Assert.Equal("[1 2 3]", Admitted);
     }
 
+    [Theory]
+    [InlineData(AccessUse.Allowed)]
+    [InlineData(AccessUse.Passwords)]
+    public async Task Deployment_restores_a_revoked_entry_with_consent_although_the_other_node_still_has_it(AccessUse use)
+    {
+        await StartAsync(use);
+        await ReloadAsync(H1, 1);
+        _site.WriteAccess(H1, [new(1), new(2)]);
+
+        Assert.Contains("--allow-removal", (await _site.ApplyAsync(H1, _site.TextOf(3))).Text);
+        Assert.Equal("[1]", Admitted);
+
+        Assert.True((await _site.ApplyAsync(H1, _site.TextOf(3), _site.Cluster.Options with { AllowsRemoval = true })).Ok);
+        Assert.Equal("[1 2]", Admitted);
+    }
+
     [Fact]
     public async Task File_that_is_named_again_needs_consent_to_restore_a_user()
     {
