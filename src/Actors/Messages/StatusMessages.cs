@@ -52,6 +52,9 @@ public static class StatusMessages
         ImmutableArray<string> Lossy,
         ImmutableArray<ConflictingHost> Rivals)
     {
+        /// <summary>The source addresses on its links that are down. Null if there are none, and before release 0.8.</summary>
+        public ImmutableArray<string>? Unlinked { get; init; }
+
         /// <summary>The VIPs that it would not take early from a silent host. Null from release 0.4.</summary>
         public ImmutableArray<SlowTakeover>? SlowTakeovers { get; init; }
 

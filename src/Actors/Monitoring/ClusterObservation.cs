@@ -21,7 +21,7 @@ internal sealed record ClusterObservation(NodeConfiguration Settings, ClusterSna
     /// <summary>Returns the current or former member that has an address, or null.</summary>
     public string? FindNodeByAddress(string address) =>
         Snapshot.Reports.Values.Concat(Snapshot.LastReports.Values)
-            .FirstOrDefault(report => report.Observed?.Addresses.Contains(address) == true)?.Node
+            .FirstOrDefault(report => report.Observed?.Addresses.Concat(report.Observed.Unlinked ?? []).Contains(address) == true)?.Node
         ?? Snapshot.View.SingleNodeAt(address)?.Name
         ?? Snapshot.Absent.Entries.Values.FirstOrDefault(absent => HostText.IsOnHost(absent.Address, address))?.Node;
 

@@ -69,6 +69,7 @@ public sealed record LocalStatus(
                         .Select(pair => new StatusMessages.ConflictingHost(pair.Key, pair.Value)),
                 ])
             {
+                Unlinked = wire.UnlinkedAddresses.IsEmpty ? null : wire.UnlinkedAddresses,
                 SlowTakeovers =
                 [
                     .. wire.Takeovers.Where(pair => !pair.Value.IsEarly()).OrderBy(pair => pair.Key, StringComparer.Ordinal)

@@ -19,6 +19,9 @@ public sealed record SegmentSnapshot(
     /// <summary>The snapshot of a node that does not take part in any election.</summary>
     public static readonly SegmentSnapshot Empty = new([], [], [], []);
 
+    /// <summary>The addresses that are missing from <see cref="OwnAddresses"/> because their links are down.</summary>
+    public ImmutableArray<string> UnlinkedAddresses { get; init; } = [];
+
     /// <summary>For each owned VIP that has a provider, a value that changes whenever another node advertises the VIP, even once.</summary>
     public ImmutableDictionary<string, long> RivalAdverts { get; init; } = [];
 

@@ -53,6 +53,7 @@ internal sealed class SegmentObserver
     private enum SampleEntryKind
     {
         OwnAddress,
+        UnlinkedAddress,
         IsolatedLink,
         Peer,
         Owner,
@@ -116,6 +117,7 @@ internal sealed class SegmentObserver
         facts.Where(fact => fact.Kind == SampleEntryKind.ConflictingHost)
             .ToImmutableDictionary(fact => fact.Vip, fact => fact.Address.IsNone ? $"{fact.Mac}" : $"{fact.Address}"))
     {
+        UnlinkedAddresses = [.. facts.Where(fact => fact.Kind == SampleEntryKind.UnlinkedAddress).Select(fact => $"{fact.Address}")],
         Takeovers = facts.Where(fact => fact.Kind == SampleEntryKind.Owner).ToImmutableDictionary(fact => fact.Vip, fact => fact.Takeover),
         IdClashes = facts.Where(fact => fact.Kind == SampleEntryKind.IdClash)
             .ToImmutableDictionary(fact => fact.Vip, fact => $"{fact.Address}"),
@@ -136,8 +138,8 @@ internal sealed class SegmentObserver
         foreach (var link in _vips.Links)
         {
             var own = link.SelectSource(v6: link.SelectSource(v6: false).IsNone);
-            if (link.Heartbeats is not null && link.IsUp && !own.IsNone)
-                _sample.Add(new SampleEntry(SampleEntryKind.OwnAddress, "", own));
+            if (link.Heartbeats is not null && !own.IsNone)
+                _sample.Add(new SampleEntry(link.IsUp ? SampleEntryKind.OwnAddress : SampleEntryKind.UnlinkedAddress, "", own));
             // A lost carrier empties the neighbour table, so a node without a gateway has no host to probe.
             var isBlocked = link.FormerPeers.Count + link.Peers.Count > 0 && LinkOutageMonitor.IsClosed(link, _vips.Now);
             if (link.IsUp && (link.Isolation.LacksReplies || isBlocked))

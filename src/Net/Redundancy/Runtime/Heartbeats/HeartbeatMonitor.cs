@@ -286,6 +286,8 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
             link.Peers.RemoveAll(static peer => peer.State.Phase is PeerPhase.Dead or PeerPhase.Gone);
         if (link.Peers.Count == MaxPeers)
             return;
+        // The isolation would otherwise seem to end until the next poll, and a briefly raised priority ends the wait of a standby.
+        added.IsLinkIsolated = link.Isolation.IsIsolated;
         link.Peers.Add(added);
         Events.Publish(added);
         RequestAdverts(link);
