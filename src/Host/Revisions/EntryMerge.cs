@@ -25,7 +25,7 @@ internal sealed class EntryMerge
     private readonly EntryFile? _earlier;
     private readonly FileLog _log;
     private readonly Deployment? _deployment;
-    private readonly bool _isRepeated, _sharesEntry;
+    private readonly bool _isRepeated, _sharesEntry, _isRotated;
     private readonly Dictionary<string, MergeConsent> _differences;
 
     /// <param name="earlier">The node's file before its change. Null if it is new, or that content is unknown.</param>
@@ -42,6 +42,7 @@ internal sealed class EntryMerge
         _deployment = deployment;
         _isRepeated = log.HasRolledBack(file.Seen);
         _sharesEntry = _local.Keys.Any(IsSame);
+        _isRotated = IsRotated();
         _differences = _local.Keys.Union(_cluster.Keys).Where(key => !IsSame(key)).ToDictionary(key => key, Classify);
     }
 
@@ -111,7 +112,7 @@ internal sealed class EntryMerge
             return _sharesEntry && _log.IsComplete && addition is null ? MergeConsent.None : unseen;
         if (_earlier.Has(key))
             return MergeConsent.None;
-        if (!Overrides(addition ?? _log.Initial))
+        if (!_isRotated && !Overrides(addition ?? _log.Initial))
             return MergeConsent.WholeFile;
         return _isRepeated && addition is { IsRolledBack: true } ? MergeConsent.None : unseen;
     }
@@ -125,6 +126,10 @@ internal sealed class EntryMerge
         var own = _local.Lines.Select(line => leftOut.Contains(line.Key) ? _cluster.Find(line.Key) : line).OfType<EntryLine>();
         return EntryFile.Join(own.Concat(_cluster.Lines.Where(line => leftOut.Contains(line.Key) && !_local.Has(line.Key))));
     }
+
+    /// <summary>Whether both sides have overwritten the whole list, as with a key that is rotated through either node.</summary>
+    private bool IsRotated() => _file.Kind != FileKind.Passwords && !_sharesEntry && _earlier?.Keys.Any() == true
+        && !_earlier.Keys.Any(key => _local.Has(key) || _cluster.Has(key));
 
     private bool Overrides(ChangeCause cause) => _deployment?.Overrides(cause, _file, _isRepeated) == true;
 

@@ -62,6 +62,19 @@ public sealed class FileExampleTests : IDisposable
         Assert.Equal("[1 3]", Admitted);
     }
 
+    [Theory]
+    [InlineData(AccessUse.Allowed)]
+    [InlineData(AccessUse.KeyAcl)]
+    public async Task List_that_is_overwritten_through_each_node_in_turn_keeps_only_the_last_entry(AccessUse use)
+    {
+        await StartAsync(use);
+        await ReloadAsync(H1, 3);
+
+        Assert.True((await ReloadAsync(H2, 4)).Ok);
+
+        Assert.Equal("[4]", Admitted);
+    }
+
     [Fact]
     public async Task Generated_list_keeps_an_entry_until_a_node_that_had_it_drops_it()
     {
