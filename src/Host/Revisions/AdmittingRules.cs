@@ -14,18 +14,31 @@ internal static partial class AdmittingRules
     {
         var acls = values.Where(value => value.Path.Contains(Acls, StringComparison.Ordinal))
             .ToLookup(value => value.Path.Split(Acls)[^1].Split('[')[0]);
-        var uses = (from rule in values
-                    where RuleKey().IsMatch(rule.Path)
-                    let words = RuleTokenizer.Scan(rule.Value)
-                    from test in ListTests(rule.Path, words[RuleTokenizer.FindCondition(words)..], acls)
-                    from list in ListFiles(test.Words)
-                    select (Test: test, list.Name, list.Kind, Action: words[0].Value, Admits: Admits(words, test))).ToList();
+        var tests = (from rule in values
+                     where RuleKey().IsMatch(rule.Path)
+                     let words = RuleTokenizer.Scan(rule.Value)
+                     from test in ListTests(rule.Path, words[RuleTokenizer.FindCondition(words)..], acls)
+                     select (Rule: words, Test: test)).ToList();
+        var uses = (from each in tests
+                    from list in ListFiles(each.Test.Words)
+                    let admits = SetsBlockingFlag(each.Rule, tests) ? each.Test.IsNegated : Admits(each.Rule, each.Test)
+                    select (each.Test, list.Name, list.Kind, Action: each.Rule[0].Value, Admits: admits)).ToList();
         var blockLists = uses.Where(use => use is { Action: "deny" or "reject", Admits: false }).Select(use => use.Name)
             .Concat(values.Where(value => BlockListKey().IsMatch(value.Path)).Select(value => value.Value)).ToHashSet();
         return from use in uses
                let mayAdmit = !RequestProperty().IsMatch(use.Test.Words[0]) && !blockLists.Contains(use.Name)
                where use.Admits ?? mayAdmit
                select (use.Test.Key, use.Name, use.Kind);
+    }
+
+    /// <summary>Whether a rule sets a variable that other rules use only to refuse the clients that have it.</summary>
+    private static bool SetsBlockingFlag(Match[] rule, List<(Match[] Rule, Test Test)> tests)
+    {
+        if (rule is not [{ Value: "set-var" or "set_var" }, var name, ..])
+            return false;
+        var readers = tests.FindAll(each => each.Test.Words is [var subject, ..] && subject.Contains($"({name.Value})"));
+        return readers.Count > 0
+            && readers.TrueForAll(each => each.Test.Words is [_] or [_, "-m", "found"] && Admits(each.Rule, each.Test) == false);
     }
 
     /// <summary>Null if the action does not show it, as with <c>use-backend</c>.</summary>

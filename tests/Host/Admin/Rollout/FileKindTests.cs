@@ -42,6 +42,16 @@ public sealed class FileKindTests : IDisposable
     [InlineData("ha.frontends.www.rules = [\"allow if { src -f FILE } { path /a }\", \"deny if { src -f FILE }\"]", true)]
     public Task Block_list_admits_only_by_a_rule_that_clearly_does(string keys, bool admits) => AssertKindAsync(keys, admits);
 
+    [Theory]
+    [InlineData("if", "deny if { var(txn.a) -m found }", false)]
+    [InlineData("unless", "deny if { var(txn.a) -m found }", true)]
+    [InlineData("if", "deny unless { var(txn.a) -m found }", true)]
+    [InlineData("if", "deny if { var(txn.a) 0 }", true)]
+    public Task List_that_sets_a_variable_admits_unless_that_clearly_blocks(string condition, string reader, bool admits) =>
+        AssertKindAsync(
+            $$"""ha.frontends.www { rules-see-changes = on, rules = ["set-var txn.a 1 {{condition}} { src -f FILE }", "{{reader}}"] }""",
+            admits);
+
     [Fact]
     public Task List_of_trusted_proxies_admits() => AssertKindAsync("ha.clients.trusted-proxies = [\"FILE\"]", admits: true);
 
