@@ -26,10 +26,11 @@ internal readonly record struct VisitTarget(int Url, int Path, bool IsHomePage, 
     }
 
     /// <param name="milliseconds">The time until the response began.</param>
-    public void RememberSuccess(UrlHistory urls, long milliseconds)
+    /// <param name="now">Milliseconds on a monotonic clock.</param>
+    public void RememberSuccess(UrlHistory urls, long milliseconds, long now)
     {
         urls.OnSuccess(Url);
-        urls.Paths.OnSuccess(Path, isPrompt: milliseconds <= MaxPromptMilliseconds);
+        urls.Paths.OnSuccess(Path, isPrompt: milliseconds <= MaxPromptMilliseconds, now: (int)(now / 1000));
     }
 
     /// <param name="isStale">True if the cache has replaced a failure.</param>

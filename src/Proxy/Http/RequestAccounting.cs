@@ -276,7 +276,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var urls = Loop.Messages.Urls;
         var isSuccess = _record.Status is >= 100 and < 400;
         if (isSuccess)
-            _target.RememberSuccess(urls, Math.Max(0, _responseAt - _headAt));
+            _target.RememberSuccess(urls, Math.Max(0, _responseAt - _headAt), Loop.Now);
         else if (!LimitDecision.Blocks && urls.HasWorked(_target.Url))
             session.Frontend.Counters.Add(FrontendCounter.Regressions, 1);
 

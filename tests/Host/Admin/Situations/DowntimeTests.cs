@@ -59,10 +59,24 @@ public sealed class DowntimeTests
     });
 
     [Fact]
+    public Task Clients_that_leave_a_long_poll_after_a_burst_of_events_cause_no_outage() => Task.Run(() =>
+    {
+        var node = new VirtualNode(1).Run(6, "/").Respond(HoldPolls).Run(10, "/poll");
+
+        node.Respond(200).Run(3, "/poll").Respond(HoldPolls).Run(90, "/poll");
+
+        Assert.Empty(node.Messages);
+        Assert.Empty(node.Incidents);
+
+        static int HoldPolls(string path) => path == "/poll" ? VirtualApplication.Hangs : 200;
+    });
+
+    [Fact]
     public Task Outages_that_overflow_the_incident_of_a_broken_neighbour_stay_separate() => Task.Run(() =>
     {
         var clock = new ManualClock { Start = DateTimeOffset.UnixEpoch.AddYears(56) };
-        var sites = Enumerable.Range(0, 60).Select(i => (Name: $"{new string('s', 240)}{i}.test", Visits: new VisitCounter())).ToList();
+        var sites = Enumerable.Range(0, 60)
+            .Select(i => (Name: $"{new string('s', 240)}{i}.test", Visits: new VisitCounter(clock))).ToList();
         var node = new StatusPipeline(sites.Select(site => site.Name), 1, new VirtualApplication(clock), clock);
         var server = new HealthMessages.BackendServer("10_0_0_21_80", VirtualNode.First, 100, HealthState.Up, default, default);
 

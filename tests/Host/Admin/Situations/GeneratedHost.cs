@@ -96,7 +96,7 @@ internal sealed class GeneratedHost : IProbeFactory
 
     private void Restart()
     {
-        _counters = Sites.ToDictionary(site => site.Name, _ => new VisitCounter());
+        _counters = Sites.ToDictionary(site => site.Name, _ => new VisitCounter(_clock));
         _queue.ForEach(request => request.Probe?.Refuse());
         Node.Restart();
     }

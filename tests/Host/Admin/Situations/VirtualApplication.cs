@@ -14,7 +14,7 @@ internal sealed class VirtualApplication(ManualClock clock) : IProbeFactory
 
     private const int HoldSeconds = 10, ServerTimeoutSeconds = 50;
 
-    private readonly VisitCounter _visits = new();
+    private readonly VisitCounter _visits = new(clock);
     private readonly List<(VirtualProbe Probe, string Server)> _probes = [];
     private readonly List<(string Path, long SentAt)> _waiting = [];
 

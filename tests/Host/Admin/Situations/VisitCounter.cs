@@ -1,11 +1,12 @@
 using System.Text;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Failures;
+using HaActors.Tests.Fakes;
 
 namespace HaActors.Host.Tests.Admin.Situations;
 
 /// <summary>Counts the requests of one site as the proxy does.</summary>
-internal sealed class VisitCounter
+internal sealed class VisitCounter(ManualClock clock)
 {
     private readonly CounterCell _cell = new(ExchangeCounter.Count);
     private readonly UrlHistory _urls = new();
@@ -31,7 +32,7 @@ internal sealed class VisitCounter
         }
         else if (status < 400)
         {
-            target.RememberSuccess(_urls, 1000 * seconds);
+            target.RememberSuccess(_urls, 1000 * seconds, (long)clock.Elapsed.TotalMilliseconds);
             target.CountSuccess(_cell, status, isStale: false);
         }
     }
