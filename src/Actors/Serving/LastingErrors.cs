@@ -61,6 +61,7 @@ internal sealed class LastingErrors
 
         // After a restart, the only URL of a broken API looks like a polled one that has never worked.
         var isUnexplained = visits.Stale > 0 || (!judge.HasEverSucceeded && failed >= MinUnexplainedFailures)
+            || judge is { Probes.Failure: not null, Trouble.HasBrokenPath: true }
             || _inARow.Unrepeated >= (judge.Probes.Failure is null ? MinUnexplainedFailures : MinFailuresWithProbe);
         var hasOnlyErrors = isUnexplained && _inARow.Count >= MinFailuresInARow && now - _inARow.Since >= MinSeconds;
         IsFound = IsFound ? Percent >= FailureQuota.RecoveredPercent : hasOnlyErrors || HasBrokenUrl(judge);

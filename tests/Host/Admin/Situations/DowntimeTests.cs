@@ -72,6 +72,17 @@ public sealed class DowntimeTests
     });
 
     [Fact]
+    public Task Quiet_api_whose_calls_and_probe_fail_gets_a_warning_after_five_calls() => Task.Run(() =>
+    {
+        var node = new VirtualNode(1).Run(6, "/api?first").Respond(500);
+
+        for (var call = 0; call < 5; call++)
+            node.Run(1, $"/api?{call}").Run(9);
+
+        node.Run(35).Sent("WARNING");
+    });
+
+    [Fact]
     public Task Outages_that_overflow_the_incident_of_a_broken_neighbour_stay_separate() => Task.Run(() =>
     {
         var clock = new ManualClock { Start = DateTimeOffset.UnixEpoch.AddYears(56) };
