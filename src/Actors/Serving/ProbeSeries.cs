@@ -27,6 +27,9 @@ internal sealed class ProbeSeries
 
     public bool HasTimedOut => Failure == TimeoutText;
 
+    /// <summary>True if the last due probe could not start, because an earlier one is overdue on each server.</summary>
+    public bool IsBlocked { get; set; }
+
     public long StartedAt { get; private set; } = -1;
 
     /// <summary>When the last result was collected.</summary>
@@ -67,7 +70,7 @@ internal sealed class ProbeSeries
     public void Dismiss()
     {
         Failure = null;
-        _awaitsResult = _awaitsLateResponse = false;
+        IsBlocked = _awaitsResult = _awaitsLateResponse = false;
     }
 
     public void EndBackOff()
