@@ -86,10 +86,12 @@ public sealed class GaleraTests : IDisposable
             Assert.All(statements.Split("; "), sql => Assert.Equal("", dump.Run(sql) + otherDump.Run(sql)));
             Assert.Equal("0", dump.Run("SELECT SLEEP(12)"));
 
-            var results = await Task.WhenAll(_pool.Select(session => Task.Run(session.Write)));
-            Assert.All(results, result => Assert.StartsWith(blocksWrites ? "ERROR" : writer.Name, result));
             if (blocksWrites)
+            {
+                await Task.WhenAll(_pool.Select(session => Task.Run(() => WriteUntilClosed(session, writer))));
                 (writer, spare) = (spare, writer);
+            }
+
             AssertAllWritesReach(writer);
 
             dump.Dispose();
@@ -104,6 +106,14 @@ public sealed class GaleraTests : IDisposable
         foreach (var each in (IDisposable[])[.. _pool, .. _servers, _cluster])
             each.Dispose();
     }
+
+    /// <summary>One node may close the dump first, so that a write on the other node still commits on the former writer.</summary>
+    private static void WriteUntilClosed(MysqlSession session, GaleraServer writer) => Await("^ERROR", () =>
+    {
+        var result = session.Write();
+        Assert.Matches($"^({writer.Name}$|ERROR [^#])", result);
+        return result;
+    });
 
     private void StartServersAndNodes()
     {
