@@ -5,6 +5,7 @@ internal sealed class PathHistory
 {
     private const int Worked = 1, Failing = 2, Prompt = 4;
     private const int Flags = Worked | Failing | Prompt;
+    private const int MaxPromptMilliseconds = 5000;
 
     // A long poll returns at once whenever two events come close together, so a prompt success soon after a slow one says nothing.
     private const int SlowSeconds = 30;
@@ -17,16 +18,17 @@ internal sealed class PathHistory
 
     public bool HasWorked(int path) => (EntryOf(path) | Failing | Prompt) == (path | Flags);
 
-    /// <summary>False if its last success, or one shortly before it, was slow, as a long poll or an export is.</summary>
-    public bool HasWorkedPromptly(int path) => (EntryOf(path) | Failing) == (path | Flags);
+    /// <summary>False for a long poll or an export: the path has never been prompt, or its next slow response may still come.</summary>
+    /// <param name="now">Milliseconds on a monotonic clock.</param>
+    public bool ShouldBePrompt(int path, long now) => (EntryOf(path) | Failing) == (path | Flags) && now / 1000 >= SlowUntil(path);
 
-    /// <param name="now">Seconds on a monotonic clock.</param>
-    public void OnSuccess(int path, bool isPrompt, int now)
+    /// <param name="milliseconds">The time until the response began.</param>
+    public void OnSuccess(int path, long milliseconds, long now)
     {
-        ref var slowUntil = ref _slowUntil[path & (_slowUntil.Length - 1)];
-        if (!isPrompt)
-            slowUntil = now + SlowSeconds;
-        var entry = (path & ~Flags) | Worked | (now >= slowUntil ? Prompt : 0);
+        if (milliseconds > MaxPromptMilliseconds)
+            SlowUntil(path) = Math.Max(SlowUntil(path), (int)((now + milliseconds) / 1000) + SlowSeconds);
+        var hasBeenPrompt = (EntryOf(path) | Failing) == (path | Flags) || now / 1000 >= SlowUntil(path);
+        var entry = (path & ~Flags) | Worked | (hasBeenPrompt ? Prompt : 0);
         if (EntryOf(path) != entry)
             EntryOf(path) = entry;
     }
@@ -42,4 +44,6 @@ internal sealed class PathHistory
     }
 
     private ref int EntryOf(int path) => ref _working[path & (_working.Length - 1)];
+
+    private ref int SlowUntil(int path) => ref _slowUntil[path & (_slowUntil.Length - 1)];
 }

@@ -10,7 +10,6 @@ internal readonly record struct VisitTarget(int Url, int Path, bool IsHomePage, 
 {
     private const int NotModified = 304;
     private const int MaxExtensionLength = 6;
-    private const int MaxPromptMilliseconds = 5000;
 
     private static ReadOnlySpan<byte> AssetExtensions => ".css.js.mjs.map.png.jpg.jpeg.gif.svg.ico.webp.avif.woff.woff2.ttf.txt."u8;
 
@@ -30,7 +29,7 @@ internal readonly record struct VisitTarget(int Url, int Path, bool IsHomePage, 
     public void RememberSuccess(UrlHistory urls, long milliseconds, long now)
     {
         urls.OnSuccess(Url);
-        urls.Paths.OnSuccess(Path, isPrompt: milliseconds <= MaxPromptMilliseconds, now: (int)(now / 1000));
+        urls.Paths.OnSuccess(Path, milliseconds, now);
     }
 
     /// <param name="isStale">True if the cache has replaced a failure.</param>
@@ -67,10 +66,10 @@ internal readonly record struct VisitTarget(int Url, int Path, bool IsHomePage, 
     }
 
     /// <summary>Counts a client that has left without a response.</summary>
-    public void CountAbandonment(CounterCell counters, UrlHistory urls)
+    public void CountAbandonment(CounterCell counters, UrlHistory urls, long now)
     {
         counters.Add(ExchangeCounter.AbandonedVisits, 1);
-        if (urls.Paths.HasWorkedPromptly(Path))
+        if (urls.Paths.ShouldBePrompt(Path, now))
             CountLoss(counters, urls);
     }
 

@@ -299,7 +299,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         }
         else if (_waitingAt is not null && _record.Status < 0 && Loop.Now - _headAt >= MinAbandonedMilliseconds)
         {
-            _target.CountAbandonment(route.Counters, urls);
+            _target.CountAbandonment(route.Counters, urls, Loop.Now);
         }
     }
 

@@ -72,6 +72,16 @@ public sealed class DowntimeTests
     });
 
     [Fact]
+    public Task Api_that_slows_down_and_then_hangs_beside_its_home_page_gets_a_message() => Task.Run(() =>
+    {
+        var node = new VirtualNode(1).Run(6, "/ /api").Respond(Hang).Run(8, "/api").Respond(200).Run(1, "/api");
+
+        node.Respond(Hang).Run(90, "/api").Sent("CRITICAL");
+
+        static int Hang(string path) => path == "/api" ? VirtualApplication.Hangs : 200;
+    });
+
+    [Fact]
     public Task Quiet_api_whose_calls_and_probe_fail_gets_a_warning_after_five_calls() => Task.Run(() =>
     {
         var node = new VirtualNode(1).Run(6, "/api?first").Respond(500);

@@ -22,7 +22,7 @@ internal sealed class VisitCounter(ManualClock clock)
         _cell.Add(ExchangeCounter.Visits, 1);
         if (status == VirtualApplication.Hangs)
         {
-            target.CountAbandonment(_cell, _urls);
+            target.CountAbandonment(_cell, _urls, (long)clock.Elapsed.TotalMilliseconds);
         }
         else if (status >= 500)
         {
