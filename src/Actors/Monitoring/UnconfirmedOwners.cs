@@ -25,7 +25,8 @@ internal static class UnconfirmedOwners
         var isolated = observation.Settings.Vips.Where(vip => observation.Wire.IsolatedInterfaces.Contains(vip.Interface))
             .Select(vip => vip.Name).ToHashSet();
         var withServers = new Lazy<HashSet<string>>(() => ListVipsWithServers(ServiceMap.Of(observation.Settings)));
-        var doubtsAll = hasStalled || IsUnheardByMajority(observation.Wire);
+        var lacksClusterLink = observation.Wire.UnlinkedAddresses.Contains($"{observation.Settings.Node.Address}");
+        var doubtsAll = hasStalled || lacksClusterLink || IsUnheardByHalf(observation.Wire);
         var names = vips.Where(vip => vip.Owner.Length > 0 && (doubtsAll || isolated.Contains(vip.Name) || !IsConfirmed(vip)))
             .Select(vip => vip.Name).ToList();
         if (names.Count == 0)
@@ -73,8 +74,8 @@ internal static class UnconfirmedOwners
     ];
 
     /// <summary>The peers that still hear such a node are probably cut off together with it.</summary>
-    private static bool IsUnheardByMajority(SegmentSnapshot wire) =>
-        2 * wire.Peers.Count(peer => peer.Reception == HeartbeatReception.OneWay) > wire.Peers.Count(peer => !peer.IsSilent) + 1;
+    private static bool IsUnheardByHalf(SegmentSnapshot wire) =>
+        2 * wire.Peers.Count(peer => peer.Reception == HeartbeatReception.OneWay) > wire.Peers.Count(peer => !peer.IsSilent);
 
     /// <summary>True if all peers that this node hears report that they do not hear it.</summary>
     private static bool IsUnheard(SegmentSnapshot wire) =>
