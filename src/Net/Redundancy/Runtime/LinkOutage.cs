@@ -20,6 +20,9 @@ internal sealed class LinkOutage
     /// <summary>True while this standby must not attract clients, because it would reset the connections of a returning owner.</summary>
     public bool AwaitsOwner { get; set; }
 
+    /// <summary>Keeps the former owner above its standbys if the outage also fails a weighted track on all of them.</summary>
+    public byte MinPriority => IsOpen && WasOwner ? OwnerPriority.Deaf : RedundancyMachine.MinPriority;
+
     /// <summary>A former owner outranks the standbys that shared its outage, but not a successor that had none.</summary>
     public byte Limit(byte requested)
     {

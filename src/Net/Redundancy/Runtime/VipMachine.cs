@@ -71,8 +71,9 @@ internal sealed class VipMachine
     public LinkOutage Outage { get; } = new();
 
     /// <summary>The priority on the wire.</summary>
-    public byte EffectivePriority =>
-        Vip.IsAddressOwner ? byte.MaxValue : OwnerPriority.Adjust(Outage.Limit(PlannedPriority), TrackWeight, IsSoleNode, WasStalled);
+    public byte EffectivePriority => Vip.IsAddressOwner
+        ? byte.MaxValue
+        : Math.Max(Outage.MinPriority, OwnerPriority.Adjust(Outage.Limit(PlannedPriority), TrackWeight, IsSoleNode, WasStalled));
 
     /// <summary>Index in the timer table.</summary>
     public int Slot { get; }

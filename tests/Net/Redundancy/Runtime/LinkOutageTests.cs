@@ -1,0 +1,39 @@
+using HaActors.Net.Link.Netlink;
+using HaActors.Net.Model.Vips;
+using HaActors.Net.Redundancy;
+using HaActors.Net.Redundancy.Runtime.Heartbeats;
+using HaActors.Net.Wire;
+using static HaActors.Net.Tests.Redundancy.Runtime.LoopUnderTest;
+
+namespace HaActors.Net.Tests.Redundancy.Runtime;
+
+/// <summary>Tests which node keeps a VIP after an outage of the link.</summary>
+public sealed class LinkOutageTests : IDisposable
+{
+    private readonly LoopUnderTest _test = new();
+
+    public void Dispose() => _test.Dispose();
+
+    [Fact]
+    public void Former_owner_with_a_failed_weighted_track_outranks_a_standby_that_shared_its_outage()
+    {
+        _test.Vips.Open(Vip() with { Track = ["gateway"] }, OwnerPriority.Deaf, _test.Link);
+        var frame = new byte[Heartbeat.MaxFrameLength];
+        var cluster = HeartbeatMonitor.HashClusterName("test");
+        var length = Heartbeat.Write(frame, new MacAddress(0x0200_0000_0002), cluster, 7, [LoopUnderTest.Peer]);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunFor(2100);
+        _test.IncomingHeartbeats.Enqueue(frame[..length]);
+        _test.RunUntil(() => _test.Link.Peers.Count == 1);
+
+        _test.Loop.Links.OnLinkNotice(new LinkNotice(7, false, false));
+        _test.Vips.SetTrack("gateway", new TrackEffect(false, -20), "no reply");
+        _test.RunFor(100);
+        _test.Loop.Links.OnLinkNotice(new LinkNotice(7, true, false));
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.ReceiveAdvert(RedundancyMachine.MinPriority);
+
+        Assert.DoesNotContain(_test.FlushReports(), report => report.StartsWith("web Master-Backup", StringComparison.Ordinal));
+        Assert.Equal(OwnerPriority.Deaf, _test.LastAdvert[36]);
+    }
+}
