@@ -46,7 +46,7 @@ public sealed class StartFailureTests
     }
 
     [SkippableFact]
-    public void Node_without_CAP_NET_ADMIN_runs_and_logs_the_missing_capability_once()
+    public void Node_that_needs_no_CAP_NET_ADMIN_runs_without_it_and_does_not_warn()
     {
         using var hosts = LabFixture.Hosts((Host, "10.77.0.11/24"));
         using var node = new LabNode(Host, "10.77.0.11", Programs.Folder);
@@ -59,7 +59,7 @@ public sealed class StartFailureTests
         node.Stop();
 
         Assert.DoesNotContain("not permitted", File.ReadAllText(node.Log));
-        Assert.Single(File.ReadLines(node.Log), line => line.Contains("CAP_NET_ADMIN"));
+        Assert.DoesNotContain("CAP_NET_ADMIN", File.ReadAllText(node.Log));
     }
 
     private static string NodeConfig(string node = "ha.node { name = a, interface = eth0, address = 10.77.0.11 }", string bind = "*:80") =>
