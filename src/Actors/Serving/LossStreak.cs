@@ -7,13 +7,9 @@ internal sealed class LossStreak
     private const int MinLosses = 8, MinSeconds = 7;
     private const int MaxGapSeconds = 60;
 
-    // A quiet site relies on its probe. While a hung neighbour blocks that, fewer errors must do.
-    private const int MinLossesWithoutProbe = 3;
-
     // A longer delay of alerts needs more losses in proportion.
     private const int LossesToConfirm = 20, DefaultDelay = 30;
 
-    private int _needed = MinLosses;
     private long _count;
     private long _firstAt;
     private long _lastAt;
@@ -21,7 +17,7 @@ internal sealed class LossStreak
     /// <summary>False if its paths were already failing while others succeeded, as a broken page does.</summary>
     public bool HasBrokenPath { get; private set; }
 
-    public bool IsLong => _count >= _needed && _lastAt - _firstAt >= MinSeconds;
+    public bool IsLong => _count >= MinLosses && _lastAt - _firstAt >= MinSeconds;
 
     public bool IsOutage => IsLong && HasBrokenPath;
 
@@ -29,7 +25,7 @@ internal sealed class LossStreak
     public bool IsConfirmed(long delay) =>
         IsOutage && (_count >= LossesToConfirm * Math.Max(1, delay / DefaultDelay) || _lastAt - _firstAt >= delay);
 
-    public void Add(VisitCounts visits, bool isProbeBlocked, long now)
+    public void Add(VisitCounts visits, long now)
     {
         if (visits.Good + visits.Stale > 0)
             HasBrokenPath = false;
@@ -42,9 +38,7 @@ internal sealed class LossStreak
         _lastAt = now;
         _count += visits.Lost;
         HasBrokenPath |= visits.BrokenPaths > 0;
-        if (isProbeBlocked && HasBrokenPath && visits.Abandoned == 0)
-            _needed = MinLossesWithoutProbe;
     }
 
-    public void Clear() => (_count, _needed) = (0, MinLosses);
+    public void Clear() => _count = 0;
 }

@@ -37,8 +37,7 @@ internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
         foreach (var next in allowed.OrderByDescending(each => each.IsUrgent).ThenBy(each => each.Series.StartedAt))
         {
             var servers = next.Servers.DistinctBy(server => server.Address).Where(server => RunOf(server)?.IsOverdue(now) != true).ToList();
-            next.Series.IsBlocked = servers.Count == 0;
-            if (next.Series.IsBlocked && next.SharesTimeout)
+            if (servers.Count == 0 && next.SharesTimeout)
                 next.Series.ShareTimeout();
             if (servers.Count > 0 && servers.TrueForAll(server => !reserved.Contains(server.Address) && IsFree(server, next.IsUrgent, now)))
                 next.Series.Start(servers.ConvertAll(server => Send(next.Backend, server, map, now)), now);

@@ -27,9 +27,6 @@ internal sealed class ProbeSeries
 
     public bool HasTimedOut => Failure == TimeoutText;
 
-    /// <summary>True if the last due probe could not start, because an earlier one is overdue on each server.</summary>
-    public bool IsBlocked { get; set; }
-
     public long StartedAt { get; private set; } = -1;
 
     /// <summary>When the last result was collected.</summary>
@@ -70,7 +67,7 @@ internal sealed class ProbeSeries
     public void Dismiss()
     {
         Failure = null;
-        IsBlocked = _awaitsResult = _awaitsLateResponse = false;
+        _awaitsResult = _awaitsLateResponse = false;
     }
 
     public void EndBackOff()

@@ -97,7 +97,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
             _otherPageAt = now;
         var wasFailing = _quota.IsExceeded || _streak.IsOutage;
         _quota.Add(visits.Good + visits.Stale, CountOutages(visits, now), now);
-        _streak.Add(visits, Judge.Probes.IsBlocked, now);
+        _streak.Add(visits, now);
         HasJustRecovered = wasFailing && !_quota.IsExceeded && !_streak.IsOutage;
         _errors.Add(visits, Judge, now);
     }

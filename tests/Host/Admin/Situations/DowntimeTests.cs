@@ -93,27 +93,6 @@ public sealed class DowntimeTests
     });
 
     [Fact]
-    public Task Quiet_site_is_down_after_three_errors_while_a_hung_neighbour_blocks_its_probe() => Task.Run(() =>
-    {
-        var clock = new ManualClock { Start = DateTimeOffset.UnixEpoch.AddYears(56) };
-        var application = new VirtualApplication(clock) { Respond = _ => VirtualApplication.Hangs };
-        var node = new StatusPipeline(["hung.test", "quiet.test"], 1, application, clock);
-        var server = new HealthMessages.BackendServer("10_0_0_21_80", VirtualNode.First, 100, HealthState.Up, default, default);
-        var hung = new BackendCounters("hung.test", 0) { Exchanges = new VisitCounter(clock).Read(1) };
-        var visits = new VisitCounter(clock);
-
-        for (var second = 0; second < 95; second++, clock.AdvanceSeconds(1))
-        {
-            if (second % 20 == 0)
-                visits.Count("/", second < 40 ? 200 : 500, 0);
-            node.Add(new([], [hung, new BackendCounters("quiet.test", 0) { Exchanges = visits.Read(0) }]), [server]);
-        }
-
-        Assert.Contains("quiet.test", node.Status.Findings.SelectMany(finding => finding.Unavailable));
-        Assert.Equal(1, application.ProbeCount);
-    });
-
-    [Fact]
     public Task Outages_that_overflow_the_incident_of_a_broken_neighbour_stay_separate() => Task.Run(() =>
     {
         var clock = new ManualClock { Start = DateTimeOffset.UnixEpoch.AddYears(56) };
