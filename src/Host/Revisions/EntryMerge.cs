@@ -129,7 +129,7 @@ internal sealed class EntryMerge
 
     /// <summary>Whether both sides have overwritten the whole list, as with a key that is rotated through either node.</summary>
     private bool IsRotated() => _file.Kind != FileKind.Passwords && !_sharesEntry && _earlier?.Keys.Any() == true
-        && !_earlier.Keys.Any(key => _local.Has(key) || _cluster.Has(key));
+        && _local.Keys.Count() == _cluster.Keys.Count() && !_earlier.Keys.Any(key => _local.Has(key) || _cluster.Has(key));
 
     private bool Overrides(ChangeCause cause) => _deployment?.Overrides(cause, _file, _isRepeated) == true;
 

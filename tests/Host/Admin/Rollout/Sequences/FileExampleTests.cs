@@ -76,6 +76,17 @@ public sealed class FileExampleTests : IDisposable
     }
 
     [Fact]
+    public async Task Overwritten_list_does_not_displace_one_that_has_grown_on_the_other_node()
+    {
+        await StartAsync(AccessUse.Allowed);
+        await ReloadAsync(H1, 3, 4, 5);
+
+        await ReloadAsync(H2, 6);
+
+        Assert.Equal("[3 4 5 6]", Admitted);
+    }
+
+    [Fact]
     public async Task Generated_list_keeps_an_entry_until_a_node_that_had_it_drops_it()
     {
         await StartAsync(AccessUse.Allowed);
