@@ -62,7 +62,7 @@ public static class StatusMessages
         public bool Equals(WireReport? other) =>
             other is not null && Addresses.SequenceEqual(other.Addresses) && Silent.SequenceEqual(other.Silent)
                 && Lossy.SequenceEqual(other.Lossy) && Rivals.SequenceEqual(other.Rivals)
-                && (SlowTakeovers ?? []).SequenceEqual(other.SlowTakeovers ?? []);
+                && (SlowTakeovers ?? []).SequenceEqual(other.SlowTakeovers ?? []) && (Unlinked ?? []).SequenceEqual(other.Unlinked ?? []);
 
         public override int GetHashCode() => (Addresses.Length, Silent.Length, Lossy.Length, Rivals.Length).GetHashCode();
     }

@@ -20,7 +20,10 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
     /// <summary>If this node has lost its own network, the members that it misses. They may be running and serving.</summary>
     public IReadOnlyList<string> CutOffFrom { get; init; } = [];
 
-    /// <summary>True if this node has a fault of its network, and a member without one is still listed as up.</summary>
+    /// <summary>
+    /// True if this node has a fault of its network, and a member without one is still listed as up. Also true if all VIPs are on running
+    /// nodes whose reports do not arrive, because this node's checks then say nothing about the clients.
+    /// </summary>
     public bool HasBetterWitness { get; init; }
 
     public static AlertView From(StatusReport status)
@@ -34,6 +37,8 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
         var impaired = seen.Problems.Where(problem => problem.Kind is ProblemKind.Isolated or ProblemKind.CannotOwn)
             .SelectMany(problem => problem.Nodes).ToHashSet();
         var isCutOff = impaired.Contains(node) && senders.TrueForAll(sender => sender == node);
+        var unreached = seen.Problems.Where(problem => problem.Kind == ProblemKind.ClusterPort).SelectMany(problem => problem.Nodes);
+        var missesOwners = seen.Vips.Count > 0 && !seen.Vips.Select(vip => vip.Owner).Except(unreached).Any();
 
         // The end of a worker is reported as a notice instead.
         var causes = status.Causes.Where(cause => cause.Problem != ProblemKind.WorkerEnded)
@@ -42,7 +47,7 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
         {
             Unserved = [.. status.Entries.Where(entry => !entry.IsServed || entry.IsUnconfirmed).Select(entry => entry.Name)],
             Errors = CountErrors(status),
-            HasBetterWitness = impaired.Contains(node) && !impaired.IsSupersetOf(senders),
+            HasBetterWitness = missesOwners || (impaired.Contains(node) && !impaired.IsSupersetOf(senders)),
             CutOffFrom = isCutOff ? [.. seen.Nodes.Select(row => row.Name).Where(name => name != node)] : [],
         };
     }

@@ -23,17 +23,23 @@ public sealed class IncidentWitnessTests
             Nodes = [seen.Nodes[0], seen.Nodes[0] with { Name = "h2" }],
             Problems = [fault with { Nodes = [.. unplugged.Split(' ')] }],
         });
-        var clock = new ManualClock { Start = DateTimeOffset.UnixEpoch.AddYears(56) };
-        var table = new IncidentTable(clock);
-        var recorder = new IncidentRecorder("h1", table);
 
-        for (var second = 0; second < 60; second++)
+        Assert.Equal(isRecorded, RecordsOutage(status));
+    }
+
+    [Theory]
+    [InlineData("h1", true)]
+    [InlineData("h2", false)]
+    public void Node_without_the_private_network_leaves_the_outage_to_the_owner(string owner, bool isRecorded)
+    {
+        var seen = new VirtualNode(1).Stop().Run(10).Status.Observations;
+        var status = StatusReport.Evaluate(seen with
         {
-            clock.AdvanceSeconds(1);
-            recorder.Update(status, AlertView.From(status), TimeSpan.FromSeconds(30));
-        }
+            Vips = [new("main", "10.1.0.100/24", owner, "", 0, "", "", "")],
+            Problems = [new(ProblemKind.ClusterPort, ProblemSeverity.Warning, "h2 is running", "") { Nodes = ["h2"] }],
+        });
 
-        Assert.Equal(isRecorded, table.Read().Any(entry => entry.Kind == IncidentKind.Outage));
+        Assert.Equal(isRecorded, RecordsOutage(status));
     }
 
     [Fact]
@@ -49,5 +55,20 @@ public sealed class IncidentWitnessTests
 
         var kept = Assert.Single(table.Read(), entry => entry is { Kind: IncidentKind.Outage, IsOpen: false });
         Assert.Equal(ended, Assert.Single(kept.Spans));
+    }
+
+    private static bool RecordsOutage(StatusReport status)
+    {
+        var clock = new ManualClock { Start = DateTimeOffset.UnixEpoch.AddYears(56) };
+        var table = new IncidentTable(clock);
+        var recorder = new IncidentRecorder("h1", table);
+
+        for (var second = 0; second < 60; second++)
+        {
+            clock.AdvanceSeconds(1);
+            recorder.Update(status, AlertView.From(status), TimeSpan.FromSeconds(30));
+        }
+
+        return table.Read().Any(entry => entry.Kind == IncidentKind.Outage);
     }
 }
