@@ -1,6 +1,6 @@
 """unruly.py stall COUNT | odd | order: HTTP/3 clients that test a node on 127.0.0.1:443, and its server on port 8080.
 
-The server responds to /large with 10 MB, to /photo and /events with 100 kB, never to /silent, and otherwise with the request as it arrived.
+The server responds to /large with 10 MB, to those of TYPES with 100 kB, never to /silent, and otherwise with the request as it arrived.
 """
 import asyncio
 import itertools
@@ -26,6 +26,7 @@ NODE = ("127.0.0.1", 443)
 CANCELLED, EXCESSIVE_LOAD, MALFORMED, ALERT = 0x10C, 0x107, 0x10E, 0x100
 CONTROL_STREAM, PRIORITY_UPDATE = 2, 0xF0700
 waiting = set()
+TYPES = {b" /photo ": b"image/gif", b" /events ": b"text/event-stream", b" /data ": b"application/json"}
 
 
 async def respond(reader, writer):
@@ -39,8 +40,7 @@ async def respond(reader, writer):
             for _ in range(200):
                 writer.write(bytes(50_000))
                 await writer.drain()
-        elif b" /photo " in request or b" /events " in request:
-            kind = b"image/gif" if b" /photo " in request else b"text/event-stream"
+        elif kind := next((kind for path, kind in TYPES.items() if path in request), None):
             writer.write(b"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Type: " + kind + b"\r\n\r\n" + bytes(100_000))
         else:
             if b"chunked" in request:
@@ -232,7 +232,8 @@ def priorities():
     expect("cba", *photos(b"u=5", None, b"u=1"))
     expect("abc", *photos(b"u=2", b"u=2", b"u=2"))
     expect(turns, *photos(None, None))
-    expect(turns, *photos(b"i", b"u=0,,"))
+    expect(turns, (b"/data", b"i"), (b"/data", b"u=0,,"))
+    expect("ab", *photos(b"i", b"i"))
     expect("bca", *photos(b"u=2", b"u=7", b"u=7"), early=[(4, b"u=0")], late=[(8, b"u=1")])
     expect("b", (b"/silent", b"u=0"), (b"/photo", b"u=7"), size=100_000)
     expect(turns, (b"/photo", b"u=0"), (b"/events", b"u=7"))
