@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.RegularExpressions;
 using HaActors.Host.Lifecycle;
 using HaActors.Tests.Shared;
 
@@ -53,7 +54,8 @@ public sealed class SystemdNotifierTests
         var unit = files.Write("haactors.service", text.Replace("/usr/local/bin/haactors", "/bin/true"));
 
         using var verify = Process.Start(new ProcessStartInfo(Analyze, ["verify", unit]) { RedirectStandardError = true })!;
-        var faults = verify.StandardError.ReadToEnd();
+        // It also reports on the units that other packages have installed on this machine.
+        var faults = Regex.Replace(verify.StandardError.ReadToEnd(), @"^/(usr/)?(lib|etc)/systemd/.*\n", "", RegexOptions.Multiline);
         verify.WaitForExit();
 
         Assert.Equal((0, ""), (verify.ExitCode, faults));
