@@ -74,4 +74,22 @@ public sealed class GaleraBackupTests : GaleraTest
         Advance(RoleSettings.WriterGap + Tick);
         Assert.False(node.Plane.Pools["app"].IsPaused);
     }
+
+    [Theory]
+    [InlineData("0.6.0")]
+    [InlineData("0.7.0")]
+    public void Blocked_writer_stays_until_every_node_would_leave_it_at_once(string release)
+    {
+        ThirdRelease = release;
+        var node = StartNode("h1");
+        Connect(node);
+        Probe(node, "blocked synced synced");
+        Assert.Equal(("s1", false), (node.Writer, node.HasClosed("s1")));
+        Assert.Equal(ProblemSeverity.Bad, Assert.Single(node.Services.Problems.Current).Severity);
+
+        ThirdRelease = "0.8.0";
+        Connect(node);
+        Advance(Tick);
+        Assert.Equal(("s2", true), (node.Writer, node.HasClosed("s1")));
+    }
 }

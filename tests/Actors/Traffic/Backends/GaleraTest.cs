@@ -22,6 +22,9 @@ public abstract class GaleraTest : VirtualTimeTest
 
     protected bool KeepsBlockedWriter { get; set; }
 
+    /// <summary>The release that node h3 reports.</summary>
+    protected string ThirdRelease { get; set; } = "0.8.0";
+
     protected List<string> Warnings { get; } = [];
 
     private BackendSettings Backend => Samples.Backend with
@@ -78,6 +81,12 @@ public abstract class GaleraTest : VirtualTimeTest
         {
             var snapshot = Snapshots.Of(3);
             snapshot = snapshot with { Health = nodes.Aggregate(snapshot.Health, (health, node) => health.With(ReportOf(node))) };
+            foreach (var (name, report) in snapshot.Reports)
+            {
+                var release = name == "h3" ? ThirdRelease : "0.8.0";
+                snapshot = snapshot with { Reports = snapshot.Reports.SetItem(name, report with { Release = release }) };
+            }
+
             Array.ForEach(nodes, node => Send(node, snapshot));
         }
     }
