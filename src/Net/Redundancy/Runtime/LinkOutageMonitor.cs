@@ -51,6 +51,9 @@ internal sealed class LinkOutageMonitor(VipTable vips, VipStepper stepper, Annou
         var isBlocked = IsolationDetector.CanProbeGateway(machine.Link) && now < machine.Outage.BlockedUntil;
         if (machine.Outage.ReconnectedAt is null && !isBlocked)
             return false;
+        // Without a lost carrier or a returning peer, the gateway may have failed together with the owner, as two guests of one host do.
+        if (machine.Outage.BlockedUntil < machine.Outage.BeganAt && !HearsPeer(machine.Link, now))
+            return false;
         vips.Timers.Start(machine.Slot, RedundancyTimer.MasterDown, now + RetryInterval);
         return true;
     }
@@ -63,6 +66,28 @@ internal sealed class LinkOutageMonitor(VipTable vips, VipStepper stepper, Annou
     private static bool IsCutOff(VipMachine machine, long now) =>
         machine.Link.Peers.Count + machine.Link.FormerPeers.Count > 0
         && (IsClosed(machine.Link, now) || (machine.Link.Isolation.IsIsolated && machine.PlannedPriority <= OwnerPriority.Deaf));
+
+    private static bool AllYield(List<Peer> peers)
+    {
+        foreach (var peer in peers)
+        {
+            if (!peer.YieldsAfterOutage)
+                return false;
+        }
+
+        return true;
+    }
+
+    private static bool HearsPeer(EngineLink link, long now)
+    {
+        foreach (var peer in link.Peers)
+        {
+            if (!peer.IsSilent(now / Ticks.PerMicrosecond))
+                return true;
+        }
+
+        return false;
+    }
 
     private static bool IsEstablishedOwner(VipMachine machine, long now) => machine.State.State == VipState.Master
         && (machine.Outage.WasOwner || machine.State.Cause == TransitionCause.Preempted || now - machine.Since > MinOwnership);
@@ -103,6 +128,7 @@ internal sealed class LinkOutageMonitor(VipTable vips, VipStepper stepper, Annou
         outage.ReconnectedAt = isCutOff ? null : outage.ReconnectedAt ?? now;
         var hasHeardOwner = machine.State.State == VipState.Backup && machine.LastHealthyAdvertAt > Math.Max(machine.Since, outage.BeganAt);
         outage.WasOwner &= !hasHeardOwner;
+        outage.HasUnyieldingPeer = !AllYield(machine.Link.Peers) || !AllYield(machine.Link.FormerPeers);
         outage.IsOpen = outage.ReconnectedAt is not { } at || !(hasHeardOwner || HasWaited(machine, at, now));
         outage.AwaitsOwner = outage is { IsOpen: true, WasOwner: false } && vips.DecideTakeover(machine).IsHarmful();
         if (machine.EffectivePriority != priority)

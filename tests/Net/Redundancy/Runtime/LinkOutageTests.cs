@@ -18,13 +18,9 @@ public sealed class LinkOutageTests : IDisposable
     public void Former_owner_with_a_failed_weighted_track_outranks_a_standby_that_shared_its_outage()
     {
         _test.Vips.Open(Vip() with { Track = ["gateway"] }, OwnerPriority.Deaf, _test.Link);
-        var frame = new byte[Heartbeat.MaxFrameLength];
-        var cluster = HeartbeatMonitor.HashClusterName("test");
-        var length = Heartbeat.Write(frame, new MacAddress(0x0200_0000_0002), cluster, 7, [LoopUnderTest.Peer]);
         _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
         _test.RunFor(2100);
-        _test.IncomingHeartbeats.Enqueue(frame[..length]);
-        _test.RunUntil(() => _test.Link.Peers.Count == 1);
+        HearPeer();
 
         _test.Loop.Links.OnLinkNotice(new LinkNotice(7, false, false));
         _test.Vips.SetTrack("gateway", new TrackEffect(false, -20), "no reply");
@@ -35,5 +31,61 @@ public sealed class LinkOutageTests : IDisposable
 
         Assert.DoesNotContain(_test.FlushReports(), report => report.StartsWith("web Master-Backup", StringComparison.Ordinal));
         Assert.Equal(OwnerPriority.Deaf, _test.LastAdvert[36]);
+    }
+
+    [Theory]
+    [InlineData(false, OwnerPriority.Isolated)]
+    [InlineData(true, OwnerPriority.Provisional)]
+    public void Former_owner_lowers_its_priority_only_if_its_standbys_do(bool isEarlierRelease, byte priority)
+    {
+        _test.Vips.Open(Vip(), OwnerPriority.Provisional, _test.Link);
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.RunFor(2100);
+        HearPeer(isEarlierRelease);
+
+        LoseCarrier();
+        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
+        _test.Vips.SetPriority("web", OwnerPriority.Provisional, "elected");
+        _test.RunFor(20);
+
+        Assert.Equal(priority, _test.LastAdvert[36]);
+    }
+
+    [Theory]
+    [InlineData(false, VipState.Master)]
+    [InlineData(true, VipState.Backup)]
+    public void Standby_waits_longer_for_a_silent_owner_only_after_a_lost_carrier(bool losesCarrier, VipState state)
+    {
+        _test.Neighbours = [new NeighbourEntry(0x0a4d0001, new MacAddress(0x0200_0000_0009), IsGateway: true)];
+        var vip = Vip() with { AdvertInterval = TimeSpan.FromSeconds(1), FastTakeover = FastTakeover.Off };
+        _test.Vips.Open(vip, RedundancyMachine.MinPriority, _test.Link);
+        HearPeer();
+        _test.ReceiveAdvert(OwnerPriority.Planned, interval: 100);
+        if (losesCarrier)
+            LoseCarrier();
+        _test.RunFor(2000);
+        Assert.True(_test.Link.Isolation.IsIsolated);
+
+        _test.RepliesToProbe = arp => arp.TargetIp == _test.Neighbours[0].Address;
+        _test.RunFor(2200);
+
+        Assert.Equal((false, state), (_test.Link.Isolation.IsIsolated, _test.StateOf(51)));
+    }
+
+    private void LoseCarrier()
+    {
+        _test.Loop.Links.OnLinkNotice(new LinkNotice(7, false, false));
+        _test.RunFor(100);
+        _test.Loop.Links.OnLinkNotice(new LinkNotice(7, true, false));
+    }
+
+    private void HearPeer(bool isEarlierRelease = false)
+    {
+        var frame = new byte[Heartbeat.MaxFrameLength];
+        var cluster = HeartbeatMonitor.HashClusterName("test");
+        var length = Heartbeat.Write(frame, new MacAddress(0x0200_0000_0002), cluster, 7, [LoopUnderTest.Peer]);
+        length = Heartbeat.AppendTraits(frame, length, []);
+        _test.IncomingHeartbeats.Enqueue(frame[..(isEarlierRelease ? length : Heartbeat.AppendOffers(frame, length, default))]);
+        _test.RunUntil(() => _test.Link.Peers.Count == 1);
     }
 }
