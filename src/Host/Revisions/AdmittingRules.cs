@@ -21,7 +21,8 @@ internal static partial class AdmittingRules
                      select (Rule: words, Test: test)).ToList();
         var uses = (from each in tests
                     from list in ListFiles(each.Test.Words)
-                    let admits = SetsBlockingFlag(each.Rule, tests) ? each.Test.IsNegated : Admits(each.Rule, each.Test)
+                    let blocks = SetsBlockingFlag(each.Rule, tests) || SelectsRefusingBackend(each.Rule, values)
+                    let admits = blocks ? each.Test.IsNegated : Admits(each.Rule, each.Test)
                     select (each.Test, list.Name, list.Kind, Action: each.Rule[0].Value, Admits: admits)).ToList();
         var blockLists = uses.Where(use => use is { Action: "deny" or "reject", Admits: false }).Select(use => use.Name)
             .Concat(values.Where(value => BlockListKey().IsMatch(value.Path)).Select(value => value.Value)).ToHashSet();
@@ -39,6 +40,17 @@ internal static partial class AdmittingRules
         var readers = tests.FindAll(each => each.Test.Words is [var subject, ..] && subject.Contains($"({name.Value})"));
         return readers.Count > 0
             && readers.TrueForAll(each => each.Test.Words is [_] or [_, "-m", "found"] && Admits(each.Rule, each.Test) == false);
+    }
+
+    /// <summary>Whether a rule sends its clients to a backend whose first rule refuses every request.</summary>
+    private static bool SelectsRefusingBackend(Match[] rule, IReadOnlyList<WrittenValue> values)
+    {
+        if (rule is not [{ Value: "use-backend" or "use_backend" }, var name, ..])
+            return false;
+        var key = $"ha.backends.{name.Value}.rules";
+        var first = values.Where(value => value.Path.StartsWith(key, StringComparison.Ordinal) && RuleKey().IsMatch(value.Path)).Take(1);
+        return first.Select(value => RuleTokenizer.Scan(value.Value)).Any(words => RuleTokenizer.FindCondition(words) == words.Length
+            && words is [{ Value: "deny" }, ..] or [{ Value: "return" }, { Value: ['4' or '5', ..] }, ..]);
     }
 
     /// <summary>Null if the action does not show it, as with <c>use-backend</c>.</summary>

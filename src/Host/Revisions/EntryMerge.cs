@@ -25,7 +25,8 @@ internal sealed class EntryMerge
     private readonly EntryFile? _earlier;
     private readonly FileLog _log;
     private readonly Deployment? _deployment;
-    private readonly bool _isRepeated, _sharesEntry, _isRotated;
+    private readonly bool _isRepeated, _sharesEntry;
+    private readonly HashSet<string> _superseded;
     private readonly Dictionary<string, MergeConsent> _differences;
 
     /// <param name="earlier">The node's file before its change. Null if it is new, or that content is unknown.</param>
@@ -42,7 +43,7 @@ internal sealed class EntryMerge
         _deployment = deployment;
         _isRepeated = log.HasRolledBack(file.Seen);
         _sharesEntry = _local.Keys.Any(IsSame);
-        _isRotated = IsRotated();
+        _superseded = FindSuperseded();
         _differences = _local.Keys.Union(_cluster.Keys).Where(key => !IsSame(key)).ToDictionary(key => key, Classify);
     }
 
@@ -112,7 +113,7 @@ internal sealed class EntryMerge
             return _sharesEntry && _log.IsComplete && addition is null ? MergeConsent.None : unseen;
         if (_earlier.Has(key))
             return MergeConsent.None;
-        if (!_isRotated && !Overrides(addition ?? _log.Initial))
+        if (!_superseded.Contains(key) && !Overrides(addition ?? _log.Initial))
             return MergeConsent.WholeFile;
         return _isRepeated && addition is { IsRolledBack: true } ? MergeConsent.None : unseen;
     }
@@ -127,9 +128,21 @@ internal sealed class EntryMerge
         return EntryFile.Join(own.Concat(_cluster.Lines.Where(line => leftOut.Contains(line.Key) && !_local.Has(line.Key))));
     }
 
-    /// <summary>Whether both sides have overwritten the whole list, as with a key that is rotated through either node.</summary>
-    private bool IsRotated() => _file.Kind != FileKind.Passwords && !_sharesEntry && _earlier?.Keys.Any() == true
-        && _local.Keys.Count() == _cluster.Keys.Count() && !_earlier.Keys.Any(key => _local.Has(key) || _cluster.Has(key));
+    /// <summary>Returns the cluster's successors of the entries that this node replaces too, as in a second rotation of a key.</summary>
+    private HashSet<string> FindSuperseded()
+    {
+        if (_file.Kind == FileKind.Passwords || _earlier is null)
+            return [];
+        // Generated lists of addresses gain and lose unrelated entries together, so only one that is overwritten whole counts.
+        if (_file.Kind == FileKind.AllowList && (_sharesEntry || _earlier.Keys.Any(key => _local.Has(key) || _cluster.Has(key))))
+            return [];
+        var revocations = _earlier.Keys.Where(key => !_local.Has(key) && !_cluster.Has(key)).Select(_log.Find).ToHashSet();
+        var unseen = _cluster.Keys.Where(key => !_earlier.Has(key) && !_local.Has(key)).ToList();
+        // A successor may also have been added before the revocation, or have been replaced in turn.
+        var successors = unseen.FindAll(key => revocations.Contains(_log.Find(key))) is [_, ..] simultaneous ? simultaneous : unseen;
+        var added = _local.Keys.Count(key => !_earlier.Has(key) && !_cluster.Has(key));
+        return revocations.Count > 0 && successors.Count <= added ? [.. successors] : [];
+    }
 
     private bool Overrides(ChangeCause cause) => _deployment?.Overrides(cause, _file, _isRepeated) == true;
 

@@ -52,6 +52,20 @@ public sealed class FileKindTests : IDisposable
             $$"""ha.frontends.www { rules-see-changes = on, rules = ["set-var txn.a 1 {{condition}} { src -f FILE }", "{{reader}}"] }""",
             admits);
 
+    [Theory]
+    [InlineData("if", "deny", false)]
+    [InlineData("if", "return 429", false)]
+    [InlineData("unless", "deny", true)]
+    [InlineData("if", "deny if { path /a }", true)]
+    [InlineData("if", "return 200", true)]
+    public Task List_that_selects_a_backend_admits_unless_that_refuses_everyone(string condition, string rule, bool admits) =>
+        AssertKindAsync(
+            $$"""
+            ha.frontends.www.rules = ["use-backend other {{condition}} { src -f FILE }"]
+            ha.backends.other { servers = ["10.0.0.21:80"], rules = ["{{rule}}"] }
+            """,
+            admits);
+
     [Fact]
     public Task List_of_trusted_proxies_admits() => AssertKindAsync("ha.clients.trusted-proxies = [\"FILE\"]", admits: true);
 

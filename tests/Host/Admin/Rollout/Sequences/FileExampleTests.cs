@@ -75,6 +75,28 @@ public sealed class FileExampleTests : IDisposable
         Assert.Equal("[4]", Admitted);
     }
 
+    [Theory]
+    [InlineData("1 3", "1 4", "[1 4]")]
+    [InlineData("1 3,1 5", "1 4", "[1 4]")]
+    [InlineData("1 3,1 3 5", "1 4", "[1 4 5]")]
+    [InlineData("1 3,1 3 5", "1 4 6", "[1 4 5 6]")]
+    [InlineData("1 2 3,1 3", "1 4", "[1 4]")]
+    [InlineData("1 3", "1 4 5", "[1 4 5]")]
+    [InlineData("1 3", "2 4", "[3 4]")]
+    [InlineData("1 3", "1", "[1 3]")]
+    public async Task Key_that_both_nodes_replace_keeps_only_its_later_successor(string firstEdits, string secondEdit, string admitted)
+    {
+        await StartAsync(AccessUse.KeyAcl);
+        foreach (var edit in firstEdits.Split(','))
+            await ReloadAsync(H1, Parse(edit));
+
+        Assert.True((await ReloadAsync(H2, Parse(secondEdit))).Ok);
+
+        Assert.Equal(admitted, Admitted);
+
+        static int[] Parse(string keys) => [.. keys.Split(' ').Select(int.Parse)];
+    }
+
     [Fact]
     public async Task Overwritten_list_does_not_displace_one_that_has_grown_on_the_other_node()
     {
