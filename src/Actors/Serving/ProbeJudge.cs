@@ -50,6 +50,9 @@ internal sealed class ProbeJudge(ExchangeCounters first, bool resemblesVisit)
     /// <inheritdoc cref="DueProbe.SharesTimeout"/>
     public bool MayHang => Trouble.IsStalled && (!_waitsByDesign || Trouble.HasRegressed);
 
+    /// <inheritdoc cref="DueProbe.HasLostHomePage"/>
+    public bool HasLostHomePage => IsReliable && _hasHomePage && Trouble.HasLostHomePage;
+
     /// <param name="awaitsRecovery">True if a finding would end with a probe that passes.</param>
     public bool WantsProbe(bool awaitsRecovery)
     {

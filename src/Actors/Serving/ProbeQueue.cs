@@ -12,6 +12,9 @@ internal sealed record DueProbe(ProbeSeries Series, BackendSettings Backend, Lis
 
     /// <summary>True if its visitors get no response either, so that a neighbour's overdue probe can stand for its own.</summary>
     public bool SharesTimeout { get; init; }
+
+    /// <summary>True if its visitors' failed requests for the home page can stand for a probe that cannot start.</summary>
+    public bool HasLostHomePage { get; init; }
 }
 
 /// <summary>Starts the status probes: one at a time for each server address, and the sites in turn. Times are in seconds.</summary>
@@ -39,6 +42,8 @@ internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
             var servers = next.Servers.DistinctBy(server => server.Address).Where(server => RunOf(server)?.IsOverdue(now) != true).ToList();
             if (servers.Count == 0 && next.SharesTimeout)
                 next.Series.ShareTimeout();
+            else if (servers.Count == 0 && next.HasLostHomePage)
+                next.Series.AdoptVisitorsFailure();
             if (servers.Count > 0 && servers.TrueForAll(server => !reserved.Contains(server.Address) && IsFree(server, next.IsUrgent, now)))
                 next.Series.Start(servers.ConvertAll(server => Send(next.Backend, server, map, now)), now);
             reserved.UnionWith(servers.Select(server => server.Address));

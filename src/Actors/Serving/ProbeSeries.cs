@@ -13,6 +13,7 @@ internal sealed class ProbeSeries
 
     private const int PauseAfterPass = 10;
     private const int IntervalPerCost = 10, MaxSlowInterval = 180;
+    private const string VisitorsText = "the home page fails";
 
     private static readonly string TimeoutText = $"no answer within {ProbeRun.TimeoutSeconds} s";
 
@@ -24,6 +25,9 @@ internal sealed class ProbeSeries
 
     /// <summary>Why the last probe has failed on all servers. Null if it has passed, or there was none.</summary>
     public string? Failure { get; private set; }
+
+    /// <summary>Like <see cref="Failure"/>, but null if only visitors have seen it.</summary>
+    public string? ProbedFailure => Failure == VisitorsText ? null : Failure;
 
     public bool HasTimedOut => Failure == TimeoutText;
 
@@ -62,6 +66,9 @@ internal sealed class ProbeSeries
 
     /// <summary>No probe can start, because each server still owes the response to an earlier one.</summary>
     public void ShareTimeout() => Failure = TimeoutText;
+
+    /// <summary>No probe can start, but visitors have made the same request in vain.</summary>
+    public void AdoptVisitorsFailure() => Failure ??= VisitorsText;
 
     /// <summary>Discards the last and the outstanding result, because a visitor has given better evidence.</summary>
     public void Dismiss()

@@ -121,7 +121,12 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
             if (judge.WantsProbe(awaitsRecovery) && map.FindBackend(name) is { NeedsServers: true } backend)
             {
                 var servers = SelectServers(map, health.GetValueOrDefault(name));
-                due.Add(new(judge.Probes, backend, [.. servers]) { IsUrgent = judge.IsUrgent, SharesTimeout = judge.MayHang });
+                due.Add(new(judge.Probes, backend, [.. servers])
+                {
+                    IsUrgent = judge.IsUrgent,
+                    SharesTimeout = judge.MayHang,
+                    HasLostHomePage = judge.HasLostHomePage,
+                });
             }
         }
 

@@ -52,7 +52,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
         ? new(_streak.IsLong ? 100 : _errors.Percent, (int)_previous.FailedStatus)
         : new(_failsAll ? 100 : _quota.Percent, (int)_previous.FailedStatus)
         {
-            Probe = Judge.Probes.Failure,
+            Probe = Judge.Probes.ProbedFailure,
             IsBrief = _isBrief,
             LeadSeconds = _leadSeconds,
             Period = _period,

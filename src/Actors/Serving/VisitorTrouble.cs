@@ -7,6 +7,7 @@ internal sealed class VisitorTrouble
 
     private long? _silentSince;
     private long? _firstAbandonedAt;
+    private long? _firstFailedAt;
 
     public long Failed { get; private set; }
 
@@ -26,6 +27,9 @@ internal sealed class VisitorTrouble
     /// <summary>Like <see cref="HasRegressed"/>, for a path that was not failing already.</summary>
     public bool HasBrokenPath { get; private set; }
 
+    /// <summary>True if the home page has failed again, too long after the first failure for a hiccup.</summary>
+    public bool HasLostHomePage { get; private set; }
+
     /// <summary>When a visitor last failed, left or was overdue.</summary>
     public long? LastAt { get; private set; }
 
@@ -38,6 +42,9 @@ internal sealed class VisitorTrouble
         Abandoned += visits.Abandoned;
         HasRegressed |= visits.KnownUrlFailures > 0 || (visits.Abandoned > 0 && visits.Lost > 0);
         HasBrokenPath |= visits.BrokenPaths > 0;
+        if (visits.KnownUrlFailures > 0)
+            _firstFailedAt ??= now;
+        HasLostHomePage |= visits.HomeFailures > 0 && now - _firstFailedAt >= OverdueSeconds;
         if (visits.Abandoned > 0)
             _firstAbandonedAt ??= now;
         IsStalled = Overdue > 0 || (visits.Waiting > 0 && now - _firstAbandonedAt >= OverdueSeconds);
@@ -48,7 +55,7 @@ internal sealed class VisitorTrouble
     public void Clear()
     {
         Failed = Abandoned = Overdue = 0;
-        IsStalled = HasRegressed = HasBrokenPath = false;
-        _silentSince = _firstAbandonedAt = LastAt = null;
+        IsStalled = HasRegressed = HasBrokenPath = HasLostHomePage = false;
+        _silentSince = _firstAbandonedAt = _firstFailedAt = LastAt = null;
     }
 }
