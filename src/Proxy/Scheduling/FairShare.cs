@@ -4,7 +4,8 @@ namespace HaActors.Proxy.Scheduling;
 
 /// <summary>
 /// Estimates how far a response would have come if all streams took turns. Its server is read at that pace. Once the response would be
-/// complete, it is late: it gives way for a few more seconds, and then keeps its turns. So it takes about twice as long at most.
+/// complete, it is late: it gives way for a few more seconds, and an image also to urgent calls while it has time to spare. So it takes
+/// about twice as long at most.
 /// </summary>
 internal struct FairShare
 {
@@ -26,6 +27,8 @@ internal struct FairShare
     private long _delay;
     private long _lastDelayedAt;
     private int _turnsForScripts;
+    private long _allowance;    // the bytes that the connection may send before the response has taken twice its estimate
+    private bool _hasSlack;
 
     /// <summary>True if the response would no longer use the link.</summary>
     public readonly bool IsComplete(SendTicket ticket) => ticket.Response.Length > 0 && _bytes >= ticket.Response.Length;
@@ -40,6 +43,8 @@ internal struct FairShare
         var isBlocking = other.Priority.IsBlocking;
         if (_bytes - ticket.Sent >= (isBlocking ? MaxLagByBlocking : MaxLag))
             return false;
+        if (_hasSlack && ticket.IsImage && other.Response.Use == ResponseUse.Other && other.Priority.Urgency < ticket.Priority.Urgency)
+            return true;
         // A blocking response that has begun to overtake may finish, because a part of it is useless.
         return HasTimeFor(ticket, other) || (isBlocking && other.FirstQueuedAt <= _lastDelayedAt);
     }
@@ -53,6 +58,15 @@ internal struct FairShare
             _bytes = Math.Max(_bytes + bytes, ticket.Sent);
         if (_readUpTo > 0)
             ReadAhead(ticket);
+    }
+
+    /// <summary>Checks whether the response would still end within twice its estimate if it took its turns from now on.</summary>
+    /// <param name="bytes">What the connection has sent since the previous call.</param>
+    /// <param name="streams">The number of waiting streams.</param>
+    public void UpdateSlack(SendTicket ticket, long bytes, int streams)
+    {
+        _allowance += IsComplete(ticket) ? -bytes : bytes;
+        _hasSlack = ticket.Response.Length > 0 && _allowance / streams >= ticket.Response.Length - ticket.Sent + SendQueue.TurnSize;
     }
 
     /// <summary>From now on, keeps the response's server as far as it would have come.</summary>

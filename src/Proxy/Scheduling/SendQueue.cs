@@ -148,9 +148,13 @@ internal sealed class SendQueue
 
         var bytes = _unshared / Math.Max(sharing, 1);
         var upperBound = Math.Min(_unshared / Math.Max(certain, 1), 2 * bytes);
-        _unshared = 0;
         foreach (var ticket in _waiting)
+        {
+            ticket.Share.UpdateSlack(ticket, _unshared, Count);
             ticket.Share.Add(ticket, bytes, upperBound);
+        }
+
+        _unshared = 0;
     }
 
     private SendTicket SelectRanked(SendTicket first, long now)

@@ -1,3 +1,4 @@
+using HaActors.Proxy.Core;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Scheduling;
@@ -42,6 +43,19 @@ public sealed class StarvationTests
         var alone = (double)scripts.Sum(script => script.Length) / speed;
         Assert.InRange(responses[..scripts.Count].Max(script => script.Duration), 0, (1.2 * alone) + 0.6);
     });
+
+    [Theory]
+    [InlineData(125_000, 30)]
+    [InlineData(250_000, 6)]
+    public void Urgent_calls_stay_quick_until_the_end_of_a_long_page_load(int speed, int interval)
+    {
+        var photos = Enumerable.Repeat(new ModelRequest("photo", 400_000, new(3, true), ResponseUse.Image), 40);
+        var calls = Enumerable.Range(1, 10).Select(i => new ModelRequest("call", 200_000, new(1, true), ResponseUse.Other, i * interval));
+
+        var responses = ModelLink.Run([.. calls, .. photos], speed, followsPriorities: true);
+
+        Assert.All(responses[..10], call => Assert.InRange(call.Duration, 0, 1.5 * call.Request.Length / speed));
+    }
 
     private static IEnumerable<(ModelResponse With, ModelResponse Without)> Compare(int seed, bool hasScripts)
     {
