@@ -5,9 +5,13 @@ internal sealed class VisitorTrouble
 {
     private const int OverdueSeconds = 10;
 
+    // More than two hiccups or a deployment cause. The first failure of a URL is not among the repeated ones.
+    private const int MinRepeatedHomeFailures = 2, MinHomeSeconds = 30;
+
     private long? _silentSince;
     private long? _firstAbandonedAt;
     private long? _firstFailedAt;
+    private long _homeFailures;
 
     public long Failed { get; private set; }
 
@@ -27,7 +31,7 @@ internal sealed class VisitorTrouble
     /// <summary>Like <see cref="HasRegressed"/>, for a path that was not failing already.</summary>
     public bool HasBrokenPath { get; private set; }
 
-    /// <summary>True if the home page has failed again, too long after the first failure for a hiccup.</summary>
+    /// <summary>True if the home page keeps failing.</summary>
     public bool HasLostHomePage { get; private set; }
 
     /// <summary>When a visitor last failed, left or was overdue.</summary>
@@ -44,7 +48,8 @@ internal sealed class VisitorTrouble
         HasBrokenPath |= visits.BrokenPaths > 0;
         if (visits.KnownUrlFailures > 0)
             _firstFailedAt ??= now;
-        HasLostHomePage |= visits.HomeFailures > 0 && now - _firstFailedAt >= OverdueSeconds;
+        _homeFailures += visits.HomeFailures;
+        HasLostHomePage |= visits.HomeFailures > 0 && _homeFailures >= MinRepeatedHomeFailures && now - _firstFailedAt >= MinHomeSeconds;
         if (visits.Abandoned > 0)
             _firstAbandonedAt ??= now;
         IsStalled = Overdue > 0 || (visits.Waiting > 0 && now - _firstAbandonedAt >= OverdueSeconds);
@@ -54,7 +59,7 @@ internal sealed class VisitorTrouble
 
     public void Clear()
     {
-        Failed = Abandoned = Overdue = 0;
+        Failed = Abandoned = Overdue = _homeFailures = 0;
         IsStalled = HasRegressed = HasBrokenPath = HasLostHomePage = false;
         _silentSince = _firstAbandonedAt = _firstFailedAt = LastAt = null;
     }

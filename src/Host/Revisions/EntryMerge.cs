@@ -138,8 +138,11 @@ internal sealed class EntryMerge
             return [];
         var revocations = _earlier.Keys.Where(key => !_local.Has(key) && !_cluster.Has(key)).Select(_log.Find).ToHashSet();
         var unseen = _cluster.Keys.Where(key => !_earlier.Has(key) && !_local.Has(key)).ToList();
-        // A successor may also have been added before the revocation, or have been replaced in turn.
-        var successors = unseen.FindAll(key => revocations.Contains(_log.Find(key))) is [_, ..] simultaneous ? simultaneous : unseen;
+        var successors = unseen.FindAll(key => revocations.Contains(_log.Find(key)));
+        // A successor may also have been added before the revocation, or have been replaced in turn, unless it has replaced another key.
+        var otherRevocations = _local.Keys.Where(key => _earlier.Has(key) && !_cluster.Has(key)).Select(_log.Find).ToHashSet();
+        if (successors.Count == 0)
+            successors = unseen.FindAll(key => !otherRevocations.Contains(_log.Find(key)));
         var added = _local.Keys.Count(key => !_earlier.Has(key) && !_cluster.Has(key));
         return revocations.Count > 0 && successors.Count <= added ? [.. successors] : [];
     }

@@ -11,7 +11,8 @@ public sealed class BlockedProbeTests
     [Theory]
     [InlineData("/", 20, false, true)]
     [InlineData("/", 20, true, false)]
-    [InlineData("/", 2, false, false)]
+    [InlineData("/", 8, false, false)]
+    [InlineData("/", 40, false, false)]
     [InlineData("/search", 20, false, false)]
     public Task Lasting_failure_of_the_home_page_stands_in_for_the_probe(string path, int gap, bool recovers, bool isDown) => Task.Run(() =>
     {
@@ -23,11 +24,11 @@ public sealed class BlockedProbeTests
         var visits = new VisitCounter(clock);
         visits.Count("/", 200, 0);
 
-        for (var second = 0; second < 75; second++, clock.AdvanceSeconds(1))
+        for (var second = 0; second < 95; second++, clock.AdvanceSeconds(1))
         {
-            if (second == 1 || (recovers && second == 65))
+            if (second == 1 || (recovers && second == 85))
                 visits.Count(path, 200, 0);
-            if (second == 40 || second == 40 + gap)
+            if (second == 40 || second == 40 + gap || second == 40 + (2 * gap))
                 visits.Count(path, 500, 0);
             node.Add(new([], [hung, new BackendCounters("quiet.test", 0) { Exchanges = visits.Read(0) }]), [server]);
         }

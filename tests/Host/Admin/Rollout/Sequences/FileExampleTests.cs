@@ -83,6 +83,7 @@ public sealed class FileExampleTests : IDisposable
     [InlineData("1 2 3,1 3", "1 4", "[1 4]")]
     [InlineData("1 3", "1 4 5", "[1 4 5]")]
     [InlineData("1 3", "2 4", "[3 4]")]
+    [InlineData("2,3", "2 4", "[3 4]")]
     [InlineData("1 3", "1", "[1 3]")]
     public async Task Key_that_both_nodes_replace_keeps_only_its_later_successor(string firstEdits, string secondEdit, string admitted)
     {
