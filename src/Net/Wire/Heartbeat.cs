@@ -126,13 +126,11 @@ public readonly ref struct Heartbeat
 
     /// <summary>
     /// Appends the VIPs that the sender could serve, as far as the frame has room. Each entry has an index and 32 bits of the set. They
-    /// must follow the traits. An empty set takes one entry.
+    /// must follow the traits.
     /// </summary>
     /// <returns>The new length of the frame.</returns>
     public static int AppendOffers(Span<byte> frame, int length, in RouterIdSet offers)
     {
-        if (offers == default)
-            return Append(frame, length, OfferMarker);
         for (var index = 0; index < RouterIdSet.Words; index++)
         {
             if (offers.GetWord(index) is not 0 and var word)
@@ -153,18 +151,6 @@ public readonly ref struct Heartbeat
         }
 
         return offers;
-    }
-
-    /// <summary>False for a sender before release 0.8, which does not send even an empty set.</summary>
-    public bool HasOffers()
-    {
-        for (var rest = FindMarkedEntries(); rest.Length >= EntrySize; rest = rest[EntrySize..])
-        {
-            if ((BinaryPrimitives.ReadUInt64BigEndian(rest) & OfferMask) == OfferMarker)
-                return true;
-        }
-
-        return false;
     }
 
     /// <summary>True if both the sender and the receiver have traits, and none in common.</summary>

@@ -9,9 +9,6 @@ internal sealed class LinkOutage
     /// <summary>True if this node owned the VIP before the outage, and has not heard a successor since.</summary>
     public bool WasOwner { get; set; }
 
-    /// <summary>True if a peer does not lower its priority in a shared outage, so that the former owner must keep its own.</summary>
-    public bool HasUnyieldingPeer { get; set; }
-
     public long BeganAt { get; set; }
 
     /// <summary>Until when a blocking switch port explains that the gateway is silent.</summary>
@@ -31,7 +28,6 @@ internal sealed class LinkOutage
     {
         if (!IsOpen)
             return requested;
-        var max = HasUnyieldingPeer ? OwnerPriority.Planned : OwnerPriority.Isolated;
-        return WasOwner ? Math.Clamp(requested, OwnerPriority.Deaf, max) : RedundancyMachine.MinPriority;
+        return WasOwner ? Math.Clamp(requested, OwnerPriority.Deaf, OwnerPriority.Isolated) : RedundancyMachine.MinPriority;
     }
 }

@@ -67,17 +67,6 @@ internal sealed class LinkOutageMonitor(VipTable vips, VipStepper stepper, Annou
         machine.Link.Peers.Count + machine.Link.FormerPeers.Count > 0
         && (IsClosed(machine.Link, now) || (machine.Link.Isolation.IsIsolated && machine.PlannedPriority <= OwnerPriority.Deaf));
 
-    private static bool AllYield(List<Peer> peers)
-    {
-        foreach (var peer in peers)
-        {
-            if (!peer.YieldsAfterOutage)
-                return false;
-        }
-
-        return true;
-    }
-
     private static bool HearsPeer(EngineLink link, long now)
     {
         foreach (var peer in link.Peers)
@@ -128,7 +117,6 @@ internal sealed class LinkOutageMonitor(VipTable vips, VipStepper stepper, Annou
         outage.ReconnectedAt = isCutOff ? null : outage.ReconnectedAt ?? now;
         var hasHeardOwner = machine.State.State == VipState.Backup && machine.LastHealthyAdvertAt > Math.Max(machine.Since, outage.BeganAt);
         outage.WasOwner &= !hasHeardOwner;
-        outage.HasUnyieldingPeer = !AllYield(machine.Link.Peers) || !AllYield(machine.Link.FormerPeers);
         outage.IsOpen = outage.ReconnectedAt is not { } at || !(hasHeardOwner || HasWaited(machine, at, now));
         outage.AwaitsOwner = outage is { IsOpen: true, WasOwner: false } && vips.DecideTakeover(machine).IsHarmful();
         if (machine.EffectivePriority != priority)

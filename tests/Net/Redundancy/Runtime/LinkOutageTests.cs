@@ -34,24 +34,6 @@ public sealed class LinkOutageTests : IDisposable
     }
 
     [Theory]
-    [InlineData(false, OwnerPriority.Isolated)]
-    [InlineData(true, OwnerPriority.Provisional)]
-    public void Former_owner_lowers_its_priority_only_if_its_standbys_do(bool isEarlierRelease, byte priority)
-    {
-        _test.Vips.Open(Vip(), OwnerPriority.Provisional, _test.Link);
-        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
-        _test.RunFor(2100);
-        HearPeer(isEarlierRelease);
-
-        LoseCarrier();
-        _test.RunUntil(() => _test.StateOf(51) == VipState.Master);
-        _test.Vips.SetPriority("web", OwnerPriority.Provisional, "elected");
-        _test.RunFor(20);
-
-        Assert.Equal(priority, _test.LastAdvert[36]);
-    }
-
-    [Theory]
     [InlineData(false, VipState.Master)]
     [InlineData(true, VipState.Backup)]
     public void Standby_waits_longer_for_a_silent_owner_only_after_a_lost_carrier(bool losesCarrier, VipState state)
@@ -79,13 +61,12 @@ public sealed class LinkOutageTests : IDisposable
         _test.Loop.Links.OnLinkNotice(new LinkNotice(7, true, false));
     }
 
-    private void HearPeer(bool isEarlierRelease = false)
+    private void HearPeer()
     {
         var frame = new byte[Heartbeat.MaxFrameLength];
         var cluster = HeartbeatMonitor.HashClusterName("test");
         var length = Heartbeat.Write(frame, new MacAddress(0x0200_0000_0002), cluster, 7, [LoopUnderTest.Peer]);
-        length = Heartbeat.AppendTraits(frame, length, []);
-        _test.IncomingHeartbeats.Enqueue(frame[..(isEarlierRelease ? length : Heartbeat.AppendOffers(frame, length, default))]);
+        _test.IncomingHeartbeats.Enqueue(frame[..length]);
         _test.RunUntil(() => _test.Link.Peers.Count == 1);
     }
 }

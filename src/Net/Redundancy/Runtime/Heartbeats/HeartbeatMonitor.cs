@@ -176,7 +176,8 @@ internal sealed class HeartbeatMonitor(VipTable vips, VipStepper stepper, StallM
                 length = Heartbeat.AppendHeardPeer(link.HeartbeatFrame, length, peer.Mac);
         }
 
-        length = Heartbeat.AppendOffers(link.HeartbeatFrame, length, vips.Offers.Count > 0 ? vips.FindOffers(link) : default);
+        if (vips.Offers.Count > 0)
+            length = Heartbeat.AppendOffers(link.HeartbeatFrame, length, vips.FindOffers(link));
         link.Heartbeats!.Send(link.HeartbeatFrame.AsSpan(0, length));
     }
 

@@ -40,7 +40,6 @@ internal sealed class Peer
             (heartbeat.Incarnation, mac, heartbeat.AdvertRequestId, PeerFailureDetector.InitialState(at, heartbeat.Sequence));
         UpdateAddresses(heartbeat);
         HeardSince = at;
-        YieldsAfterOutage = heartbeat.HasOffers();
 
         // A first heartbeat may end an outage too: this node may have announced its addresses while its switch port was closed.
         _settledAt = at + SettleTime;
@@ -49,9 +48,6 @@ internal sealed class Peer
     public ulong Incarnation { get; }
 
     public MacAddress Mac { get; }
-
-    /// <summary>False before release 0.8: such a standby has an owner's priority after it has claimed a VIP during its outage.</summary>
-    public bool YieldsAfterOutage { get; }
 
     /// <summary>The name of the local interface.</summary>
     public string Interface { get; init; } = "";
