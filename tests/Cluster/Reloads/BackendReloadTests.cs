@@ -66,8 +66,10 @@ public sealed class BackendReloadTests
         await Poll.UntilAsync(async () => await HealthStatesAsync(node) == "h1 up, h2 up", "both have judged o1");
         var checks = await node.System.ActorSelection($"/user/ha/health/{Other.Name}").ResolveOne(TestCluster.WaitTimeout);
 
-        foreach (var each in cluster.RunningNodes)
-            await ReloadAsync(each, 3, Samples.Backend);
+        // A new server takes its state from a peer, and a reload does not wait until the peers have received its reports.
+        await ReloadAsync(cluster["h2"], 3, Samples.Backend);
+        await Poll.UntilAsync(async () => await HealthStatesAsync(node) == "h1 up", "h2 has withdrawn its result");
+        await ReloadAsync(node, 3, Samples.Backend);
         Assert.DoesNotContain("o1", await ServersAsync(node), StringComparison.Ordinal);
         // A reload does not wait for the checks that it ends. Until then they still probe, and a fresh result rightly counts.
         await checks.WatchAsync().WaitAsync(TestCluster.WaitTimeout);
@@ -75,6 +77,25 @@ public sealed class BackendReloadTests
             node, 4, Samples.Backend, Other with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } });
 
         await Poll.UntilAsync(async () => await HealthStatesAsync(node) == "h1 starting", "no verdict of before counts");
+    }
+
+    /// <summary>An unchecked server gets no traffic, so forgetting the state would empty the pool when the peer leaves.</summary>
+    [Fact]
+    public async Task New_server_keeps_the_state_that_it_took_from_a_peer_until_its_first_check()
+    {
+        await using var cluster = new TestCluster();
+        await cluster.StartAsync(2);
+        var node = cluster["h1"];
+        await ReloadAsync(cluster["h2"], 2, Samples.Backend, Other);
+        await ReloadAsync(node, 2, Samples.Backend, Other with { Check = Samples.Check with { StartDelay = TimeSpan.FromHours(1) } });
+        await Poll.UntilAsync(async () => await HealthStatesAsync(node) == "h1 up, h2 up", "h1 has taken the state from h2");
+
+        await ReloadAsync(cluster["h2"], 3, Samples.Backend);
+        await Poll.UntilAsync(async () => await HealthStatesAsync(node) == "h1 up", "h2 has withdrawn its result");
+        node.Probes.Set("s2", ProbeCode.L4CON);
+
+        await Poll.UntilAsync(async () => await ServersAsync(node) == "s1 up, s2 down, o1 up", "o1 is still up in a later report");
+        Assert.Equal("o1", Assert.Single(node.DataPlane.Pools[Other.Name].Servers).Name);
     }
 
     [Fact]
