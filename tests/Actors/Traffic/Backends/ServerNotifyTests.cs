@@ -24,9 +24,7 @@ public sealed class ServerNotifyTests : ActorTest
         var backend = StartBackend(
             S1 with { Health = ServerHealthSettings.None with { ShutdownSessions = true } },
             NotifySettings.None with { Down = ["/usr/bin/touch", ran] });
-        backend.Tell(CheckResult("s1", HealthState.Up));
-        backend.Tell(CheckResult("s2", HealthState.Up));
-        await PoolAsync(pool => pool.Servers.Length == 2);
+        PassFirstChecks(backend);
 
         backend.Tell(CheckResult("s1", HealthState.Draining));
 
@@ -47,9 +45,7 @@ public sealed class ServerNotifyTests : ActorTest
             + "[ \"$1\" != fails ]");
         var notify = new NotifySettings(["/bin/sh", script, "fails"], ["/bin/sh", script, "well"], TimeSpan.FromSeconds(30));
         var backend = StartBackend(S1, notify);
-        backend.Tell(CheckResult("s1", HealthState.Up));
-        backend.Tell(CheckResult("s2", HealthState.Up));
-        await PoolAsync(pool => pool.Servers.Length == 2);
+        PassFirstChecks(backend);
 
         backend.Tell(CheckResult("s1", HealthState.Down));
         await PoolAsync(pool => pool.Servers.Length == 1);
@@ -88,9 +84,7 @@ public sealed class ServerNotifyTests : ActorTest
         var hangs = folder.Script($"trap '' INT; sleep 1000 & echo $! > {child}; while :; do sleep 1; done");
         var notify = new NotifySettings(["/usr/bin/touch", done], ["/bin/sh", hangs], TimeSpan.FromSeconds(3));
         var backend = StartBackend(S1, notify);
-        backend.Tell(CheckResult("s1", HealthState.Up));
-        backend.Tell(CheckResult("s2", HealthState.Up));
-        await PoolAsync(pool => pool.Servers.Length == 2);
+        PassFirstChecks(backend);
 
         backend.Tell(CheckResult("s1", HealthState.Down));
         await PoolAsync(pool => pool.Servers.Length == 1);
@@ -170,6 +164,15 @@ public sealed class ServerNotifyTests : ActorTest
             Samples.Backend with { Servers = [first, Samples.Backend.Servers[1]], Notify = notify },
             Samples.Settings("h1", []).Node,
             Services.Traffic));
+    }
+
+    // The pool cannot show that the results have been applied, because it starts with all unchecked servers.
+    private void PassFirstChecks(IActorRef backend)
+    {
+        backend.Tell(CheckResult("s1", HealthState.Up));
+        backend.Tell(CheckResult("s2", HealthState.Up));
+        Expect<HealthMessages.BackendChanged>(changed => changed.Servers.All(server => server.State == HealthState.Up));
+        Assert.Equal(2, DataPlane.Pools["app"].Servers.Length);
     }
 
     private async Task<ServerPool> PoolAsync(Func<ServerPool, bool> condition)
