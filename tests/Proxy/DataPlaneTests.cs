@@ -18,8 +18,9 @@ public sealed class DataPlaneTests
         plane.UseServers(listeners);
 
         var clients = Enumerable.Range(0, 9).Select(_ => plane.Connect()).ToList();
-        WaitUntil(() => plane.Plane.ReadCounters().Servers.Sum(each => each.Sessions) == 9, "nine sessions");
+        WaitUntil(() => plane.Plane.ReadCounters().Servers.Sum(each => each.Total) == 9, "nine connected sessions");
 
+        Assert.Equal([3, 3, 3], plane.Plane.ReadCounters().Servers.Select(each => each.Sessions));
         Assert.Equal([3, 3, 3], plane.Plane.ReadCounters().Servers.Select(each => each.Total));
         clients.ForEach(client => client.Dispose());
     }
