@@ -43,9 +43,7 @@ public sealed class FrameNoiseTests
             });
         }
 
-        await stop.CancelAsync();
-        await server;
-        ProxyFixture.WaitUntil(() => plane.Plane.GetHeldResources() == (0, 0), "all memory is given back");
+        await StopServerAsync(plane, stop, server);
         var client = new Http2TestPeer(plane.Connect());
         client.SendRequest(1, isEnd: true);
         using var last = plane.Accept();
