@@ -71,19 +71,17 @@ public sealed class TrackMonitorTests : IDisposable
     [Fact]
     public void Track_changes_state_only_after_fall_failures_or_rise_successes()
     {
-        var polls = Path.Combine(_folder, "looks");
-        var flag = Path.Combine(_folder, "flag");
-        using var board = Start(Track(Shell($"echo >>{polls}; test ! -e {flag}")) with { Fall = 3, Rise = 3 });
+        // The file's size counts the polls, and polls 2 to 4 fail. The last script may outlive the test, so it must not create the file.
+        var polls = Path.Combine(_folder, "polls");
+        Write(polls, "");
+        var script = Shell($"truncate -c -s +1 {polls}; n=$(stat -c %s {polls}); echo poll $n; [ $n -lt 2 ] || [ $n -gt 4 ]");
+
+        using var board = Start(Track(script) with { Fall = 3, Rise = 3 });
+
         Expect(new(true, 0), pending: true);
-        Expect(default);
-        Write(flag, "");
-        var before = File.ReadAllLines(polls).Length;
-        Expect(new(true, 0));
-        Assert.InRange(File.ReadAllLines(polls).Length - before, 2, int.MaxValue);
-        File.Delete(flag);
-        before = File.ReadAllLines(polls).Length;
-        Expect(default);
-        Assert.InRange(File.ReadAllLines(polls).Length - before, 2, int.MaxValue);
+        Assert.EndsWith("poll 1", Expect(default));
+        Assert.EndsWith("poll 4", Expect(new(true, 0)));
+        Assert.EndsWith("poll 7", Expect(default));
     }
 
     [Fact]
@@ -161,15 +159,15 @@ public sealed class TrackMonitorTests : IDisposable
     private TrackMonitor Start(TrackSettings track) =>
         TrackMonitor.Start([track], TimeProvider.System, OnUpdate);
 
-    /// <summary>Waits for the given effect, skipping other updates.</summary>
-    private void Expect(TrackEffect effect, bool pending = false, string? detail = null)
+    /// <summary>Waits for the given effect, skipping other updates, and returns its detail.</summary>
+    private string Expect(TrackEffect effect, bool pending = false, string? detail = null)
     {
         using var limit = new CancellationTokenSource(TestTimeout);
         while (true)
         {
             var next = _updates.Take(limit.Token);
             if (next.Effect == effect && next.IsPending == pending && (detail is null || next.Detail == detail))
-                return;
+                return next.Detail;
         }
     }
 
