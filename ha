@@ -27,6 +27,7 @@ usage: ./ha COMMAND
   test [TIER] NAME... [--filter EXPRESSION]
                             only these projects, named like the folders in tests; the filter is that of dotnet test
   test counterparts         the part of the release tier that runs real MySQL, Sentinel, Consul and oauth2-proxy
+  test records              rewrites tests/Records, the results of the frozen rules
   test install              only installs the Debian packages of the full tier
   test coverage [NAME...]   writes a coverage report to artifacts/coverage
   lab [SCENARIO] [--keep] [--strict]

@@ -29,6 +29,12 @@ counterparts)
     tier=release filter="${filter:+($filter)&}FullyQualifiedName~Tests.Counterparts"
     set -- Lab
     ;;
+records)
+    no_more "$@"
+    export HA_RECORD_RULES=1
+    tier=full filter=RecordTests
+    set -- $(grep -rlF RuleRecord.Check tests --include='*.cs' | cut -d/ -f2 | sort -u)
+    ;;
 coverage)
     tier=full coverage=yes
     shift
