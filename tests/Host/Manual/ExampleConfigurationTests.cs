@@ -41,6 +41,7 @@ public sealed partial class ExampleConfigurationTests : IDisposable
     [InlineData("tests/Host/Manual/Releases/0.5.md")]
     [InlineData("tests/Host/Manual/Releases/0.6.md")]
     [InlineData("tests/Host/Manual/Releases/0.7.md")]
+    [InlineData("tests/Host/Manual/Releases/0.8.md")]
     public void Every_example_is_valid(string page) =>
         Assert.All(ManualPages.Blocks(page, "hocon"), example => Assert.True(Check(example, out var errors), errors));
 

@@ -44,6 +44,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.5")]
     [InlineData("0.6")]
     [InlineData("0.7")]
+    [InlineData("0.8")]
     public void Bans_are_kept(string release)
     {
         using var state = Open(release);
@@ -62,6 +63,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.5", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     [InlineData("0.6", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     [InlineData("0.7", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
+    [InlineData("0.8", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     public void Operator_commands_and_servers_are_kept(string release, params string[] commands)
     {
         using var state = Open(release);
@@ -82,6 +84,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.5")]
     [InlineData("0.6")]
     [InlineData("0.7")]
+    [InlineData("0.8")]
     public void Acme_account_and_certificate_are_found_for_the_same_configuration(string release)
     {
         using var state = Open(release);
@@ -96,8 +99,8 @@ public sealed class ReleasedStateTests : IDisposable
 
         var certificate = table.Find<AcmeCertificate>(acme.Id)!;
         Assert.Equal(new(_certificate.ExportCertificatePem(), Key), certificate.Pem);
-        // The nodes of 0.4 to 0.7 were stopped before they had replaced the entry of their first order.
-        Assert.Equal(release is "0.4" or "0.5" or "0.6" or "0.7" ? 0 : certificate.Stamp, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
+        // The nodes of 0.4 to 0.8 were stopped before they had replaced the entry of their first order.
+        Assert.Equal(release is "0.2" or "0.3" ? certificate.Stamp : 0, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
         Assert.Equal(Key, table.Find<AcmeAccount>(acme.AccountId)!.Key);
         Assert.Contains("/my-account/", table.Find<AcmeAccount>(acme.AccountId)!.Url);
     }
@@ -109,6 +112,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.5", "65f4c0accb5b", "804cb47c50c6")]
     [InlineData("0.6", "8b153cb2fb9b", "ec31d64ba6c3")]
     [InlineData("0.7", "f39079d0e2a2", "f3713842451d")]
+    [InlineData("0.8", "e3049f1da514", "5d3b9c8c366e")]
     public void Revisions_have_an_ancestry_and_load_with_their_files(string release, string first, string second)
     {
         using var state = Open(release);
@@ -133,6 +137,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.5")]
     [InlineData("0.6")]
     [InlineData("0.7")]
+    [InlineData("0.8")]
     public void Members_are_kept(string release)
     {
         using var state = Open(release);
@@ -147,6 +152,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.5")]
     [InlineData("0.6")]
     [InlineData("0.7")]
+    [InlineData("0.8")]
     public void Stale_primaries_are_kept(string release)
     {
         using var state = Open(release);
@@ -159,6 +165,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData("0.6")]
     [InlineData("0.7")]
+    [InlineData("0.8")]
     public void Served_VIPs_are_kept(string release)
     {
         using var state = Open(release);
@@ -171,6 +178,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData("0.6")]
     [InlineData("0.7")]
+    [InlineData("0.8")]
     public void Alerts_are_kept_with_their_deliveries_and_silences(string release)
     {
         using var state = Open(release);
@@ -186,6 +194,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.5", "a1e2c7fa07e6")]
     [InlineData("0.6", "5624e14a2391")]
     [InlineData("0.7", "5624e14a2391")]
+    [InlineData("0.8", "5624e14a2391")]
     public void Root_fingerprint_is_kept(string release, string fingerprint)
     {
         using var state = Open(release);
@@ -197,6 +206,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.5")]
     [InlineData("0.6")]
     [InlineData("0.7")]
+    [InlineData("0.8")]
     public void Node_keeps_its_name_and_the_versions_of_its_files(string release)
     {
         using var state = Open(release);
@@ -212,28 +222,38 @@ public sealed class ReleasedStateTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.7")]
-    public void Incidents_are_kept_with_their_kinds_and_sites(string release)
+    [InlineData("0.7", 1_798_847_979_778, "2 Catalog", "2 Run", "3 Warning", "4 Outage", "4 Edit")]
+    [InlineData("0.8", 1_798_911_099_885, "2 Catalog", "2 Run", "2 Warning", "4 Outage", "4 Edit", "1 Silence")]
+    public void Incidents_are_kept_with_their_kinds_and_sites(string release, long start, params string[] kinds)
     {
         using var state = Open(release);
 
         var incidents = new IncidentFormat().Decode(File.ReadAllBytes($"{_files.Folder}/incidents.json"));
 
-        Assert.Equal(
-            ["2 Catalog", "2 Run", "3 Warning", "4 Outage", "4 Edit"],
-            incidents.CountBy(entry => entry.Kind).Select(kind => $"{kind.Value} {kind.Key}"));
+        Assert.Equal(kinds, incidents.CountBy(entry => entry.Kind).Select(kind => $"{kind.Value} {kind.Key}"));
         var outage = Assert.Single(incidents, entry => entry is { Key: "server 10.93.0.23:8080", IsOpen: true });
-        Assert.Equal(new IncidentSpan("blog.test wiki.internal:8443", 1_798_847_979_778, 0), Assert.Single(outage.Spans));
+        Assert.Equal(new IncidentSpan("blog.test wiki.internal:8443", start, 0), Assert.Single(outage.Spans));
     }
 
     [Theory]
     [InlineData("0.7")]
+    [InlineData("0.8")]
     public void Original_content_of_an_allow_list_is_kept(string release)
     {
         using var state = Open(release);
         using var store = new RevisionStore($"{_files.Folder}/config-ha", write: null);
 
         Assert.Equal("10.0.0.0/8\n"u8.ToArray(), store.SeenContents.Find(store.SeenFiles["/srv/admins"]));
+    }
+
+    [Theory]
+    [InlineData("0.8")]
+    public void Revision_at_which_an_allow_list_was_seen_is_kept(string release)
+    {
+        using var state = Open(release);
+        using var store = new RevisionStore($"{_files.Folder}/config-ha", write: null);
+
+        Assert.Equal($"{store.SeenFiles["/srv/admins"]} 1", store.SeenRevisions["/srv/admins"]);
     }
 
     private StoredState Open(string release)
