@@ -51,6 +51,8 @@ usage: ./ha COMMAND
 environment:
   HaHocon=nuget, HaPetabridge=nuget
                             build with the package instead of its stand-in, the default (CONTRIBUTING.md, "Stand-ins")
+  HaAudit=strict            a security advisory for a NuGet package fails the build; otherwise it is only printed
+  HA_DEBIAN_ARCHIVE=URL     a mirror for the suites that Debian has retired, from which the tests download old packages
   HA_PACKAGE_SOURCE=FOLDER  an additional package source
 TEXT
 }
@@ -98,17 +100,31 @@ patiently() {
     kill "$progress" 2>/dev/null
     wait "$progress" 2>/dev/null || true
     [ ! -t 2 ] || printf '\r\033[Kha: %s, %d s\n' "$what" $((SECONDS - start)) >&2
+    report_advisories "$log"
     return "$status"
+}
+
+# report_advisories LOG: prints each of NuGet's security advisories once. Directory.Build.props says when they fail a build.
+report_advisories() {
+    sed -nE 's/ \[[^]]*\]$//; s/.*warning (NU190[1-4]: )/ha: warning: \1/p' "$1" | sort -u >&2
 }
 
 # sdk ARGUMENT...: dotnet, for commands that compile. The compiler allocates much and does not mind pauses.
 sdk() { env "${short_run[@]}" DOTNET_gcConcurrent=0 DOTNET_GCgen0size=4000000 dotnet "$@"; }
 
 need_sdk() {
-    command -v dotnet >/dev/null || die "the .NET 10 SDK is missing: see https://learn.microsoft.com/dotnet/core/install/linux"
+    local advice="see https://learn.microsoft.com/dotnet/core/install/linux" sdks versions folder
+    command -v dotnet >/dev/null || die "the .NET 10 SDK is missing: $advice"
+    sdks=$(dotnet --list-sdks) || die "$(command -v dotnet) does not run: $advice"
+    # global.json accepts every SDK of 10.0, and no other.
+    folder=$(sed -n 's#^10\.0\.[^ ]* \[\(.*\)/sdk\]$#\1#p' <<<"$sdks" | tail -n 1)
+    versions=$(cut -d' ' -f1 <<<"$sdks" | xargs)
+    [ -n "$folder" ] || die "the build needs the .NET 10 SDK, but $(command -v dotnet) has ${versions:+only }${versions:-no SDK}: $advice"
+    # A program does not search PATH for its runtime.
+    export DOTNET_ROOT=$folder
 }
 
-# need_debian PURPOSE COMMAND=PACKAGE...: installs the packages whose command (or, with a slash, file) is missing.
+# need_debian PURPOSE COMMAND=PACKAGE...: installs the packages whose command (or, with a slash, file) is missing. Fails if it cannot.
 need_debian() {
     local purpose=$1 missing=() pair
     shift
@@ -126,7 +142,7 @@ need_debian() {
         local status=0
         { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}"; } >&2 </dev/null || status=$?
         [ -n "$made" ] && rm -f "$policy"
-        [ "$status" -eq 0 ] || die "apt-get could not install: ${missing[*]}"
+        [ "$status" -eq 0 ] || { say "apt-get could not install: ${missing[*]}"; return 1; }
     else
         say "missing for $purpose, please install: apt-get install ${missing[*]}"
         return 1
@@ -167,14 +183,18 @@ fingerprint() {
 
 # publish PROJECT PROGRAM FINGERPRINT: into artifacts/app/PROGRAM, with a link from artifacts/bin. An unchanged program is kept.
 publish() {
-    local log ready stamp=$artifacts/app/$2/.fingerprint
+    local log ready runtime stamp=$artifacts/app/$2/.fingerprint
     if [ -x "$artifacts/bin/$2" ] && [ "$(cat "$stamp" 2>/dev/null)" = "$3" ]; then return; fi
     log=$(mktemp)
     # Publish into a new folder: the old one has stale files and may be in use.
     rm -rf "$artifacts/app/$2.new"
+    # The program also finds this SDK's runtime, such as that in ~/.dotnet, when it is started without ./ha.
+    runtime=(-p:AppHostDotNetSearch='"AppLocal;AppRelative;EnvironmentVariable;Global"'
+        -p:AppHostRelativeDotNet="$(realpath -m --relative-to="$artifacts/app/$2" "$DOTNET_ROOT")")
     # Compile ahead of time if the compiler and runtime packages are available. Otherwise the program only starts more slowly.
     for ready in true false; do
-        patiently "building $2" "$log" sdk publish "$1" "${build_options[@]}" -o "$artifacts/app/$2.new" -p:HaReadyToRun=$ready && break
+        patiently "building $2" "$log" sdk publish "$1" "${build_options[@]}" "${runtime[@]}" -o "$artifacts/app/$2.new" \
+            -p:HaReadyToRun=$ready && break
         [ $ready = true ] || { cat "$log" >&2; rm -f "$log"; die "building $2 failed"; }
     done
     rm -f "$log"
@@ -197,8 +217,9 @@ build_earlier() {
     mkdir -p "$artifacts/earlier"
     tree=$(mktemp -d "$artifacts/earlier/tree.XXXXXX")
     git archive "$commit" | tar -x -C "$tree"
-    # Earlier versions prefer the packages wherever a registry serves them, but were tested only with their stand-ins.
-    env -u HA_PACKAGES -u HaAkkaVersion HaPackages=embedded HaHocon=embedded HaPetabridge=embedded RunAnalyzers=false \
+    # Earlier versions prefer the packages wherever a registry serves them, but were tested only with their stand-ins. They would fail
+    # on any advisory that was published since.
+    env -u HA_PACKAGES -u HaAkkaVersion HaPackages=embedded HaHocon=embedded HaPetabridge=embedded RunAnalyzers=false NuGetAudit=false \
         "${@:2}" "$tree/ha" build </dev/null \
         || { rm -rf "$tree"; die "commit $earlier could not be built"; }
     mkdir "$folder"
@@ -246,7 +267,7 @@ bench)
         set -- "${arguments[@]}"
     fi
     [ "${1:-}" != capacity ] || lab_needs
-    if [[ ${1:-} =~ ^(failover|figures|first-minute|growth|health|http3|idle|overload|pool|proxy|servers|site|soak|visitors)$ ]]; then lab_needs && build_programs; fi
+    if [[ ${1:-} =~ ^(failover|figures|first-minute|growth|health|http3|idle|overload|pool|proxy|servers|site|soak|visitors)$ ]]; then lab_needs; build_programs; fi
     exec dotnet run -c Release -p:RunAnalyzers=false --project bench/HaActors.Bench.csproj -- "$@"
     ;;
 package) . "$root/packaging/package.sh" ;;

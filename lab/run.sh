@@ -66,7 +66,7 @@ try_namespaces() {
         fi
         return 1
     fi
-    if ! (need_debian "the lab" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables); then
+    if ! need_debian "the lab" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpcap0.8' nft=nftables; then
         obstacle=$missing_tools
         return 1
     fi
@@ -132,10 +132,10 @@ need_scenario_tools() {
         [ $namespaces = root ] || die "operations needs root with CAP_SYS_ADMIN, because the nodes read static files as their owner"
         need_debian operations '/usr/sbin/php-fpm*=php-fpm' redis-server=redis-server
         ;;
-    explore) (need_debian "clock steps" "$faketime") || true ;;
-    chaos) (need_debian "some steps of chaos" keepalived=keepalived "$faketime") || true ;;
+    explore) need_debian "clock steps" "$faketime" || true ;;
+    chaos) need_debian "some steps of chaos" keepalived=keepalived "$faketime" || true ;;
     esac
-    if has_option --keep && [ $namespaces != none ]; then (need_debian "inspecting the lab" curl=curl) || true; fi
+    if has_option --keep && [ $namespaces != none ]; then need_debian "inspecting the lab" curl=curl || true; fi
 }
 
 # find_process FILE: prints the ID of the recorded process if it still runs. The start time tells it from a later one with the same ID.

@@ -58,10 +58,10 @@ prepare_release() {
     fi
 }
 
-# need_debian exits if apt-get fails, as it does without a network. The tests then run without those packages.
+# If apt-get fails, as it does without a network, the tests run without those packages.
 install_for_tier() {
-    (install_quick) || true
-    [ "$tier" = quick ] || [[ ! $chosen =~ Lab|Proxy|Host ]] || (install_full) || true
+    install_quick
+    [ "$tier" = quick ] || [[ ! $chosen =~ Lab|Proxy|Host ]] || install_full
 }
 
 # prepare_tests PROJECT...
