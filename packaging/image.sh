@@ -4,7 +4,7 @@ layout=$work/image
 mkdir -p "$layout/blobs/sha256"
 
 patiently "installing Debian" "$log" mmdebstrap --variant=essential --architectures="$architecture" \
-    --include=libstdc++6,zlib1g,libssl3,libpcap0.8,iproute2,nftables,ca-certificates,passwd \
+    --include=libstdc++6,zlib1g,libssl3,libpcap0.8,iproute2,nftables,ca-certificates,passwd,curl,jq,bind9-dnsutils \
     --dpkgopt='path-exclude=/usr/share/man/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
     --customize-hook='chroot "$1" groupadd --system haactors' \
     --customize-hook='chroot "$1" useradd --system --home-dir /nonexistent --shell /usr/sbin/nologin haactors_script' \

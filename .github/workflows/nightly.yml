@@ -8,6 +8,11 @@ on:
 permissions:
   contents: read
 
+env:
+  # An advisory for a NuGet package fails the build.
+  HaAudit: strict
+  HA_DEBIAN_ARCHIVE: ${{ vars.HA_DEBIAN_ARCHIVE }}
+
 jobs:
   test:
     runs-on: ubuntu-latest
@@ -18,8 +23,8 @@ jobs:
       options: --privileged --init
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72 procps python3
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
       - run: git config --global --add safe.directory "$PWD"
@@ -31,7 +36,7 @@ jobs:
           HA_STATUS_SEEDS: 500
           HA_PRIORITY_SEEDS: 500
           HA_BALANCE_SEEDS: 50
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: test-results
@@ -41,12 +46,12 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-dotnet@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-dotnet@v5
         with:
           global-json-file: global.json
       - run: ./ha bench fuzz --inputs 2000000 --seed "$(date +%Y%m%d)"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: fuzz-inputs
