@@ -12,7 +12,6 @@ rm -rf /etc/haactors /var/lib/haactors /srv/docs
 mkdir /run/bin
 cd /run/bin
 
-printf '#!/bin/sh\n' >ha
 printf '#!/bin/sh\nmkdir -p /etc/haactors\n' >apt
 printf '#!/bin/sh\ncat /run/typed >>"$1"\n' >editor
 cat >systemctl <<'END'
