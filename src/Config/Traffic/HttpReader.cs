@@ -85,6 +85,8 @@ internal static class HttpReader
         UsesHttp2 = section.GetChoice("proto", Protocols),
         ServerClose = section.GetBool("http-server-close"),
         RequestBufferSize = ReadRequestBufferSize(section),
+        SpoolsRequests = section.GetBool("buffer-requests") && ReferenceConf.IsDefault(section.Find("request-buffer-size"))
+            && section.GetText("proto") != "fastcgi",
         BuffersResponses = ReadBuffersResponses(section),
         IdleTimeout = section.GetDuration("pool-purge-delay", MinTimeout, MaxTimeout),
         MaxIdle = section.GetInt("pool-max-conn", 0, 100_000),

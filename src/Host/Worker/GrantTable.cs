@@ -23,7 +23,7 @@ internal sealed class GrantTable(TimeProvider time)
             BuffersResponses = _byOwner.Values.Any(each => each.BuffersResponses),
         };
 
-    /// <summary>True if a backend buffers responses, or a folder runs PHP, whose uploads may need temporary files.</summary>
+    /// <summary>True if a backend buffers bodies, or a folder runs PHP, whose uploads may need temporary files.</summary>
     public bool AllowsTemporaryFiles =>
         Allows(BrokerGrants.Spool) || _items.Any(item => item.Key is StaticFolder { RunsPhp: true } && !HasExpired(item.Value));
 

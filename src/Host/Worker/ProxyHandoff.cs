@@ -75,7 +75,7 @@ public sealed record BrokerGrants(ImmutableArray<string> Sockets, ImmutableArray
     /// <summary>The item that stands for <see cref="BuffersResponses"/>.</summary>
     internal static readonly object Spool = new();
 
-    /// <summary>True if a backend needs temporary files for its responses.</summary>
+    /// <summary>True if a backend needs temporary files for its responses or uploads.</summary>
     public bool BuffersResponses { get; init; }
 
     internal IEnumerable<object> Items => Sockets.Concat<object>(Folders).Concat(BuffersResponses ? [Spool] : []);
@@ -87,7 +87,7 @@ public sealed record BrokerGrants(ImmutableArray<string> Sockets, ImmutableArray
             [.. servers.Where(server => server.IsUnixSocket).Select(server => server.Host).Distinct()],
             [.. pools.Select(pool => pool.Http.Folder).OfType<StaticFolder>().Distinct()])
         {
-            BuffersResponses = pools.Any(pool => pool.Http.BuffersResponses == true),
+            BuffersResponses = pools.Any(pool => pool.Http.BuffersResponses == true || pool.Http.SpoolsRequests),
         };
     }
 }

@@ -114,6 +114,9 @@ public sealed record HttpPoolSettings : HttpRuleSettings
     /// <summary>The bytes of a request body that are received before a server is selected, up to 1 GiB; 0 streams the body.</summary>
     public int RequestBufferSize { get; init; }
 
+    /// <summary>True if a larger body for an HTTP server goes to a temporary file while there is space.</summary>
+    public bool SpoolsRequests { get; init; }
+
     /// <summary>
     /// Reads responses at the server's pace, and spools what the client is not ready for (nginx <c>proxy_buffering</c>). Null does so only
     /// for <see cref="Php"/>, which has few processes.

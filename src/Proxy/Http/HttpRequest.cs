@@ -115,11 +115,11 @@ internal sealed class HttpRequest(HttpSession session)
     /// <summary>Starts to receive the body before a server is selected, for <c>buffer-requests</c>.</summary>
     public void BeginBuffering()
     {
-        _buffer ??= new BodyBuffer(Loop, readsAhead: false) { Resume = session.ScheduleResume };
+        _buffer ??= new BodyBuffer(Loop) { Resume = session.ScheduleResume };
         _earlyLength = Body.BeginBuffering(_buffer, _earlyBody.Span[.._earlyLength]);
         _buffer.Capacity = Context!.BodyBufferSize - _earlyLength;
-        var maxLength = Context.MaxBodySize > 0 ? Context.MaxBodySize : long.MaxValue;
-        _buffer.FileCapacity = Context.NeedsWholeBody ? maxLength : 0;
+        _buffer.Use = Context.NeedsWholeBody ? SpoolUse.ScriptUpload : SpoolUse.Upload;
+        _buffer.FileCapacity = SelectFileCapacity(Context);
         AwaitsContinue = false;
     }
 
@@ -213,6 +213,9 @@ internal sealed class HttpRequest(HttpSession session)
         var pump = Upstream;
         var state = pump.Run();
         OnBodyRead(pump, exchange);
+        // Free the temporary file now, because the rest of the upload and the response may take long.
+        if (pump.Buffer is { Count: 0 } sent)
+            sent.Clear();
         return state;
     }
 
@@ -235,6 +238,17 @@ internal sealed class HttpRequest(HttpSession session)
         _buffer?.Clear();
         _earlyBody.Return();
         ReleaseContext();
+    }
+
+    private long SelectFileCapacity(RequestContext context)
+    {
+        var maxLength = context.MaxBodySize > 0 ? context.MaxBodySize : long.MaxValue;
+        if (context.NeedsWholeBody)
+            return maxLength;
+        // A body that is known not to fit would take the space of others, and still occupy its server.
+        var spools = (context.BackendRules?.SpoolsRequests ?? context.Backend!.Settings.Http.SpoolsRequests)
+            && context.Head.ContentLength <= BodyFile.MaxOptionalLength;
+        return spools ? Math.Max(Math.Min(maxLength, BodyFile.MaxOptionalLength) - _earlyLength, 0) : 0;
     }
 
     /// <summary>Returns the length that replaces chunked coding, or null if the framing stays.</summary>

@@ -25,7 +25,7 @@ internal sealed class ResponseSpool(HttpSession session, Pump body)
 
     private void Attach(int capacity, long fileCapacity)
     {
-        _buffer ??= new BodyBuffer(session.Client.Loop, readsAhead: true) { Resume = session.ScheduleResume };
+        _buffer ??= new BodyBuffer(session.Client.Loop) { Use = SpoolUse.Response, Resume = session.ScheduleResume };
         _buffer.Capacity = capacity;
         _buffer.FileCapacity = fileCapacity;
         body.ReadAheadInto(_buffer);

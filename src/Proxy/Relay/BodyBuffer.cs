@@ -6,8 +6,7 @@ namespace HaActors.Proxy.Relay;
 /// The content that a <see cref="Pump"/> has read before it had a sink, or while its sink was full. Memory is charged as bytes arrive,
 /// never for a declared length, and is released as they are sent. Used by the loop's thread.
 /// </summary>
-/// <param name="readsAhead">True for a response, which continues at the pace of its sink once the buffer is full.</param>
-internal sealed class BodyBuffer(EventLoop loop, bool readsAhead)
+internal sealed class BodyBuffer(EventLoop loop)
 {
     private SegmentQueue _content = new(loop.Memory);
     private BodyFile? _file;
@@ -15,7 +14,10 @@ internal sealed class BodyBuffer(EventLoop loop, bool readsAhead)
     /// <summary>Called when the pump need no longer wait for the disk.</summary>
     public required Action Resume { get; set; }
 
-    public bool ReadsAhead => readsAhead;
+    public SpoolUse Use { get; set; }
+
+    /// <summary>True for a response, which continues at the pace of its sink once the buffer is full.</summary>
+    public bool ReadsAhead => Use == SpoolUse.Response;
 
     /// <summary>The largest content that fits into memory, in bytes. The read that exceeds it is still stored.</summary>
     public int Capacity { get; set; }
@@ -42,7 +44,7 @@ internal sealed class BodyBuffer(EventLoop loop, bool readsAhead)
         if (FileCapacity == 0 || !IsMemoryFull)
             return true;
         if (_content.Count > 0)
-            (_file ??= new BodyFile(loop, readsAhead, OnDiskReady)).Store(ref _content);
+            (_file ??= new BodyFile(loop, Use, OnDiskReady)).Store(ref _content);
         return _content.Count == 0 || !IsMemoryFull;
     }
 

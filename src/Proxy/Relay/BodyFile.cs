@@ -9,16 +9,15 @@ namespace HaActors.Proxy.Relay;
 /// that is not from the loop's pool, because it may outlast the request. All else happens on the loop's thread.
 /// </summary>
 /// <remarks>
-/// An optional file that cannot grow becomes a ring. Its server would otherwise wait until the client has read all of it, and time out.
+/// A response's file that cannot grow becomes a ring. Its server would otherwise wait until the client has read all of it, and time out.
 /// </remarks>
-/// <param name="isOptional">See <see cref="SpoolSpace.TryOpen"/>.</param>
 /// <param name="resume">Called after each read or write, until <see cref="Release"/>.</param>
-internal sealed class BodyFile(EventLoop loop, bool isOptional, Action resume)
+internal sealed class BodyFile(EventLoop loop, SpoolUse use, Action resume)
 {
     /// <summary>The size of a read or write, unless memory is short.</summary>
     public const int ChunkSize = 128 * 1024;
 
-    /// <summary>The largest optional file. The default of nginx's proxy_max_temp_file_size.</summary>
+    /// <summary>The largest file of a body that can be streamed instead. The default of nginx's proxy_max_temp_file_size.</summary>
     public const long MaxOptionalLength = 1L << 30;
 
     private readonly SpoolSpace _space = loop.Layers.Get<SpoolSpace>();
@@ -88,7 +87,7 @@ internal sealed class BodyFile(EventLoop loop, bool isOptional, Action resume)
         Return(ref _output);
         Return(ref _input);
         if (_file is { } file)
-            _space.Queue.Run(() => _space.Close(file, _reserved));
+            _space.Queue.Run(() => _space.Close(file, _reserved, use));
     }
 
     private void FillOutput()
@@ -115,7 +114,7 @@ internal sealed class BodyFile(EventLoop loop, bool isOptional, Action resume)
 
     private bool TryWrite()
     {
-        _file ??= _space.TryOpen(isOptional);
+        _file ??= _space.TryOpen(use);
         if (_file is null || (!IsRing && !TryGrow(_file, _writeOffset + _input.Count)))
             return false;
         var first = LengthBeforeWrap(_writeOffset, _input.Count);
@@ -127,7 +126,7 @@ internal sealed class BodyFile(EventLoop loop, bool isOptional, Action resume)
     private bool TryGrow(SafeFileHandle file, long length)
     {
         var growth = Math.Max(length - _reserved, 0);
-        if ((isOptional && length > MaxOptionalLength) || !_space.TryReserve(file, growth, isOptional))
+        if ((use != SpoolUse.ScriptUpload && length > MaxOptionalLength) || !_space.TryReserve(file, growth, use))
             return false;
         _reserved += growth;
         return true;
@@ -140,7 +139,7 @@ internal sealed class BodyFile(EventLoop loop, bool isOptional, Action resume)
             _writeOffset += _input.Count;
             Return(ref _input);
         }
-        else if (isOptional && !IsRing && _writeOffset > 0)
+        else if (use == SpoolUse.Response && !IsRing && _writeOffset > 0)
         {
             _ringLength = _writeOffset;
         }

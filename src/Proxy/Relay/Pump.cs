@@ -445,6 +445,9 @@ internal sealed class Pump
         var data = Buffer!.Take();
         if (data.IsEmpty && Buffer.Count > 0)
             return false;
+        // The rest of an upload is not read until its file has been sent, so that time is not the client's silence.
+        if (!Buffer.ReadsAhead && !IsAllRead)
+            Source.LastActive = Source.Loop.Now;
         Replay?.Record(data);
         _promisedMore = Buffer.Count > 0;
         _isEndBuffered = false;

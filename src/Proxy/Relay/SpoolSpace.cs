@@ -15,43 +15,35 @@ internal sealed class SpoolSpace(ResourceBudget budget, BrokerClient? broker)
 {
     private const int MaxBacklog = 4096;
 
-    private long _used;
-    private int _files;
+    private readonly Usage _bytes = new();
+    private readonly Usage _files = new();
 
     public long MaxBytes { get; set; } = 16L << 30;
 
-    public long UsedBytes => Volatile.Read(ref _used);
+    public long UsedBytes => _bytes.Total;
 
     public DiskQueue Queue { get; } = new(MaxBacklog);
 
     /// <summary>Returns null if there is no descriptor to spare, or the folder cannot be written.</summary>
-    /// <param name="isOptional">True for a body that can be streamed instead. Such bodies leave half of each limit to the others.</param>
-    public SafeFileHandle? TryOpen(bool isOptional)
+    public SafeFileHandle? TryOpen(SpoolUse use)
     {
-        var file = Interlocked.Increment(ref _files) <= ShareOf(budget.OpenFiles, isOptional) ? Create() : null;
+        if (!_files.TryAdd(1, use, budget.OpenFiles))
+            return null;
+        var file = Create();
         if (file is null)
-            Interlocked.Decrement(ref _files);
+            _files.Remove(1, use);
         return file;
     }
 
-    /// <param name="isOptional">See <see cref="TryOpen"/>.</param>
-    public bool TryReserve(SafeFileHandle file, long bytes, bool isOptional)
-    {
-        var limit = Math.Min(MaxBytes, PathCalls.ReadFreeSpace(file));
-        if (Interlocked.Add(ref _used, bytes) <= ShareOf(limit, isOptional))
-            return true;
-        Interlocked.Add(ref _used, -bytes);
-        return false;
-    }
+    public bool TryReserve(SafeFileHandle file, long bytes, SpoolUse use) =>
+        _bytes.TryAdd(bytes, use, Math.Min(MaxBytes, PathCalls.ReadFreeSpace(file)));
 
-    public void Close(SafeFileHandle file, long reserved)
+    public void Close(SafeFileHandle file, long reserved, SpoolUse use)
     {
         file.Dispose();
-        Interlocked.Add(ref _used, -reserved);
-        Interlocked.Decrement(ref _files);
+        _bytes.Remove(reserved, use);
+        _files.Remove(1, use);
     }
-
-    private static long ShareOf(long limit, bool isOptional) => isOptional ? limit / 2 : limit;
 
     private SafeFileHandle? Create()
     {
@@ -59,5 +51,30 @@ internal sealed class SpoolSpace(ResourceBudget budget, BrokerClient? broker)
             return TemporaryFile.Create();
         broker.Call(BrokerRequest.TemporaryFile, [], out var descriptor);
         return descriptor < 0 ? null : new SafeFileHandle(descriptor, ownsHandle: true);
+    }
+
+    private sealed class Usage
+    {
+        private long _total;
+        private long _uploads;
+
+        public long Total => Volatile.Read(ref _total);
+
+        public bool TryAdd(long amount, SpoolUse use, long limit)
+        {
+            var fits = Interlocked.Add(ref _total, amount) <= (use == SpoolUse.ScriptUpload ? limit : limit / 2);
+            if (use == SpoolUse.Upload)
+                fits &= Interlocked.Add(ref _uploads, amount) <= limit / 4;
+            if (!fits)
+                Remove(amount, use);
+            return fits;
+        }
+
+        public void Remove(long amount, SpoolUse use)
+        {
+            if (use == SpoolUse.Upload)
+                Interlocked.Add(ref _uploads, -amount);
+            Interlocked.Add(ref _total, -amount);
+        }
     }
 }

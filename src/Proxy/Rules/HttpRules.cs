@@ -51,6 +51,9 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// <summary>See <see cref="HttpPoolSettings.RequestBufferSize"/>.</summary>
     public int RequestBufferSize { get; } = (settings as HttpPoolSettings)?.RequestBufferSize ?? 0;
 
+    /// <summary>See <see cref="HttpPoolSettings.SpoolsRequests"/>.</summary>
+    public bool SpoolsRequests { get; } = settings is HttpPoolSettings { SpoolsRequests: true };
+
     /// <summary>See <see cref="HttpPoolSettings.BuffersResponses"/>.</summary>
     public bool BuffersResponses { get; } = settings is HttpPoolSettings pool && (pool.BuffersResponses ?? pool.Php is not null);
 
