@@ -31,7 +31,7 @@ internal sealed partial class RouteReader(
     [
         ("health", "to"), ("sticky", "to"), ("cache", "to"), ("timeout", "to"), ("request-headers", "to"), ("index", "root"),
         ("fallback", "root"), ("buffer-requests", "to"), ("link-targets", "root"), ("php-root", "php"), ("php-env", "php"),
-        ("php-scripts", "php"), ("buffer-responses", "to"),
+        ("php-scripts", "php"), ("buffer-responses", "to"), ("x-accel-buffering", "to"),
     ];
 
     public static readonly (string[] Key, GuardKinds Kind)[] GuardKeys =
@@ -42,11 +42,13 @@ internal sealed partial class RouteReader(
 
     private static readonly string[] PoolKeys = ["to", "to-nodes", "php", "health", "sticky", "cache", "timeout"];
 
+    private static readonly string[] BufferingKeys = ["buffer-requests", "buffer-responses", "x-accel-buffering"];
+
     // The keys of a backend that do not affect how its servers are used.
     private static readonly string[] RequestKeys =
     [
         "rules", "response-rules", "acls", "max-body-size", "compression", "buffer-requests", "request-buffer-size", "buffer-responses",
-        "status-probe",
+        "status-probe", "x-accel-buffering",
     ];
 
     public bool Responds => Target is not null || block.Find("rules") is not null;
@@ -278,10 +280,8 @@ internal sealed partial class RouteReader(
         encrypts |= overrides?.Find(["tls", "enabled"]) is ConfigScalar { Text: "on" or "true" or "yes" };
         if (section.GetDuration("timeout", TimeSpan.Zero, TimeSpan.FromHours(24)) > TimeSpan.Zero)
             backend.Set("timeout-server", section.Find("timeout"));
-        if (section.Find("buffer-requests") is { } buffers && !ReferenceConf.IsDefault(buffers))
-            backend.Set("buffer-requests", buffers);
-        if (section.Find("buffer-responses") is { } spools && !ReferenceConf.IsDefault(spools))
-            backend.Set("buffer-responses", spools);
+        foreach (var key in BufferingKeys.Where(key => !ReferenceConf.IsDefault(section.Find(key))))
+            backend.Set(key, section.Find(key));
         var check = new BlockBuilder(block).Set("type", "tcp");
         if (section.GetScalar("health") is { Text.Length: > 0 } uri)
             check.Set("type", encrypts ? "https" : "http").Set("uri", uri).Set("host", CheckHost());

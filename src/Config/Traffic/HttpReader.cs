@@ -87,7 +87,8 @@ internal static class HttpReader
         RequestBufferSize = ReadRequestBufferSize(section),
         SpoolsRequests = section.GetBool("buffer-requests") && ReferenceConf.IsDefault(section.Find("request-buffer-size"))
             && section.GetText("proto") != "fastcgi",
-        BuffersResponses = ReadBuffersResponses(section),
+        BuffersResponses = ReadWrittenBool(section, "buffer-responses"),
+        FollowsBufferingHeader = ReadWrittenBool(section, "x-accel-buffering"),
         IdleTimeout = section.GetDuration("pool-purge-delay", MinTimeout, MaxTimeout),
         MaxIdle = section.GetInt("pool-max-conn", 0, 100_000),
         RetryStatuses = ReadRetryStatuses(section),
@@ -110,10 +111,10 @@ internal static class HttpReader
             ErrorFiles = ErrorPages.Read(section),
         });
 
-    private static bool? ReadBuffersResponses(Section section)
+    private static bool? ReadWrittenBool(Section section, string key)
     {
-        var isOn = section.GetBool("buffer-responses");
-        return ReferenceConf.IsDefault(section.Find("buffer-responses")) ? null : isOn;
+        var isOn = section.GetBool(key);
+        return ReferenceConf.IsDefault(section.Find(key)) ? null : isOn;
     }
 
     private static int ReadRequestBufferSize(Section section)

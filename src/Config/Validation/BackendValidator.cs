@@ -191,7 +191,10 @@ internal sealed class BackendValidator(ConfigValidationContext context)
             if (backend.Http.Folder is { } folder)
                 context.Fail(PathOf(backend, "root"), folder.Root, $"needs mode = http; frontend {frontend.Name} has mode tcp");
             string[] httpKeys =
-                ["rules", "response-rules", "error-files", "compression", "retry-on", "cache", "buffer-requests", "buffer-responses"];
+            [
+                "rules", "response-rules", "error-files", "compression", "retry-on", "cache", "buffer-requests", "buffer-responses",
+                "x-accel-buffering",
+            ];
             foreach (var key in httpKeys.Where(key => context.IsSetExplicitly(PathOf(backend, key)) && !HttpFrontendsOf(backend).Any()))
                 context.Fail(PathOf(backend, key), "…", $"needs mode = http; frontend {frontend.Name} has mode tcp");
             if (backend.Http.Route is { Users: not null } or { Allowed: not null } or { Login: not null } or { Denied.IsEmpty: false }

@@ -27,7 +27,7 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
         "random-draws", "hash-balance-factor", "spill", "timeout-queue", "timeout-connect", "timeout-server", "timeout-tunnel", "retries",
         "redispatch", "tls", "abortonclose", "tcpka", "proto", "http-reuse", "http-server-close", "acls", "rules", "response-rules",
         "error-files", "compression", "forwarded-for", "forwarded-proto", "forwarded", "pool-purge-delay", "pool-max-conn", "cookie",
-        "cache", "server-failover", "buffer-requests", "request-buffer-size", "buffer-responses",
+        "cache", "server-failover", "buffer-requests", "request-buffer-size", "buffer-responses", "x-accel-buffering",
     ];
 
     private static readonly string[] ServerKeys = ["maxconn", "send-proxy", "cookie"];

@@ -123,6 +123,12 @@ public sealed record HttpPoolSettings : HttpRuleSettings
     /// </summary>
     public bool? BuffersResponses { get; init; }
 
+    /// <summary>
+    /// Streams a response that has <c>X-Accel-Buffering: no</c>. Null does so except for <see cref="Php"/>, because Nextcloud sends that
+    /// header with downloads, which would occupy all its processes.
+    /// </summary>
+    public bool? FollowsBufferingHeader { get; init; }
+
     /// <summary>Each connection to a server carries one request (HAProxy <c>option http-server-close</c>).</summary>
     public bool ServerClose { get; init; }
 

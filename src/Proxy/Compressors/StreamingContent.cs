@@ -13,6 +13,18 @@ internal static class StreamingContent
     public static bool IsStreamingResponse(ResponseHead head, ReadOnlySpan<byte> bytes) =>
         IsGrpc(head, bytes) || HasContentType(head, bytes, "text/event-stream"u8);
 
+    /// <summary>True if the server has sent <c>X-Accel-Buffering: no</c>, even if a rule hides that header from the client.</summary>
+    public static bool DeclinesBuffering(ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        foreach (ref readonly var field in head.Fields)
+        {
+            if (MessageHead.IsNamed(bytes, field, "x-accel-buffering"u8))
+                return Ascii.EqualsIgnoreCase(head.GetValue(bytes, field), "no"u8);
+        }
+
+        return false;
+    }
+
     private static bool HasContentType(MessageHead head, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> prefix)
     {
         foreach (ref readonly var field in head.Fields)

@@ -413,7 +413,11 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     // The sender of a stream of messages relies on backpressure. A PHP script cannot react to it, and only keeps its process.
     private bool IsBuffered(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes) =>
         (Context.BackendRules?.BuffersResponses ?? exchange.Backend!.Settings.Http.BuffersResponses == true)
-        && (server.Codec is FastCgiProtocol || (head.Status != 101 && !StreamingContent.IsStreamingResponse(head, bytes)));
+        && (server.Codec is FastCgiProtocol || (head.Status != 101 && !StreamingContent.IsStreamingResponse(head, bytes)))
+        && !(FollowsBufferingHeader && StreamingContent.DeclinesBuffering(head, bytes));
+
+    private bool FollowsBufferingHeader =>
+        Context.BackendRules?.FollowsBufferingHeader ?? exchange.Backend!.Settings.Http.FollowsBufferingHeader != false;
 
     private void DescribeToStream(ResponseHead head, ReadOnlySpan<byte> bytes, BodyKind framing, bool hasServer)
     {

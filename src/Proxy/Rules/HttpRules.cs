@@ -57,6 +57,9 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// <summary>See <see cref="HttpPoolSettings.BuffersResponses"/>.</summary>
     public bool BuffersResponses { get; } = settings is HttpPoolSettings pool && (pool.BuffersResponses ?? pool.Php is not null);
 
+    /// <summary>See <see cref="HttpPoolSettings.FollowsBufferingHeader"/>.</summary>
+    public bool FollowsBufferingHeader { get; } = settings is HttpPoolSettings pool && (pool.FollowsBufferingHeader ?? pool.Php is null);
+
     /// <summary>The folder that a backend serves, or null.</summary>
     public StaticFolder? Folder { get; } = (settings as HttpPoolSettings)?.Folder;
 

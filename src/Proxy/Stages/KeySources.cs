@@ -18,7 +18,7 @@ internal static class KeySources
     };
 
     private static readonly string[] ServerKeys =
-        ["health", "sticky", "cache", "timeout", "request-headers", "buffer-requests", "buffer-responses"];
+        ["health", "sticky", "cache", "timeout", "request-headers", "buffer-requests", "buffer-responses", "x-accel-buffering"];
 
     /// <summary>Adds a step for each entry that supplies a key, in the order in which the entries apply.</summary>
     public static void Describe(PathMatches matches, RouteTrace trace)

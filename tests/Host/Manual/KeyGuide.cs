@@ -44,6 +44,7 @@ internal sealed record KeyGuide(string Page, string Example)
         ["timeout"] = Site("web/recipes.md", To, "timeout = 5m"),
         ["buffer-requests"] = Site("web/http.md#request-buffering", To, "buffer-requests = on"),
         ["buffer-responses"] = Site("web/http.md#response-buffering", To, "buffer-responses = on"),
+        ["x-accel-buffering"] = Site("web/http.md#response-buffering", To, "buffer-responses = on", "x-accel-buffering = off"),
         ["compress"] = Site("web/sites.md#add-a-site", To, "compress = on"),
         ["request-headers"] = Site("web/route-requests.md#redirects-and-headers", To, "request-headers { X-Tenant = shop }"),
         ["password-file"] = Site("web/logins.md#passwords", To, "password-file = \"/etc/haactors/users\""),

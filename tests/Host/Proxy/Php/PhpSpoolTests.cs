@@ -13,7 +13,7 @@ public sealed class PhpSpoolTests : PhpTest
 
     private const string Download = """
         <?php if (isset($_GET['length'])) header('Content-Length: ' . filesize('../body'));
-        header('Cache-Control: max-age=600'); readfile('../body');
+        header('Cache-Control: max-age=600'); header('X-Accel-Buffering: no'); readfile('../body');
         """;
 
     [SkippableTheory]
