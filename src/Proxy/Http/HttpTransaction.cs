@@ -48,6 +48,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         Accounting = new RequestAccounting(session, Exchange);
         Request = new HttpRequest(session);
         Response = new HttpResponse(session, Request, Exchange, Accounting);
+        Accounting.Output = Response.Body;
     }
 
     public Exchange Exchange { get; }

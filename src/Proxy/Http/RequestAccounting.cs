@@ -9,6 +9,7 @@ using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Http2;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Relay;
 using HaActors.Proxy.Top;
 
 namespace HaActors.Proxy.Http;
@@ -34,8 +35,12 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     private long _headAt;
     private long _responseAt;
     private long _bytesBefore;
+    private long _sentBefore;
     private short _replacedStatus;      // 0 unless a stage has replaced the backend's response
     private SessionOutcome _replacedOutcome;
+
+    /// <summary>The pump that sends the responses. Null for a connection that only logs failed handshakes.</summary>
+    public Pump? Output { private get; set; }
 
     /// <summary>When the first byte of the request head arrived.</summary>
     public long StartedAt { private get; set; }
@@ -60,6 +65,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
 
     /// <summary>The phase in which the request failed.</summary>
     public SessionPhase FailedPhase { get; private set; }
+
+    private long SentBytes => Output?.SentBytes ?? 0;
 
     private EventLoop Loop => session.Client.Loop;
 
@@ -231,6 +238,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
             _record.Port = (ushort)session.Endpoints.GetDestination(session.Client.Fd).Port;
         SkipsLog = false;
         _bytesBefore = session.BytesOut;
+        _sentBefore = SentBytes;
         _versionCounter = session.Client.Channel switch
         {
             null => FrontendCounter.Http1Requests,
@@ -330,6 +338,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         record.Backend = exchange.Backend?.Name ?? session.Frontend.Name;
         record.Bytes = session.BytesOut - _bytesBefore;
         ref var http = ref record.Http;
+        http.SentBytes = SentBytes - _sentBefore;
         (http.RequestTime, http.ResponseTime) = (SessionRecord.Elapsed(StartedAt, _headAt), response);
         ReadOnlySpan<byte> text = default;
         if (_logText is not null)

@@ -30,7 +30,7 @@ internal static class CombinedLog
         line.Add("\" "u8);
         line.Add(StatusOf(record));
         line.Add((byte)' ');
-        line.Add(record.Bytes);
+        line.Add(record.Http.SentBytes);
         line.Add(" \""u8);
         WriteText(ref line, RequestDetails.Get(record, text, RequestDetail.Referer), PlainInQuotes);
         line.Add("\" \""u8);

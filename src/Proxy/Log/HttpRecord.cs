@@ -17,6 +17,9 @@ internal struct HttpRecord
     /// <summary>The response status, or -1 if there was no response.</summary>
     public int Status;
 
+    /// <summary>The bytes of the response that were sent to the client, with its head and after compression.</summary>
+    public long SentBytes;
+
     /// <summary>True if the proxy itself responded because of a rule (HAProxy termination code L).</summary>
     public bool IsLocal;
 

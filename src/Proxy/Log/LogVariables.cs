@@ -85,7 +85,7 @@ internal static class LogVariables
             (ref line, in record, _, _) => line.Add(record.Total)),
         new("%ST", "The response's status.", "200",
             (ref line, in record, _, _) => line.Add(record.Http.Status)),
-        new("%B", "Bytes sent to the client.", "2750",
+        new("%B", "Bytes of the response with its head, before the node compresses it.", "2750",
             (ref line, in record, _, _) => line.Add(record.Bytes)),
         new("%CC", "Always a dash; request cookies are not captured.", "-",
             (ref line, in _, _, _) => line.Add((byte)'-')),

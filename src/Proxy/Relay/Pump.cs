@@ -75,6 +75,9 @@ internal sealed class Pump
     /// <summary>True if the pump needs the next part from its <see cref="IContentSource"/>.</summary>
     public bool AwaitsContent => _moreContent is { IsComplete: false } && _content.IsEmpty;
 
+    /// <summary>The bytes that sinks have accepted, including heads and chunked coding. It keeps growing over successive bodies.</summary>
+    public long SentBytes { get; private set; }
+
     /// <summary>Returns the number of bytes read since the last call.</summary>
     public int TakeByteCount()
     {
@@ -269,6 +272,7 @@ internal sealed class Pump
                 ? _sink.SendFile(head, file, end - _content.Length, _content.Length)
                 : _sink.SendBoth(head, _content.Span, _promisedMore);
             var sent = Math.Max(result, 0);
+            SentBytes += sent;
             var sentOfHead = Math.Min(sent, head.Length);
             head = head[sentOfHead..];
             ConsumeContent(sent - sentOfHead);
@@ -299,6 +303,7 @@ internal sealed class Pump
             sent = 0;
         }
 
+        SentBytes += sent;
         if (sent == bytes.Length)
             return;
         _backlog.Store(Memory, bytes[sent..]);
@@ -609,6 +614,7 @@ internal sealed class Pump
             return false;
         }
 
+        SentBytes += sent;
         _sink.LastActive = Source.Loop.Now;
 
         // The proxy did not read from the source while the sink was full, so restart the source's timeout now.

@@ -1,10 +1,15 @@
+using System.Net.Sockets;
+using System.Text;
 using HaActors.Proxy.Log;
 using HaActors.Tests.Shared;
+using Microsoft.AspNetCore.Http;
 
 namespace HaActors.Host.Tests.Proxy;
 
 public sealed class SiteLogTests : SiteProxyTest, IDisposable
 {
+    private const int TextLength = 600_000;
+
     private readonly SessionLog _log;
     private readonly string _file;
 
@@ -65,6 +70,56 @@ public sealed class SiteLogTests : SiteProxyTest, IDisposable
         await GetAsync("b.test/", Alice);
 
         Assert.StartsWith($"a.test:{Endpoint.Port} 127.0.0.1 - alice [", Assert.Single(ReadLines()));
+    }
+
+    [Theory]
+    [InlineData("to = @S", "")]
+    [InlineData("to = @S", "gzip")]
+    [InlineData("to = @S, buffer-responses = on", "br")]
+    [InlineData("to = @S, cache.default-max-age = 1m", "")]
+    [InlineData("to = @S, cache.default-max-age = 1m", "gzip")]
+    [InlineData("root = @R", "")]
+    [InlineData("root = @R", "gzip")]
+    [InlineData("respond = ok", "gzip")]
+    public async Task Combined_logs_the_bytes_that_the_client_received(string target, string coding)
+    {
+        var received = await DownloadThreeTimesAsync(target, coding, "combined");
+
+        Assert.Equal(received, ReadLines().Sum(line => long.Parse(line.Split(' ')[9])));
+    }
+
+    [Fact]
+    public async Task Variable_B_counts_the_bytes_before_compression()
+    {
+        var received = await DownloadThreeTimesAsync("to = @S", "gzip", "%B");
+
+        Assert.InRange(received, 1, 2 * TextLength);
+        Assert.InRange(ReadLines().Sum(long.Parse), 3 * TextLength, 3 * (TextLength + 1000));
+    }
+
+    /// <summary>Returns the number of bytes that the one connection has received.</summary>
+    private async Task<long> DownloadThreeTimesAsync(string target, string coding, string format)
+    {
+        var text = string.Concat(Enumerable.Range(100_000, TextLength / 6));
+        var root = Path.GetDirectoryName(Files.Write("www/a.txt", text))!;
+        File.SetUnixFileMode(Files.Folder, File.GetUnixFileMode(root));
+        await using var server = new TestServer(context =>
+        {
+            context.Response.ContentType = "text/plain";
+            context.Response.ContentLength = TextLength;
+            return context.Response.WriteAsync(text);
+        });
+        target = target.Replace("@S", $"\"{server.Endpoint}\"").Replace("@R", $"\"{root}\"");
+        Configure($"\"a.test\" {{ {target}, compress = on, headers.X-Added = yes }}", $"ha.frontend-defaults.log-format = \"{format}\"");
+
+        using var client = new TcpClient();
+        await client.ConnectAsync(Endpoint);
+        var head = $"GET /a.txt HTTP/1.1\r\nHost: a.test\r\nAccept-Encoding: {coding}\r\n";
+        await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes($"{head}\r\n{head}\r\n{head}Connection: close\r\n\r\n"));
+        using var received = new MemoryStream();
+        await client.GetStream().CopyToAsync(received).WaitAsync(Timeout);
+        Assert.StartsWith("HTTP/1.1 200 ", Encoding.ASCII.GetString(received.GetBuffer(), 0, 20));
+        return received.Length;
     }
 
     private string[] ReadLines()
