@@ -101,6 +101,9 @@ internal sealed class ConfigReadContext
         }
     }
 
+    /// <summary>Returns the operator's path of a revision's copy. Any other path is returned as it is.</summary>
+    public string OriginalOf(string file) => Copies?[file].FirstOrDefault()?.Original ?? file;
+
     /// <summary>An empty file is valid, but a failed export leaves one too.</summary>
     public static string DescribeEmpty(string file) => $"{file} is empty; check that this is intended";
 

@@ -67,6 +67,8 @@ internal static class RuleReader
         var at = RuleTokenizer.FindCondition(words);
         var action = ActionTable.Parse(
             new ActionSyntax([.. words[..at].Select(RuleTokenizer.TextOf)], kind, section.Reading.UserLists, onFile));
+        if (action is HttpAction.BasicAuth login)
+            UserListReader.AdviseOnHashes(section.Reading, RuleTokenizer.TextOf(words[1]), login.Users);
         var rule = new HttpRule(null, action)
         {
             Description = RuleSecrets.Hide(line.Path, line.Text, onlyKnownSecrets: false),

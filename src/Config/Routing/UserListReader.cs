@@ -27,6 +27,16 @@ internal static class UserListReader
         return hashes;
     }
 
+    /// <param name="name">The file, or the name in <c>ha.userlists</c>.</param>
+    public static void AdviseOnHashes(ConfigReadContext reading, string name, UserList? users)
+    {
+        if (users?.Hashes.Values.Any(PasswordHash.IsApacheMd5) != true)
+            return;
+        var list = name.StartsWith('/') ? reading.OriginalOf(name) : $"ha.userlists.{name}";
+        reading.Warnings.Add($"{list} has MD5 hashes ($apr1$). They work, but are quick to crack if they leak; "
+            + "set these passwords again with htpasswd -B, which uses bcrypt");
+    }
+
     private static UserList ReadList(Section section)
     {
         var (hashes, reading) = (new Dictionary<string, string>(), section.Reading);

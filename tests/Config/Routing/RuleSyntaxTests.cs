@@ -119,7 +119,7 @@ public sealed class RuleSyntaxTests
 
     [Theory]
     [InlineData("bob:hunter2")]
-    [InlineData("bob:$apr1$hunter2$0123456789012345678901")]
+    [InlineData("bob:$apr1$hunter2$truncated")]
     [InlineData("hunter2")]
     public void Invalid_user_entry_is_rejected_without_showing_its_content(string entry)
     {

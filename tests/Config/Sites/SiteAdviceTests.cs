@@ -60,6 +60,16 @@ public sealed class SiteAdviceTests
         Assert.Equal(port, services.Backends.Single(each => each.Name == SiteSettings.RedirectBackend).Http.Route!.HttpsPort);
     }
 
+    [Theory]
+    [InlineData("site-defaults.password-file = \"@\"")]
+    [InlineData("site-defaults.rules = [\"basic-auth @\"]")]
+    [InlineData("userlists.staff.file = \"@\", ha.site-defaults.rules = [\"basic-auth staff\"]")]
+    public void Default_hash_of_htpasswd_loads_with_advice(string key)
+    {
+        using var files = new TempFiles();
+        AssertWarning($"ha.{key.Replace("@", files.Write("users", "bob:$apr1$salt$0123456789012345678901\r\n"))}", "bcrypt");
+    }
+
     private static void AssertWarning(string text, string? warning)
     {
         var result = TestConfig.Text(Site + text);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Passwords;
 
@@ -27,6 +28,21 @@ public sealed class PasswordVerifierTests
             proceed.Wait(TestTimeout);
             completed.Add(client);
         }));
+    }
+
+    // The hashes are from openssl passwd -apr1.
+    [Theory]
+    [InlineData("", "$apr1$abcdefgh$L.PT565ESX4Tp2bqNs7Ie.")]
+    [InlineData("a", "$apr1$x$16j9.5e7KiXmuYFAYpPJM/")]
+    [InlineData("secret", "$apr1$Zx./09aB$rHUIZ1xXIA1FuOx14gNzO0")]
+    [InlineData("sixteen-letters!", "$apr1$12345678$embel0U/KoMzGUyAdkeSV/")]
+    [InlineData("größer: a phrase of more than thirty-two bytes", "$apr1$saltsalt$qWSbSM8fBqItMPsCY39em.")]
+    public void Default_hash_of_htpasswd_admits_only_its_password(string password, string hash)
+    {
+        Assert.True(PasswordHash.IsSupported(hash));
+        Assert.True(PasswordHash.Verify(Encoding.UTF8.GetBytes(password), hash));
+        Assert.False(PasswordHash.Verify(Encoding.UTF8.GetBytes($"{password}x"), hash));
+        Assert.False(PasswordHash.Verify(Encoding.UTF8.GetBytes($"{password}\0"), hash));
     }
 
     [Fact]

@@ -41,5 +41,8 @@ internal static class BasicAuthImport
 
     // True if the user's password can be verified. A plain-text password is limited to the 511 bytes that crypt(3) accepts.
     private static bool CanVerify(ImportedUser user) =>
-        user.Password is { } text ? Encoding.UTF8.GetByteCount(text) < 512 && !text.Contains('\0') : PasswordHash.IsSupported(user.Hash);
+        user.Password is { } text
+            ? Encoding.UTF8.GetByteCount(text) < 512 && !text.Contains('\0')
+            // HAProxy admits no user with Apache's hash.
+            : PasswordHash.IsSupported(user.Hash) && !PasswordHash.IsApacheMd5(user.Hash);
 }
