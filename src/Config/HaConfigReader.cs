@@ -43,6 +43,9 @@ public sealed record ConfigResult(
     /// <summary>Warnings about statements in the configuration that are valid but probably not intended.</summary>
     internal ImmutableArray<string> Warnings { get; init; } = [];
 
+    /// <inheritdoc cref="ConfigReadContext.OmittedPages"/>
+    internal ImmutableArray<string> OmittedPages { get; init; } = [];
+
     /// <summary>The result for a file that enables <c>config apply</c>, if the cluster's revision is unavailable.</summary>
     internal static ConfigResult WithoutRevision(ConfigDocument own, string reason) =>
         new(null, [ApplyReader.CreateError(own.Root, reason)], [], []) { Own = own };
@@ -59,7 +62,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
     /// <summary>Returns a reader that replaces the shared keys of a file that enables <c>ha.admin.apply</c>.</summary>
     internal HaConfigReader WithOverlays(FindOverlay find) =>
-        new(interfaces, hostName) { _findOverlay = find, _draft = _draft, RunningNode = RunningNode };
+        new(interfaces, hostName) { _findOverlay = find, _draft = _draft, RunningNode = RunningNode, OmitsLargePages = OmitsLargePages };
 
     internal HaConfigReader WithDraft(ConfigDraft draft)
     {
@@ -73,6 +76,9 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
 
     /// <inheritdoc cref="ConfigReadContext.IsOffline"/>
     internal bool IsOffline { get; init; }
+
+    /// <inheritdoc cref="ConfigReadContext.OmitsLargePages"/>
+    internal bool OmitsLargePages { get; init; }
 
     private Func<ConfigDocument, Enrollment?>? FindEnrollment { get; set; }
 
@@ -162,6 +168,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Folder = own.Folder,
             Copies = overlay?.Files.ToLookup(file => file.Copy),
             IsOffline = IsOffline,
+            OmitsLargePages = OmitsLargePages,
         };
         foreach (var error in repeated)
             reading.Fail(error.Path, error.Value, error.Rule, error.Source);
@@ -253,6 +260,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Overlay = overlay,
             InternalCa = reading.InternalCa,
             Files = [.. reading.Files],
+            OmittedPages = [.. reading.OmittedPages],
             SkippedFiles = [.. reading.SkippedFiles],
             Warnings = [.. reading.Warnings],
         };

@@ -34,8 +34,28 @@ internal static class ErrorPages
         return pages.ToImmutable();
     }
 
+    private static bool IsTooLarge(string file)
+    {
+        try
+        {
+            return InputFile.ReadBytes(file, MaxFileSize).Length > MaxFileSize;
+        }
+        catch (InputFileException error)
+        {
+            return error.Fault == InputFault.TooLarge;
+        }
+    }
+
     private static ImmutableArray<byte>? Load(Section section, ConfigScalar file, int status)
     {
+        if (section.Reading.OmitsLargePages && IsTooLarge(file.Text))
+        {
+            section.Reading.RecordFile(file.Path, file.Text);
+            section.Reading.OmittedPages.Add($"the error page {file.Text} exceeds {MaxFileSize} bytes, so the built-in page replaces it. "
+                + "Shorten it or remove it from error-files, then reload.");
+            return null;
+        }
+
         if (section.Reading.ReadFile(file, name => InputFile.ReadBytes(name, MaxFileSize)) is not { } bytes)
             return section.Reading.IsOffline ? ImmutableArray<byte>.Empty : null;
 

@@ -14,6 +14,7 @@ using HaActors.Host.State;
 using HaActors.Host.Upgrade;
 using HaActors.Host.Worker;
 using HaActors.Net.Common;
+using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Host.Lifecycle;
@@ -93,6 +94,8 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
 
         reloader.ConfigureAdmin = admin.Configure;
         reloader.Problems = services.Problems;
+        ReportOmittedPages();
+        reloader.Reloaded += _ => ReportOmittedPages();
         _port.OpenForPeersOn(services.Wire);
         _rejectedPeers.Rejected += cause => services.Tally.Increment("connections", "refused", CountersActor.KindOf(cause));
         upgrades?.Inherit(Pause);
@@ -224,6 +227,17 @@ internal sealed partial class NodeRunner(Reloader reloader, NodeServices service
         await reloader.Members.Retired;
         LogConfigWarning(_logger, reloader.Members.Displacement ?? MemberList.RetirementNotice);
         _requests.RequestStop();
+    }
+
+    private void ReportOmittedPages()
+    {
+        var warnings = reloader.Loaded.OmittedPages;
+        foreach (var warning in warnings)
+            LogConfigWarning(_logger, warning);
+        if (warnings is [var first, ..])
+            services.Problems.Raise(ProblemKind.ErrorPage, "", first);
+        else
+            services.Problems.Clear(ProblemKind.ErrorPage, "");
     }
 
     private void OnAddressLost(string text) => _incarnation?.Warn(Settings.Services.Node.Name, text);

@@ -100,6 +100,7 @@ public enum ProblemKind
 
     // Configuration
     Reload,
+    ErrorPage,
     BackendOutdated,
     ConfigDiffers,
     IgnoredEdit,

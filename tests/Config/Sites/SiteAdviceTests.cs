@@ -70,6 +70,22 @@ public sealed class SiteAdviceTests
         AssertWarning($"ha.{key.Replace("@", files.Write("users", "bob:$apr1$salt$0123456789012345678901\r\n"))}", "bcrypt");
     }
 
+    [Theory]
+    [InlineData(15_000, 0)]
+    [InlineData(15_001, 1)]
+    public void Large_error_page_is_refused_except_at_a_start(int size, int faults)
+    {
+        using var files = new TempFiles();
+        var page = files.Write("404.html", new string('x', size));
+        var file = files.Write("node.conf", $"{Site}ha.site-defaults.backend.error-files.404 = \"{page}\"");
+
+        var start = new HaConfigReader(TestConfig.Machine, "h1") { OmitsLargePages = true }.ReadFile(file, revision: 1);
+
+        Assert.Equal(faults, TestConfig.File(file).Errors.Length);
+        Assert.Equal(faults, start.OmittedPages.Length);
+        Assert.Equal(faults == 0, start.Settings!.Services.Backends.Any(backend => backend.Http.ErrorFiles.ContainsKey(404)));
+    }
+
     private static void AssertWarning(string text, string? warning)
     {
         var result = TestConfig.Text(Site + text);

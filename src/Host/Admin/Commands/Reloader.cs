@@ -197,7 +197,8 @@ internal sealed partial class Reloader
     private void ReportRejection() => Problems?.Raise(
         ProblemKind.Reload,
         "",
-        "the last reload was rejected, so the previous configuration is active. See the log, then reload or restart.");
+        "the last reload was rejected, so the previous configuration is active. See the log, then reload. "
+        + "Restart only if haactors check passes.");
 
     private ConfigChanges ChangesTo(ConfigResult read) =>
         ConfigChanges.Between(_loaded.Written, read.Written).WithReorderedBlocks(_current.Services, read.Settings!.Services);
