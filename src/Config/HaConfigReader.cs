@@ -43,6 +43,9 @@ public sealed record ConfigResult(
     /// <summary>Warnings about statements in the configuration that are valid but probably not intended.</summary>
     internal ImmutableArray<string> Warnings { get; init; } = [];
 
+    /// <summary>The <see cref="Warnings"/> about variables that are sent as text. Previews and rollouts show these too.</summary>
+    internal ImmutableArray<string> VariableWarnings { get; init; } = [];
+
     /// <inheritdoc cref="ConfigReadContext.OmittedPages"/>
     internal ImmutableArray<string> OmittedPages { get; init; } = [];
 
@@ -232,6 +235,8 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         ha.Find("service-defaults");
         ha.RejectUnknownKeys();
 
+        ImmutableArray<string> variableWarnings = [.. LiteralVariables.FindWarnings(asWritten)];
+        reading.Warnings.UnionWith(variableWarnings);
         reading.Warnings.UnionWith(IgnoredDefaults.FindWarnings(asWritten, services));
         reading.Warnings.UnionWith(UnguardedNames.FindWarnings(services));
         reading.Warnings.UnionWith(ServiceHints.FindWarnings(services));
@@ -263,6 +268,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             OmittedPages = [.. reading.OmittedPages],
             SkippedFiles = [.. reading.SkippedFiles],
             Warnings = [.. reading.Warnings],
+            VariableWarnings = variableWarnings,
         };
     }
 }

@@ -120,6 +120,8 @@ internal sealed partial class RouteReader(
     public SiteRoute Read(Section defaults, AccessReader access)
     {
         RejectUnusedKeys();
+        if (IsPlainPath)
+            TargetReader.WarnOfAppendedPath(block, path.Text, section.Reading);
         var overrides = InheritBlock("backend", defaults);
         var backend = new BlockBuilder(block);
         var cache = InheritBlock("cache", defaults);

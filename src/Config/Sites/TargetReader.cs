@@ -59,8 +59,26 @@ internal static class TargetReader
             return "";
         var absolute = mayBeRelative && IsRelative(url) ? $"http://host{url.Text}" : url.Text;
         if (!Uri.TryCreate(absolute, UriKind.Absolute, out var parsed) || parsed is not { Scheme: "http" or "https", Query: "" })
-            route.Reading.Fail(url, "must be a URL without a query, such as \"https://www.example.com\", or in paths \"/PATH\"");
+        {
+            var advice = LiteralVariables.ExplainRedirect(url.Text) is { } variables ? $"; {variables}" : "";
+            route.Reading.Fail(url, $"must be a URL without a query, such as \"https://www.example.com\", or in paths \"/PATH\"{advice}");
+        }
+
         return RuleErrors.ParseOrReport(route.Reading, url, () => ActionSyntax.ValidatePrintable(url.Text)) ?? "";
+    }
+
+    /// <summary>Shows where a path's redirect leads if its URL has a path too, which was probably meant to replace the old one.</summary>
+    public static void WarnOfAppendedPath(ConfigObject entry, string path, ConfigReadContext reading)
+    {
+        if (entry.Find("redirect") is not ConfigScalar url || IsRelative(url) || entry.Find("strip-prefix") is not null
+            || !Uri.TryCreate(url.Text, UriKind.Absolute, out var parsed) || parsed.AbsolutePath == "/"
+            || ForeignVariable.FindAll(url.Text).Count > 0)
+        {
+            return;
+        }
+
+        reading.Warnings.Add($"{url.Path}: {path} leads to {Secrets.HideInText(url.Text.TrimEnd('/') + path)}, because the path is "
+            + $"appended. Add strip-prefix = on to lead to the URL itself, or strip-prefix = off to keep this result ({url.Source})");
     }
 
     public static bool IsRelative(ConfigValue? location) => location is ConfigScalar { Text: "/" or ['/', not '/', ..] };

@@ -86,6 +86,37 @@ public sealed class SiteAdviceTests
         Assert.Equal(faults == 0, start.Settings!.Services.Backends.Any(backend => backend.Http.ErrorFiles.ContainsKey(404)));
     }
 
+    [Theory]
+    [InlineData("request-headers.X-User = \"$remote_user\"", "X-User: $remote_user is sent as text")]
+    [InlineData("request-headers.X-Real-IP = \"$remote_addr\"", "Remove this header")]
+    [InlineData("request-headers.x-forwarded-proto = \"{scheme}\"", "Remove this header")]
+    [InlineData("request-headers.X-Real-IP = \"$http_x_client\"", "set-header X-Real-IP %[fhdr(X-Client)]")]
+    [InlineData("request-headers.Authorization = \"Bearer ${API_KEY}\"", "outside the quotes: \"Bearer \"${API_KEY} (")]
+    [InlineData("request-headers.X-A = \"{env.KEY}\"", "outside the quotes: ${KEY} (")]
+    [InlineData("request-headers.X-A = \"hunter2${KEY:-hunter2}hunter2\"", "\"...\"${KEY}\"...\"")]
+    [InlineData("request-headers.X-A = \"hunter2%[hunter2]%[src,iif(hunter2,b)]\"", "%[...] is sent as text")]
+    [InlineData("headers.X-A = \"hunter2 $upstream_cache_status\"", "Write the value itself")]
+    [InlineData("headers.X-A = \"{http.reverse_proxy.upstream.host}\"", "Write the value itself")]
+    [InlineData("paths.\"/a\".redirect = \"https://example.com/hunter2$request_uri\"", "already appends")]
+    [InlineData("paths.\"/a\".respond { status = 403, body = \"hunter2 {host}\" }", "return 403 text/plain lf-string ...%[host]")]
+    [InlineData("rules = [\"set-header X-User hunter2$remote_user\"]", "Rules have %[auth_user]")]
+    [InlineData("rules = [\"set-header X-User %[src] if { url-sub $host }\"]", null)]
+    [InlineData("headers { A = \"$5 or 10%\", B = \"{\\\"host\\\":1}\", C = \"ca$hbox $hostile {id}\" }", null)]
+    [InlineData("paths.\"/a.html\".redirect = \"https://example.com/b\"", "leads to https://example.com/b/a.html")]
+    [InlineData("paths.\"/a.html\" { redirect = \"https://example.com/b\", strip-prefix = off }", null)]
+    [InlineData("paths { \"/a\".redirect = \"https://example.com/\", \"/b\".redirect = \"/c\" }", null)]
+    public void Value_that_means_something_else_in_other_proxies_is_reported_without_its_secret(string keys, string? warning)
+    {
+        var text = $"ha.sites.\"c.example.com\" {{ to = \"10.77.0.12:80\", {keys} }}";
+
+        AssertWarning(text, warning);
+        Assert.DoesNotContain("hunter2", string.Concat(TestConfig.Text(text).Warnings));
+    }
+
+    [Fact]
+    public void Variable_in_the_defaults_is_reported_once() =>
+        AssertWarning("ha.sites.\"c.example.com\".respond = ok, ha.site-defaults.headers.X-A = \"$host\"", "ha.site-defaults.headers.X-A");
+
     private static void AssertWarning(string text, string? warning)
     {
         var result = TestConfig.Text(Site + text);

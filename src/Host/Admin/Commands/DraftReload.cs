@@ -39,6 +39,8 @@ internal sealed class DraftReload(Reloader reloader, ConfigDraft draft, Action<s
         if (ConfigDiff.Between(reloader.Loaded, next).ToList() is not [_, ..] differences)
             return CommandResult.NoChange;
         progress(string.Join("\n  ", differences.Prepend($"Changes on {reloader.Current.Services.Node.Name}:")));
+        foreach (var warning in next.VariableWarnings)
+            progress($"note: {warning}");
         return new CommandResult(true, "The draft is valid.") { Changed = false };
     }
 

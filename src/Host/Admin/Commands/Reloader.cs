@@ -216,7 +216,8 @@ internal sealed partial class Reloader
             _loaded = read;
             FoundNoChange?.Invoke();
             return new CommandResult(true,
-                $"{source.Name} matches the active configuration (generation {_current.Services.Revision}); nothing was changed")
+                $"{source.Name} matches the active configuration (generation {_current.Services.Revision}); nothing was changed"
+                + FormatNotes(read.VariableWarnings))
             {
                 Changed = false,
             };
@@ -253,11 +254,13 @@ internal sealed partial class Reloader
         Members.OnReloaded(next);
         Reloaded?.Invoke(_current);
         var changed = $"generation {revision} is active; changed: {string.Join(", ", changes.Paths.DefaultIfEmpty("files"))}";
-        var notes = string.Concat(read.Warnings.Select(warning => $"\nnote: {warning}"));
+        var notes = FormatNotes(read.Warnings);
         return outcome.Failure is not { } failure
             ? new CommandResult(true, changed + notes)
             : new CommandResult(false, $"{changed}; but {failure}{notes}");
     }
+
+    private static string FormatNotes(IEnumerable<string> warnings) => string.Concat(warnings.Select(warning => $"\nnote: {warning}"));
 
     private static CommandResult CreateRejection(IEnumerable<string> reasons) =>
         new(false, "nothing was changed:\n" + string.Join('\n', reasons));

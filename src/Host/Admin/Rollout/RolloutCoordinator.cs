@@ -352,6 +352,8 @@ internal sealed class RolloutCoordinator(
 
         var (read, errors) = reloader.Validate(agent.Follower.SourceOf(bundle));
         RevisionException.ThrowIfAny(errors);
+        foreach (var warning in read.VariableWarnings)
+            options.Progress($"note: {warning}");
         var next = read.Settings!.Services;
         options.Progress(FormatList("Address moves", (await node.PredictMovesAsync(next)).DefaultIfEmpty("none")));
         if (node.PredictOrphanedCommands(reloader.Current.Services, next).ToList() is { Count: > 0 } orphaned)

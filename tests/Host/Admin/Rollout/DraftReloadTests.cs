@@ -59,9 +59,24 @@ public sealed class DraftReloadTests : IDisposable
         Assert.Contains("requires root", result.Text);
     }
 
+    [Fact]
+    public async Task Preview_rollout_and_reload_warn_of_a_variable_that_is_sent_as_text()
+    {
+        const string Header = "\nha.site-defaults.request-headers.X-User = \"$remote_user\"\n", Form = "set-header X-User %[auth_user]";
+
+        Assert.True((await RunAsync(Header, isDryRun: true)).Ok);
+        Assert.Contains(Form, string.Concat(_cluster.Progress));
+
+        _cluster.Progress.Clear();
+        Assert.True((await _cluster.ApplyAsync(2, Header)).Ok);
+        Assert.Contains(Form, string.Concat(_cluster.Progress));
+        Assert.Contains(Form, (await H1.Reloader.ReloadAsync()).Text);
+    }
+
     private Task<CommandResult> RunAsync(string added, bool isDryRun = false, bool allowsRestart = false)
     {
         var draft = new ConfigDraft(_cluster.Files.Write("run/draft.conf", File.ReadAllText(H1.OwnFile) + added), H1.OwnFile);
-        return new DraftReload(H1.Reloader, draft, _ => { }) { IsDryRun = isDryRun, AllowsRestart = allowsRestart }.RunAsync();
+        return new DraftReload(H1.Reloader, draft, _cluster.Progress.Enqueue) { IsDryRun = isDryRun, AllowsRestart = allowsRestart }
+            .RunAsync();
     }
 }
