@@ -180,7 +180,7 @@ internal sealed class Section(ConfigReadContext reading, ConfigObject block, par
             if (key.Split([' ', '\t'], 2) is [var first, _])
                 reading.Fail($"{PathOf(first)} ...", null, "unknown key; a key has no spaces: write '=' before the value", value.Source);
             else
-                reading.Fail(value.Path, null, $"unknown key; {KeyAdvice.ForUnknownKey(key, _read)}", value.Source);
+                reading.Fail(value.Path, null, $"unknown key; {KeyAdvice.ForUnknownKey(key, value, _read)}", value.Source);
         }
     }
 

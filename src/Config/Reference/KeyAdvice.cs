@@ -12,6 +12,13 @@ internal static class KeyAdvice
     // Beside a certain match, a weaker one only distracts.
     private const int MinAlternativeScore = 50;
 
+    /// <summary>The keys within an unknown block can show what was meant, as in <c>tls.min-version</c>.</summary>
+    public static string ForUnknownKey(string key, ConfigValue value, List<string> validKeys)
+    {
+        var inner = ((value as ConfigObject)?.Fields ?? []).Select(field => $"{key}.{field.Key}");
+        return ForUnknownKey(inner.FirstOrDefault(path => ForeignKeys.FindExample(path, validKeys) is not null, key), validKeys);
+    }
+
     public static string ForUnknownKey(string key, List<string> validKeys)
     {
         if (ForeignKeys.FindExample(key, validKeys) is { } example)

@@ -11,6 +11,10 @@ internal static class ForeignKeys
     public const string UdpExample =
         "ha.services.dns { protocol = dns, to = [\"10.0.1.21\"] } (for other UDP services, protocol = udp and listen = PORT)";
 
+    private const string TlsVersionWords = "tls.min-version tls.protocols tls-min-version min-tls-version min-version ssl-protocols";
+
+    private const string TlsVersionExample = "ha.frontends.sites-https.tls.min-version = \"1.3\" (outside this block, for all sites)";
+
     // The first entry whose key is valid in the block applies. An example is configuration text for that block, or for the top level if
     // it starts with "ha.". Alternatives follow ", or ", and a remark stands in parentheses. HintTests applies each one.
     private static readonly (string Words, string Key, string Example)[] Entries =
@@ -21,7 +25,10 @@ internal static class ForeignKeys
         ("upstream upstreams to targets", "servers", "servers = [\"10.0.0.21:8080\"]"),
         ("server-name server-alias domain domains names host hosts", "paths", "aliases = [\"www.example.com\"]"),
         ("location locations handle handle-path route routes", "paths", "paths { \"/api\" { to = \"10.0.0.31:8080\" } }"),
-        ("listen bind port", "paths",
+        ("bind", "paths",
+            "ha.frontends.sites-https.bind = [\"10.0.0.11:443\"] (outside this block, for all sites with HTTPS), "
+            + "or ha.frontends.sites-http.bind = [\"10.0.0.11:80\"] (for HTTP; a site's own port goes into its name)"),
+        ("listen port", "paths",
             $"ha.sites.\"example.com:8443\".to = \"10.0.0.21:8080\" (for HTTP), or {TcpExample} (for other protocols)"),
         ("mode protocol tcp", "paths", TcpExample),
         ("tcp stream streams layer4 listen", "frontends", TcpExample),
@@ -30,6 +37,10 @@ internal static class ForeignKeys
         ("udp", "to", UdpExample),
         ("bind port from", "listen", "listen = 2222"),
         ("listen port", "accept-proxy", "bind = [\":80\"]"),
+        (TlsVersionWords, "compress", TlsVersionExample),
+        (TlsVersionWords, "frontends", TlsVersionExample),
+        ("metrics prometheus", "frontends",
+            "admin.http.bind = \"127.0.0.1:8404\" (it serves /metrics and the status pages; see docs/operations/monitoring.md)"),
         ("ssl-certificate-key", "https", "key = \"/etc/ssl/private/site.key\""),
         ("tls ssl cert crt ssl-certificate", "https",
             "certificate = \"/etc/ssl/site.pem\" (with the key in it, or in site.pem.key), or https = off "
@@ -48,6 +59,10 @@ internal static class ForeignKeys
         ("limit-req rate-limit", "limits", "limits.requests { over = \"src http-req-rate 100/10s\", then = \"deny 429\" }"),
         ("add-header header header-down hsts", "sticky", "headers { Strict-Transport-Security = \"max-age=31536000\" }"),
         ("add-header header headers header-down http-response", "response-rules", "response-rules = [\"set-header X-Frame-Options DENY\"]"),
+        ("expires", "compress", "headers { Cache-Control = \"max-age=86400\" } (in seconds; usually in a path such as \"/assets\")"),
+        ("expires", "response-rules", "response-rules = [\"set-header Cache-Control max-age=86400 if { status 200-399 }\"]"),
+        ("block-user-agents block-user-agent deny-user-agents user-agents user-agent block-bots", "rules",
+            "rules = [\"deny if { hdr-sub(User-Agent) -i BadBot OtherBot }\"]"),
         ("trusted-proxies set-real-ip-from real-ip-header", "rules", "ha.clients.trusted-proxies = [\"10.0.0.0/8\"] (outside this block)"),
         ("proxy-set-header header-up", "request-headers", "request-headers { X-Tenant = shop }"),
         ("proxy-set-header header-up request-headers http-request", "rules", "rules = [\"set-header X-Tenant shop\"]"),

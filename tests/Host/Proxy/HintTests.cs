@@ -45,6 +45,10 @@ public sealed partial class HintTests : SiteProxyTest
         new(Frontend, "limit_req", FloodAsync, "200 429"),
         new(Site, "hsts", AtClient("Strict-Transport-Security"), "max-age=31536000"),
         new(Frontend, "add_header", AtClient("X-Frame-Options"), "DENY"),
+        new(Folder, "expires", AtClient("Cache-Control"), "max-age=86400"),
+        new(Frontend, "expires", AtClient("Cache-Control"), "max-age=86400"),
+        new(Site, "block-user-agents", After((_, reply) => reply.Summary, "User-Agent: Mozilla/5.0 (KHTML, badbot/1.0)"), "403"),
+        new(Site, "block-user-agents", After((_, reply) => reply.Summary, "User-Agent: Mozilla/5.0"), "A /"),
         new(Site, "proxy_set_header", AtServer("X-Tenant"), "shop"),
         new(Frontend, "proxy_set_header", AtServer("X-Tenant"), "shop"),
         new(Site, "auth_request", After((test, _) => test.B.Requests.Single().Line), "GET /api/authz/forward-auth"),
@@ -72,6 +76,11 @@ public sealed partial class HintTests : SiteProxyTest
 
         // These need a fixed port, a CA, a node or a long time, so the resulting settings are observed.
         new(Site, "listen", Listeners, @".*0:8443\b.*", @".*0:2222\b.*"),
+        new(Secure + Site, "bind", Listeners, @".*10\.0\.0\.11:443\b.*", @".*10\.0\.0\.11:80\b.*"),
+        new(Secure + Site, "tls.min-version", Setting(services => services.Frontends.Single(each => each.Tls is not null).Tls!.Minimum),
+            ".*13"),
+        new(Ha, "metrics", (test, text) => Task.FromResult($"{TestConfig.ReadValid(test.TextOf(OtherSite, text)).Admin.Http!.Endpoint}"),
+            "127.0.0.1:8404"),
         new(Ha, "tcp", Listeners, @".*0:2222\b.*"),
         new(Ha, "udp", Listeners, ".*udp 0.0.0.0:53.*"),
         new(Service, "bind", Listeners, @".*0:2222\b.*"),
@@ -237,7 +246,7 @@ public sealed partial class HintTests : SiteProxyTest
     [GeneratedRegex(@" \([^)]*\)")]
     private static partial Regex Remark();
 
-    [GeneratedRegex(@"10\.0\.0\.\d+:\d+")]
+    [GeneratedRegex(@"10\.0\.0\.(?!11:)\d+:\d+")]
     private static partial Regex ServerAddress();
 
     /// <param name="Effects">For each of the hint's alternatives, a regular expression for the observation.</param>
