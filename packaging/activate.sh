@@ -20,6 +20,9 @@ for account in haactors_script haactors_worker; do
     getent passwd $account >/dev/null || useradd --system --no-create-home --home-dir /nonexistent --shell /usr/sbin/nologin $account
 done
 
+# systemd would create it only at the first start, after haactors check has looked for it.
+mkdir -p /var/log/haactors
+
 if [ -d /run/systemd/system ]; then
     systemctl --system daemon-reload >/dev/null || true
     # The node may be older than the package that was replaced.

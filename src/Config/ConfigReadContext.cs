@@ -49,6 +49,9 @@ internal sealed class ConfigReadContext
     /// <summary>The routes of sites, by the name of their backend.</summary>
     public Dictionary<string, RouteSettings> Routes { get; } = [];
 
+    /// <summary>The backends of sites that were not generated, because a site is invalid. A reference to one is no error.</summary>
+    public HashSet<string> OmittedBackends { get; } = [];
+
     /// <summary>The <c>key</c> of sites, by the file of their certificate.</summary>
     public Dictionary<string, ConfigScalar> SiteKeyFiles { get; } = [];
 

@@ -23,11 +23,15 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
         reading.UserLists = UserListReader.Read(section);
         var earlierErrors = reading.Errors.Length;
         sites = SiteReader.Read(section);
-        // The entries of an invalid site would only repeat its errors in generated terms.
-        if (reading.Errors.Length > earlierErrors)
-            sites = [];
         if (root.Find("ha") is not ConfigObject ha)
             return root;
+        // The entries of an invalid site would only repeat its errors in generated terms.
+        if (reading.Errors.Length > earlierErrors)
+        {
+            ha = WithoutCustomizations(ha, sites, reading);
+            sites = [];
+        }
+
         if (sites.Count > 0)
             ha = new SiteEntries(ha, sites, reading).AddEntries();
         return From(root).Set("ha", ha with { Fields = ha.Fields.RemoveAll(field => field.Key is "sites" or "site-defaults") }).Build();
@@ -49,6 +53,21 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
         ConfigList list => [.. list.Items],
         _ => [value],
     };
+
+    /// <summary>Removes the operator's keys for generated entries, which would be reported as incomplete on their own.</summary>
+    private static ConfigObject WithoutCustomizations(ConfigObject ha, List<Site> sites, ConfigReadContext reading)
+    {
+        reading.OmittedBackends.UnionWith(sites.SelectMany(site => site.Routes).Select(route => route.Path.Backend));
+        var frontends = sites.Select(site => site.OwnFrontend).OfType<string>().ToHashSet();
+        return From(ha).Set("frontends", Remove("frontends", frontends))
+            .Set("backends", Remove("backends", reading.OmittedBackends)).Build();
+
+        ConfigObject? Remove(string key, HashSet<string> names) => ha.Find(key) is ConfigObject block
+            ? block with { Fields = block.Fields.RemoveAll(entry => names.Contains(entry.Key) || IsShared(entry.Key)) }
+            : null;
+
+        static bool IsShared(string name) => name.StartsWith("sites-", StringComparison.Ordinal);
+    }
 
     // Several sites may share a login service, so only their defaults apply to it.
     private ConfigValue? DefaultFailover => ha.Find(["site-defaults", "backend", "server-failover"])

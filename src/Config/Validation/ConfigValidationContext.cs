@@ -75,8 +75,8 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
         }
     }
 
-    public void MustBeBackend(string path, string name) =>
-        MustBeOneOf(_backendNames ??= [.. Services.Backends.Select(backend => backend.Name)], path, name, "a backend");
+    public void MustBeBackend(string path, string name) => MustBeOneOf(
+        _backendNames ??= [.. Services.Backends.Select(backend => backend.Name), .. reading.OmittedBackends], path, name, "a backend");
 
     /// <param name="kind">The kind of object, with its article, such as "a backend".</param>
     public void MustBeOneOf(IEnumerable<string> known, string path, string name, string kind)

@@ -8,6 +8,9 @@ namespace HaActors.Host.Logging;
 /// <summary>Opens the session log of a node.</summary>
 internal static partial class SessionLogs
 {
+    // LogsDirectory of the systemd unit.
+    private const string ServiceFolder = "/var/log/haactors";
+
     /// <summary>Returns the configured destination; null if the log is off.</summary>
     public static AccessLog? TargetOf(HostSettings settings) => settings.SessionLog switch
     {
@@ -60,6 +63,8 @@ internal static partial class SessionLogs
         var folder = Path.GetDirectoryName(file);
         if (Directory.Exists(file))
             yield return $"ha.log.sessions.to = {file}: is a folder, so a node would not start";
+        else if (folder == ServiceFolder && !Directory.Exists(folder))
+            yield return $"ha.log.sessions.to = {file}: the systemd service creates {folder}; create it if you start the node another way";
         else if (!Directory.Exists(folder))
             yield return $"ha.log.sessions.to = {file}: there is no folder {folder} on this machine, so a node would not start";
     }

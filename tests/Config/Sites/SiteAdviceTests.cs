@@ -117,6 +117,18 @@ public sealed class SiteAdviceTests
     public void Variable_in_the_defaults_is_reported_once() =>
         AssertWarning("ha.sites.\"c.example.com\".respond = ok, ha.site-defaults.headers.X-A = \"$host\"", "ha.site-defaults.headers.X-A");
 
+    [Theory]
+    [InlineData("frontends.sites-https { tls.min-version = \"1.3\", rules = [\"deny if { path /a }\"] }")]
+    [InlineData("frontends.sites-http.maxconn = 10")]
+    [InlineData("sites.\"a.example.com\".frontend-name = www, ha.frontends.www.maxconn = 10")]
+    [InlineData("backends.site-a_example_com.retries = 1")]
+    [InlineData("frontends.own { mode = http, bind = \":81\", backend = site-a_example_com }")]
+    public void Typo_in_a_site_causes_no_errors_in_the_entries_that_depend_on_it(string key)
+    {
+        TestConfig.ReadValid($"{Site}ha.{key}");
+        Assert.EndsWith("compres", TestConfig.ReadSingleError($"{Site}ha.{key}\nha.sites.\"a.example.com\".compres = on").Path);
+    }
+
     private static void AssertWarning(string text, string? warning)
     {
         var result = TestConfig.Text(Site + text);
