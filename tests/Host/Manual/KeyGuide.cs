@@ -50,7 +50,7 @@ internal sealed record KeyGuide(string Page, string Example)
         ["password-file"] = Site("web/logins.md#passwords", To, "password-file = \"/etc/haactors/users\""),
         ["rate-limit"] = Site("web/rate-limits.md", To, "rate-limit = \"100/10s\""),
         ["headers"] = Site("web/route-requests.md#redirects-and-headers", To, "headers { X-Frame-Options = DENY }"),
-        ["log"] = Site("reference/log-format.md#turn-the-log-off-for-a-site-or-path", To, "paths.\"/health\".log = off"),
+        ["log"] = Site("operations/logs.md#turn-the-log-off-for-a-site-or-path", To, "paths.\"/health\".log = off"),
         ["rules"] = Site("web/route-requests.md", To, "rules = [\"deny 405 if { method TRACE }\"]"),
         ["response-rules"] = Site("reference/rules.md", To, "response-rules = [\"del-header X-Powered-By\"]"),
         ["cache"] = Site("web/cache.md", To, "cache { default-max-age = 1m }"),

@@ -28,7 +28,7 @@ public sealed partial class KeyReferencePageTests
         new("providers", "Provider", "cluster/use-a-provider.md", ["providers", "provider-defaults"]),
         new("replication", "Replication", "cluster/replication.md", ["replication"]),
         new("alerts", "Alert", "operations/alerts.md", ["alerts"]),
-        new("log", "Log", "reference/log-format.md", ["log"]),
+        new("log", "Log", "operations/logs.md", ["log"]),
         new("admin", "Admin", "operations/admin.md", ["admin"]),
     ];
 
