@@ -12,10 +12,19 @@ internal static partial class HttpCheckReader
     /// <summary>The check generates these headers itself, from other configuration keys.</summary>
     private static readonly string[] GeneratedHeaders = ["host", "connection", "content-length", "transfer-encoding"];
 
+    public static IReadOnlyDictionary<string, CheckRequestForm> Forms { get; } = new Dictionary<string, CheckRequestForm>
+    {
+        ["standard"] = CheckRequestForm.Standard,
+        ["bare-1.0"] = CheckRequestForm.Bare10,
+        ["bare-1.1"] = CheckRequestForm.Bare11,
+    };
+
     public static HttpProbeSettings Read(Section section)
     {
         var method = section.GetMatchingText("method", TokenPattern(), "must be an HTTP method, such as GET");
-        var uri = section.GetMatchingText("uri", RequestTargetPattern(), "must start with '/' and contain no spaces");
+        var form = section.GetChoice("request-form", Forms);
+        var targets = form == CheckRequestForm.Standard ? RequestTargetPattern() : BareTargetPattern();
+        var uri = section.GetMatchingText("uri", targets, "must start with '/' and contain no spaces");
         var host = section.GetMatchingText("host", HostPattern(), "must be a host name or address");
         var statuses = section.GetList("expect-status");
         if (statuses.IsEmpty && section.Find("expect-status") is ConfigList empty)
@@ -23,6 +32,7 @@ internal static partial class HttpCheckReader
         return new HttpProbeSettings(
             method, uri, host.Length == 0 ? null : host, [.. statuses.SelectMany(text => ParseStatusRanges(section, text))])
         {
+            Form = form,
             Headers = [.. section.GetList("headers").Select(text => ParseHeader(section, text))],
             Body = section.GetText("body"),
             ExpectedText = section.GetText("expect-string"),
@@ -96,6 +106,9 @@ internal static partial class HttpCheckReader
 
     [GeneratedRegex(@"^/[!-~]*\z")]
     private static partial Regex RequestTargetPattern();
+
+    [GeneratedRegex(@"^(?:\*|(?:/|https?://)[!-~]*)\z")]
+    private static partial Regex BareTargetPattern();
 
     [GeneratedRegex(@"^[A-Za-z0-9._:\[\]-]*\z")]
     private static partial Regex HostPattern();

@@ -59,6 +59,8 @@ internal static partial class ProbeReader
         ["port"] = [.. Connecting.Where(type => type != CheckType.Icmp)],
         ["send-proxy"] = [CheckType.Tls, .. Http, .. OptionalTls],
         ["method"] = Http,
+        ["request-form"] = Http,
+        ["hello-only"] = [CheckType.Tls],
         ["uri"] = Http,
         ["host"] = Http,
         ["expect-status"] = Http,
@@ -119,6 +121,7 @@ internal static partial class ProbeReader
         var use = ReadTlsUse(section, type);
         var tls = TlsReader.Read(section);
         var tlsIfUsed = use == TlsUse.None ? null : tls;
+        var isHelloOnly = ReadHelloOnly(section, type, tls);
         var standby = section.GetMatchingText("standby-string", PrintablePattern(), "must have no control characters");
         var http = HttpCheckReader.Read(section) with { StandbyText = standby };
         var dns = DnsCheckReader.Read(section);
@@ -156,7 +159,7 @@ internal static partial class ProbeReader
 
         return type switch
         {
-            CheckType.Tls => new TlsProbeSettings(tls),
+            CheckType.Tls => new TlsProbeSettings(tls) { IsHelloOnly = isHelloOnly },
             CheckType.Http => http,
             CheckType.Https => http with { Tls = tls },
             CheckType.Grpc => new GrpcProbeSettings(service, tlsIfUsed),
@@ -184,6 +187,14 @@ internal static partial class ProbeReader
 
         MailProbeSettings MailProbe(MailProtocol protocol) =>
             new(protocol, helo, use, tlsIfUsed, user.Length == 0 ? null : new Login(user, password));
+    }
+
+    private static bool ReadHelloOnly(Section section, CheckType type, TlsSettings tls)
+    {
+        var isHelloOnly = section.GetBool("hello-only");
+        if (isHelloOnly && type == CheckType.Tls && (tls.Verify || section.FindOwn("sni") is not null))
+            section.Reading.Fail(section.GetScalar("hello-only")!, "needs verify = none and no sni: the handshake is not completed");
+        return isHelloOnly;
     }
 
     private static TlsUse ReadTlsUse(Section section, CheckType type)

@@ -73,8 +73,9 @@ internal static class LimitReader
             return null;
         try
         {
+            var scope = limit.Count is LimitCount.Requests or LimitCount.Errors ? RuleKind.Request : RuleKind.HttpConnection;
             foreach (var leaf in when.Leaves)
-                RuleReader.ValidateConditionScope(leaf, limit.Count is LimitCount.Requests ? RuleKind.Request : RuleKind.HttpConnection);
+                RuleReader.ValidateConditionScope(leaf, scope);
         }
         catch (FormatException error)
         {

@@ -320,6 +320,7 @@ public sealed class CheckReaderTests
         "type",
         "must be one of: tcp, tls, http, https, grpc, smtp, lmtp, pop3, imap, redis, postgresql, mysql, ldap, dns, icmp, udp, "
         + "send-expect, program")]
+    [InlineData("type = tls, hello-only = true", "hello-only", "needs verify = none and no sni: the handshake is not completed")]
     [InlineData("type = tcp, uri = \"/\"", "uri", "must not be given for type tcp; it applies only to http, https")]
     [InlineData("type = mysql, tls = implicit", "tls", "must be none or starttls for type mysql")]
     [InlineData("type = redis, tls = starttls", "tls", "must be none or implicit for type redis")]

@@ -50,6 +50,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
         HttpProbeSettings http => new HttpProbe(check, http, target, _time),
         PageProbeSettings page => new PageProbe(check, page, target, _time),
         GrpcProbeSettings grpc => new GrpcProbe(check, grpc, target, _time),
+        TlsProbeSettings { IsHelloOnly: true } => new TlsHelloProbe(check, target, _time),
         TlsProbeSettings tls => new TlsProbe(check, tls, target, _time),
         MailProbeSettings { Protocol: MailProtocol.Pop3 } mail => new Pop3Probe(check, mail, target, _time),
         MailProbeSettings { Protocol: MailProtocol.Imap } mail => new ImapProbe(check, mail, target, _time),

@@ -1,4 +1,3 @@
-using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Wire.Http1;
@@ -6,7 +5,7 @@ using HaActors.Net.Wire.Http1;
 namespace HaActors.Net.Health.Http;
 
 /// <summary>
-/// Sends one HTTP/1.1 request and checks the status of the final response, and its body if configured (RFC 9112; interim 1xx responses are
+/// Sends one HTTP/1 request and checks the status of the final response, and its body if configured (RFC 9112; interim 1xx responses are
 /// skipped). The body is read to its end or to the connection's byte limit.
 /// </summary>
 internal sealed class HttpProbe : Probe
@@ -23,19 +22,7 @@ internal sealed class HttpProbe : Probe
     {
         _http = http;
         _tls = http.Tls is null ? null : new TlsClient(http.Tls, check, server, time);
-        var host = http.Host ?? server.FormatAuthority(_tls is null ? 80 : 443);
-        var body = Encoding.UTF8.GetBytes(http.Body);
-        // Configured headers override these two defaults.
-        var defaultHeaders = new[] { "User-Agent: haactors", "Accept: */*" }
-            .Where(line => !http.Headers.Any(own => own.StartsWith(line[..(line.IndexOf(':') + 1)], StringComparison.OrdinalIgnoreCase)));
-        string[] lines =
-        [
-            $"{http.Method} {http.Uri} HTTP/1.1", $"Host: {host}", .. defaultHeaders, .. http.Headers,
-            .. body.Length > 0 ? [$"Content-Length: {body.Length}"] : Array.Empty<string>(), "Connection: close", "", "",
-        ];
-        _request = UsesFastCgi
-            ? FastCgiCheck.CreateRequest(http, host, lines[1..^2], body)
-            : [.. Encoding.UTF8.GetBytes(string.Join("\r\n", lines)), .. body];
+        _request = CheckRequest.Create(http, server.FormatAuthority(_tls is null ? 80 : 443));
     }
 
     /// <summary>Receives the status and the body of each response whose status is expected.</summary>
@@ -71,17 +58,19 @@ internal sealed class HttpProbe : Probe
             if (received == 0)
                 return (ProbeCode.L7RSP, length == 0 ? "closed without a response" : "closed in the middle of the response headers");
             length += received;
+            if (_http.ParsesLikeHaproxy)
+                length = RemoveLeadingEmptyLines(head.AsSpan(0, length));
             var parsed = HttpHead.Parse(head.AsSpan(0, length));
             if (parsed.State == HttpHeadState.Bad)
                 return (ProbeCode.L7RSP, $"not an HTTP status line: {parsed.StatusLine}");
             if (parsed.State != HttpHeadState.Complete)
                 continue;
 
-            // The request has "Connection: close".
+            // The request does not ask for keep-alive.
             connection.QuitMessage = [];
             LastStatus = parsed.Status;
             LastLocation = parsed.Location;
-            if (!_http.AcceptsInvalidResponse && parsed.Error != HeadError.None)
+            if (!IsTolerated(parsed.Error))
                 return (ProbeCode.L7RSP, $"invalid response: {parsed.Error.DescribeResponse()}");
             if (_http.DrainsOn404 && parsed.Status == NotFound)
                 return (ProbeCode.L7OKC, parsed.StatusLine);
@@ -103,6 +92,20 @@ internal sealed class HttpProbe : Probe
         }
     }
 
+    private static int RemoveLeadingEmptyLines(Span<byte> bytes)
+    {
+        var rest = bytes.TrimStart("\r\n"u8);
+        rest.CopyTo(bytes);
+        return rest.Length;
+    }
+
+    private bool IsTolerated(HeadError error) => error == HeadError.None || _http.AcceptsInvalidResponse
+        || (_http.ParsesLikeHaproxy && error is HeadError.BadFieldValue or HeadError.BadTransferEncoding);
+
+    /// <summary>Like HAProxy's, a bare check does not wait for the rest of a body that has matched.</summary>
+    private bool HasMatchedEarly(HttpBody body) => _http is { Form: not CheckRequestForm.Standard, StandbyText: "" }
+        && !_http.BodyTests.Any(test => test.IsNegated) && FindMismatch(body.Text, "") is null;
+
     private bool IsStandby(HttpBody body) =>
         _http.StandbyText.Length > 0 && body.Text.Contains(_http.StandbyText, StringComparison.Ordinal);
 
@@ -110,7 +113,7 @@ internal sealed class HttpProbe : Probe
     private async Task<string?> CheckBodyAsync(HttpBody body, ProbeConnection connection, byte[] buffer, CancellationToken cancel)
     {
         var end = "";
-        while (!body.IsComplete)
+        while (!body.IsComplete && !HasMatchedEarly(body))
         {
             int received;
             try
@@ -131,7 +134,11 @@ internal sealed class HttpProbe : Probe
             body.Add(buffer.AsSpan(0, received));
         }
 
-        var text = body.Text;
+        return FindMismatch(body.Text, end);
+    }
+
+    private string? FindMismatch(string text, string end)
+    {
         if (!text.Contains(_http.ExpectedText, StringComparison.Ordinal))
             return $"no \"{ProbeText.ToPrintable(_http.ExpectedText)}\"{end}";
         if (_http.BodyTests.FirstOrDefault(test => test.Pattern.IsMatch(text) == test.IsNegated) is { } failed)

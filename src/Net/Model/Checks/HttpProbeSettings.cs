@@ -3,15 +3,20 @@ using System.Text.RegularExpressions;
 
 namespace HaActors.Net.Model.Checks;
 
-/// <summary>An HTTP/1.1 request and the expected response (<c>type = http</c> or <c>https</c>; HAProxy <c>option httpchk</c>).</summary>
+/// <summary>An HTTP request and the expected response (<c>type = http</c> or <c>https</c>; HAProxy <c>option httpchk</c>).</summary>
 /// <param name="Method">Token, such as GET, HEAD, OPTIONS.</param>
-/// <param name="Uri">Origin-form target, starting with a slash.</param>
-/// <param name="Host">Host header; null: the server's host.</param>
+/// <param name="Uri">The request target.</param>
+/// <param name="Host">Host header; null: the server's host, or none in a bare request.</param>
 /// <param name="Statuses">The statuses that count as success; not empty.</param>
 /// <param name="Tls">Null: plain http.</param>
 public sealed record HttpProbeSettings(
     string Method, string Uri, string? Host, ImmutableArray<StatusRange> Statuses, TlsSettings? Tls = null) : ProbeSettings
 {
+    public CheckRequestForm Form { get; init; }
+
+    /// <summary>For the rehearsal of a migration: tolerates the faults of a response head that HAProxy's checks tolerate.</summary>
+    public bool ParsesLikeHaproxy { get; init; }
+
     /// <summary>Additional request headers, as "Name: value" (HAProxy <c>http-check send hdr</c>).</summary>
     public ImmutableArray<string> Headers { get; init; } = [];
 
@@ -44,6 +49,19 @@ public sealed record HttpProbeSettings(
 
     /// <summary>Omits the headers and body, which may contain passwords.</summary>
     public override string ToString() => $"{(Tls is null ? "http" : "https")} {Method} {Uri}";
+}
+
+/// <summary>The version and the default headers of a check's request (<c>request-form</c>).</summary>
+public enum CheckRequestForm
+{
+    /// <summary>HTTP/1.1 with Host, User-Agent and Accept.</summary>
+    Standard,
+
+    /// <summary>HTTP/1.0 with only the configured headers, as HAProxy sends by default.</summary>
+    Bare10,
+
+    /// <summary>HTTP/1.1 with only the configured headers.</summary>
+    Bare11,
 }
 
 /// <summary>An inclusive range of HTTP status codes within 100-599.</summary>

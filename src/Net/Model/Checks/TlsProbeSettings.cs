@@ -25,4 +25,8 @@ public sealed record TlsSettings(string? Sni, bool Verify, string? CaFile, TimeS
 }
 
 /// <summary>A TLS handshake (<c>type = tls</c>).</summary>
-public sealed record TlsProbeSettings(TlsSettings Tls) : ProbeSettings;
+public sealed record TlsProbeSettings(TlsSettings Tls) : ProbeSettings
+{
+    /// <summary>True if any TLS reply to a ClientHello is a success (HAProxy <c>option ssl-hello-chk</c>).</summary>
+    public bool IsHelloOnly { get; init; }
+}
