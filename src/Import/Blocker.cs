@@ -6,11 +6,41 @@ namespace HaActors.Import;
 /// <summary>An instruction, and the lines that it asks the operator to write.</summary>
 internal sealed record Correction(string Instruction, params string[] Lines);
 
+/// <summary>Why a line was not translated, where that decides the advice.</summary>
+internal enum BlockerCause
+{
+    Unsupported,
+    UnsetVariable,
+    MissingSection,
+    UnreadableFile,
+    NeedsModeHttp,
+    SettingOfOneServer,
+    DroppedDelay,
+}
+
+/// <summary>The clients that HAProxy served and the translation refuses.</summary>
+/// <param name="Effect">A clause, such as "frontend www refuses every client".</param>
+/// <param name="IsTotal">True if they are all clients of a frontend or backend, listed exceptions aside.</param>
+internal sealed record Closure(string Effect, bool IsTotal)
+{
+    /// <summary>The first line of the section that refuses them, which need not contain the cause.</summary>
+    public Statement? Section { get; init; }
+
+    /// <summary>The settings that open a closed frontend without its guard.</summary>
+    public Correction? Reopening { get; init; }
+
+    public string Sentence => $"After a switch, {Effect}.";
+}
+
 /// <summary>A reason not to switch yet: traffic, a guard or the failover would be lost.</summary>
 internal sealed record Blocker(string Text, params Correction[] Corrections)
 {
     /// <summary>The line of the input, if one is the cause.</summary>
     public Statement? At { get; init; }
+
+    public BlockerCause Cause { get; init; }
+
+    public Closure? Closure { get; init; }
 
     /// <summary>True if the node would not start or run, so that the operator cannot accept the loss.</summary>
     public bool IsFatal { get; init; }
@@ -21,7 +51,7 @@ internal sealed record Blocker(string Text, params Correction[] Corrections)
     public string Title => At is null ? Text : $"{At.File}:{At.Line}: {Text}";
 
     /// <summary>Returns the lines of a list item.</summary>
-    public IEnumerable<string> Format() => Corrections
+    public IEnumerable<string> Format() => (Closure is null ? Corrections : Corrections.Prepend(new(Closure.Sentence)))
         .SelectMany(correction => correction.Lines.Select(line => $"    {line}").Prepend($"  {correction.Instruction}"))
         .Prepend($"- {Title}").Select(line => line.ReplaceLineEndings(@"\n"));
 }

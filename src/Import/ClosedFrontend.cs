@@ -12,13 +12,19 @@ internal static class ClosedFrontend
     /// Closes the frontend to clients. Binding it to loopback is not enough on its own, because another frontend or a local proxy may
     /// forward clients to a loopback address.
     /// </summary>
-    public static void Close(HoconBlock frontends, string name, Statement cause, ImportWarnings warnings)
+    /// <param name="isComplete">False if the frontend lacks more than a restriction, so that it might not work if reopened.</param>
+    public static void Close(HoconBlock frontends, string name, Statement cause, ImportWarnings warnings, bool isComplete = true)
     {
         var frontend = frontends.GetOrAddBlock(name);
         var ownRules = string.Join(", ", frontend.GetItems("connection-rules"));
-        warnings.AddCorrection(cause,
-            $"This restriction has no equivalent. To serve the clients that it refused too, set this in ha.frontends.{name}:",
+        var reopening = new Correction(
+            $"Or, to serve all clients without this restriction, set this in ha.frontends.{name}:",
             $"bind = {frontend.Find("bind")?.Text}", $"connection-rules = [{ownRules}]");
+        warnings.AddClosure(cause, new Closure($"frontend {name} refuses every client", IsTotal: true)
+        {
+            Section = frontends.Find(name)!.At,
+            Reopening = isComplete ? reopening : null,
+        });
         var taken = frontends.Keys.Where(other => other != name).SelectMany(other => frontends.GetOrAddBlock(other).GetItems("bind"))
             .Select(bind => bind.Value).ToHashSet();
         var ports = frontend.GetItems("bind").Select(bind => bind.Value[bind.Value.LastIndexOf(':')..]).Distinct();

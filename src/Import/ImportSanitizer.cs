@@ -92,8 +92,10 @@ internal static class ImportSanitizer
         if (!ha.Has(kind) || !ha.GetOrAddBlock(kind).Has(name))
             return;
         var section = ha.GetOrAddBlock(kind).GetOrAddBlock(name);
+        if (kind != "frontends")
+            warnings.AddClosure(cause, new Closure($"ha.{kind}.{name} refuses every client", IsTotal: kind == "backends"));
         if (kind == "frontends")
-            ClosedFrontend.Close(ha.GetOrAddBlock(kind), name, cause, warnings);
+            ClosedFrontend.Close(ha.GetOrAddBlock(kind), name, cause, warnings, isComplete: false);
         else if (kind == "admin")
             ha.Remove([kind, name], null);
         else if (section.Has("rules"))

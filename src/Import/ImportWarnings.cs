@@ -26,15 +26,21 @@ internal sealed class ImportWarnings
     private readonly List<Blocker> _blockers = [];
     private readonly List<Blocker> _losses = [];
     private readonly List<(Statement At, Correction Correction)> _corrections = [];
+    private readonly Dictionary<(string File, int Line), BlockerCause> _causes = [];
+    private readonly Dictionary<(string File, int Line), List<Closure>> _closures = [];
 
     public IEnumerable<Blocker> Blockers => _blockers.Concat(_losses).DistinctBy(blocker => blocker.Title).Select(blocker => blocker with
     {
+        Cause = _causes.GetValueOrDefault((blocker.At!.File, blocker.At.Line)),
+        Closure = _blockers.Contains(blocker) ? FindClosure(blocker.At.File, blocker.At.Line) : null,
         Corrections =
         [
             .. _corrections.Where(each => each.At.IsOnLineOf(blocker.At)).Select(each => each.Correction)
                 .DistinctBy(each => (each.Instruction, string.Concat(each.Lines))),
         ],
     });
+
+    public IEnumerable<Closure> Closures => _closures.Values.SelectMany(each => each);
 
     /// <summary>True if there is a blocker other than those of <c>AddLoss</c>.</summary>
     public bool MayHaveClosedRoute => _blockers.Count > 0;
@@ -65,6 +71,27 @@ internal sealed class ImportWarnings
     public void AddBlocker(Statement line, string text) => AddChanged(line, text, blocks: true);
 
     public void AddBlocker(Statement at, string subject, string text) => AddChanged(at, subject, text, blocks: true);
+
+    /// <summary>Records why a line has blockers. The first specific cause counts.</summary>
+    public void SetCause(Statement at, BlockerCause cause)
+    {
+        if (cause != BlockerCause.Unsupported)
+            _causes.TryAdd((at.File, at.Line), cause);
+    }
+
+    /// <summary>Records which clients are refused because of a line's blocker.</summary>
+    public void AddClosure(Statement at, Closure closure)
+    {
+        _closures.TryAdd((at.File, at.Line), []);
+        _closures[(at.File, at.Line)].Add(closure);
+    }
+
+    /// <summary>Lets the operator accept the closure of sections that no traffic passes.</summary>
+    public void ExcuseClosures(IReadOnlySet<Statement> sections)
+    {
+        foreach (var closures in _closures.Values)
+            closures.RemoveAll(closure => closure.Section is { } head && sections.Contains(head));
+    }
 
     /// <inheritdoc cref="AddLoss(Statement, string, string, bool)"/>
     public void AddLoss(Statement line, string text, bool isHarmless = false) => AddLoss(line.Consume(), $"{line}", text, isHarmless);
@@ -113,7 +140,13 @@ internal sealed class ImportWarnings
     /// <summary>
     /// Writes the warnings as <c>FILE:LINE: [GRADE] SUBJECT: TEXT</c>. The most serious come last, where they stay visible in a terminal.
     /// </summary>
-    public void Write(TextWriter errors) => Write(errors, _all);
+    public void Write(TextWriter errors)
+    {
+        var blocking = _blockers.Select(blocker => blocker.Text).ToHashSet();
+        Write(errors, _all.Select(w => blocking.Contains(w.Text) && FindClosure(w.File, w.Line) is { } closure
+            ? w with { Text = $"{w.Text} {closure.Sentence}" }
+            : w));
+    }
 
     /// <summary>Writes the warnings that are neither cosmetic nor blockers.</summary>
     public void WriteDifferences(TextWriter output)
@@ -121,6 +154,8 @@ internal sealed class ImportWarnings
         var blocking = _blockers.Concat(_losses).Select(blocker => blocker.Title.ReplaceLineEndings(@"\n")).ToHashSet();
         Write(output, _all.Where(w => w.Grade != WarningGrade.Cosmetic && !blocking.Contains($"{w.File}:{w.Line}: {w.Text}")));
     }
+
+    private Closure? FindClosure(string file, int line) => _closures.GetValueOrDefault((file, line))?.MaxBy(closure => closure.IsTotal);
 
     private static void Write(TextWriter errors, IEnumerable<(string File, int Line, WarningGrade Grade, string Text)> warnings)
     {

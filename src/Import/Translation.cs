@@ -65,6 +65,18 @@ internal sealed class Translation
         }
     }
 
+    /// <summary>Returns the first lines of HAProxy's sections that have a blocker, or that one closes.</summary>
+    public List<Statement> FindIncompleteSections()
+    {
+        var blocked = Warnings.Blockers.Select(blocker => (blocker.At!.File, blocker.At.Line)).ToHashSet();
+        return
+        [
+            .. Haproxy.Sections.Where(section => section.Lines.Append(section.Head).Any(line => blocked.Contains((line.File, line.Line))))
+                .Select(section => section.Head),
+            .. Warnings.Closures.Select(closure => closure.Section).OfType<Statement>(),
+        ];
+    }
+
     private void ReadFiles()
     {
         // Import the HAProxy files first, because keepalived's checks of HAProxy are needless only if it is replaced.

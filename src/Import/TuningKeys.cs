@@ -8,6 +8,8 @@ internal static class TuningKeys
         "maxconn", "tcpka", "defer-accept", "retries", "redispatch", "retry-on", "abortonclose", "http-reuse", "http-server-close",
         "balance", "weight", "slowstart", "inter", "fastinter", "downinter", "rise", "fall", "interval", "timeout", "log", "log-format",
         "error-files", "compression", "cache", "stick-table", "server-failover", "may-be-empty", "drain-timeout", "script-user", "labels",
+        // Earlier releases import checks without these keys. The rehearsal finds the servers that need them.
+        "request-form", "hello-only",
     ];
 
     /// <param name="path">Begins with ha, the kind and the name of an entry.</param>

@@ -31,7 +31,8 @@ public sealed class BuiltInDifferenceTests
     [InlineData("as SNI", "backend b\nserver b b.test:443 ssl verify none", "backend b\nserver b 10.0.10.5:443 ssl verify none")]
     [InlineData("no PROXY header", "backend b\nserver b 10.0.10.5:80 check send-proxy", Checked)]
     [InlineData("rejects the user", Checked + "option mysql-check user a", Checked + "option mysql-check")]
-    [InlineData("ServerHello", Checked + "option ssl-hello-chk", Checked)]
+    [InlineData("ServerHello", Checked + "option ssl-hello-chk\nserver b 10.0.10.5:443 check check-ssl",
+        Checked + "option ssl-hello-chk")]
     [InlineData("not serving", Checked + "option httpchk POST /grpc.health.v1.Health/Check", Checked)]
     [InlineData("HAPROXY_PROXY_NAME", Checked + "option external-check\nexternal-check command /bin/true", Checked)]
     [InlineData("covers connecting", Checked + "option httpchk\ntimeout check 1s", Checked + "option httpchk\ntimeout check 9s")]

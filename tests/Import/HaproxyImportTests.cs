@@ -221,7 +221,7 @@ public sealed class HaproxyImportTests
         Assert.Contains("[\"redirect scheme https code 301 if not ssl-fc\", \"set-header X-Forwarded-Proto https if ssl-fc\"]", plain);
         Assert.DoesNotContain("rules", tls);
         Assert.Contains("certificates = [\"/nowhere/site.pem\"], alpn = [\"h2\", \"http/1.1\"]", tls);
-        Assert.Contains("type = http, method = GET, uri = \"/health\", expect-status = \"200\"", import.Text);
+        Assert.Contains("type = http, method = GET, uri = \"/health\", request-form = \"bare-1.0\", expect-status = \"200\"", import.Text);
         Assert.Empty(import.Warnings);
         // The certificate is the only thing that is missing here.
         Assert.All(import.Errors, error => Assert.Contains("/nowhere/site.pem", error.ToString()));

@@ -200,7 +200,7 @@ public sealed class HaproxySemanticsTests
             import.Warnings,
             warning =>
                 warning.StartsWith("haproxy.cfg:8:", StringComparison.Ordinal)
-                && warning.EndsWith("it denies all requests.", StringComparison.Ordinal));
+                && warning.EndsWith("it denies all requests. After a switch, backend app refuses every client.", StringComparison.Ordinal));
     }
 
     [Fact]

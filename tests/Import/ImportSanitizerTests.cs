@@ -77,7 +77,7 @@ public sealed class ImportSanitizerTests
         Assert.Equal("127.0.0.1:80", Assert.Single(Assert.Single(import.AssertValid().Frontends).Binds).ToString());
         Assert.Equal(
             "haproxy.cfg:5: [changes behaviour] http-request deny if re: path_reg ^/(?!health): this condition is not supported. "
-            + ClosedFrontend.Notice,
+            + $"{ClosedFrontend.Notice} After a switch, frontend www refuses every client.",
             Assert.Single(import.Warnings));
     }
 

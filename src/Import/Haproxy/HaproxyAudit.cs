@@ -47,6 +47,7 @@ internal static class HaproxyAudit
                     // Routes wait for the client's data anyway.
                     warnings.AddLoss(line, "WAIT_END", "clients are not held until inspect-delay ends. For SMTP, set greeting-delay.",
                         isHarmless: !section.IsHttp && section.FindLast("use_backend") is not null);
+                    warnings.SetCause(line, BlockerCause.DroppedDelay);
                 }
 
                 if (line.Words is ["option", "dontlognull"] && section is { IsFrontend: true, IsHttp: false }

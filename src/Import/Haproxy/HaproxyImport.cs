@@ -47,6 +47,7 @@ internal static class HaproxyImport
         HaproxyAudit.ReportUnimported(
             sections, served.RemoveAll(section => section.Head.Keyword == "backend" && !file.IsNeeded(section)), warnings);
         var idle = sections.Where(section => IsIdle(section, routes)).SelectMany(section => section.OwnLines).ToHashSet();
+        warnings.ExcuseClosures(sections.Where(section => IsIdle(section, routes)).Select(section => section.Head).ToHashSet());
         // Other backends may depend on the checks of an idle one.
         if (!sections.SelectMany(section => section.Lines).SelectMany(line => line.Words).Any(ReadsOtherBackend))
         {

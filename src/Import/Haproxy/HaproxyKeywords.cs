@@ -80,6 +80,9 @@ internal static class HaproxyKeywords
         NeedsAction(TopLevel, "program *", "run the program in its own systemd unit."),
         NeedsAction(TopLevel, "acme *", "set up certificate renewal again."),
 
+        NoEffect("global", "harden.reject-privileged-ports.tcp off", "The default."),
+        Changed("global", "harden.reject-privileged-ports.* *", "clients may use source ports below 1024. A firewall can refuse them."),
+        Changed("global", "maxconnrate|maxsessrate|maxsslrate *", "new connections are accepted at any rate. Set maxconn or limits."),
         Changed("global", "lua-* ...", "Lua is not supported. Move the logic to a backend server."),
         Lost("*", "fcgi-app|use-fcgi-app *, proto fcgi", "For PHP, write a site with root and php. See docs/web/php.md."),
         Changed("*", "resolvers *", "names are resolved by the system's name servers. "
@@ -134,6 +137,6 @@ internal static class HaproxyKeywords
         Changed(Proxy, "http-check send-state", "checks send no X-Haproxy-Server-State header."),
         Changed("http-check|tcp-check", "linger, min-recv|error-status|tout-status|on-success|on-error|status-code *",
             "the check reports its own codes and texts."),
-        Changed("http-check|" + Server, "alpn|check-alpn *http/1.*, proto|check-proto h1", "checks use HTTP/1.1."),
+        Changed("http-check|" + Server, "alpn|check-alpn *http/1.*, proto|check-proto h1", "checks use HTTP/1."),
     ];
 }

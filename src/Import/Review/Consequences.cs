@@ -3,11 +3,9 @@ namespace HaActors.Import.Review;
 /// <summary>Says what clients and servers would notice of a line that was dropped or weakened.</summary>
 internal static class Consequences
 {
-    /// <param name="warning">The text of the blocker.</param>
-    public static string Describe(Statement at, string warning) => at.Words switch
+    public static string Describe(Statement at, BlockerCause cause) => at.Words switch
     {
-        _ when warning.Contains(" is closed", StringComparison.Ordinal) => "clients that HAProxy served there are refused",
-        _ when warning.StartsWith("WAIT_END", StringComparison.Ordinal) => "matching clients are served without a delay",
+        _ when cause == BlockerCause.DroppedDelay => "matching clients are served without a delay",
         ["stick", _, "dst", ..] => "clients return to a server that has failed and recovered, which may split a database's writes",
         ["stick" or "balance" or "persist" or "appsession" or "force-persist" or "ignore-persist", ..] =>
             "a user's requests or connections may reach another server than the one with the session",
@@ -29,7 +27,7 @@ internal static class Consequences
             "servers do not get this header as HAProxy sent it",
         ["source", ..] => "servers and firewalls see another source address",
         ["http-check" or "tcp-check", ..] => "the check may pass a failed server, or fail a healthy one",
-        ["rate-limit" or "maxconnrate" or "maxsessrate" or "maxsslrate", ..] => "new connections are accepted at any rate",
+        ["rate-limit", ..] => "new connections are accepted at any rate",
         ["filter", ..] => "traffic no longer passes this filter",
         ["bind" or "frontend" or "listen" or "log-forward", ..] => "the clients that depend on it are not served",
         ["server" or "default-server" or "server-template", ..] => "the server is not reached or checked as with HAProxy, and may fail",

@@ -3,19 +3,50 @@ namespace HaActors.Import.Review;
 /// <summary>Gives each blocker a way on: lines to paste, or what would be lost without an equivalent.</summary>
 internal static class CorrectionTemplates
 {
-    public static Blocker Complete(Blocker blocker, HoconBlock ha)
+    public static Blocker Complete(Blocker blocker, Translation translation)
     {
-        if (blocker.Corrections is [_, ..] && FindInputCorrection(blocker.Text) is { } input)
-            return blocker with { Corrections = [input] };
-        if (blocker.Text.EndsWith(ClosedFrontend.Notice, StringComparison.Ordinal) && ListEmptyDefaults(ha) is [_, ..] lines)
-            return blocker with { Corrections = [.. blocker.Corrections, new Correction("For clients that get no server, add:", lines)] };
-        if (blocker is not { Corrections: [], At: { } at })
+        if (blocker.At is not { } at)
             return blocker;
-        var loss = Consequences.Describe(at, blocker.Text);
-        Correction[] ways = (FindInputCorrection(blocker.Text) ?? FindReplacement(at, blocker.Text) ?? FindEntry(at)) is { } way
+        var input = FindInputCorrection(blocker.Cause);
+        if (blocker.Closure is { } closure)
+            return blocker with { Corrections = input is null ? [.. ListWaysToOpen(blocker, closure, translation)] : [input] };
+        if (blocker.Corrections is [_, ..])
+            return input is null ? blocker : blocker with { Corrections = [input] };
+        var loss = Consequences.Describe(at, blocker.Cause);
+        Correction[] ways = (input ?? FindReplacement(at, blocker.Cause) ?? FindEntry(at)) is { } way
             ? [way, new Correction($"Otherwise, {loss}.")]
             : [new Correction($"This has no equivalent. After a switch, {loss}.")];
         return blocker with { Corrections = ways };
+    }
+
+    /// <summary>Returns null unless the line could be translated, but the import lacked a part of its input.</summary>
+    public static Correction? FindInputCorrection(BlockerCause cause) => cause switch
+    {
+        BlockerCause.UnsetVariable =>
+            new("Load the variables of HAProxy's service, and import again. On Debian:", "set -a; . /etc/default/haproxy; set +a"),
+        BlockerCause.MissingSection => new("Import again with a --haproxy for each -f that this shows:", "ps -o args= -C haproxy"),
+        BlockerCause.UnreadableFile => new("Copy that file to this machine, and import again as root."),
+        _ => null,
+    };
+
+    private static IEnumerable<Correction> ListWaysToOpen(Blocker blocker, Closure closure, Translation translation)
+    {
+        if (FindReplacement(blocker.At!, blocker.Cause) is { } replacement)
+            yield return replacement;
+        yield return new(blocker.At!.Keyword switch
+        {
+            "use_backend" => "Simplify or delete this line in a copy of the file, and import that. Without it, the next route applies.",
+            "bind" or "server" => "Remove this restriction from the line in a copy of the file, and import that.",
+            "frontend" or "backend" or "listen" or "acl" or "mode" => "Correct this in a copy of the file, and import that.",
+            _ => "Simplify or delete this line in a copy of the file, and import that. Without it, its protection is lost.",
+        });
+
+        // Beside another closure, these settings would leave clients refused, or drop a second guard.
+        if (closure.Reopening is not { } reopening || translation.Warnings.Closures.Count() > 1)
+            yield break;
+        yield return reopening;
+        if (ListEmptyDefaults(translation.Ha) is [_, ..] lines)
+            yield return new("For clients that get no server, add:", lines);
     }
 
     /// <summary>A reopened frontend whose default backend only refuses clients would count as not served.</summary>
@@ -28,19 +59,7 @@ internal static class CorrectionTemplates
            select $"ha.backends.{backend.Key}.may-be-empty = on",
     ];
 
-    /// <summary>These lines can be translated, but the import lacked a part of its input.</summary>
-    private static Correction? FindInputCorrection(string text)
-    {
-        if (text.Contains("HAProxy's environment", StringComparison.Ordinal))
-            return new("Load the variables of HAProxy's service, and import again. On Debian:", "set -a; . /etc/default/haproxy; set +a");
-        if (text.Contains("not defined", StringComparison.Ordinal) || text.Contains("all files together", StringComparison.Ordinal))
-            return new("Import again with a --haproxy for each -f that this shows:", "ps -o args= -C haproxy");
-        return text.Contains("cannot be read", StringComparison.Ordinal)
-            ? new("Copy that file to this machine, and import again as root.")
-            : null;
-    }
-
-    private static Correction? FindReplacement(Statement at, string text) => at.Words switch
+    private static Correction? FindReplacement(Statement at, BlockerCause cause) => at.Words switch
     {
         ["stick", _, var key, ..] when IsHttpKey(key) => ReplaceByCookie("this backend's stick lines"),
         ["appsession", ..] or ["balance", "url_param", ..] => ReplaceByCookie("this line"),
@@ -50,8 +69,10 @@ internal static class CorrectionTemplates
             Replace($"{at.Keyword} replace-header Set-Cookie (.*) '\\1; Secure'"),
         [_, "del-header", _, "-m", ..] =>
             new("A pattern of names has no equivalent. Write one del-header line for each name in a copy of the file, and import that."),
-        ["server", ..] when text.Contains("separate backend", StringComparison.Ordinal) =>
+        ["server", ..] when cause == BlockerCause.SettingOfOneServer =>
             new("Settings for one server have no equivalent. Give all the same ones in a copy of the file, and import that."),
+        _ when cause == BlockerCause.NeedsModeHttp => new(
+            "If the port carries only HTTP, set this in the section and its backends in a copy of the file, and import that:", "mode http"),
         _ => null,
     };
 

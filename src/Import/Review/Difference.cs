@@ -1,3 +1,4 @@
+using HaActors.Config;
 using HaActors.Config.Syntax;
 
 namespace HaActors.Import.Review;
@@ -9,6 +10,9 @@ namespace HaActors.Import.Review;
 internal sealed record Difference(string[] Path, ConfigValue? Old, ConfigValue? New)
 {
     public string Key => string.Join('.', Path);
+
+    /// <summary>The value to write, if <see cref="Old"/> lacks something that another machine needs.</summary>
+    public ConfigValue? Merged { get; init; }
 
     /// <summary>False for tuning, and for an additional entry or check, which takes nothing away.</summary>
     public bool IsHarmful => !TuningKeys.Covers(Path) && !(Old is null && (Path.Length == 3 || Path[^1] == "check"));
@@ -36,6 +40,9 @@ internal sealed record Difference(string[] Path, ConfigValue? Old, ConfigValue? 
         }
 
         var instruction = New is null ? "To keep it, add:" : "To keep the old behaviour, write this in place of any present value:";
-        return new Blocker(Describe(oldSide), new Correction(instruction, $"{Key} = {ConfigValues.Format(Old)}"));
+        var value = ConfigValues.Format(Merged ?? Old);
+        if (value.Contains(Secrets.Hidden, StringComparison.Ordinal))
+            instruction = $"Replace {Secrets.Hidden} below by the value in {oldSide}. {instruction}";
+        return new Blocker(Describe(oldSide), new Correction(instruction, $"{Key} = {value}"));
     }
 }

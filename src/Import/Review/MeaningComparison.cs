@@ -113,7 +113,19 @@ internal sealed class MeaningComparison
 
         before = Rewrite(_old, oldPath, item => Rename(oldPath, item));
         after = Rewrite(_new, newPath, item => item);
-        return Normalize(newPath[^1], before).SequenceEqual(Normalize(newPath[^1], after)) ? [] : [new Difference(newPath, before, after)];
+        if (Normalize(newPath[^1], before).SequenceEqual(Normalize(newPath[^1], after)))
+            return [];
+        return [new Difference(newPath, before, after) { Merged = newPath[^1] == "bind" ? MergeBinds(before, after) : null }];
+    }
+
+    /// <summary>All nodes share a frontend, so it must keep the addresses of the other machines, unless a wildcard covers them.</summary>
+    private ConfigList? MergeBinds(ConfigValue? before, ConfigValue? after)
+    {
+        if ((before, after) is not (ConfigList old, ConfigList present))
+            return null;
+        var kept = present.Items.OfType<ConfigScalar>().Where(bind => IsBindOfOtherMachine(bind.Text)
+            && !ItemsOf(old).Any(own => own == bind.Text || own == $"*:{IPEndPoint.Parse(bind.Text).Port}"));
+        return old with { Items = [.. old.Items, .. kept] };
     }
 
     /// <summary>With <c>balance = first</c>, the order of the servers decides which one is used.</summary>

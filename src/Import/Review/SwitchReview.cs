@@ -18,7 +18,7 @@ internal sealed class SwitchReview
         _translation = translation;
         Blockers =
         [
-            .. translation.Warnings.Blockers.Select(blocker => CorrectionTemplates.Complete(blocker, translation.Ha)),
+            .. translation.Warnings.Blockers.Select(blocker => CorrectionTemplates.Complete(blocker, translation)),
             .. ProgramReview.FindBlockers(translation.Values, translation.Options.Services).Values.DistinctBy(blocker => blocker.Text),
             .. FindExpiredCertificates(now),
         ];
@@ -35,18 +35,13 @@ internal sealed class SwitchReview
 
     private void Compare(Translation peer)
     {
-        // A line that cannot be translated may leave no trace in the result.
-        Blockers.AddRange(peer.Warnings.Blockers.ExceptBy(_translation.Warnings.Blockers.Select(own => own.Text), other => other.Text)
-            .Select(blocker => CorrectionTemplates.Complete(blocker, peer.Ha)));
-
         var addresses = _translation.Interfaces.ByName.Values.SelectMany(prefixes => prefixes, (_, prefix) => prefix.Address).ToHashSet();
-        foreach (var difference in new MeaningComparison(peer.Values, _translation.Values, addresses.Contains).FindDifferences())
-        {
-            if (difference.IsHarmful)
-                Blockers.Add(difference.ToBlocker(PeerFiles));
-            else
-                MinorDifferences.Add(difference.Describe(PeerFiles));
-        }
+        var comparison = new MeaningComparison(peer.Values, _translation.Values, addresses.Contains);
+        var isHarmful = comparison.FindDifferences().ToLookup(difference => difference.IsHarmful);
+        var review = new OldSideReview(peer, comparison, PeerFiles, "--peer-haproxy");
+        Blockers.AddRange(review.ListUntranslated().ExceptBy(_translation.Warnings.Blockers.Select(own => own.Text), other => other.Text));
+        Blockers.AddRange(review.ToBlockers(isHarmful[true]));
+        MinorDifferences.AddRange(isHarmful[false].Select(difference => difference.Describe(PeerFiles)));
     }
 
     private IEnumerable<Blocker> FindExpiredCertificates(DateTime now)

@@ -19,6 +19,8 @@ public sealed class JoiningMachineTests : IDisposable
 
     private const string Shared = "ha.vips.web { id = 51, protocol = vrrp2, advert-interval = 1s, addresses = [\"192.0.2.9/32\"] }\n";
 
+    private const string Web = "listen web\nbind *:80\nserver a 10.0.0.21:80 check\n";
+
     private static readonly Interfaces Machine = new(ImmutableDictionary<string, ImmutableArray<IpPrefix>>.Empty
         .Add("ens3", [new(IPAddress.Parse("10.0.0.11"), 24)]).Add("ens4", [new(IPAddress.Parse("10.0.1.11"), 24)]));
 
@@ -79,6 +81,43 @@ public sealed class JoiningMachineTests : IDisposable
         Assert.DoesNotContain("interface", text);
         Assert.Equal(expected, read.Settings!.Services.Node.Interface);
     }
+
+    [Fact]
+    public void Advised_bind_has_the_addresses_of_both_machines()
+    {
+        var old = new OldFiles(Translate(Web.Replace("*", "10.0.0.11")));
+        var cluster = Translate(Web.Replace("*", "10.0.0.12")).Text + Shared;
+
+        var line = Assert.Single(old.Report(Parse(cluster), [], TextWriter.Null)).Corrections[0].Lines[0];
+
+        Assert.EndsWith("[\"10.0.0.11:80\", \"10.0.0.12:80\"]", line);
+        Assert.Empty(old.Report(Parse(cluster + line), [], TextWriter.Null));
+    }
+
+    [Theory]
+    [InlineData("httpchk", "request-form")]
+    [InlineData("ssl-hello-chk", "hello-only")]
+    public void Check_that_an_earlier_release_has_imported_is_not_harmful(string option, string key)
+    {
+        var old = Translate($"{Web}option {option}");
+
+        Assert.Empty(new OldFiles(old).Report(Parse($"{old.Text}ha.backends.web.check.{key} = null"), [], TextWriter.Null));
+    }
+
+    [Fact]
+    public void Folder_of_a_stopped_haproxy_is_read_if_the_cluster_has_its_sections()
+    {
+        const string More = "listen more\nbind *:81\nserver a 10.0.0.22:80\n";
+        var cluster = Translate(Web + More).Values;
+        var file = _files.Write("etc/haproxy.cfg", Web);
+        var folder = Path.GetDirectoryName(_files.Write("etc/conf.d/more.cfg", More))!;
+        _files.Write("etc/old.d/unused.cfg", "listen unused\nbind *:82\nserver a 10.0.0.23:80\n");
+
+        Assert.Equal([file, folder], OldFiles.FindStoppedHaproxyPaths(file, cluster));
+    }
+
+    private Translation Translate(string haproxy) =>
+        Translation.TryCreate(new(null, [_files.Write("haproxy.cfg", haproxy)], null), Machine, TextWriter.Null)!;
 
     private static ConfigObject Parse(string text) => ConfigTree.Parse(ConfigLoader.FromText("test", text), [])!;
 

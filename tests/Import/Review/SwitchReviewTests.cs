@@ -49,13 +49,17 @@ public sealed class SwitchReviewTests : IDisposable
     }
 
     [Theory]
-    [InlineData("http-request lua.login", "no equivalent. After a switch, clients that HAProxy served there are refused")]
+    [InlineData("http-request lua.login", "After a switch, listen web refuses every client.")]
     [InlineData("http-request deny if { lua.bad }", "bind = [\"*:80\"]")]
     [InlineData("use_backend missing if { path /a }", "--haproxy")]
     [InlineData("http-response set-header A b unless { path /a }", "clients do not get")]
     [InlineData("http-response set-header A b unless { req.hdr(origin) -m found }", "clients do not get")]
     [InlineData("cookie S insert\nforce-persist if { path /a }", "another server")]
     [InlineData("http-request del-header Upgrade", "no equivalent")]
+    [InlineData("http-request deny if HTTP_1.0", "delete this line in a copy")]
+    [InlineData("http-request deny if { src -f /nowhere/list }", "Copy that file")]
+    [InlineData("server b \"$NOT_SET_ANYWHERE\"", "/etc/default/haproxy")]
+    [InlineData("future-keyword \"not defined, cannot be read, is closed\"", "no equivalent. After a switch, whatever depends")]
     [InlineData("future-keyword", "no equivalent")]
     [InlineData("source 10.0.10.9", "another source address")]
     [InlineData("stick on req.rdp_cookie(mstshash)", "another server")]
@@ -83,6 +87,8 @@ public sealed class SwitchReviewTests : IDisposable
 
     [Theory]
     [InlineData("timeout client-fin 1s\noption httpclose\noption http-ignore-probes\nglobal\nnoreuseport")]
+    [InlineData("global\nharden.reject-privileged-ports.tcp on\nmaxconnrate 100\nmaxsessrate 100\nmaxsslrate 100")]
+    [InlineData("http-response deny if { res.hdr_cnt(content-length) gt 1 }")]
     [InlineData("bind quic4@:443\nbind :::81\noption forwardfor")]
     [InlineData("option persist\noption redispatch 2\nhash-type consistent sdbm\nglobal\ndefault-path config")]
     [InlineData("http-response set-header A b if { path /a }")]
@@ -156,6 +162,20 @@ public sealed class SwitchReviewTests : IDisposable
         var review = Review(Instance(""), Web, Options("peer", Instance(keepalived), Web + haproxy));
 
         Assert.Contains(expected, string.Join('\n', review.Blockers.SelectMany(blocker => blocker.Format())));
+    }
+
+    [Fact]
+    public void Corrected_copy_is_not_undone_and_a_real_difference_is_still_named()
+    {
+        var other = $"{Web}http-request deny if {{ lua.bad }}\nhttp-request deny if {{ path /private }}\n"
+            + "listen more\nbind *:81\nserver a 10.0.10.9:80";
+
+        var blockers = Review(null, Web, Options("peer", null, other)).Blockers;
+
+        var printed = string.Join('\n', new BlockerList(blockers, []).FormatOpen());
+        Assert.DoesNotMatch("127.0.0.1|\"reject\"|old behaviour", printed);
+        Assert.Matches("(?s)ha.frontends.more = .*/private.*--peer-haproxy COPY", printed);
+        Assert.Empty(new BlockerList(blockers, blockers.ConvertAll(blocker => blocker.Id)).Open);
     }
 
     [Fact]

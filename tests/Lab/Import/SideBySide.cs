@@ -34,7 +34,9 @@ internal sealed partial class SideBySide : IAsyncDisposable
     private readonly string? _namespace;
     private StatusPages? _pages;
 
-    public SideBySide(string text)
+    /// <param name="copy">A corrected copy to import instead of the text. It cannot name files.</param>
+    /// <param name="pasted">Lines of HOCON, each of which replaces the import's values.</param>
+    public SideBySide(string text, string? copy = null, string pasted = "")
     {
         var pem = _haproxy.Write("site.pem", File.ReadAllText(_haproxy.CertificateFile) + "\n" + File.ReadAllText(_haproxy.KeyFile));
         text = text.Replace("/etc/haproxy/site.pem", pem).Replace("/etc/haproxy/", _haproxy.Folder + "/");
@@ -66,7 +68,7 @@ internal sealed partial class SideBySide : IAsyncDisposable
         }
 
         StartHaproxy(RemovedKeyword().Replace(text, "    "));
-        Warnings = StartDataPlane(_haproxy.Write("haproxy.cfg", text));
+        Warnings = StartDataPlane(_haproxy.Write("haproxy.cfg", copy ?? text), pasted);
     }
 
     /// <summary>The warnings of the import, without the file path.</summary>
@@ -117,11 +119,14 @@ internal sealed partial class SideBySide : IAsyncDisposable
         return server.Endpoint;
     }
 
-    private string StartDataPlane(string file)
+    private string StartDataPlane(string file, string pasted)
     {
         using var output = new StringWriter();
         using var errors = new StringWriter();
         Assert.True(ImportCommand.Run(new(null, [file], null), output, errors));
+        var includes = pasted.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+            .Select((line, i) => $"include \"{_haproxy.Write($"pasted-{i}.conf", line)}\"\n");
+        output.Write(string.Concat(includes));
         var written = _haproxy.Write("ha.conf", output + "\nha.node { name = h1, interface = eth0, address = 192.0.2.1 }\n");
         var read = new HaConfigReader(Interfaces.None, "h1").ReadFile(written, revision: 1);
         Assert.True(read.Errors.IsEmpty, string.Join('\n', read.Errors) + "\n" + output);

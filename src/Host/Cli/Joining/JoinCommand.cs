@@ -123,7 +123,7 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
 
     private int ReportCheck(List<Blocker> differences, MachineReview rehearsal)
     {
-        var blockers = new BlockerList([.. differences, .. rehearsal.Blockers], GivenFiles.Accepted);
+        var blockers = new BlockerList([.. differences, .. rehearsal.Blockers], GivenFiles.Accepted) { AcceptsClosures = true };
         foreach (var line in blockers.FormatOpen().Concat(rehearsal.Findings).Concat(blockers.FormatAccepted()))
             output.WriteLine(line);
         var differs = blockers.Open.Count > 0;

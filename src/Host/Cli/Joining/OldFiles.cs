@@ -26,7 +26,7 @@ internal sealed class OldFiles(Translation translation)
         if (given.Haproxy.IsEmpty && running.Count > 0 && running.TrueForAll(Path.Exists))
             options = options with { Haproxy = [.. running] };
         else if (given.Haproxy.IsEmpty && Has("frontends") && File.Exists(DefaultHaproxy))
-            options = options with { Haproxy = [DefaultHaproxy] };
+            options = options with { Haproxy = [.. FindStoppedHaproxyPaths(DefaultHaproxy, cluster)] };
         if (options.Services.Length == 0)
             return null;
 
@@ -37,6 +37,24 @@ internal sealed class OldFiles(Translation translation)
         return files?.CompareWith(cluster).AreRelated == true ? files : null;
 
         bool Has(string kind) => ConfigValues.KeysOf(cluster.Find(["ha", kind])).Any();
+    }
+
+    /// <summary>A stopped HAProxy no longer shows its -f options. A folder such as conf.d counts if the cluster has its sections.</summary>
+    internal static List<string> FindStoppedHaproxyPaths(string file, ConfigObject cluster)
+    {
+        List<string> paths = [file];
+        foreach (var folder in Directory.GetDirectories(Path.GetDirectoryName(file)!, "*.d").Order(StringComparer.Ordinal))
+        {
+            if (CountUnexplained([.. paths, folder]) < CountUnexplained(paths))
+                paths.Add(folder);
+        }
+
+        return paths;
+
+        int CountUnexplained(List<string> inputs) =>
+            Translation.TryCreate(new(null, [.. inputs], null), Interfaces.None, TextWriter.Null) is { } read
+                ? new OldFiles(read).CompareWith(cluster).FindDifferences().Count(each => each is { Old: null, Path.Length: 3 })
+                : int.MaxValue;
     }
 
     public MeaningComparison CompareWith(ConfigObject cluster)
@@ -52,13 +70,15 @@ internal sealed class OldFiles(Translation translation)
         // The import has asked the operator to replace these programs.
         var options = translation.Options;
         var replaced = ProgramReview.FindBlockers(translation.Values, options.Services).Keys;
-        var differences = CompareWith(cluster).FindDifferences()
+        var comparison = CompareWith(cluster);
+        var review = new OldSideReview(translation, comparison, Side, "--haproxy");
+        var differences = comparison.FindDifferences()
             .FindAll(difference => !replaced.Any(path => $"{difference.Key}.".StartsWith($"{path}.", StringComparison.Ordinal)));
         List<Blocker> blockers =
         [
-            .. differences.Where(difference => difference.IsHarmful).Select(difference => difference.ToBlocker(Side)),
+            .. review.ToBlockers(differences.Where(difference => difference.IsHarmful)),
             .. ProgramReview.FindBlockers(cluster, options.Services).Values,
-            .. translation.Warnings.Blockers.Select(each => CorrectionTemplates.Complete(each, translation.Ha)),
+            .. review.ListUntranslated(),
         ];
         List<string> lines =
         [

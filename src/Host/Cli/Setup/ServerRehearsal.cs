@@ -12,8 +12,8 @@ using HaActors.Net.Names;
 namespace HaActors.Host.Cli.Setup;
 
 /// <summary>
-/// Tries each server's lookup and TLS handshake as the node would. A failure is tried again as HAProxy would, and blocks the switch only
-/// if that succeeds. No request is sent.
+/// Tries each server's lookup, TLS handshake and HTTP check as the node would. A failure is tried again as HAProxy would, and blocks the
+/// switch only if that succeeds.
 /// </summary>
 internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, HostNames names)
 {
@@ -36,25 +36,36 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
 
     public async Task<MachineReview> RunAsync(IReadOnlyList<BackendSettings> backends)
     {
-        List<Func<Task<Finding?>>> trials = [];
+        List<(string Backend, Func<Task<RehearsalFinding?>> RunAsync)> trials = [];
         foreach (var backend in backends)
         {
             foreach (var server in backend.Servers.Where(each => each is { Disabled: false, IsUnixSocket: false, AddressPosition: <= 1 }))
-                trials.Add(() => TryServerAsync(backend, server));
+                trials.Add((backend.Name, () => TryServerAsync(backend, server)));
             if (backend.Discovery is SrvDiscovery srv)
-                trials.Add(() => TryDiscoveryAsync(backend, srv));
+                trials.Add((backend.Name, () => TryDiscoveryAsync(backend, srv)));
         }
 
-        var results = new Finding?[trials.Count];
+        var results = new RehearsalFinding?[trials.Count];
         var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentServers };
-        await Parallel.ForAsync(0, trials.Count, options, async (i, _) => results[i] = await trials[i]());
-        var findings = results.OfType<Finding>().ToLookup(finding => finding.Original is not null);
-        return new MachineReview(
-            [.. findings[true].Select(finding => new Blocker(finding.Text, finding.Corrections) { At = finding.Original!.Line })],
-            [.. findings[false].Select(finding => $"Could not confirm {finding.Text}")]);
+        await Parallel.ForAsync(0, trials.Count, options, async (i, _) => results[i] = await trials[i].RunAsync());
+        var review = new MachineReview([], []);
+        foreach (var backend in trials.Zip(results).GroupBy(each => each.First.Backend, each => each.Second))
+        {
+            var losesAll = backend.All(finding => finding is { MayServe: false });
+            var closure = losesAll ? new Closure($"backend {backend.Key} has no usable server", IsTotal: true) : null;
+            foreach (var finding in backend.OfType<RehearsalFinding>())
+            {
+                if (finding.Original is { } original)
+                    review.Blockers.Add(new Blocker(finding.Text, finding.Corrections) { At = original.Line, Closure = closure });
+                else
+                    review.Findings.Add($"Could not confirm {finding.Text}");
+            }
+        }
+
+        return review;
     }
 
-    private async Task<Finding?> TryDiscoveryAsync(BackendSettings backend, SrvDiscovery srv)
+    private async Task<RehearsalFinding?> TryDiscoveryAsync(BackendSettings backend, SrvDiscovery srv)
     {
         if (await NameServerQuery.HasSrvRecordsAsync(srv.NameServers, srv.Target, overTcp: true))
             return null;
@@ -66,7 +77,7 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
             : new(text);
     }
 
-    private async Task<Finding?> TryServerAsync(BackendSettings backend, ServerSettings server)
+    private async Task<RehearsalFinding?> TryServerAsync(BackendSettings backend, ServerSettings server)
     {
         var original = _originals[server.Address].MaxBy(each => each.Backend == backend.Name);
         var address = await LookUpAsync(server.Host);
@@ -74,6 +85,7 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
         if (address is not null && finding?.Original is null)
         {
             finding = await TryTrafficAsync(backend, server, address, original)
+                ?? await TryCheckHandshakeAsync(backend, server, original)
                 ?? await TryCheckAsync(backend, server, original)
                 ?? finding;
         }
@@ -87,7 +99,7 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
         return names.Find(host).Address;
     }
 
-    private static async Task<Finding?> CompareLookupAsync(string host, IPAddress? own, OriginalServer? original)
+    private static async Task<RehearsalFinding?> CompareLookupAsync(string host, IPAddress? own, OriginalServer? original)
     {
         if (IPAddress.IsValid(host))
             return null;
@@ -97,12 +109,15 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
         if (theirs is [] || theirs.Contains(own))
             return own is null ? new("the name does not resolve.") : null;
         if (own is not null && await MayRotateAsync(host, own, theirs, original!))
-            return new($"the system's resolver gives {own}, and HAProxy's give {theirs[0]}. The name's addresses may rotate.");
+        {
+            var rotation = $"the system's resolver gives {own}, and HAProxy's give {theirs[0]}. The name's addresses may rotate.";
+            return new(rotation) { MayServe = true };
+        }
 
         var text = own is null ? "only HAProxy's resolvers know the name." : "HAProxy's resolvers give another address than the system's.";
         var forward = new Correction(
             $"Let the system's resolver on each node forward this name to {string.Join(", ", original!.NameServers)}.");
-        return new(text, original, forward, AddToHosts(theirs[0]));
+        return new(text, original, forward, AddToHosts(theirs[0])) { MayServe = own is not null };
 
         Correction AddToHosts(IPAddress address) => new("If the address is fixed, add to /etc/hosts on each node:", $"{address} {host}");
     }
@@ -120,7 +135,7 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
         return repeated.Any(addresses => addresses.Except(theirs).Any());
     }
 
-    private async Task<Finding?> TryTrafficAsync(
+    private async Task<RehearsalFinding?> TryTrafficAsync(
         BackendSettings backend, ServerSettings server, IPAddress address, OriginalServer? original)
     {
         if (backend.Tls is not { } tls || server.SkipsTls)
@@ -131,14 +146,28 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
             backend.Name, endpoint, server.SendProxy, tls with { Sni = sni }, sni ?? server.HostName, Timeout);
         if (own.Failure is null)
             return null;
-        var failure = new Finding($"the TLS handshake fails: {own.Failure}.", own.WasRejected ? original : null);
+        var failure = new RehearsalFinding($"the TLS handshake fails: {own.Failure}.", own.WasRejected ? original : null);
         return await RepeatAsHaproxyAsync(failure, endpoint, server.SendProxy, tls with { Sni = original?.Sni }, $"{backend.Name}.tls");
     }
 
+    private async Task<RehearsalFinding?> TryCheckAsync(BackendSettings backend, ServerSettings server, OriginalServer? original)
+    {
+        if (original is null || backend.CheckOf(server) is not { } check)
+            return null;
+        var path = $"ha.backends.{backend.Name}.servers.{server.Name}.check";
+        return await new CheckRehearsal(original, path, ProbeAsync).RunAsync(check.Probe);
+
+        Task<ProbeResult> ProbeAsync(ProbeSettings probe) => new ProbeFactory(names)
+            .Create(backend.Name, check with { Probe = probe, Timeout = Timeout, MayExceedInter = true }, server)
+            .RunAsync(CancellationToken.None);
+    }
+
     /// <summary>A check has its own TLS library, and may have its own port and name.</summary>
-    private async Task<Finding?> TryCheckAsync(BackendSettings backend, ServerSettings server, OriginalServer? original)
+    private async Task<RehearsalFinding?> TryCheckHandshakeAsync(BackendSettings backend, ServerSettings server, OriginalServer? original)
     {
         if (backend.CheckOf(server) is not { } check || FindImplicitTls(check.Probe) is not { } tls)
+            return null;
+        if (check.Probe is TlsProbeSettings { IsHelloOnly: var isHelloOnly } && (isHelloOnly || original?.Check is OriginalCheck.Hello))
             return null;
         var handshake = check with { Probe = new TlsProbeSettings(tls), Timeout = Timeout, MayExceedInter = true };
         var own = await new ProbeFactory(names).Create(backend.Name, handshake, server).RunAsync(CancellationToken.None);
@@ -155,8 +184,8 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
     }
 
     /// <param name="block">The path below <c>ha.backends</c> that has the key <c>sni</c>.</param>
-    private async Task<Finding> RepeatAsHaproxyAsync(
-        Finding failure, IPEndPoint endpoint, ProxyHeader header, TlsServerSettings tls, string block)
+    private async Task<RehearsalFinding> RepeatAsHaproxyAsync(
+        RehearsalFinding failure, IPEndPoint endpoint, ProxyHeader header, TlsServerSettings tls, string block)
     {
         if (failure.Original is not { } original)
             return failure;
@@ -193,7 +222,4 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
         LdapProbeSettings { Use: not TlsUse.StartTls } each => each.Tls,
         _ => null,
     };
-
-    /// <param name="Original">Null unless the failure is a difference from HAProxy.</param>
-    private sealed record Finding(string Text, OriginalServer? Original = null, params Correction[] Corrections);
 }

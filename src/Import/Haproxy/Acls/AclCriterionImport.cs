@@ -59,7 +59,10 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         ImportFile.CheckDepth(sample.Converters.Length, at);
         var patterns = AclPatterns.Read(words.AsSpan()[1..]);
         if (patterns.Files.FirstOrDefault(file => facts.Lists.TryRead(file.Name) is null) is { } unreadable)
-            return new Formula.Unknown(sourceText, IdentifiesClient: true) { Reason = $"{unreadable.Name} cannot be read on this machine" };
+        {
+            var reason = $"{unreadable.Name} cannot be read on this machine";
+            return new Formula.Unknown(sourceText, IdentifiesClient: true) { Reason = reason, Cause = BlockerCause.UnreadableFile };
+        }
 
         var (fetch, kind) = SplitMatchSuffix(sample.Fetch);
         sample = sample with { Fetch = fetch };
@@ -73,9 +76,10 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         var unknown = new Formula.Unknown(sourceText, IdentifiesClient(fetch));
         if (!facts.IsHttp && fetch.Name == "req.proto_http")
         {
+            const string Reason = "detecting HTTP needs inspect-delay and a tcp-request content rule";
             return facts.InspectsContent && words.Length == 1 && sample.Converters.IsEmpty
                 ? CreateHttpTest(at)
-                : unknown with { Reason = "detecting HTTP needs inspect-delay and a tcp-request content rule", NeedsHttp = true };
+                : unknown with { Reason = Reason, Cause = BlockerCause.NeedsModeHttp };
         }
 
         var isStale = StaleSample.PartsReadBy(fetch).Where(facts.StaleSamples.Contains)
@@ -204,7 +208,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         var unknown = new Formula.Unknown(sourceText, IdentifiesClient: true)
         {
             Reason = "this condition needs mode http",
-            NeedsHttp = true,
+            Cause = BlockerCause.NeedsModeHttp,
         };
         return facts.IsTls == false
             ? Formula.And(Formula.Not(Formula.AclTest.Create("", [new AclLine("ssl-hello", false, [])], at)), unknown)
@@ -398,7 +402,11 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
     {
         var name = !fetch.Arguments.IsEmpty ? fetch[0] : backend.Length > 0 ? backend : facts.Name;
         if (facts.BackendName(name) is not { } known)
-            return new Formula.Unknown($"{fetch}", IdentifiesClient: false) { Reason = "the backend is not defined or has no servers" };
+        {
+            const string Reason = "the backend is not defined or has no servers";
+            return new Formula.Unknown($"{fetch}", IdentifiesClient: false) { Reason = Reason, Cause = BlockerCause.MissingSection };
+        }
+
         // Find the server counts at which the result changes. Only a single threshold can be expressed.
         const int MaxServers = 1000;
         var results = values.IsEmpty

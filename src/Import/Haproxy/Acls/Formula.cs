@@ -22,6 +22,9 @@ internal abstract record Formula
     /// <summary>The unknown parts with their reasons, for use in a warning.</summary>
     public string UnknownReasons => string.Join("; ", Unknowns.Select(unknown => $"{unknown.SourceText}: {unknown.Reason}").Distinct());
 
+    /// <summary>The first specific cause among the unknown parts.</summary>
+    public BlockerCause UnknownCause => Unknowns.Select(part => part.Cause).FirstOrDefault(cause => cause != BlockerCause.Unsupported);
+
     /// <summary>The ACLs that the formula refers to.</summary>
     public virtual IEnumerable<ImportedAcl> Acls => [];
 
@@ -37,6 +40,27 @@ internal abstract record Formula
     /// <summary>Formats the formula as a HaActors condition; empty if it is always true.</summary>
     /// <param name="name">Returns the name of an ACL.</param>
     public abstract string Write(Func<ImportedAcl, string> name);
+
+    /// <summary>Returns the result for given results of the ACLs. The formula must be exact.</summary>
+    public bool Evaluate(Func<ImportedAcl, bool> matches) => this switch
+    {
+        AclTest test => matches(test.Acl),
+        Negation negation => !negation.Part.Evaluate(matches),
+        All all => all.Parts.All(part => part.Evaluate(matches)),
+        Any any => any.Parts.Any(part => part.Evaluate(matches)),
+        _ => this == True,
+    };
+
+    /// <summary>True if the part is one of the conditions that must all hold.</summary>
+    public bool Requires(Formula part) => And(this, Not(part)) == False;
+
+    /// <summary>Like <see cref="Not"/>, but moves the negation inside, which reads better in a list of exceptions.</summary>
+    public Formula Invert() => this switch
+    {
+        All all => Or(all.Parts.Select(part => part.Invert())),
+        Any any => And(any.Parts.Select(part => part.Invert())),
+        _ => Not(this),
+    };
 
     public static Formula And(params IEnumerable<Formula> parts)
     {
@@ -122,8 +146,7 @@ internal abstract record Formula
         /// <summary>True if the test is always false in HAProxy.</summary>
         public bool NeverMatches { get; init; }
 
-        /// <summary>True if the test parses HTTP in mode tcp.</summary>
-        public bool NeedsHttp { get; init; }
+        public BlockerCause Cause { get; init; }
 
         public override string Key => $"? {SourceText}";
 

@@ -18,14 +18,14 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         .DistinctBy(table => table.Name)
         .ToDictionary(table => table.Name, table => table.Line!);
 
-    private readonly (string Section, string Counter, string Table, bool IsSource, bool IsAlways, bool IsPerRequest)[] _tracks =
+    private readonly (string Section, string Counter, string Table, bool IsSource, Statement Line, bool IsPerRequest)[] _tracks =
     [
         .. from section in sections
            from line in section.Lines
            let at = line.Words.ToList().FindIndex(word => word.StartsWith("track-sc", StringComparison.Ordinal))
            where at > 0
            select (section.Name, CounterOf(line[at]), TableOf(line.Words, at, section.Name), line[at + 1] == "src",
-               !line.Words.Any(word => word is "if" or "unless"), section.IsHttp && line[1] is not ("connection" or "session")),
+               line, section.IsHttp && line[1] is not ("connection" or "session")),
     ];
 
     public GeneralPurposeCounters GeneralCounters { get; } = new(sections);
@@ -61,14 +61,14 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     }
 
     /// <summary>
-    /// Returns the counter that a sample reads and its period (empty for <c>conn_cur</c>). Returns null if HaActors rate limits do not
-    /// support the counter, or if the HAProxy rules track only some clients.
+    /// Returns the counter that a sample reads, its period (empty for <c>conn_cur</c>) and the lines that track it. Returns null if
+    /// HaActors rate limits do not support the counter.
     /// </summary>
-    public (string What, string Period)? GetLimitCounter(SampleCall fetch, string section) => Find(fetch, section) switch
+    public (string What, string Period, Statement[] Lines)? GetLimitCounter(SampleCall fetch, string section) => Find(fetch, section) switch
     {
-        (var table, "conn_cur", true) when StoresCounter(table, "conn_cur") => ("conn_cur", ""),
-        (var table, ("conn_rate" or "http_req_rate" or "http_err_rate" or "bytes_out_rate") and var counterType, true)
-            when PeriodOf(table, counterType) is { } period => (counterType, period),
+        (var table, "conn_cur", var tracks) when StoresCounter(table, "conn_cur") => ("conn_cur", "", tracks),
+        (var table, ("conn_rate" or "http_req_rate" or "http_err_rate" or "bytes_out_rate") and var counterType, var tracks)
+            when PeriodOf(table, counterType) is { } period => (counterType, period, tracks),
         _ => null,
     };
 
@@ -79,7 +79,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     /// <summary>
     /// Finds the table, keyed by client address, and the counter that a sample reads; null unless exactly one table matches.
     /// </summary>
-    private (string Table, string What, bool IsAlways)? Find(SampleCall fetch, string section)
+    private (string Table, string What, Statement[] Tracks)? Find(SampleCall fetch, string section)
     {
         // The sample has one of these forms: sc_http_req_rate(0[,TABLE]), sc0_http_req_rate[(TABLE)] or src_http_req_rate[(TABLE)].
         var (prefix, counterType) = fetch.Name.Split('_', 2) is [var before, var after] ? (before, after) : ("", "");
@@ -98,7 +98,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         var own = Array.FindAll(tracks, track => track.Section == section);
         var counting = own.Length > 0 ? own : tracks;
         return counting.Select(track => (track.Table, track.IsSource)).Distinct().ToArray() is [(var table, true)]
-            ? (table, counterType, counting.Any(track => track.IsAlways))
+            ? (table, counterType, [.. counting.Select(track => track.Line)])
             : null;
     }
 

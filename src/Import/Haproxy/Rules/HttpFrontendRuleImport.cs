@@ -18,6 +18,8 @@ internal sealed class HttpFrontendRuleImport(
 
     public List<ImportedRule> ConnectionRules { get; } = [];
 
+    public List<ImportedLimit> Limits { get; } = [];
+
     /// <summary>
     /// The access-control line that could not be imported and so causes the frontend to be closed; null if there is none.
     /// </summary>
@@ -39,12 +41,14 @@ internal sealed class HttpFrontendRuleImport(
         own.Read();
         RequestRules.AddRange([.. facts.Captures.Select(StoreCapture), .. own.Rules]);
         ConnectionRules.AddRange(own.ConnectionRules);
+        Limits.AddRange(own.Limits);
         ClosedBy = own.ClosedBy;
         foreach (var fail in section.Lines.Where(line => line.Words is ["monitor", "fail", ..]))
         {
             var when = own.Acls.ParseIfOrUnless(fail.Consume().WordsFrom(2), fail);
             if (when != Formula.False)
                 MonitorFail = (Formula.Or(MonitorFail?.When ?? Formula.False, when.Approximate(widen: true)), fail);
+            warnings.SetCause(fail, when.UnknownCause);
             if (!when.IsExact)
                 warnings.AddBlocker(fail, $"{when.UnknownReasons}. The monitor URI reports failure until you correct monitor-fail.");
         }
@@ -85,8 +89,9 @@ internal sealed class HttpFrontendRuleImport(
     private void ReadUseBackend(SectionAcls acls)
     {
         var defaultBackend = ReadDefaultBackend(section);
-        var choices = new UseBackendImport(acls, new AclCriterionImport(facts, "", isResponse: false), backends, defaultBackend, warnings);
-        foreach (var (line, backend, when) in section.LinesOf("use_backend").SelectMany(choices.Read).ToArray())
+        var criteria = new AclCriterionImport(facts, "", isResponse: false);
+        var choices = new UseBackendImport(section, acls, criteria, backends, defaultBackend, warnings);
+        foreach (var (line, backend, when) in choices.ReadAll())
         {
             // Without a default backend, the remaining requests get 503 anyway.
             if (backend.Length == 0 && defaultBackend is null && when == Formula.True)

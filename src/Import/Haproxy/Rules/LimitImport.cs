@@ -6,11 +6,15 @@ using HaActors.Import.Haproxy.Syntax;
 
 namespace HaActors.Import.Haproxy.Rules;
 
+/// <summary>An entry of <c>limits</c> that has not been written yet.</summary>
+/// <param name="When">The exact condition under which the limit applies.</param>
+internal sealed record ImportedLimit(Statement Line, string Over, string Then, bool CountsRequests, Formula When);
+
 /// <summary>
 /// Imports lines that reject clients based on stick-table counters, if a HaActors rate limit can express them but a request rule cannot.
 /// These are lines with <c>http-request tarpit</c>, error rates and byte rates (<c>sc_http_err_rate</c>, <c>sc_bytes_out_rate</c>).
 /// </summary>
-internal sealed class LimitImport(HaproxySection section, RateImport rates)
+internal sealed class LimitImport(HaproxySection section, RateImport rates, SectionAcls acls)
 {
     // The tarpit duration if the section has no usable timeout. In HAProxy, timeout tarpit defaults to timeout connect (HAProxy manual,
     // timeout tarpit).
@@ -19,15 +23,10 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
     private static readonly TimeSpan MinTarpit = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan MaxTarpit = TimeSpan.FromMinutes(1);
 
-    /// <summary>True if the line is imported as a limit rather than a rule.</summary>
-    public bool CanImport(Statement line) => Read(line) is not null;
-
-    public void Write(HoconBlock frontend, ImportWarnings warnings)
+    public static void Write(HoconBlock frontend, IEnumerable<ImportedLimit> imported, RuleWriter writer, ImportWarnings warnings)
     {
-        foreach (var line in section.Lines)
+        foreach (var (line, over, then, countsRequests, when) in imported)
         {
-            if (Read(line) is not var (over, then, countsRequests))
-                continue;
             line.Consume();
             warnings.AddDifference(
                 line, "imported as a limit. Limits apply before all rules and count traffic across all nodes, "
@@ -41,28 +40,18 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
             var limit = limits.GetOrAddBlock(name, line);
             limit.SetQuoted("over", over, line);
             limit.Set("then", then, line);
+            if (when != Formula.True)
+                limit.SetQuoted("if", writer.WriteCondition(when), line);
         }
     }
 
-    private (string Over, string Then, bool CountsRequests)? Read(Statement line)
+    /// <summary>Returns null if the <c>http-request</c> line must be imported as a rule.</summary>
+    public ImportedLimit? TryRead(Statement line)
     {
-        if (!section.IsHttp || !section.IsFrontend || line.Keyword != "http-request" || line.HasParseError)
+        var (action, condition) = SectionRuleImport.SplitCondition(line.WordsFrom(1));
+        if (!section.IsFrontend || line.HasParseError || TranslateAction(action) is not { } then)
             return null;
-        var (action, when) = SectionRuleImport.SplitCondition(line.WordsFrom(1));
-        // HaActors applies rate limits before all rules, so a limit cannot exempt clients that an earlier allow rule admits.
-        if (TranslateAction(action) is not { } then
-            || section.Lines.TakeWhile(other => other != line).Any(other => other is { Keyword: "http-request", Words: [_, "allow", ..] }))
-        {
-            return null;
-        }
-
-        var test = when switch
-        {
-            ["if", "{", .. var inner, "}"] => inner,
-            ["if", var name] when section.Lines.Where(acl => acl.Keyword == "acl" && acl[1] == name).ToArray() is [var acl] =>
-                acl.WordsFrom(2),
-            _ => ImmutableArray<string>.Empty,
-        };
+        var (test, own) = SplitRate(condition, line);
         if (test is not [var expression, "gt" or "ge", var number]
             || !long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var threshold)
             || Sample.Parse(expression) is not { Converters.IsEmpty: true } sample)
@@ -70,19 +59,35 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates)
             return null;
         }
 
-        if (rates.GetLimitCounter(sample.Fetch, section.Name) is not var (counter, period)
-            || (action[0] != "tarpit" && counter is not ("http_err_rate" or "bytes_out_rate")))
+        if (rates.GetLimitCounter(sample.Fetch, section.Name) is not var (counter, period, tracks)
+            || new LimitExceptions(section, acls).Combine(line, own, tracks, readsRequests: counter == "http_err_rate") is not { } when)
         {
             return null;
         }
+
+        // Rules can read the other counters, but cannot delay a response.
+        if (counter is not ("http_err_rate" or "bytes_out_rate") && (action[0] != "tarpit" || when != Formula.True))
+            return null;
 
         var countsRequests = rates.IsTrackedPerRequest(sample.Fetch, section.Name);
         if (countsRequests && counter == "conn_rate")
             counter = "http_req_rate";
         threshold -= test[1] == "ge" ? 1 : 0;
-        return threshold < 0
-            ? null
-            : ($"src/32/128 {counter.Replace('_', '-')} {threshold}{(period.Length == 0 ? "" : $"/{period}")}", then, countsRequests);
+        var over = $"src/32/128 {counter.Replace('_', '-')} {threshold}{(period.Length == 0 ? "" : $"/{period}")}";
+        return threshold < 0 ? null : new(line, over, then, countsRequests, when);
+    }
+
+    /// <summary>Returns the words of the test that may read a counter, and the rest of the condition, which must hold too.</summary>
+    private (ImmutableArray<string> Test, Formula Others) SplitRate(ImmutableArray<string> condition, Statement line)
+    {
+        if (condition is ["if", "{", _, _, _, "}"])
+            return (condition[2..^1], Formula.True);
+        if (condition is ["if", var name] && section.LinesOf("acl").Where(each => each[1] == name).ToArray() is [var acl])
+            return (acl.WordsFrom(2), Formula.True);
+        var when = acls.ParseIfOrUnless(condition, line);
+        return when.Unknowns.ToArray() is [var rate] && when.Requires(rate)
+            ? ([.. rate.SourceText.Split(' ')], when.Approximate(widen: true))
+            : ([], Formula.False);
     }
 
     private string? TranslateAction(ImmutableArray<string> action) => action switch

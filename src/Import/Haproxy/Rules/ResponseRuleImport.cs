@@ -9,6 +9,30 @@ internal static class ResponseRuleImport
     public static List<ImportedRule> Read(HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings) =>
         [.. Read("http-response", section, facts, backend, warnings), .. Read("http-after-response", section, facts, backend, warnings)];
 
+    /// <summary>Returns what becomes of a rule that replaces responses without restricting access; null for any other.</summary>
+    public static ImportedAction? FindDispensableGuard(Statement line, SectionAcls acls)
+    {
+        var (action, condition) = SectionRuleImport.SplitCondition(line.WordsFrom(1));
+        var when = acls.ParseIfOrUnless(condition, line);
+        var required = when.Acls.Where(acl => when.Requires(new Formula.AclTest(acl)));
+        return action switch
+        {
+            // HAProxy's workaround for CVE-2021-40346.
+            ["deny", ..] when required.Any(acl => acl.Lines.All(IsRepeatedLength)) =>
+                new(ActionKind.Cosmetic, "a node never forwards a response with more than one Content-Length."),
+            ["return" or "redirect", ..] when required.Any(acl => acl.Lines.All(IsErrorStatus)) =>
+                new(ActionKind.Missing, "clients get the server's own error response."),
+            _ => null,
+        };
+
+        static bool IsRepeatedLength(AclLine test) =>
+            test.Criterion.ToLowerInvariant() is "hdr-cnt(content-length)" or "fhdr-cnt(content-length)" && StartsAt(test, 2);
+
+        static bool IsErrorStatus(AclLine test) => test.Criterion == "status" && StartsAt(test, 400);
+
+        static bool StartsAt(AclLine test, int min) => test.Values.All(range => int.TryParse(range.Split('-')[0], out var n) && n >= min);
+    }
+
     private static List<ImportedRule> Read(
         string keyword, HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings)
     {
@@ -20,9 +44,10 @@ internal static class ResponseRuleImport
         foreach (var line in section.LinesOf(keyword))
         {
             var (words, condition) = SectionRuleImport.SplitCondition(line.Consume().WordsFrom(1));
-            var action = ActionImport.Read(words, format, isResponse: true);
+            var action = FindDispensableGuard(line, acls) ?? ActionImport.Read(words, format, isResponse: true);
             var when = acls.ParseIfOrUnless(condition, line);
             var full = Formula.And(when, Formula.Not(allowed));
+            warnings.SetCause(line, full.UnknownCause);
             var isHarmless = HarmlessActions.Contain(words, section, facts.Variables) || NeverMatches(when);
             if (words is [var name, ..]
                 && name.Contains("set-var", StringComparison.Ordinal)

@@ -36,6 +36,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     /// </summary>
     public Statement? ClosedBy { get; private set; }
 
+    public List<ImportedLimit> Limits { get; } = [];
+
     public SectionAcls Acls => _routeAcls;
 
     /// <summary>True if the caller appends rules that an <c>allow</c> must not skip.</summary>
@@ -73,11 +75,13 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         // In HaActors, allow skips all later rules. In HAProxy it skips only the later rules with the same keyword, such as http-request.
         _canEmitAllow = !HasLaterRules
             && !section.Lines.Any(line => line.Words is ["redirect", ..] or ["compression", "offload"] or [_, "use-service", ..]);
-        var limits = new LimitImport(section, facts.Rates);
-        foreach (var line in section.Lines.Where(line =>
-            line.Keyword == "http-request" && !(backend.Length == 0 && limits.CanImport(line))))
+        var limits = new LimitImport(section, facts.Rates, _guardAcls);
+        foreach (var line in section.LinesOf("http-request"))
         {
-            ImportRule(line, line.WordsFrom(1));
+            if (backend.Length == 0 && limits.TryRead(line) is { } limit)
+                Limits.Add(limit);
+            else
+                ImportRule(line, line.WordsFrom(1));
         }
 
         if (backend.Length == 0 && facts.IsHttp && section.Stats is var (uri, statsBackend, at))
@@ -109,7 +113,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         ["option", "checkcache"] => section.IsHttp,
         ["option", "http-restrict-req-hdr-names", not "preserve"] => section.IsHttp || HasHttpBackend,
         ["http-response" or "http-after-response", ..] =>
-            (section.IsHttp || HasHttpBackend) && ClassifyAction(line.WordsFrom(1), isResponse: true) == ActionKind.Guard,
+            (section.IsHttp || HasHttpBackend) && ClassifyAction(line.WordsFrom(1), isResponse: true) == ActionKind.Guard
+            && ResponseRuleImport.FindDispensableGuard(line, new(section, new(facts, backend, isResponse: true))) is null,
         ["http-request", ..] =>
             HasHttpBackend
             && ClassifyAction(line.WordsFrom(1), isResponse: false) is ActionKind.Guard or ActionKind.Answer or ActionKind.Serve,
@@ -147,6 +152,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
             when = new Formula.Unknown(line[1], IdentifiesClient: true) { Reason = "the client's data is not available at this stage" };
         (imported, when) = BasicAuthImport.TryRead(line, section, facts, backend) ?? (imported, when);
         var full = Formula.And(Formula.Not(_allowed), when);
+        warnings.SetCause(line, full.UnknownCause);
         if (action is [var name, ..] && name.StartsWith("track-sc", StringComparison.Ordinal))
             full = ExcludeTracked(name, full);
         // A track action may also count connections, which needs another rule. In mode http, HAProxy's content and request rules count each
@@ -177,6 +183,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
             case ActionKind.Serve:
                 AddDenyRule(line, new ImportedAction(ActionKind.Guard, "deny 503"), full);
                 warnings.AddBlocker(line, "this route is closed. Scrape /metrics at admin.http.bind instead.");
+                warnings.AddClosure(line, new Closure("these metrics are not served", IsTotal: false));
                 return;
             case ActionKind.Cosmetic:
                 warnings.AddCosmetic(line, $"not imported: {imported.Text}");
@@ -210,9 +217,15 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         var isReset = _isConnectionStage && action is ["silent-drop", ..];
         var loss = isReset ? "the connection is reset instead of being dropped silently." : imported.LossWarning;
         if (imported.ClosesRoute)
+        {
             warnings.AddBlocker(line, loss);
+            warnings.AddClosure(line, RefusedClients.OfGuard(section, full.Approximate(widen: true)));
+        }
         else
+        {
             warnings.AddLoss(line, loss, imported.IsLossHarmless || IsHarmless(action) || HarmlessActions.MeansOneHeader(line));
+        }
+
         MarkDropped(action);
     }
 
@@ -266,6 +279,9 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
             : backend.Length > 0 ? "The backend is closed: it denies all requests."
             : ClosedFrontend.Notice;
         warnings.AddBlocker(line, $"{condition.UnknownReasons}. {effect}");
+        // ClosedFrontend reports the line that closes a frontend.
+        if (line != ClosedBy)
+            warnings.AddClosure(line, RefusedClients.OfGuard(section, condition));
     }
 
     private void AddModifyRule(Statement line, ImportedAction imported, Formula condition, ImmutableArray<string> action)

@@ -34,9 +34,10 @@ internal sealed class TcpFrontendRuleImport(
     {
         var own = ReadAccessRules(section, "");
         var defaultBackend = HttpFrontendRuleImport.ReadDefaultBackend(section);
-        var choices = new UseBackendImport(own, new AclCriterionImport(facts, "", isResponse: false), backends, defaultBackend, warnings);
+        var criteria = new AclCriterionImport(facts, "", isResponse: false);
+        var choices = new UseBackendImport(section, own, criteria, backends, defaultBackend, warnings);
         var chosen = new List<BackendChoice>();
-        foreach (var choice in section.LinesOf("use_backend").SelectMany(choices.Read).ToArray())
+        foreach (var choice in choices.ReadAll())
         {
             if (choice.When == Formula.True)
             {
@@ -48,14 +49,15 @@ internal sealed class TcpFrontendRuleImport(
             {
                 warnings.AddBlocker(
                     choice.Line, "this condition is not supported in mode tcp. Connections that match no earlier rule reach no server.");
+                warnings.AddClosure(choice.Line, RefusedClients.OfRoute(section, Formula.True));
                 defaultBackend = "";
                 break;
             }
 
-            chosen.Add(CheckBackendMode(choice.Backend) ? choice : choice with { Backend = "" });
+            chosen.Add(CheckBackendMode(choice.Backend, choice.When) ? choice : choice with { Backend = "" });
         }
 
-        if (defaultBackend is not null && !CheckBackendMode(defaultBackend))
+        if (defaultBackend is not null && !CheckBackendMode(defaultBackend, Formula.True))
             defaultBackend = "";
         var byName = chosen.TrueForAll(choice => HostsOf(choice.When) is not null);
         foreach (var (line, backend, when) in chosen)
@@ -132,7 +134,7 @@ internal sealed class TcpFrontendRuleImport(
     /// Warns about a backend in mode http. Returns false if the route must be closed, because connections would bypass the backend's rules
     /// or the backend only generates responses.
     /// </summary>
-    private bool CheckBackendMode(string name)
+    private bool CheckBackendMode(string name, Formula when)
     {
         if (!backends.TryGetValue(name, out var backend) || !backend.IsHttp)
             return true;
@@ -147,10 +149,14 @@ internal sealed class TcpFrontendRuleImport(
             : $"its rules and responses need mode http, so the route from {section.Title}, which is in mode tcp, is closed.";
         var text = $"{effect} Serve this backend from a frontend in mode http.";
         if (isUsable)
+        {
             warnings.AddLoss(backend.Head, backend.Title, text, isHarmless: !backend.Lines.Any(ChangesMessages));
-        else
-            warnings.AddBlocker(backend.Head, backend.Title, text);
-        return isUsable;
+            return true;
+        }
+
+        warnings.AddBlocker(backend.Head, backend.Title, text);
+        warnings.AddClosure(backend.Head, RefusedClients.OfRoute(section, when));
+        return false;
     }
 
     private static bool ChangesMessages(Statement line) => line.Words
@@ -168,17 +174,26 @@ internal sealed class TcpFrontendRuleImport(
             HasHttpBackend = from == section && section.FindBackends(backends).Any(each => each.IsHttp),
         };
         rules.Read();
-        ClosedBy ??= rules.ClosedBy;
+        if (rules.ClosedBy is { } cause)
+            Close(cause);
         foreach (var rule in rules.ConnectionRules.Where(rule => IsSupported(rule.When)))
             Rules.Add(rule);
         if (rules.Rules.Concat(rules.ConnectionRules.Where(rule => !IsSupported(rule.When))).FirstOrDefault() is { } guard)
         {
             warnings.AddBlocker(guard.At,
                 $"not supported in mode tcp. Use the frontend's connection-rules instead. {ClosedFrontend.Notice}");
-            ClosedBy ??= guard.At;
+            Close(guard.At);
         }
 
         return rules.Acls;
+    }
+
+    /// <summary><see cref="ClosedFrontend"/> reports the first cause.</summary>
+    private void Close(Statement cause)
+    {
+        ClosedBy ??= cause;
+        if (cause != ClosedBy)
+            warnings.AddClosure(cause, RefusedClients.OfGuard(section, Formula.True));
     }
 
     /// <summary>Imports <c>use-server</c> lines that select by SNI.</summary>

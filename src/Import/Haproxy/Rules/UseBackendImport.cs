@@ -13,6 +13,7 @@ internal sealed record BackendChoice(Statement Line, string Backend, Formula Whe
 /// </summary>
 /// <param name="backends">The backends in the file, by name.</param>
 internal sealed partial class UseBackendImport(
+    HaproxySection frontend,
     SectionAcls acls,
     AclCriterionImport criteria,
     IReadOnlyDictionary<string, HaproxySection> backends,
@@ -22,13 +23,25 @@ internal sealed partial class UseBackendImport(
     // A route that reads its map has one condition for each backend, and each condition holds the whole map.
     private const int MaxBackendsOfMap = 64;
 
-    /// <summary>Returns the backend choices of a line. Their conditions have no unknown parts.</summary>
-    public IEnumerable<BackendChoice> Read(Statement line)
+    /// <summary>Returns the backend choices of all lines. Their conditions have no unknown parts.</summary>
+    public List<BackendChoice> ReadAll()
+    {
+        var choices = frontend.LinesOf("use_backend").SelectMany(Read).ToList();
+        if (defaultBackend is null && !choices.Exists(choice => backends.ContainsKey(choice.Backend)))
+        {
+            foreach (var line in frontend.LinesOf("use_backend"))
+                warnings.AddClosure(line, new Closure($"{frontend.Title} has no route left", IsTotal: true) { Section = frontend.Head });
+        }
+
+        return choices;
+    }
+
+    private IEnumerable<BackendChoice> Read(Statement line)
     {
         foreach (var choice in Expand(line.Consume()))
         {
             if (!backends.TryGetValue(choice.Backend, out var backend) && (choice.Backend.Length > 0 || !line[1].Contains('%')))
-                warnings.AddBlocker(line, $"backend {choice.Backend} is not defined, so this route is closed.");
+                Close(line, choice.When, BlockerCause.MissingSection, $"backend {choice.Backend} is not defined, so this route is closed.");
             if (choice.When.Approximate(widen: false) is var certain && certain != Formula.False)
                 yield return choice with { When = certain };
             if (choice.When.IsExact)
@@ -37,15 +50,25 @@ internal sealed partial class UseBackendImport(
             // If the condition cannot be translated, traffic that might be meant for a restricted backend must not fall through to an
             // unrestricted one.
             var isGuard = choice.When.Unknowns.Any(unknown => unknown.IdentifiesClient) || backend is null || RestrictsAccess(backend);
-            var advice = choice.When.Unknowns.Any(unknown => unknown.NeedsHttp)
+            var advice = choice.When.Unknowns.Any(unknown => unknown.Cause == BlockerCause.NeedsModeHttp)
                 ? " Serve HTTP on its own port with a frontend in mode http, or route by sni, alpn or src in connection-rules."
                 : "";
             warnings.AddBlocker(line, isGuard
                 ? $"{choice.When.UnknownReasons}. The route is closed to every client that the rule might match.{advice}"
                 : $"not imported: {choice.When.UnknownReasons}.{advice}");
-            if (isGuard)
-                yield return new BackendChoice(line, "", choice.When.Approximate(widen: true));
+            warnings.SetCause(line, choice.When.UnknownCause);
+            if (!isGuard)
+                continue;
+            warnings.AddClosure(line, RefusedClients.OfRoute(frontend, choice.When));
+            yield return new BackendChoice(line, "", choice.When.Approximate(widen: true));
         }
+    }
+
+    private void Close(Statement line, Formula when, BlockerCause cause, string text)
+    {
+        warnings.AddBlocker(line, text);
+        warnings.SetCause(line, cause);
+        warnings.AddClosure(line, RefusedClients.OfRoute(frontend, when.Approximate(widen: true)));
     }
 
     private static bool RestrictsAccess(HaproxySection backend) => !backend.HasServers || backend.Lines.Any(line =>
@@ -69,7 +92,7 @@ internal sealed partial class UseBackendImport(
         if (PlaceholderPattern().Match(name) is not { Success: true } placeholder
             || Sample.Parse(placeholder.Groups["sample"].Value) is not { } sample)
         {
-            warnings.AddBlocker(line, "this dynamic backend name is not supported, so this route is closed. "
+            Close(line, when, BlockerCause.Unsupported, "this dynamic backend name is not supported, so this route is closed. "
                 + "Add a use-backend rule for each backend.");
             return [new BackendChoice(line, "", when)];
         }
@@ -98,7 +121,7 @@ internal sealed partial class UseBackendImport(
         var fallback = map[1].Length > 0 && backends.ContainsKey(name(map[1])) ? [new BackendChoice(line, name(map[1]), when)] : rest;
         if (PatternFile.TryReadLines(map[0]) is not { } entries)
         {
-            warnings.AddBlocker(line, $"{map[0]} cannot be read on this machine, so this route is closed.");
+            Close(line, when, BlockerCause.UnreadableFile, $"{map[0]} cannot be read on this machine, so this route is closed.");
             return [new BackendChoice(line, "", when)];
         }
 

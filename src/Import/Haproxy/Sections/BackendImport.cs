@@ -59,11 +59,12 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
                 server.Write(one, ResolveTrackedServer, clientPort);
             else
                 server.WriteOptions(one, ResolveTrackedServer);
-            file.OriginalServers.Add(OriginalServer.Of(server, section, one.GetValue("address").Trim('"'), file));
             ServerTlsImport.WriteExemption(block, one, server, _warnings);
             if (block.GetValue("balance") == "first" && one.GetValue("maxconn") is "" or "0")
                 one.Set("maxconn", UnlimitedConnections);
             check.WriteServerOverrides(server.SrvName is null ? one : block, server, servers);
+            var original = OriginalServer.Of(server, section, one.GetValue("address").Trim('"'), file);
+            file.OriginalServers.Add(original with { Check = OriginalCheck.Of(one, section) ?? OriginalCheck.Of(block, section) });
         }
 
         ImportWeights.ApplyDefaults(written);

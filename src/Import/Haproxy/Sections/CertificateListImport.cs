@@ -50,7 +50,11 @@ internal static partial class CertificateListImport
     {
         var lines = PatternFile.TryReadLines(global.CertificatePath(file));
         if (lines is null)
+        {
             warnings.AddBlocker(line, $"bind … crt-list {file}", "not imported: the file cannot be read on this machine.");
+            warnings.SetCause(line, BlockerCause.UnreadableFile);
+        }
+
         return
         [
             .. lines?.Select(text => ReadEntry(text, line, global, warnings))
@@ -76,6 +80,8 @@ internal static partial class CertificateListImport
             {
                 warnings.AddBlocker(line, $"bind … {certificate.File}", "its client authentication is not imported, because its names "
                     + $"cannot be read or include a negative filter. List the names in tls.client-auth. {ClosedFrontend.Notice}");
+                if (names.IsEmpty)
+                    warnings.SetCause(line, BlockerCause.UnreadableFile);
                 return null;
             }
 

@@ -17,7 +17,10 @@ internal sealed class CertificateStores(ImportWarnings warnings)
         foreach (var line in sections.SelectMany(section => section.Lines))
         {
             foreach (var name in line.Arguments.Where((word, i) => line[i] == "crt" && word.StartsWith('@') && Find(word) is null))
+            {
                 warnings.AddBlocker(line, $"crt {name}", "no crt-store defines this certificate. Import all files together.");
+                warnings.SetCause(line, BlockerCause.MissingSection);
+            }
         }
     }
 

@@ -80,14 +80,15 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
             "grpc" => "the gRPC check also fails if the service reports that it is not serving.",
             "mysql" or "postgresql" when check.Has("user") =>
                 "database checks pass even if the server rejects the user or its database. Set check.password to require a login.",
-            "tls" when option?[1] == "ssl-hello-chk" => "ssl-hello-chk needs a complete TLS handshake, not only a ServerHello.",
+            "tls" when option?[1] == "ssl-hello-chk" && !check.Has("hello-only") =>
+                "with ssl or check-ssl, ssl-hello-chk needs a complete TLS handshake, not only a ServerHello.",
             "program" => "external checks get only HAPROXY_PROXY_NAME and HAPROXY_SERVER_NAME, _ADDR and _PORT, and run as script-user.",
             _ => null,
         };
         if (text is not null)
             warnings.AddDifference(option ?? server.Line, text);
         if (_type is "http" or "https" && server.PeekOption("proto") == "h2")
-            warnings.AddLoss(server.Line, "check … proto h2", "the check uses HTTP/1.1. Use type = tcp if the server has only HTTP/2.");
+            warnings.AddLoss(server.Line, "check … proto h2", "the check uses HTTP/1. Use type = tcp if the server has only HTTP/2.");
         if (section.FindLast("timeout", "check") is { } line && SendsData() && ImportDurations.TryParse(line[2], 1)?.TotalSeconds <= 1)
         {
             warnings.AddDifference(
@@ -161,6 +162,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
             case "ssl-hello-chk":
                 check.Set("type", "tls");
                 check.Set("verify", "none");
+                check.Set("hello-only", "true");
                 break;
             case "tcp-check":
                 WriteSendExpect(check);

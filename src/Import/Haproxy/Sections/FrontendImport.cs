@@ -41,7 +41,11 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         }
 
         if (section.FindLast("default_backend") is { } backend && !file.Backends.ContainsKey(backend[1]))
+        {
             _warnings.AddBlocker(backend, "this backend is not defined. Import all files together.");
+            _warnings.SetCause(backend, BlockerCause.MissingSection);
+            _warnings.AddClosure(backend, RefusedClients.OfRoute(section, Formula.True));
+        }
     }
 
     private BindImport? ReadBind(Statement line) => BindImport.Read(line, file.Global, file.Sockets, _warnings);
@@ -122,7 +126,10 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         if (section.FindEffectiveOption("clitcpka", "tcpka")?.Consume(2) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
         var (closedBy, backend) = section.IsHttp ? HttpFrontendImport.Write(block, section, facts, file) : WriteTcp(block, facts);
-        closedBy ??= binds.FirstOrDefault(bind => bind.ClosedBy is not null)?.ClosedBy;
+        var restricted = binds.Select(bind => bind.ClosedBy).OfType<Statement>().ToList();
+        closedBy ??= restricted.FirstOrDefault();
+        foreach (var line in restricted.Where(line => line != closedBy))
+            _warnings.AddClosure(line, RefusedClients.OfGuard(section, Formula.True));
         if (backend is null && section.IsHttp)
             block.Remove(["backend"], null);
         else

@@ -33,16 +33,27 @@ internal static class HttpCheckImport
         // Since version 3.1, the host may follow the version.
         if (words is [_, _, var version, var host] && !version.Contains('\n'))
             check.SetQuoted("host", host, option);
+        WriteVersion(check, words.ElementAtOrDefault(2) ?? "HTTP/1.0");
         if (Array.Find(rules, line => line[1] == "send") is { } send)
+        {
+            // The headers of a later rule replace those of the option.
+            if (send.Sequence > option.Sequence && send.Words.Contains("hdr"))
+                Array.ForEach(["host", "headers"], check.Remove);
             WriteSend(check, send.Consume(2));
+        }
+
         WriteExpectations(check, rules.Where(line => line[1] == "expect"));
     }
 
     /// <summary>Converts the pattern of an <c>expect</c> rule.</summary>
     public static string PatternOf(string kind, string text) => kind is "rstring" or "rstatus" ? PosixClasses.Expand(text) : text;
 
+    private static void WriteVersion(HoconBlock check, string version) =>
+        check.Set("request-form", version.StartsWith("HTTP/1.0", StringComparison.OrdinalIgnoreCase) ? "bare-1.0" : "bare-1.1");
+
     private static void WriteSend(HoconBlock check, Statement line)
     {
+        var losesHost = false;
         for (var i = 2; i < line.Words.Length; i += line[i] == "hdr" ? 3 : 2)
         {
             if (line[i] == "meth")
@@ -51,9 +62,17 @@ internal static class HttpCheckImport
                 check.SetQuoted(line[i].Split('-')[0], line[i + 1], line.Consume(i, 2));
             else if (line[i] == "hdr" && !line[i + 2].Contains('%'))
                 WriteHeader(check, line[i + 1], line[i + 2], line.Consume(i, 3));
-            else if (line[i] == "comment" || (line[i] == "ver" && line[i + 1] is "HTTP/1.0" or "HTTP/1.1"))
+            else if (line[i] == "hdr")
+                losesHost |= line[i + 1].Equals("host", StringComparison.OrdinalIgnoreCase);
+            else if (line[i] == "ver" && line[i + 1] is "HTTP/1.0" or "HTTP/1.1")
+                WriteVersion(check, line.Consume(i, 2)[i + 1]);
+            else if (line[i] == "comment")
                 line.Consume(i, 2);
         }
+
+        // The server's address is closer to a computed Host than none.
+        if (losesHost)
+            check.Remove("request-form");
     }
 
     private static void WriteHeader(HoconBlock check, string name, string value, Statement line)

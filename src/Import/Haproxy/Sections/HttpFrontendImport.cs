@@ -23,7 +23,7 @@ internal static partial class HttpFrontendImport
         // inspect-delay needs no translation, because HaActors always waits for the complete request head before it applies rules.
         section.Consume("tcp-request", "inspect-delay");
         writer.Write("connection-rules", rules.ConnectionRules);
-        new LimitImport(section, facts.Rates).Write(block, file.Warnings);
+        LimitImport.Write(block, rules.Limits, writer, file.Warnings);
         if (block.Has("rules") || block.Has("response-rules"))
             block.Set("rules-see-changes", "true");
         // HAProxy compares the Host header including its port, so normalizing the host could change the selected backend. Path

@@ -19,6 +19,8 @@ internal sealed record OriginalServer(Statement Line, string Backend, string Add
 
     public string? Sni { get; private init; }
 
+    public OriginalCheck? Check { get; init; }
+
     public string? CheckSni { get; private init; }
 
     public string? VerifyHost { get; private init; }

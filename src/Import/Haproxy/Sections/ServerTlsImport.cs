@@ -27,6 +27,7 @@ internal static partial class ServerTlsImport
         {
             warnings.AddBlocker(server.Line, $"server {server.Name}",
                 $"this server now uses the TLS settings of {first.Name}. Move it to a separate backend.");
+            warnings.SetCause(server.Line, BlockerCause.SettingOfOneServer);
         }
 
         var tls = backend.GetOrAddBlock("tls");
@@ -83,7 +84,11 @@ internal static partial class ServerTlsImport
             return;
         block.Set("no-ssl", "true");
         if (backend.GetValue("proto") == "h2" && server.PeekOption("proto") != "h2")
+        {
             warnings.AddBlocker(server.Line, $"server {server.Name}", "this server now gets HTTP/2. Move it to a separate backend.");
+            warnings.SetCause(server.Line, BlockerCause.SettingOfOneServer);
+        }
+
         if (server.IsChecked && server.Has("check-ssl"))
             warnings.AddChanged(server.Line, $"server {server.Name}", "its check inherits verify, ca-file and sni from the TLS servers.");
     }
@@ -108,6 +113,7 @@ internal static partial class ServerTlsImport
                 check.Set("tls", "implicit");
                 break;
             case "tls":
+                check.Remove("hello-only");
                 return;
             default:
                 warnings.AddBlocker(server.Line, $"server {server.Name} … ssl",

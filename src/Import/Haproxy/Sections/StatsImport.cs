@@ -173,9 +173,11 @@ internal static class StatsImport
         }
 
         var scope = ReadScope(section, all);
+        var closure = new Closure($"{uri} is not served", IsTotal: false);
         if (scope is [])
         {
             warnings.AddBlocker(section.FindLast("stats", "scope")!, $"no proxy is in scope, so {uri} is closed. Correct the names.");
+            warnings.AddClosure(section.FindLast("stats", "scope")!, closure);
             rules = [at.Rewrite("http-request", "deny")];
         }
 
@@ -184,6 +186,7 @@ internal static class StatsImport
         foreach (var line in unsupported)
         {
             warnings.AddBlocker(line, $"an access restriction on the statistics page cannot be imported, so {uri} is closed.");
+            warnings.AddClosure(line, closure);
             rules = [at.Rewrite("http-request", "deny")];
         }
 

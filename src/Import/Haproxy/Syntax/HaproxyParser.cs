@@ -51,6 +51,8 @@ internal static class HaproxyParser
                 : null);
             if (error is not null && blocks.IsActive)
                 warnings.AddBlocker(statement, statement.Keyword, isKept || isDirective ? error : $"not imported: {error}");
+            if (words.UnsetVariables.Count > 0)
+                warnings.SetCause(statement, BlockerCause.UnsetVariable);
             if (blocks.TryProcessDirective(statement.Keyword, string.Join(' ', statement.Arguments)) || !blocks.IsActive)
                 continue;
             if (error is not null && !isKept)

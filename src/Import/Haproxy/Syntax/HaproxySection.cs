@@ -135,7 +135,11 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
             var parent = head.ConsumeOption("from");
             var from = parent is null ? defaults : named.GetValueOrDefault(parent, []);
             if (parent is not null && !named.ContainsKey(parent))
+            {
                 warnings.AddBlocker(head, $"from {parent}", "these defaults are not defined. Import all files together.");
+                warnings.SetCause(head, BlockerCause.MissingSection);
+            }
+
             switch (head.Keyword)
             {
                 case "defaults":

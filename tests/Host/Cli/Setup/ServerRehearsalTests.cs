@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Cli.Setup;
@@ -14,6 +15,9 @@ namespace HaActors.Host.Tests.Cli.Setup;
 
 public sealed class ServerRehearsalTests : IDisposable
 {
+    private const string Good = "HTTP/1.0 200 OK\r\n\r\n", Bad = "HTTP/1.0 400 Bad Request\r\n\r\n";
+    private const string Alert = "\u0015\u0003\u0003\0\u0002\u0002\u0028";
+
     private readonly TempFiles _files = new();
     private readonly TestCa _ca = new();
     private readonly TcpListener _server = new(IPAddress.Parse("127.0.0.2"), 0);      // not in the test certificates
@@ -85,6 +89,54 @@ public sealed class ServerRehearsalTests : IDisposable
         Assert.Equal((blockers, 1 - blockers), (review.Blockers.Count, review.Findings.Count));
     }
 
+    [Theory]
+    [InlineData("httpchk", "request-form = standard", Good)]
+    [InlineData("httpchk", "", "HTTP/1.0 200 OK\r\nA: \u0001\r\n\r\n")]
+    [InlineData("ssl-hello-chk", "hello-only = false", Alert)]
+    public async Task Check_that_only_haproxy_passes_blocks_until_the_advised_line_is_added(string option, string change, string response)
+    {
+        var line = $"{StartServer(request => request.Contains("Host:") ? Bad : response)} check\noption {option}";
+        var added = $"include \"{_files.Write("earlier.conf", $"ha.backends.web.check {{ {change} }}")}\"\n";
+
+        var blocker = Assert.Single((await RehearseAsync(line, added: added)).Blockers);
+
+        Assert.True(blocker.Closure?.IsTotal);
+        Assert.True(await RehearseAsync(line, added: added + blocker.Corrections[0].Lines[0]) is { Blockers: [], Findings: [] });
+    }
+
+    [Theory]
+    [InlineData("httpchk", 0, 0, Good)]
+    [InlineData("httpchk", 0, 0, Bad, Good, Good)]
+    [InlineData("httpchk", 0, 1, Bad, Bad)]
+    [InlineData("httpchk", 1, 0, "\r\n" + Good, "\r\n" + Good, "\r\n" + Good, "\r\n" + Good)]
+    [InlineData("httpchk\nhttp-check expect string up", 0, 0, "HTTP/1.0 200 OK\r\nContent-Length: 9\r\n\r\nup")]
+    [InlineData("ssl-hello-chk", 0, 0, Alert)]
+    [InlineData("ssl-hello-chk", 0, 1, Bad, "")]
+    public async Task Check_blocks_only_after_two_failures_beside_a_success(string option, int blockers, int findings, params string[] sent)
+    {
+        var responses = new Queue<string>(sent);
+
+        var review = await RehearseAsync($"{StartServer(_ => responses.Dequeue())} check\noption {option}");
+
+        Assert.Equal((blockers, findings, 0), (review.Blockers.Count, review.Findings.Count, responses.Count));
+    }
+
+    private EndPoint StartServer(Func<string, string> respond)
+    {
+        _server.Start();
+        _ = Task.Run(async () =>
+        {
+            var buffer = new byte[4096];
+            while (true)
+            {
+                using var client = await _server.AcceptSocketAsync();
+                var request = Encoding.Latin1.GetString(buffer, 0, await client.ReceiveAsync(buffer));
+                await client.SendAsync(Encoding.Latin1.GetBytes(respond(request)));
+            }
+        });
+        return _server.LocalEndpoint;
+    }
+
     // Responds to both queries of each lookup with an A record (RFC 1035 section 4.1).
     private static async Task RespondAsync(UdpClient dns, string first, string later)
     {
@@ -127,7 +179,8 @@ public sealed class ServerRehearsalTests : IDisposable
     {
         var file = _files.Write("haproxy.cfg", $"listen web\nbind *:80\nserver a {server}");
         var translation = Translation.TryCreate(new(null, [file], null), Interfaces.None, TextWriter.Null)!;
-        var read = new HaConfigReader(Interfaces.None, "import").ReadText(translation.Text + added + ImportSanitizer.PlaceholderNode);
+        var written = _files.Write("node.conf", translation.Text + added + ImportSanitizer.PlaceholderNode);
+        var read = new HaConfigReader(Interfaces.None, "import").ReadFile(written, revision: 1);
         Assert.Empty(read.Errors);
         var names = new HostNames(_ => systemAddress is null ? [] : [IPAddress.Parse(systemAddress)]);
         return new ServerRehearsal(translation.Haproxy.Servers, names) { Timeout = TimeSpan.FromMinutes(1) }
