@@ -149,7 +149,7 @@ internal sealed class ConditionSyntax
         {
             try
             {
-                Patterns.Compile(value, IgnoresCase);
+                Patterns.Validate(value, IgnoresCase);
             }
             catch (Exception error) when (HasFile && error is ArgumentException or NotSupportedException)
             {

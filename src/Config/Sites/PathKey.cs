@@ -27,7 +27,7 @@ internal sealed partial record PathKey(string Text, string? Pattern = null)
         if (key is ['~', _, ..])
         {
             var pattern = Patterns.PercentEncode(key[1..].TrimStart());
-            Patterns.Compile(pattern, ignoreCase: false);
+            Patterns.Validate(pattern, ignoreCase: false);
             return new PathKey(key, pattern);
         }
 

@@ -13,7 +13,7 @@ internal static partial class PatternNesting
     {
         // Only a star of the outer pattern matches a star in the text of the inner one.
         if (outer.Text is not ['~', ..])
-            return AsWildcard(inner) is { } text && Patterns.Compile(outer.Pattern!, ignoreCase: false).IsMatch(text);
+            return AsWildcard(inner) is { } text && SharedPattern.Get(outer.Pattern!).IsMatch(text);
 
         var narrow = inner.Pattern!;
         var wide = outer.Pattern!.EndsWith(".*", StringComparison.Ordinal) ? outer.Pattern[..^2] : outer.Pattern;

@@ -102,6 +102,8 @@ internal static class CheckCommand
             return ExitStatus.BadConfiguration;
         foreach (var note in result.Warnings.Concat(IncompleteChains.FindWarnings(settings.Services)))
             errors.WriteLine($"note: {note}");
+        foreach (var note in MapWarnings.Find(settings.Services))
+            errors.WriteLine($"note: {note}");
         ReportChanges(result, since, errors);
         return ReportSuccess(file, settings, output);
     }

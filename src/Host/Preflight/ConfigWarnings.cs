@@ -23,6 +23,7 @@ internal static class ConfigWarnings
         .. FindMissingInterfaces(settings.Services, interfaces),
         .. MissingPrograms.FindWarnings(settings.Services),
         .. RootPrograms.FindWarnings(settings.Services),
+        .. MapWarnings.Find(settings.Services),
         .. ProviderWarnings.Find(settings),
         .. UnreachableFrontends.FindWarnings(settings, interfaces),
         .. FindBlockedFrontends(settings.Services, interfaces),

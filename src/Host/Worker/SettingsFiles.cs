@@ -44,16 +44,14 @@ internal static class SettingsFiles
                 ReadAll(auth.CaFile, auth.CaFile is null ? null : auth.CrlFile);
         }
 
-        ReadMaps([.. frontend.ConnectionRules, .. frontend.Http?.Rules ?? [], .. frontend.Http?.ResponseRules ?? []]);
-        foreach (var condition in frontend.Limits.Select(limit => limit.When).Append(frontend.Http?.MonitorFail))
-            ReadMaps(condition);
+        RuleMaps.Read(frontend);
     });
 
     private static void Read(ServerPool pool) => ReadFor($"ha.backends.{pool.Name}", () =>
     {
         if (pool.Tls is { Verify: true } tls)
             ReadAll(tls.CaFile, tls.CrlFile);
-        ReadMaps([.. pool.Http.Rules, .. pool.Http.ResponseRules]);
+        RuleMaps.Read([.. pool.Http.Rules, .. pool.Http.ResponseRules]);
     });
 
     private static void ReadFor(string key, Action read)
@@ -94,28 +92,5 @@ internal static class SettingsFiles
     {
         foreach (var file in files.OfType<string>())
             InputFile.ReadBytes(file, InputFile.MaxBytes);
-    }
-
-    // Parsing a text reads its maps.
-    private static void ReadMaps(HttpRule[] rules)
-    {
-        foreach (var rule in rules)
-        {
-            CompiledRule.ParseText(rule.Action);
-            ReadMaps(rule.When);
-        }
-    }
-
-    private static void ReadMaps(HttpCondition? condition)
-    {
-        foreach (var leaf in condition?.Leaves ?? [])
-        {
-            if (leaf is HttpCondition.Text { Converters.Length: > 0 } text)
-                TextFormat.SplitAtCommas(text.Converters).ForEach(call => TextConverter.Parse(call));
-            else if (leaf is HttpCondition.Percent percent)
-                TextFormat.Parse(percent.Key);
-            else if (leaf is HttpCondition.FirstRequest request)
-                ReadMaps(request.Test);
-        }
     }
 }

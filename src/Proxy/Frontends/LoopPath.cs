@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.RegularExpressions;
 using HaActors.Net.Model;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Matching;
@@ -11,22 +10,20 @@ namespace HaActors.Proxy.Frontends;
 internal sealed class LoopPath
 {
     private readonly byte[] _loosePrefix;
-    private readonly Regex? _pattern;
-    private readonly Regex? _loosePattern;
-    private readonly char[] _text;
+    private readonly SharedPattern? _pattern;
+    private readonly SharedPattern? _loosePattern;
 
-    public LoopPath(SitePath settings, LoopBackend backend, char[] text)
+    public LoopPath(SitePath settings, LoopBackend backend)
     {
         Settings = settings;
         Backend = backend;
         Prefix = Encoding.ASCII.GetBytes(Patterns.PercentEncode(settings.Prefix));
         _loosePrefix = LoosePath.Write(Prefix, new byte[Prefix.Length + 1]).ToArray();
-        _text = text;
         InheritsLogin = (settings.Guards & GuardKinds.Login) != 0 && !settings.Keys.Any(key => key.Name == "forward-auth");
         if (settings.Pattern is not { } pattern)
             return;
-        _pattern = Patterns.Compile(pattern, ignoreCase: false);
-        _loosePattern = IsRestricted ? Patterns.Compile(pattern, ignoreCase: true) : null;
+        _pattern = SharedPattern.Get(pattern);
+        _loosePattern = IsRestricted ? SharedPattern.Get(pattern, PatternOptions.IgnoreCase) : null;
     }
 
     public SitePath Settings { get; }
@@ -54,14 +51,12 @@ internal sealed class LoopPath
     public bool Includes(LoopPath other) => Settings.Includes.Contains(other.Settings.Backend);
 
     /// <param name="path">Normalized.</param>
-    public bool Matches(ReadOnlySpan<byte> path) => _pattern is null ? IsAtOrBelow(path, Prefix) : IsMatch(_pattern, path);
+    public bool Matches(ReadOnlySpan<byte> path) => _pattern is null ? IsAtOrBelow(path, Prefix) : _pattern.IsMatch(path);
 
     /// <param name="path">A <see cref="LoosePath"/>.</param>
     public bool MatchesLoosely(ReadOnlySpan<byte> path) =>
-        _loosePattern is null ? IsAtOrBelow(path, _loosePrefix) : IsMatch(_loosePattern, path);
+        _loosePattern is null ? IsAtOrBelow(path, _loosePrefix) : _loosePattern.IsMatch(path);
 
     private static bool IsAtOrBelow(ReadOnlySpan<byte> path, ReadOnlySpan<byte> prefix) =>
         path.StartsWith(prefix) && (path.Length == prefix.Length || path[prefix.Length] == '/');
-
-    private bool IsMatch(Regex pattern, ReadOnlySpan<byte> path) => pattern.IsMatch(_text.AsSpan(0, Encoding.Latin1.GetChars(path, _text)));
 }

@@ -22,12 +22,11 @@ internal sealed class LoopSite
     private readonly List<(LoopPath Path, GuardKinds Kinds)> _found = [];
     private readonly RuleEnvironment _environment;
 
-    /// <param name="text">Scratch buffer for regular expressions.</param>
-    public LoopSite(SiteSettings settings, EventLoop loop, char[] text)
+    public LoopSite(SiteSettings settings, EventLoop loop)
     {
         Settings = settings;
         _environment = loop.Rules;
-        _byBackend = settings.Paths.ToDictionary(path => path.Backend, path => new LoopPath(path, loop.Backends.Get(path.Backend), text));
+        _byBackend = settings.Paths.ToDictionary(path => path.Backend, path => new LoopPath(path, loop.Backends.Get(path.Backend)));
         _paths = [.. settings.Paths.Where(path => path.Role != PathRole.Merged).Select(path => _byBackend[path.Backend])];
         Scripts = new ScriptPermission(_paths);
         IsRedirectedToHttps = settings is { UsesTls: true, Port: 0 };

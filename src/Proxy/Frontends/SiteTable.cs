@@ -19,11 +19,10 @@ internal sealed class SiteTable
     /// <param name="previous">The table before a reload, whose unchanged sites are reused; or null.</param>
     public SiteTable(string frontend, ImmutableArray<SiteSettings> sites, EventLoop loop, SiteTable? previous)
     {
-        var text = new char[sites.Any(site => site.Paths[0].Pattern is not null) ? loop.Memory.BufferSize : 0];
         var comparer = new SettingsComparer();
         ImmutableArray<SitePath> redirect = [new SitePath("", SiteSettings.RedirectBackend)];
-        _toHttps = new LoopSite(new SiteSettings(["redirect to HTTPS"], UsesTls: false, redirect), loop, text);
-        _toHttpsUnlogged = new LoopSite(_toHttps.Settings with { Paths = [redirect[0] with { IsLogged = false }] }, loop, text);
+        _toHttps = new LoopSite(new SiteSettings(["redirect to HTTPS"], UsesTls: false, redirect), loop);
+        _toHttpsUnlogged = new LoopSite(_toHttps.Settings with { Paths = [redirect[0] with { IsLogged = false }] }, loop);
         foreach (var site in sites)
         {
             var compiled = site.Frontend == frontend ? _byName[site.Name] = Compile(site) : RedirectFor(site);
@@ -39,7 +38,7 @@ internal sealed class SiteTable
         LoopSite Compile(SiteSettings site) =>
             previous?._byName.GetValueOrDefault(site.Name) is { } known && known.IsCompiledFrom(site, loop, comparer)
                 ? known
-                : new LoopSite(site, loop, text);
+                : new LoopSite(site, loop);
     }
 
     /// <summary>Stands for a site that uses TLS, for a client that does not.</summary>

@@ -18,7 +18,7 @@ public sealed class CapturePattern
     /// <exception cref="NotSupportedException">The pattern uses more than groups, classes, alternatives, repetitions, ^ and $.</exception>
     public CapturePattern(string pattern)
     {
-        Patterns.Compile(pattern, ignoreCase: false);
+        Patterns.Validate(pattern, ignoreCase: false);
         (_steps, var groups) = PatternParser.Parse(pattern);
         _slots = 2 * (groups + 1);
         _seen = new int[_steps.Length];
@@ -53,7 +53,7 @@ public sealed class CapturePattern
                     break;
                 }
 
-                if (at < text.Length && _steps[step].Bytes![text[at]])
+                if (at < text.Length && _steps[step].Set!.Bytes[text[at]])
                     AddThread(ref _next, step + 1, at + 1, text.Length, groups);
             }
 

@@ -20,16 +20,23 @@ internal enum PatternStepKind
     /// <summary>Matches only at the end of the text.</summary>
     End,
 
+    /// <summary>Like <see cref="End"/>, but also before a line feed that ends the text.</summary>
+    LastLineEnd,
+
+    /// <summary>Matches where exactly one of the neighbouring characters is in the step's set.</summary>
+    Boundary,
+
+    NoBoundary,
+
     Match,
 }
 
 /// <param name="First">For Fork, an offset from this step. For SavePosition, the capture slot.</param>
-/// <param name="Bytes">Indexed by byte value: true if the step accepts it.</param>
-internal readonly record struct PatternStep(PatternStepKind Kind, int First = 0, int Second = 0, bool[]? Bytes = null);
+internal readonly record struct PatternStep(PatternStepKind Kind, int First = 0, int Second = 0, CharacterSet? Set = null);
 
 /// <summary>
-/// Compiles a regular expression into the steps of a <see cref="CapturePattern"/>. Steps use relative offsets, so they can be copied for
-/// repetitions.
+/// Compiles a regular expression into the steps of a <see cref="CapturePattern"/> or an <see cref="Automaton"/>. Steps use relative
+/// offsets, so they can be copied for repetitions.
 /// </summary>
 internal sealed partial class PatternParser
 {
@@ -38,7 +45,12 @@ internal sealed partial class PatternParser
 
     private const int Unbounded = -1;
 
+    // What .NET counts as part of a word at \b: also the zero-width joiners.
+    private const string WordCharacters = @"[\w\u200C\u200D]";
+
     private readonly string _pattern;
+    private bool _isTest;       // captures nothing, and has more syntax
+    private PatternOptions _options;
     private int _at;
     private int _groups;
     private int _alternatives;
@@ -53,6 +65,23 @@ internal sealed partial class PatternParser
         return ([.. steps, new PatternStep(PatternStepKind.Match)], parser._groups);
     }
 
+    /// <summary>Returns the steps that test whether a text matches, or null if only .NET's engine can run or reject the pattern.</summary>
+    public static PatternStep[]? TryParseTest(string pattern, PatternOptions options)
+    {
+        if (Patterns.NestsTooDeep(pattern) || AmbiguousSyntax().IsMatch(pattern))
+            return null;
+        try
+        {
+            // Only checks the syntax. The backtracking engine is far cheaper to construct.
+            _ = new Regex(pattern, RegexOptions.CultureInvariant);
+            return [.. new PatternParser(pattern) { _isTest = true, _options = options }.ParseAlternation(), new(PatternStepKind.Match)];
+        }
+        catch (Exception error) when (error is ArgumentException or NotSupportedException)
+        {
+            return null;
+        }
+    }
+
     private ImmutableArray<PatternStep> ParseGroup(int number) =>
         [new(PatternStepKind.SavePosition, 2 * number), .. ParseAlternation(), new(PatternStepKind.SavePosition, (2 * number) + 1)];
 
@@ -64,7 +93,7 @@ internal sealed partial class PatternParser
 
         ImmutableArray<PatternStep> first = [];
         while (_at < _pattern.Length && _pattern[_at] is not ('|' or ')'))
-            first = CheckSize([.. first, .. ParseQuantifier(ParseAtom())]);
+            first = CheckSize([.. first, .. ParseQuantifier(_isTest ? ParseTestAtom() : ParseAtom())]);
         if (!TrySkip("|"))
             return first;
         var other = ParseAlternation();
@@ -84,16 +113,58 @@ internal sealed partial class PatternParser
             return inner;
         }
 
-        var word = SingleByteToken().Match(_pattern, _at);
+        return ParseCharacter(SingleByteToken());
+    }
+
+    private ImmutableArray<PatternStep> ParseTestAtom()
+    {
+        if (TrySkip("^") || TrySkip(@"\A"))
+            return [new(PatternStepKind.Begin)];
+        if (TrySkip("$") || TrySkip(@"\Z"))
+            return [new(PatternStepKind.LastLineEnd)];
+        if (TrySkip(@"\z"))
+            return [new(PatternStepKind.End)];
+        if (TrySkip(@"\b"))
+            return [CreateBoundary(PatternStepKind.Boundary)];
+        if (TrySkip(@"\B"))
+            return [CreateBoundary(PatternStepKind.NoBoundary)];
+        if (_pattern[_at] == '(')
+            return ParseTestGroup();
+        return ParseCharacter(UnicodeToken().IsMatch(_pattern, _at) ? UnicodeToken() : SingleByteToken());
+    }
+
+    private ImmutableArray<PatternStep> ParseTestGroup()
+    {
+        var opening = GroupOpening().Match(_pattern, _at);
+        if (!opening.Success)
+            throw UnsupportedSyntax();
+        _at += opening.Length;
+        var outer = _options;
+        if (opening.Groups["case"] is { Success: true } flag)
+            _options = flag.Value == "i" ? outer | PatternOptions.IgnoreCase : outer & ~PatternOptions.IgnoreCase;
+        // (?i) lasts until the end of the enclosing group.
+        if (opening.ValueSpan[^1] == ')')
+            return [];
+        var inner = ParseAlternation();
+        TrySkip(")");
+        _options = outer;
+        return inner;
+    }
+
+    private ImmutableArray<PatternStep> ParseCharacter(Regex token)
+    {
+        var word = token.Match(_pattern, _at);
         if (!word.Success)
             throw UnsupportedSyntax();
-        var regex = new Regex($@"\A(?:{word.Value})\z", RegexOptions.CultureInvariant);
-        var bytes = Enumerable.Range(0, 256).Select(value => regex.IsMatch($"{(char)value}")).ToArray();
-        if (!bytes.Contains(true))
+        var set = CharacterSet.Of(word.Value, _options);
+        if (!_isTest && !set.Bytes.Contains(true))
             throw UnsupportedSyntax();
         _at += word.Length;
-        return [new(PatternStepKind.Consume, Bytes: bytes)];
+        return [new(PatternStepKind.Consume, Set: set)];
     }
+
+    private PatternStep CreateBoundary(PatternStepKind kind) =>
+        new(kind, Set: CharacterSet.Of(WordCharacters, _options & PatternOptions.Unicode));
 
     private ImmutableArray<PatternStep> ParseQuantifier(ImmutableArray<PatternStep> one)
     {
@@ -148,4 +219,14 @@ internal sealed partial class PatternParser
 
     [GeneratedRegex(@"\G(?:[*+?]|\{(?<least>[0-9]{1,4})(?:(?<comma>,)(?<most>[0-9]{1,4})?)?\})(?<lazy>\??)")]
     private static partial Regex QuantifierToken();
+
+    [GeneratedRegex(@"\G\\(?:u[0-9A-Fa-f]{4}|[pP]\{[^}]+\})")]
+    private static partial Regex UnicodeToken();
+
+    [GeneratedRegex(@"\G\((?:\?(?<case>-?i)[:)]|\?:|\?<\w+>|(?!\?))")]
+    private static partial Regex GroupOpening();
+
+    // The tokens would mistake these for characters: \G, the backreferences \<1> and \'1', and a count with over four digits.
+    [GeneratedRegex(@"\\G|\\<\w+>|\\'\w+'|\{(?:[0-9]+,)?[0-9]{5}")]
+    private static partial Regex AmbiguousSyntax();
 }

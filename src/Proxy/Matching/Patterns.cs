@@ -23,6 +23,13 @@ public static class Patterns
         return new Regex(pattern, ignoreCase ? options | RegexOptions.IgnoreCase : options);
     }
 
+    /// <summary>Throws like <see cref="Compile"/>, and usually takes a fraction of its time and memory.</summary>
+    public static void Validate(string pattern, bool ignoreCase)
+    {
+        if (PatternParser.TryParseTest(pattern, PatternOptions.None) is null)
+            Compile(pattern, ignoreCase);
+    }
+
     /// <summary>Returns the bytes that match a value. HTTP does not declare an encoding, so both UTF-8 and Latin-1 match.</summary>
     internal static byte[][] Encode(string value) => !Ascii.IsValid(value) && FileText.TryEncodeLegacy(value) is { } legacy
         ? [Encoding.UTF8.GetBytes(value), legacy]
@@ -36,7 +43,7 @@ public static class Patterns
         ? Encoding.ASCII.GetBytes(string.Concat(value.Select(code => code is > 0x20 and < 0x7f ? $"{(char)code}" : $"%{code:X2}")))
         : value;
 
-    private static bool NestsTooDeep(string pattern)
+    internal static bool NestsTooDeep(string pattern)
     {
         int groups = 0, classes = 0;
         for (var i = 0; i < pattern.Length && groups + classes <= MaxDepth; i++)

@@ -1,30 +1,62 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Files;
+using HaActors.Net.Model;
 
 namespace HaActors.Proxy.Matching;
 
 /// <summary>
-/// A file with a key and its value on each line (HAProxy <c>map</c>, <c>map_beg</c>). Looking something up allocates nothing.
+/// A file with a key and its value on each line (HAProxy <c>map</c>, <c>map_beg</c>, <c>map_end</c>). A lookup allocates nothing.
 /// </summary>
 internal sealed class TextMap
 {
     // By the content of a snapshot, so that all loops and rules share a map. An entry ends with the snapshot.
-    private static readonly ConditionalWeakTable<byte[], TextMap> ExactMaps = [], PrefixMaps = [];
+    private static readonly ConditionalWeakTable<byte[], ConcurrentDictionary<HttpMatch, TextMap>> Shared = [];
 
-    private readonly Dictionary<byte[], byte[]> _values = new(new ByteComparer());
-    private readonly Dictionary<byte[], byte[]>.AlternateLookup<ReadOnlySpan<byte>> _lookup;
-    private readonly int _maxKeyLength;
-    private readonly bool _isPrefix;
+    private readonly HttpMatch _match;
+    private readonly Dictionary<byte[], byte[]>.AlternateLookup<ReadOnlySpan<byte>> _exact;
+    private readonly AffixTable? _affixes;
+    private readonly byte[][] _values = [];
 
-    /// <param name="isPrefix">True for longest-prefix matching, false for exact matching.</param>
-    /// <exception cref="FormatException">The file cannot be read.</exception>
-    public TextMap(string file, bool isPrefix)
+    private TextMap(string file, HttpMatch match)
     {
-        _isPrefix = isPrefix;
-        _lookup = _values.GetAlternateLookup<ReadOnlySpan<byte>>();
+        _match = match;
+        var entries = ReadEntries(file);
+        if (match == HttpMatch.Exact)
+        {
+            _exact = new Dictionary<byte[], byte[]>(new ByteComparer()).GetAlternateLookup<ReadOnlySpan<byte>>();
+            foreach (var (key, value) in entries)
+                _exact.Dictionary.TryAdd(key, value);
+            return;
+        }
+
+        var all = entries.ToArray();
+        _affixes = new AffixTable(Array.ConvertAll(all, entry => entry.Key), ignoreCase: false, isSuffix: match == HttpMatch.End);
+        _values = Array.ConvertAll(all, entry => entry.Value);
+    }
+
+    /// <param name="match">Exact, Begin or End.</param>
+    /// <exception cref="FormatException">The file cannot be read.</exception>
+    public static TextMap Load(string file, HttpMatch match) => FileSnapshot.FindIfRecorded(file) is { } content
+        ? Shared.GetOrCreateValue(content).GetOrAdd(match, _ => new TextMap(file, match))
+        : new TextMap(file, match);
+
+    /// <summary>Returns the value for a text, or null. As in HAProxy, the longest prefix wins, but the first suffix in the file.</summary>
+    public byte[]? Find(ReadOnlySpan<byte> text)
+    {
+        if (_affixes is null)
+            return _exact.TryGetValue(text, out var value) ? value : null;
+        var found = _affixes.FindLongest(text);
+        for (var key = found; _match == HttpMatch.End && key != AffixTable.None; key = _affixes.FindShorter(key))
+            found = Math.Min(found, key);
+        return found == AffixTable.None ? null : _values[found];
+    }
+
+    private static IEnumerable<(byte[] Key, byte[] Value)> ReadEntries(string file)
+    {
         foreach (var line in ListFile.Read(file))
         {
             var pair = line.Text.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries);
@@ -33,32 +65,11 @@ internal sealed class TextMap
             var value = (line.IsLegacy ? FileText.TryEncodeLegacy(text) : null) ?? Encoding.UTF8.GetBytes(text);
             foreach (var key in Patterns.Encode(pair[0]))
             {
-                _values.TryAdd(key, value);
+                yield return (key, value);
                 if (key is [(byte)'/', ..] && !Ascii.IsValid(key))
-                    _values.TryAdd(Patterns.PercentEncode(key), value);
+                    yield return (Patterns.PercentEncode(key), value);
             }
         }
-
-        _maxKeyLength = _values.Keys.Select(key => key.Length).DefaultIfEmpty().Max();
-    }
-
-    /// <inheritdoc cref="TextMap(string, bool)"/>
-    public static TextMap Load(string file, bool isPrefix) => FileSnapshot.FindIfRecorded(file) is { } content
-        ? (isPrefix ? PrefixMaps : ExactMaps).GetValue(content, _ => new TextMap(file, isPrefix))
-        : new TextMap(file, isPrefix);
-
-    /// <summary>Returns the value for a text, or null.</summary>
-    public byte[]? Find(ReadOnlySpan<byte> text)
-    {
-        for (var length = _isPrefix ? Math.Min(text.Length, _maxKeyLength) : text.Length; length >= 0; length--)
-        {
-            if (_lookup.TryGetValue(text[..length], out var value))
-                return value;
-            if (!_isPrefix)
-                break;
-        }
-
-        return null;
     }
 
     private sealed class ByteComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>

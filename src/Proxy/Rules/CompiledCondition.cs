@@ -11,7 +11,7 @@ using HaActors.Proxy.Preface;
 namespace HaActors.Proxy.Rules;
 
 /// <summary>
-/// A condition compiled for one loop and evaluated without allocation. Regular expressions have state, so each loop needs its own instance.
+/// A condition compiled for one loop and evaluated without allocation. It uses the loop's buffers, and shares its values with all loops.
 /// </summary>
 internal abstract class CompiledCondition
 {

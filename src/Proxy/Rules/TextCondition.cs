@@ -103,7 +103,7 @@ internal sealed class TextCondition : CompiledCondition
         if ((isTarget || _subject == HttpSubject.Query) && test.Values.Any(value => value.Contains('%')))
         {
             var upper = values.Select(value => WithEscapeCase(value, new byte[value.Length], true).ToArray());
-            forms = forms with { UpperEscapes = new TextValues(test, upper) };
+            forms = forms with { UpperEscapes = test.Match == HttpMatch.Regex ? forms.AsWritten : new TextValues(test, upper) };
         }
 
         return forms;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using HaActors.Net.Model;
 using HaActors.Net.Syntax;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Matching;
@@ -37,8 +38,8 @@ internal sealed class TextConverter
             ("lower" or "upper", []) => new TextConverter(name, 0, "", ""),
             ("url_dec", [] or ["0" or "1"]) => new TextConverter(name, arguments is ["1"] ? 1 : 0, "", ""),
             ("iif", [var yes, var no]) => new TextConverter(name, 0, yes, no),
-            ("map" or "map_str" or "map_beg", [var file, .. var fallback]) when fallback.Length < 2 =>
-                new TextConverter("map", 0, "", fallback is [var text] ? text : "", map: TextMap.Load(file, name == "map_beg")),
+            ("map" or "map_str" or "map_beg" or "map_end", [var file, .. var fallback]) when fallback.Length < 2 =>
+                new TextConverter("map", 0, "", fallback is [var text] ? text : "", map: TextMap.Load(file, MatchOfMap(name))),
             ("regsub", [var regex, var with, .. var flags]) when flags is [] or ["g"] =>
                 new TextConverter(name, 0, "", "", new TextSubstitution(regex, with, flags.Length > 0)),
             ("field" or "word", [var number, "", ""]) when int.TryParse(number, out var index) && index != 0 =>
@@ -92,6 +93,13 @@ internal sealed class TextConverter
 
         return true;
     }
+
+    private static HttpMatch MatchOfMap(string name) => name switch
+    {
+        "map_beg" => HttpMatch.Begin,
+        "map_end" => HttpMatch.End,
+        _ => HttpMatch.Exact,
+    };
 
     /// <summary>
     /// Finds the field with the configured index between delimiters. A negative index counts from the end. <c>word</c> skips empty fields.

@@ -1,6 +1,3 @@
-using System.Text;
-using System.Text.RegularExpressions;
-using System.Text.Unicode;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Limits;
@@ -12,14 +9,12 @@ namespace HaActors.Proxy.Rules;
 /// <summary>Compares a text with the values of a condition, without allocation. Used by one loop.</summary>
 internal sealed class TextMatcher
 {
+    // Each loop has its own host index, so a longer list stays out of it.
+    private const int MaxIndexedHosts = 512;
+
     private readonly HttpMatch _match;
-    private readonly byte[][] _values;
-    private readonly Dictionary<ulong, byte[][]>? _valuesByHash;    // set for a long list of exact values
-    private readonly Regex[] _regexes;
-    private readonly AddressRanges? _networks;
+    private readonly TextValues _values;
     private readonly bool _ignoreCase;
-    private readonly bool _hasNonAsciiRegex;
-    private readonly char[] _text;
     private readonly TextConverter[] _converters;
     private readonly byte[] _buffer;
 
@@ -27,24 +22,18 @@ internal sealed class TextMatcher
     public TextMatcher(HttpCondition.Text test, TextValues values, byte[] buffer)
     {
         (_match, _ignoreCase) = (test.Match, test.IgnoreCase);
-        var isRegex = test.Match == HttpMatch.Regex;
-        _networks = values.Networks;
-        _values = values.Literals;
-        _valuesByHash = values.ByHash;
-        _regexes = isRegex ? [.. test.Values.Select(value => Patterns.Compile(value, test.IgnoreCase))] : [];
-        _hasNonAsciiRegex = isRegex && !test.Values.All(value => Ascii.IsValid(value));
-        _text = isRegex ? new char[buffer.Length] : [];
+        _values = values;
         _converters = test.Converters.Length == 0 ? [] : [.. TextFormat.SplitAtCommas(test.Converters).Select(TextConverter.Parse)];
         _buffer = buffer;
     }
 
     /// <summary>
-    /// The values, if they are all exact names or all domain suffixes (starting with a dot) and no converter applies; otherwise null.
+    /// The values, if a short list has only exact names or only domain suffixes (starting with a dot), and no converter; otherwise null.
     /// </summary>
     public IEnumerable<byte[]>? NamesOrDomains =>
-        _converters.Length == 0
-        && (_match == HttpMatch.Exact || (_match == HttpMatch.End && Array.TrueForAll(_values, value => value is [(byte)'.', ..])))
-            ? _values
+        _converters.Length == 0 && _values.Literals is { Length: <= MaxIndexedHosts } names
+        && (_match == HttpMatch.Exact || (_match == HttpMatch.End && Array.TrueForAll(names, name => name is [(byte)'.', ..])))
+            ? names
             : null;
 
     public bool Matches(ReadOnlySpan<byte> text)
@@ -65,13 +54,19 @@ internal sealed class TextMatcher
 
         if (_match == HttpMatch.Present)
             return true;
-        if (_networks is not null)
-            return MatchesAddress(text.Trim(" \t"u8), _networks);
-        if (_match == HttpMatch.Regex)
-            return MatchesRegex(text, Encoding.Latin1) || (_hasNonAsciiRegex && Utf8.IsValid(text) && MatchesRegex(text, Encoding.UTF8));
-        var candidates = _valuesByHash is null
-            ? _values
-            : _valuesByHash.TryGetValue(CaselessHash.Compute(text), out var found) ? found : [];
+        if (_values.Networks is { } networks)
+            return MatchesAddress(text.Trim(" \t"u8), networks);
+        if (_values.Expressions is { } expressions)
+            return expressions.Matches(text);
+        if (_values.Affixes is { } affixes)
+            return affixes.FindLongest(text) != AffixTable.None;
+        if (_values.Substrings is { } substrings)
+            return substrings.OccursIn(text);
+        if (_values.Words is { } words)
+            return ContainsWord(text, words, TextValues.DelimitersOf(_match));
+        var candidates = _values.Literals;
+        if (_values.ByHash is { } byHash && !byHash.TryGetValue(CaselessHash.Compute(text), out candidates))
+            return false;
         foreach (var value in candidates)
         {
             if (Compare(text, value))
@@ -91,8 +86,6 @@ internal sealed class TextMatcher
 
     private bool Compare(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value)
     {
-        if (_match is HttpMatch.Directory or HttpMatch.Domain)
-            return ContainsWord(text, value, _match == HttpMatch.Domain ? "/?.:"u8 : "/?"u8);
         if (value.Length > text.Length)
             return false;
         switch (_match)
@@ -108,14 +101,16 @@ internal sealed class TextMatcher
         }
     }
 
-    // As in HAProxy, delimiters at the ends of the value are ignored, and a value that has nothing else never matches.
-    private bool ContainsWord(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value, ReadOnlySpan<byte> delimiters)
+    private static bool ContainsWord(ReadOnlySpan<byte> text, AffixTable words, ReadOnlySpan<byte> delimiters)
     {
-        value = value.Trim(delimiters);
-        while (!value.IsEmpty && value.Length <= text.Length)
+        while (!text.IsEmpty)
         {
-            if (AreEqual(text[..value.Length], value) && (text.Length == value.Length || delimiters.Contains(text[value.Length])))
-                return true;
+            for (var word = words.FindLongest(text); word != AffixTable.None; word = words.FindShorter(word))
+            {
+                if (words.LengthOf(word) == text.Length || delimiters.Contains(text[words.LengthOf(word)]))
+                    return true;
+            }
+
             text = text.IndexOfAny(delimiters) is >= 0 and var at ? text[(at + 1)..] : default;
         }
 
@@ -147,24 +142,10 @@ internal sealed class TextMatcher
     {
         for (var i = 0; i < text.Length; i++)
         {
-            if (ToLowerAscii(text[i]) != ToLowerAscii(value[i]))
+            if (AffixTable.ToLowerAscii(text[i]) != AffixTable.ToLowerAscii(value[i]))
                 return false;
         }
 
         return true;
-    }
-
-    private static int ToLowerAscii(byte character) => character is >= (byte)'A' and <= (byte)'Z' ? character | 0x20 : character;
-
-    private bool MatchesRegex(ReadOnlySpan<byte> text, Encoding encoding)
-    {
-        var length = encoding.GetChars(text, _text);
-        foreach (var regex in _regexes)
-        {
-            if (regex.IsMatch(_text.AsSpan(0, length)))
-                return true;
-        }
-
-        return false;
     }
 }

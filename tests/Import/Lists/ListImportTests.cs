@@ -46,15 +46,17 @@ public sealed class ListImportTests : IDisposable
         Assert.Contains(status, Send(import));
     }
 
-    [Fact]
-    public void Route_by_a_map_follows_its_file()
+    [Theory]
+    [InlineData("map", "www")]
+    [InlineData("map_end", "w")]
+    public void Route_by_a_map_follows_its_file(string map, string key)
     {
         var file = _files.Write("map", "other x");
-        var import = ImportRun.Of(haproxy: $"{Frontend}use_backend %[req.hdr(host),lower,map({file},x)]\n"
+        var import = ImportRun.Of(haproxy: $"{Frontend}use_backend %[req.hdr(host),lower,{map}({file},x)]\n"
             + "backend x\nserver s 10.0.10.4:80\nbackend y\nserver s 10.0.10.5:80");
         Assert.StartsWith("x: ", Send(import));
 
-        File.AppendAllText(file, "\nwww y");
+        File.AppendAllText(file, $"\n{key} y");
 
         Assert.StartsWith("y: ", Send(import));
     }

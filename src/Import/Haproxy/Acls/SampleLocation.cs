@@ -76,7 +76,7 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
             try
             {
                 foreach (var value in line.Values)
-                    Patterns.Compile(value, line.IgnoreCase);
+                    Patterns.Validate(value, line.IgnoreCase);
             }
             catch (Exception error) when (error is ArgumentException or NotSupportedException)
             {
