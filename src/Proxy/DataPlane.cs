@@ -406,6 +406,7 @@ public sealed partial class DataPlane : IDisposable
     private void OnSecond()
     {
         SampleRates();
+        _caches.Copies.Sweep(Environment.TickCount64);
         _caches.Shrink();
         _files.Sweep(Environment.TickCount64);
         if (++_seconds % SecondsPerKernelReading != 0)

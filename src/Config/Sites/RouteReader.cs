@@ -176,6 +176,7 @@ internal sealed partial class RouteReader(
             Sources = [.. Sources.Select(source => source.Name)],
             ChangesPool = PoolKeys.Any(key => block.Find(key) is not null)
                 || (block.Find("backend") is ConfigObject own && !own.Fields.All(field => RequestKeys.Contains(field.Key))),
+            HasDefaultCodings = section.GetBool("compress") && overrides?.Find(["compression", "algo"]) is null,
             RateLimit = rate,
             PasswordFile = passwordFile,
             LoginBackend = loginBackend,

@@ -52,6 +52,9 @@ internal sealed record SiteRoute(SitePath Path, RouteSettings Settings, ConfigOb
     /// <summary>True if it sets a key that makes it use its servers differently from <see cref="Parent"/>.</summary>
     public bool ChangesPool { get; init; }
 
+    /// <summary>True if <c>compress</c> has chosen the algorithms.</summary>
+    public bool HasDefaultCodings { get; init; }
+
     public ConfigScalar? RateLimit { get; init; }
 
     /// <summary>The keys of the backend of <see cref="RouteSettings.Login"/>.</summary>

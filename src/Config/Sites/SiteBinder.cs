@@ -46,6 +46,8 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
         foreach (var route in site.Routes.Reverse().OrderBy(route => route.Path.Role == PathRole.Merged))
         {
             var named = _backends[route.Path.Backend] with { Site = site.Settings.Name, Title = site.Settings.Name + route.Path.Prefix };
+            if (route.HasDefaultCodings && !IsWritten(route, "compression", "algo"))
+                named = WebDefaults.PreferBrotliCopies(named);
             _backends[route.Path.Backend] = WebDefaults.Apply(named, frontend, hasServerTimeout, HasBalance(route));
             if (_backends.GetValueOrDefault(route.Settings.Login?.Backend ?? "") is { Servers: [var server, ..] } service)
                 _backends[service.Name] = service with { Title = $"login {server.Address}" };
@@ -67,11 +69,13 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
         return site.Settings with { Paths = [.. paths], HidesHttp3 = frontend is not null && HidesHttp3(site, frontend) };
     }
 
-    private bool HasBalance(SiteRoute route) =>
-        route.Backend.Find("balance") is not null
-        || written.Find(["ha", "backend-defaults", "balance"]) is not null
-        || written.Find(["ha", "backends", route.Path.Backend, "balance"]) is not null
-        || (route.Path.Role == PathRole.Merged && written.Find(["ha", "backends", route.Parent!, "balance"]) is not null);
+    private bool HasBalance(SiteRoute route) => route.Backend.Find("balance") is not null || IsWritten(route, "balance");
+
+    /// <summary>True if the operator has set a key of the route's backend outside the site.</summary>
+    private bool IsWritten(SiteRoute route, params string[] key) =>
+        written.Find(["ha", "backend-defaults", .. key]) is not null
+        || written.Find(["ha", "backends", route.Path.Backend, .. key]) is not null
+        || (route.Path.Role == PathRole.Merged && written.Find(["ha", "backends", route.Parent!, .. key]) is not null);
 
     private bool HidesHttp3(Site site, FrontendSettings frontend)
     {

@@ -44,6 +44,12 @@ internal static class WebDefaults
         return TryAllAddresses(backend);
     }
 
+    public static BackendSettings PreferBrotliCopies(BackendSettings backend)
+    {
+        var compression = backend.Http.Compression with { PreferredForCopies = ContentCoding.Brotli };
+        return backend with { Http = backend.Http with { Compression = compression } };
+    }
+
     /// <summary>Makes the checks find the address of a host name at which the server listens.</summary>
     public static BackendSettings TryAllAddresses(BackendSettings backend) =>
         backend with { Servers = [.. backend.Servers.Select(TryAllAddresses)] };

@@ -8,6 +8,9 @@ namespace HaActors.Net.Model;
 public sealed record CompressionSettings(ImmutableArray<ContentCoding> Codings, ImmutableArray<string> Types)
 {
     public static readonly CompressionSettings None = new([], []);
+
+    /// <summary>The coding that wins a tie for a stored copy. Null if the operator has chosen the order of the codings.</summary>
+    public ContentCoding? PreferredForCopies { get; init; }
 }
 
 /// <summary>The content coding of a response, RFC 9110 section 8.4.1.</summary>

@@ -3,6 +3,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Proxy.Content;
+using HaActors.Proxy.Copies;
 using HaActors.Proxy.Core;
 
 namespace HaActors.Proxy.Cache;
@@ -21,6 +22,9 @@ internal sealed class CacheRegistry(ResourceBudget budget) : IMemoryRoom
 
     public ResourceBudget Budget => budget;
 
+    /// <summary>They are evicted before any response.</summary>
+    public CopyStore Copies { get; } = new(budget);
+
     private long Ceiling => budget.Memory / 16 * 7;
 
     public ResponseCache? Find(string backend) => _caches.TryGetValue(backend, out var cache) ? cache : null;
@@ -36,7 +40,11 @@ internal sealed class CacheRegistry(ResourceBudget budget) : IMemoryRoom
             Close(removed);
     }
 
-    public void CloseAll() => Array.ForEach(_all, cache => cache.Close());
+    public void CloseAll()
+    {
+        Copies.Close();
+        Array.ForEach(_all, cache => cache.Close());
+    }
 
     public int Purge(CachePurge purge) =>
         _caches.Where(each => purge.Backend.Length == 0 || each.Key == purge.Backend).Sum(each => each.Value.Purge(purge));
@@ -64,7 +72,7 @@ internal sealed class CacheRegistry(ResourceBudget budget) : IMemoryRoom
 
     private int Evict(long target, int maxCount = MaxEvictionsPerCall)
     {
-        var count = 0;
+        var count = Copies.Evict(target, maxCount);
         while (count < maxCount && budget.UsedMemory > target && FindLargest()?.TryEvict() == true)
             count++;
         return count;

@@ -23,6 +23,7 @@ internal sealed class CacheResponder(EventLoop loop)
         writer.Add("Age: "u8);
         writer.Add(stored.GetAge(loop.Now) / 1000);
         writer.Add("\r\n\r\n"u8);
-        return _content.Respond(context, writer.Written, stored.Body, part);
+        _content.Respond(context, writer.Written, stored.Body, part);
+        return ContentResponder.SetSource(context, stored.Body, part);
     }
 }

@@ -15,22 +15,29 @@ internal sealed class Compression
 {
     private readonly ImmutableArray<ContentCoding> _codings;
     private readonly byte[][] _types;
+    private readonly ContentCoding? _preferredForCopies;
 
-    private Compression(ImmutableArray<ContentCoding> codings, ImmutableArray<string> types) =>
-        (_codings, _types) = (codings, [.. types.Select(Encoding.ASCII.GetBytes)]);
+    private Compression(ImmutableArray<ContentCoding> codings, CompressionSettings settings)
+    {
+        _codings = codings;
+        _types = [.. settings.Types.Select(Encoding.ASCII.GetBytes)];
+        _preferredForCopies = settings.PreferredForCopies;
+    }
 
     /// <summary>Returns null if compression is off, so that responses can skip all compression checks.</summary>
     public static Compression? Create(CompressionSettings settings)
     {
         var codings = settings.Codings.RemoveAll(coding => coding == ContentCoding.Gzip && !Zlib.IsInstalled);
-        return codings.IsEmpty ? null : new Compression(codings, settings.Types);
+        return codings.IsEmpty ? null : new Compression(codings, settings);
     }
 
     public static ReadOnlySpan<byte> NameOf(ContentCoding coding) => coding == ContentCoding.Brotli ? "br"u8 : "gzip"u8;
 
     /// <summary>Selects the client's preferred coding. Configuration order breaks ties (RFC 9110 section 12.5.3).</summary>
-    public ContentCoding Negotiate(RequestHead head, ReadOnlySpan<byte> bytes)
+    /// <param name="ofCopy">The coding for a stored copy.</param>
+    public ContentCoding Negotiate(RequestHead head, ReadOnlySpan<byte> bytes, out ContentCoding ofCopy)
     {
+        ofCopy = ContentCoding.None;
         var (best, wanted) = (0, ContentCoding.None);
         foreach (var coding in _codings)
         {
@@ -41,6 +48,8 @@ internal sealed class Compression
                     quality = Math.Max(quality, QualityOf(NameOf(coding), head.GetValue(bytes, field)));
             }
 
+            if (quality > best || (quality == best && coding == _preferredForCopies))
+                ofCopy = coding;
             if (quality > best)
                 (best, wanted) = (quality, coding);
         }

@@ -62,7 +62,25 @@ internal sealed class ContentResponder
     }
 
     /// <param name="head">The result of <see cref="WriteHead"/>, with the empty line.</param>
-    public StageResult Respond(RequestContext context, scoped ReadOnlySpan<byte> head, StoredBody body, (long Start, long End) part)
+    public StageResult Respond(RequestContext context, scoped ReadOnlySpan<byte> head, StoredBody body, (long Start, long End) part) =>
+        context.Respond(head, BeginBody(context, body, part), kind: LocalResponseKind.AsServer);
+
+    /// <summary>Names the content of the response that a stage has just given, so that a compressed copy may replace it.</summary>
+    public static StageResult SetSource(RequestContext context, IStoredContent source, (long Start, long End) part) =>
+        context.Respond(context.Response with { Source = part == (0, source.Length) ? source : null });
+
+    /// <summary>Exchanges the body of a stage's response, while its head passes the stages.</summary>
+    public void ReplaceBody(RequestContext context, ref ResponseEditor response, StoredBody body)
+    {
+        response.Head.ReplaceLength(body.Length);
+        WriteLength(ref response.Writer, body.Length);
+        context.ContentSource?.Release();
+        context.ContentSource = null;
+        context.Respond(context.Response with { Content = BeginBody(context, body, (0, body.Length)), Source = null });
+    }
+
+    /// <summary>Returns the first bytes, and sets the source of the others.</summary>
+    private ReadOnlyMemory<byte> BeginBody(RequestContext context, StoredBody body, (long Start, long End) part)
     {
         var start = (int)part.Start;
         var end = (int)part.End;
@@ -70,7 +88,7 @@ internal sealed class ContentResponder
         // A body that fits into a buffer is copied at once, so it needs no reader that keeps it charged.
         if (end - start > Math.Min(content.Length, _loop.Memory.BufferSize))
             context.ContentSource = _readers.Rent().Begin(body, start + content.Length, end);
-        return context.Respond(head, content, kind: LocalResponseKind.AsServer);
+        return content;
     }
 
     private static void WriteNotModified(scoped ref HeadWriter writer, scoped ReadOnlySpan<byte> lines)

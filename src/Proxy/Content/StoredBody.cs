@@ -1,4 +1,5 @@
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Content;
 
@@ -8,7 +9,7 @@ namespace HaActors.Proxy.Content;
 /// that races with the eviction is safe.
 /// </summary>
 /// <param name="expectedLength">0 if the length is unknown.</param>
-internal sealed class StoredBody(IMemoryRoom room, int expectedLength)
+internal sealed class StoredBody(IMemoryRoom room, int expectedLength) : IStoredContent
 {
     // Large enough for the large object heap, where the garbage collector does not copy it while the threads are suspended.
     private const int SegmentSize = 128 * 1024;
@@ -24,6 +25,11 @@ internal sealed class StoredBody(IMemoryRoom room, int expectedLength)
     public ResourceBudget Budget => room.Budget;
 
     public ref SendableCopy Copy => ref _copy;
+
+    /// <summary>Called when the last holder has released the body.</summary>
+    public Action<StoredBody>? OnReleased { get; set; }
+
+    long IStoredContent.Length => Length;
 
     /// <summary>Returns false if there is no room in the budget.</summary>
     public bool TryAppend(ReadOnlySpan<byte> data)
@@ -69,6 +75,7 @@ internal sealed class StoredBody(IMemoryRoom room, int expectedLength)
             return;
         Budget.AddMemory(-_capacity);
         _copy.OnBodyReleased(this);
+        OnReleased?.Invoke(this);
     }
 
     private bool TryGrow(int needed)

@@ -88,7 +88,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
 
     private static bool TryShare(OpenFile? file) => file is null || (file.IsCurrent() && file.TryRetain());
 
-    private static bool IsSettled(in FileStatus status) =>
+    public static bool IsSettled(in FileStatus status) =>
         Int128.Abs(((Int128)(DateTime.UtcNow - DateTime.UnixEpoch).Ticks * 100) - status.Changed) >= SettleNanoseconds;
 
     private StaticFile Prepare(

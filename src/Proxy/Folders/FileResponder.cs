@@ -91,10 +91,16 @@ internal sealed class FileResponder(EventLoop loop)
         var writer = new HeadWriter(loop.Memory.HeadBuffer);
         var part = ContentResponder.WriteHead(ref writer, ReadConditions(request), file.Head, file.Status.Length, needsExactDate: true);
         writer.Add("\r\n"u8);
+        Send(request, writer.Written, file, part);
+        return ContentResponder.SetSource(request, file, part);
+    }
+
+    private StageResult Send(RequestContext request, ReadOnlySpan<byte> head, StaticFile file, (long Start, long End) part)
+    {
         if (file.Body is { } body)
-            return _content.Respond(request, writer.Written, body, part);
+            return _content.Respond(request, head, body, part);
         if (part.Start < part.End)
             request.ContentSource = new FileTransfer(loop, request, file.Open!, part);
-        return request.Respond(writer.Written, kind: LocalResponseKind.AsServer);
+        return request.Respond(head, kind: LocalResponseKind.AsServer);
     }
 }

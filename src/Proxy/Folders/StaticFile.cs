@@ -10,7 +10,7 @@ namespace HaActors.Proxy.Folders;
 /// <summary>The result of one lookup, prepared for responses. Shared by all loops; the next lookup replaces it.</summary>
 /// <param name="checkedAt">The loop time at which the lookup began.</param>
 /// <param name="scriptRoot">See <see cref="FoundFile.ScriptRoot"/>.</param>
-internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checkedAt, byte[]? scriptRoot = null)
+internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checkedAt, byte[]? scriptRoot = null) : IStoredContent
 {
     // The objects, the strings and the table entry around the bytes.
     private const int Bookkeeping = 640;
@@ -48,6 +48,8 @@ internal sealed class StaticFile(FileLookup lookup, FileMatch match, long checke
     public FileCodings Siblings { get; init; }
 
     public FileStatus Status { get; init; }
+
+    long IStoredContent.Length => Status.Length;
 
     /// <summary>See <see cref="ContentResponder.WriteHead"/>. Empty if there is no file.</summary>
     public byte[] Head { get; init; } = [];

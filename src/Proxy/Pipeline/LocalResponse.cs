@@ -33,6 +33,9 @@ internal readonly record struct LocalResponse(LocalResponseKind Kind, int Status
     /// <summary>A body that follows the message. It may be larger than a buffer, and must not change until the request ends.</summary>
     public ReadOnlyMemory<byte> Content { get; init; }
 
+    /// <summary>Set if the body is the whole of this content.</summary>
+    public IStoredContent? Source { get; init; }
+
     /// <summary>The limit that caused the response, if any.</summary>
     public LimitDecision Limit { get; init; }
 

@@ -1,29 +1,48 @@
 using HaActors.Net.Model;
 using HaActors.Proxy.Compressors;
+using HaActors.Proxy.Content;
+using HaActors.Proxy.Copies;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Stages;
 
-/// <summary>Adds a <see cref="BodyEncoder"/> to each response that may be compressed.</summary>
+/// <summary>Gives each response that may be compressed a stored copy of its body, or else a <see cref="BodyEncoder"/>.</summary>
 internal sealed class CompressionStage : RequestStage
 {
     private const int EncoderSize = 128;
 
     private readonly LoopPool<BodyEncoder> _encoders;
+    private readonly EventLoop _loop;
+    private readonly CopyStore _copies;
+    private readonly ContentResponder _content;
 
-    public CompressionStage(EventLoop loop, SharedCompressors compressors)
-        : base("compression") => _encoders = new(loop, EncoderSize, () => new BodyEncoder(compressors, _encoders!.Return));
+    public CompressionStage(EventLoop loop, SharedCompressors compressors, CopyStore copies)
+        : base("compression")
+    {
+        _encoders = new(loop, EncoderSize, () => new BodyEncoder(compressors, _encoders!.Return));
+        _loop = loop;
+        _copies = copies;
+        _content = new ContentResponder(loop);
+    }
 
     public override void OnResponse(RequestContext request, ref ResponseEditor response)
     {
         var rules = request.FindRules(keys => keys.SetsCompression);
         if ((rules?.Compression ?? request.Http.Compression) is not { } compression || request.Head.IsHttp10)
             return;
-        var coding = compression.Negotiate(request.Head, request.Bytes);
+        var coding = compression.Negotiate(request.Head, request.Bytes, out var codingOfCopy);
         var added = response.Changes is { } changes ? changes.Headers.All : default;
         if (coding == ContentCoding.None || !compression.CanCompress(response.Head, response.Bytes, added))
             return;
+        if (request is { Response.Source: { } source, ResponseFilters.IsEmpty: true }
+            && _copies.Find(source, codingOfCopy, _loop.Now) is { } copy)
+        {
+            Compression.WriteHeaders(ref response.Writer, codingOfCopy, response.Head, response.Bytes);
+            _content.ReplaceBody(request, ref response, copy);
+            return;
+        }
+
         Compression.WriteHeaders(ref response.Writer, coding, response.Head, response.Bytes);
         var encoder = _encoders.Rent();
         encoder.Begin(coding);

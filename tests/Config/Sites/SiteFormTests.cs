@@ -54,6 +54,15 @@ public sealed class SiteFormTests
         Assert.Equal(["a", "b"], Read(text).Frontends[1].Tls!.Certificates.Select(each => Path.GetFileName(each.KeyFile)));
     }
 
+    [Theory]
+    [InlineData("compress = on", true)]
+    [InlineData("compress = on, backend.compression.type = [text/]", true)]
+    [InlineData("compress = on, backend.compression.algo = [gzip, br]", false)]
+    [InlineData("backend.compression.algo = [gzip, br]", false)]
+    public void Stored_copies_prefer_brotli_unless_the_operator_has_chosen(string keys, bool prefersBrotli) => Assert.All(
+        Read($$"""ha.sites."*" { to = "a:80", {{keys}}, paths."/x".timeout = 5m }""").Backends.Take(2),
+        backend => Assert.Equal(prefersBrotli, backend.Http.Compression.PreferredForCopies == ContentCoding.Brotli));
+
     [Fact]
     public void Only_sites_get_the_defaults_of_web_servers()
     {

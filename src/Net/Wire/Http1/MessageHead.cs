@@ -176,6 +176,13 @@ internal abstract class MessageHead(bool isResponse)
         }
     }
 
+    /// <summary>Sets the length of a body that replaces the received one. The caller writes the new Content-Length.</summary>
+    public void ReplaceLength(long length)
+    {
+        DropFields(FieldName.ContentLength);
+        ContentLength = length;
+    }
+
     private HeadError ReadConnectionHeader(ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> list, ref int options, ref bool closes)
     {
         while (HeadSyntax.TryReadElement(ref list, out var option))
