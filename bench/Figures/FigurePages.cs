@@ -31,6 +31,8 @@ internal sealed class FigurePages(string[] sections)
         Replace(Readme, SummaryBlock, Markdown.Table(["", run.Setup.Release, "keepalived and HAProxy", "nginx"], rows));
     }
 
+    public static void WriteSection(string section, string text) => Replace(Page, section, text);
+
     private static void Replace(string file, string block, string text)
     {
         var (before, after) = ReadAround(file, block);

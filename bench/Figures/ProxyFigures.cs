@@ -24,14 +24,8 @@ internal static class ProxyFigures
 
     public static SectionResult Measure(string programs)
     {
-        var scenarios =
-            Array.ConvertAll(Selection, row => Scenario.All.Single(each => each.Name == row.Scenario) with { HasRelay = false });
-        var bench = new ProxyBench(programs, new ProxyBenchOptions(Rounds: 5, Seconds: 1));
-        List<Comparison> results = [];
-        Workspace.Run(programs, workspace => results.AddRange(bench.CompareAll(workspace, new LoadGenerator(workspace), scenarios)));
-        var costs = Markdown.Table(
-            ["CPU time per request", .. Titles, "ratio", "range of the rounds"],
-            Selection.Zip(results, string[] (row, result) => [row.Label, .. FormatCosts(result), .. FormatRatios(result)]));
+        var results = Compare(programs, Selection.Select(row => row.Scenario));
+        var costs = FormatCostTable(Selection.Select(row => row.Label), results);
         var calls = Markdown.Table(
             ["system calls per request", .. Titles],
             Selection.Zip(results, string[] (row, result) => [row.Label, .. FormatCalls(result)]));
@@ -40,6 +34,19 @@ internal static class ProxyFigures
             (row, cells) => row.SummaryLabel is { } label ? new SummaryRow(label, cells[0], cells[1], cells[2]) : null);
         return new SectionResult($"{costs}\n\n{calls}", [.. summary.OfType<SummaryRow>()]);
     }
+
+    public static List<Comparison> Compare(string programs, IEnumerable<string> names)
+    {
+        Scenario[] scenarios = [.. names.Select(name => Scenario.All.Single(each => each.Name == name) with { HasRelay = false })];
+        var bench = new ProxyBench(programs, new ProxyBenchOptions(Rounds: 5, Seconds: 1));
+        List<Comparison> results = [];
+        Workspace.Run(programs, workspace => results.AddRange(bench.CompareAll(workspace, new LoadGenerator(workspace), scenarios)));
+        return results;
+    }
+
+    public static string FormatCostTable(IEnumerable<string> labels, List<Comparison> results) => Markdown.Table(
+        ["CPU time per request", .. Titles, "ratio", "range of the rounds"],
+        labels.Zip(results, string[] (label, result) => [label, .. FormatCosts(result), .. FormatRatios(result)]));
 
     private static string[] FormatCosts(Comparison result) =>
         Array.ConvertAll(Columns, name => Markdown.Number(result.Mean(name, run => run.Cost), "µs"));

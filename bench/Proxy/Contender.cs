@@ -45,14 +45,16 @@ internal sealed class Contender : IDisposable
 
     /// <summary>Like <see cref="StartHaActors"/>, for the earlier version. Returns null if none takes part.</summary>
     public static Contender? StartEarlier(Workspace workspace, int cores) => workspace.EarlierCluster is { } cluster
-        ? StartNodes(workspace, cluster, BenchNetwork.EarlierVip, cores, AllServicesBut(Service.Php, Service.PhpUnix))
+        ? StartNodes(
+            workspace, cluster, BenchNetwork.EarlierVip, cores,
+            AllServicesBut(Service.Php, Service.PhpUnix, Service.CompressedFiles, Service.List))
         : null;
 
     public static Contender StartHaProxy(Workspace workspace, int cores = 1)
     {
         var first = NextPeerEndpoint();
         var file = workspace.WriteFile("haproxy.cfg", new ContenderConfigs(workspace, first, cores).HaProxy);
-        var services = AllServicesBut(Service.Files, Service.Php, Service.PhpUnix);
+        var services = AllServicesBut(Service.Files, Service.CompressedFiles, Service.Php, Service.PhpUnix);
         return StartPeer(workspace, HaProxyName, first, cores, services, "haproxy", "-db", "-f", file);
     }
 
@@ -60,7 +62,8 @@ internal sealed class Contender : IDisposable
     {
         var first = NextPeerEndpoint();
         var file = workspace.WriteFile("nginx.conf", new ContenderConfigs(workspace, first, 1).Nginx);
-        return StartPeer(workspace, NginxName, first, 1, AllServicesBut(Service.Limited), "nginx", "-p", workspace.Folder, "-c", file);
+        var services = AllServicesBut(Service.Limited, Service.List);
+        return StartPeer(workspace, NginxName, first, 1, services, "nginx", "-p", workspace.Folder, "-c", file);
     }
 
     /// <summary>

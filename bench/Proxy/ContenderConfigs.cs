@@ -69,6 +69,7 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
           }
         }
         {{(cluster == workspace.EarlierCluster ? "" : NodePhp)}}
+        {{(cluster == workspace.EarlierCluster ? "" : NodeEveryday)}}
 
         """;
 
@@ -128,6 +129,10 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
             stick-table type ip size 64k expire 10s store http_req_rate(10s)
             http-request track-sc0 src
             http-request deny deny_status 429 if { sc_http_req_rate(0) gt {{UnreachableLimit}} }
+        {{FormatHaProxyServers()}}
+        listen list
+            bind {{AddressOf(Service.List)}}
+            http-request deny if { hdr_reg(User-Agent) -i -f {{workspace.BotList}} }
         {{FormatHaProxyServers()}}
         listen site
             bind {{AddressOf(Service.Site)}} ssl crt {{workspace.Certificate}} alpn h2,http/1.1
@@ -199,6 +204,10 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
                 location / { proxy_buffering on; proxy_cache pages; proxy_pass http://web; }
             }
             server { listen {{AddressOf(Service.Files)}}; {{NginxFiles}} root {{workspace.Files}}; }
+            server {
+                listen {{AddressOf(Service.CompressedFiles)}}; sendfile on; tcp_nopush on; root {{workspace.Files}};
+                types { text/javascript js; } gzip on; gzip_types text/javascript;
+            }
             server { listen {{AddressOf(Service.Php)}}; {{FormatNginxPhp(PhpOrigin.TcpAddress)}} }
             server { listen {{AddressOf(Service.PhpUnix)}}; {{FormatNginxPhp($"unix:{PhpOrigin.SocketOf(workspace)}")}} }
             server { listen {{AddressOf(Service.HttpClose)}}; location / { proxy_pass http://close; } }
@@ -234,6 +243,18 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
           php { root = "{{workspace.Files}}", {{NodeScript}}, servers = "{{PhpOrigin.TcpAddress}}" }
           php-unix { root = "{{workspace.Files}}", {{NodeScript}}, servers = "unix:{{PhpOrigin.SocketOf(workspace)}}" }
         }
+        """;
+
+    /// <summary>Not for an earlier version, in which the list would take 100 MB for each thread.</summary>
+    private string NodeEveryday => $$"""
+        ha.frontends {
+          compressed { bind = "{{AddressOf(Service.CompressedFiles)}}", {{NodeHttp}}, backend = compressed }
+          list {
+            bind = "{{AddressOf(Service.List)}}", {{NodeHttp}}, backend = web
+            rules = ["deny if { hdr-reg(User-Agent) -i -f {{workspace.BotList}} }"]
+          }
+        }
+        ha.backends.compressed { root = "{{workspace.Files}}", compression { algo = [br, gzip], type = [text/] } }
         """;
 
     private static string NodeHttp => "forwarded-for = true, forwarded-proto = false, timeout-http-keep-alive = 120s";

@@ -41,6 +41,12 @@ internal enum Service
 
     /// <summary>FastCGI over a Unix socket.</summary>
     PhpUnix,
+
+    /// <summary>Serves a folder with compression.</summary>
+    CompressedFiles,
+
+    /// <summary>Tests User-Agent against a list of regular expressions.</summary>
+    List,
 }
 
 /// <summary>The benchmark's servers. The ports are fixed, because the benchmark has its own network.</summary>

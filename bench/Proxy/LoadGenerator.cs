@@ -12,9 +12,9 @@ internal sealed partial class LoadGenerator(Workspace workspace)
     public const string SystemCallEvent = "raw_syscalls:sys_enter";
 
     private const string VaryingUrls = """
-        local number = 0
+        local number = FIRST
         function request()
-          number = number + 1
+          number = (number + 1) % URL_COUNT
           return wrk.format(nil, wrk.path .. number)
         end
         """;
@@ -98,9 +98,11 @@ internal sealed partial class LoadGenerator(Workspace workspace)
     private long RunWrk(Scenario scenario, string url, int seconds, string[] wrapper)
     {
         string[] close = scenario.Reconnects ? ["-H", "Connection: close"] : [];
-        string[] script = scenario.VariesUrl ? ["-s", workspace.WriteFile("urls.lua", VaryingUrls)] : [];
+        var urlCount = scenario.Path == EverydayContent.ManyFiles ? EverydayContent.FileCount : int.MaxValue;
+        var lua = $"URL_COUNT = {urlCount}\nFIRST = {Random.Shared.Next(urlCount)}\n{VaryingUrls}";
+        string[] script = scenario.VariesUrl ? ["-s", workspace.WriteFile("urls.lua", lua)] : [];
         string[] options = ["-t1", $"-c{scenario.Connections}", $"-d{seconds}s", "--timeout=10s", .. close, .. script];
-        var report = RunAndReadOutput([.. wrapper, "wrk", .. options, url]);
+        var report = RunAndReadOutput([.. wrapper, "wrk", .. options, .. HeaderArguments(scenario), url]);
         // wrk prints its error counters only if there were errors, so a report without them means success.
         return WrkLineRegex().Match(report) is { Success: true } match && !report.Contains("Socket errors") && !report.Contains("Non-2xx")
             ? ParseNumber(match.Groups[1].Value)

@@ -63,6 +63,8 @@ internal sealed class ProxyBench(string programs, ProxyBenchOptions options)
     /// <param name="scenarios">They must have the same number of cores.</param>
     public IEnumerable<Comparison> CompareAll(Workspace workspace, LoadGenerator load, Scenario[] scenarios)
     {
+        foreach (var scenario in scenarios)
+            EverydayContent.Prepare(scenario, workspace.Files);
         var cores = scenarios[0].Cores;
         using var haproxy = Contender.StartHaProxy(workspace, cores);
         using var nginx = cores == 1 ? Contender.StartNginx(workspace) : null;

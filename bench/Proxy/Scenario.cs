@@ -42,6 +42,9 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
         new("file 1 kB", Service.Files, "/1k") { Target = 1 },
         new("file 100 kB", Service.Files, "/100k") { Target = 1 },
         new("file 1 MB", Service.Files, Megabyte) { Target = 1 },
+        new("many files", Service.CompressedFiles, EverydayContent.ManyFiles) { VariesUrl = true, Target = 3 },
+        new("compressed file", Service.CompressedFiles, EverydayContent.Script) { Target = 0.2 },
+        new("long list", Service.List) { Target = 1 },
         new("2 cores: tcp keep-alive", Service.Tcp) { Cores = 2, IsOptional = true, Target = 1 },
         new("2 cores: http 100 B", Service.Http) { Cores = 2, IsOptional = true },
         new("2 cores: http client close", Service.Http) { Reconnects = true, Cores = 2, IsOptional = true, Target = 1 },
@@ -76,7 +79,7 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
     public string CongestionControl { get; init; } = BenchNetwork.DefaultCongestionControl;
 
     /// <summary>Slow requests use fewer connections, because the unfinished requests at the end of a run are not counted.</summary>
-    public int Connections => Path == Megabyte || Streams > 0 || (UsesTls && Reconnects) ? 16 : 64;
+    public int Connections => Path is Megabyte or EverydayContent.Script || Streams > 0 || (UsesTls && Reconnects) ? 16 : 64;
 
     /// <summary>
     /// The design target: the highest allowed ratio of HaActors' CPU time to that of HAProxy or nginx, whichever uses less.
@@ -84,9 +87,9 @@ internal sealed record Scenario(string Name, Service Service, string Path = "/10
     public double? Target { get; init; } = 0.75;
 
     /// <summary>
-    /// The request headers besides Host: typical browser headers for the "site" scenario, and none for the other scenarios.
+    /// The request headers besides Host: typical browser headers where the proxy reads them, and none for the other scenarios.
     /// </summary>
-    public string[] Headers => Service != Service.Site
+    public string[] Headers => Service is not (Service.Site or Service.CompressedFiles or Service.List)
         ? []
         :
         [

@@ -51,6 +51,7 @@ internal sealed class Workspace : IDisposable
         Files = Directory.CreateDirectory(Path.Combine(Folder, "files")).FullName;
         foreach (var (name, size) in new[] { ("1k", 1000), ("10k", 10_000), ("100k", 100_000), ("1m", 1_000_000) })
             File.WriteAllBytes(Path.Combine(Files, name), new byte[size]);
+        BotList = WriteFile("bots", EverydayContent.List);
         Node = Path.Combine(programs, "haactors");
         Environment.SetEnvironmentVariable("OPENSSL_CONF", WriteFile("openssl.cnf", OpenSslConfig));
         using var authority = new TestCa();
@@ -65,6 +66,8 @@ internal sealed class Workspace : IDisposable
 
     /// <summary>The folder with the response bodies.</summary>
     public string Files { get; }
+
+    public string BotList { get; }
 
     public LabCluster Cluster { get; }
 

@@ -21,16 +21,18 @@ internal static class ShopSite
     public static void CreateNetwork() =>
         LabNetwork.Create(new Dictionary<string, string> { [VisitorHost] = "10.77.0.1/24", [ProxyHost] = $"{NodeAddress}/24" });
 
-    public static void Start(string programs)
+    /// <param name="compresses">True to let HaActors and nginx cache and compress.</param>
+    public static void Start(string programs, bool compresses)
     {
         ShopPages.WriteTo(PathOf("www"));
         Shell.Run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", $"/CN={Name}",
             "-addext", $"subjectAltName=DNS:{Name}", "-keyout", Certificate, "-out", Certificate);
         StartLink();
-        StartPeers();
+        StartPeers(compresses);
         StartProgram("wordpress", WordPress.Command);
         using var cluster = new LabCluster([new LabNode(ProxyHost, NodeAddress, programs)]);
-        cluster.Start($$"""ha.sites."{{Name}}" { to = "{{Origin}}", certificate = "{{Certificate}}", http3 = on }""");
+        var options = compresses ? "compress = on, cache { }" : "http3 = on";
+        cluster.Start($$"""ha.sites."{{Name}}" { to = "{{Origin}}", certificate = "{{Certificate}}", {{options}} }""");
         foreach (var port in new[] { NodePort, NginxPort, HaproxyPort, CaddyPort })
         {
             Run(VisitorHost, "curl", "-fksS", "--noproxy", "*", "--retry", "200", "--retry-delay", "1", "--retry-all-errors",
@@ -64,7 +66,7 @@ internal static class ShopSite
         Run(host, "sysctl", "net.ipv4.tcp_no_metrics_save=1");
     }
 
-    private static void StartPeers()
+    private static void StartPeers(bool compresses)
     {
         // With no-transform, every proxy sends the same bytes.
         StartNginx("origin", $$"""
@@ -72,12 +74,15 @@ internal static class ShopSite
             fastcgi_cache_path {{PathOf("pages")}} keys_zone=pages:1m use_temp_path=off;
             log_format query $args;
             server {
-                listen {{Origin}}; root {{PathOf("www")}}; add_header Cache-Control no-transform;
+                listen {{Origin}}; root {{PathOf("www")}}; add_header Cache-Control {{(compresses ? "max-age=3600" : "no-transform")}};
                 location = /report { access_log {{Reports}} query; return 204; }
                 {{WordPress.Locations}}
             }
             """);
+        var compression = $"proxy_cache_path {PathOf("cache")} keys_zone=cache:1m; proxy_cache cache; "
+            + "gzip on; gzip_types text/css text/javascript application/javascript;";
         StartNginx("nginx", $$"""
+            {{(compresses ? compression : "")}}
             server {
                 listen {{NginxPort}} ssl http2; ssl_protocols TLSv1.3; ssl_certificate {{Certificate}}; ssl_certificate_key {{Certificate}};
                 location / { proxy_pass http://{{Origin}}; }

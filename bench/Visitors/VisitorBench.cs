@@ -47,24 +47,24 @@ internal static class VisitorBench
     ];
 
     /// <param name="visits">Each time is the median of this many visits.</param>
-    public static Dictionary<VisitedProxy, VisitorResult> Measure(string programs, int visits)
+    public static Dictionary<VisitedProxy, VisitorResult> Measure(string programs, int visits) => RunSite(programs, compresses: false, () =>
     {
-        LabNetwork.EnsureRoot();
-        foreach (var (file, package) in Requirements)
-            Tools.EnsureInstalled(file, package);
-        ShopSite.CreateNetwork();
-        try
+        // Loads the browser from the disk, and the node's code for both protocols.
+        Browser.Visit(Ours.Port, ShopPages.Hinted, usesHttp3: false);
+        Browser.Visit(Ours.Port, ShopPages.Hinted, usesHttp3: true);
+        return Proxies.ToDictionary(proxy => proxy, proxy => Measure(proxy, visits));
+    });
+
+    /// <summary>Returns what the WordPress post reports behind proxies that cache and compress.</summary>
+    public static Dictionary<VisitedProxy, Dictionary<string, double>> MeasureCompression(string programs, int visits)
+    {
+        VisitedProxy[] proxies = [Ours with { Name = "HaActors, `compress = on`" }, Nginx with { Name = "nginx, `gzip on`" }];
+        return RunSite(programs, compresses: true, () => proxies.ToDictionary(proxy => proxy, proxy =>
         {
-            ShopSite.Start(programs);
-            // Loads the browser from the disk, and the node's code for both protocols.
-            Browser.Visit(Ours.Port, ShopPages.Hinted, usesHttp3: false);
-            Browser.Visit(Ours.Port, ShopPages.Hinted, usesHttp3: true);
-            return Proxies.ToDictionary(proxy => proxy, proxy => Measure(proxy, visits));
-        }
-        finally
-        {
-            LabNetwork.Remove();
-        }
+            // The first visit fills the cache, and the second has the stored copies made.
+            VisitRepeatedly(proxy, WordPress.Post, visits: 2);
+            return VisitRepeatedly(proxy, WordPress.Post, visits);
+        }));
     }
 
     public static IEnumerable<string> FindMissedTargets(Dictionary<VisitedProxy, VisitorResult> results)
@@ -106,9 +106,29 @@ internal static class VisitorBench
             return new PageTimes(times["usable"], times["photo"], times["loaded"]);
         }
 
-        Dictionary<string, double> Visit(string page) => Enumerable.Range(0, visits)
-            .SelectMany(_ => Browser.Visit(proxy.Port, page, proxy.UsesHttp3))
-            .GroupBy(time => time.Key, time => time.Value)
-            .ToDictionary(times => times.Key, times => times.Order().ElementAt(visits / 2));
+        Dictionary<string, double> Visit(string page) => VisitRepeatedly(proxy, page, visits);
+    }
+
+    /// <summary>Returns the median of each reported value.</summary>
+    private static Dictionary<string, double> VisitRepeatedly(VisitedProxy proxy, string page, int visits) => Enumerable.Range(0, visits)
+        .SelectMany(_ => Browser.Visit(proxy.Port, page, proxy.UsesHttp3))
+        .GroupBy(time => time.Key, time => time.Value)
+        .ToDictionary(times => times.Key, times => times.Order().ElementAt(visits / 2));
+
+    private static T RunSite<T>(string programs, bool compresses, Func<T> measure)
+    {
+        LabNetwork.EnsureRoot();
+        foreach (var (file, package) in Requirements)
+            Tools.EnsureInstalled(file, package);
+        ShopSite.CreateNetwork();
+        try
+        {
+            ShopSite.Start(programs, compresses);
+            return measure();
+        }
+        finally
+        {
+            LabNetwork.Remove();
+        }
     }
 }

@@ -37,7 +37,9 @@ async function measurePost() {
     await sleep(50);
   const start = navigation().connectStart;
   const photo = performance.getEntriesByName(main.currentSrc)[0];
-  await report({ paint: paint.startTime - start, photo: photo.responseEnd - start });
+  const code = performance.getEntriesByType('resource').filter(entry => /\.(css|js)(\?|$)/.test(entry.name));
+  const text = [navigation(), ...code].reduce((bytes, entry) => bytes + entry.encodedBodySize, 0);
+  await report({ paint: paint.startTime - start, photo: photo.responseEnd - start, text });
 }
 
 async function measureClicks() {

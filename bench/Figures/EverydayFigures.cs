@@ -1,0 +1,30 @@
+using HaActors.Bench.Proxy;
+using HaActors.Bench.Visitors;
+
+namespace HaActors.Bench.Figures;
+
+/// <summary>Many files, a long list and compression. The section names its own versions and machine, so it can be measured alone.</summary>
+internal static class EverydayFigures
+{
+    public const string Name = "everyday";
+
+    private static readonly (string Scenario, string Label)[] Selection =
+    [
+        ("many files", $"one of {EverydayContent.FileCount:N0} files of 12 kB"),
+        ("compressed file", "a compressed file of 200 kB"),
+        ("long list", $"{EverydayContent.ListLength} regular expressions for User-Agent"),
+    ];
+
+    public static SectionResult Measure(string programs)
+    {
+        var visits = VisitorBench.MeasureCompression(programs, VisitorBench.DefaultVisits);
+        var page = Markdown.Table(
+            ["WordPress with compression", "HTML, styles and scripts", "first paint", "main photo"],
+            visits.Select(string[] (each) =>
+                [each.Key.Name, $"{each.Value["text"] / 1000:0.0} kB", $"{each.Value["paint"]:N0} ms", $"{each.Value["photo"]:N0} ms"]));
+        var results = ProxyFigures.Compare(programs, Selection.Select(row => row.Scenario));
+        var costs = ProxyFigures.FormatCostTable(Selection.Select(row => row.Label), results);
+        var setup = Setup.Read(programs);
+        return new SectionResult($"{costs}\n\n{page}\n\n{setup.Release} on {setup.Hardware}.\nPeers: {setup.Peers}.", []);
+    }
+}
