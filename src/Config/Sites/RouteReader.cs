@@ -29,6 +29,7 @@ internal sealed partial class RouteReader(
     // The keys that apply to only one kind of target.
     private static readonly (string Key, string Target)[] Options =
     [
+        ("clean-urls", "root"), ("not-found-page", "root"),
         ("health", "to"), ("sticky", "to"), ("cache", "to"), ("timeout", "to"), ("request-headers", "to"), ("index", "root"),
         ("fallback", "root"), ("buffer-requests", "to"), ("link-targets", "root"), ("php-root", "php"), ("php-env", "php"),
         ("php-scripts", "php"), ("buffer-responses", "to"), ("x-accel-buffering", "to"),
@@ -114,7 +115,7 @@ internal sealed partial class RouteReader(
         };
 
     /// <summary>False for a key that needs another kind of target.</summary>
-    public bool Accepts(string key) => RunsPhp || (key is "index" or "link-targets" && HasFolder)
+    public bool Accepts(string key) => RunsPhp || (key is "index" or "link-targets" or "clean-urls" && HasFolder)
         || Options.All(option => option.Key != key || option.Target == Target);
 
     public SiteRoute Read(Section defaults, AccessReader access)
@@ -131,6 +132,10 @@ internal sealed partial class RouteReader(
             backend.Set("root", section.Find("root")).Set("index", section.Find("index")).Set("link-targets", section.Find("link-targets"));
         if (Target == "root")
             backend.Set("fallback", section.Find("fallback"));
+        if (HasFolder)
+            backend.Set("clean-urls", section.Find("clean-urls"));
+        if (Accepts("not-found-page"))
+            backend.Set("not-found-page", section.Find("not-found-page"));
         if (RunsPhp)
             AddPhp(backend);
         if (section.GetBool("compress"))

@@ -14,6 +14,10 @@ internal static partial class StaticFolderReader
         const string fileRule = "must be a file in the root folder, such as index.html, or empty";
         var index = section.GetMatchingText("index", FileOrEmptyPattern(), fileRule);
         var fallback = section.GetMatchingText("fallback", FileOrEmptyPattern(), fileRule);
+        var cleanUrls = section.GetBool("clean-urls");
+        var notFound = section.GetMatchingText("not-found-page", FileOrEmptyPattern(), fileRule.Replace("index", "404"));
+        if (notFound.EndsWith(".php", StringComparison.OrdinalIgnoreCase))
+            section.Reading.Fail(section.Find("not-found-page")!, "must be a static file; to run a script instead, set fallback");
         var user = ScriptUserReader.ReadAccount(section, "file-user") ?? "";
         var precompressed = section.GetBool("precompressed");
         var links = section.GetList("link-targets");
@@ -21,7 +25,8 @@ internal static partial class StaticFolderReader
             section.Reading.Fail(invalid, "must be the absolute path of a folder");
         if (section.GetScalar("root") is not { Text.Length: > 0 } root)
         {
-            var unused = section.FindOwn("index") ?? section.FindOwn("fallback") ?? section.FindOwn("link-targets");
+            var unused = section.FindOwn("index") ?? section.FindOwn("fallback") ?? section.FindOwn("link-targets")
+                ?? section.FindOwn("clean-urls") ?? section.FindOwn("not-found-page");
             if (section.Path != "ha.backend-defaults" && unused is not null)
                 section.Reading.Fail(unused, "needs root, the folder to serve");
             return null;
@@ -29,14 +34,16 @@ internal static partial class StaticFolderReader
 
         var folder = new StaticFolder(
             root.Text, index, fallback, user, precompressed, PhpReader.IsUsedBy(section),
-            string.Join('\n', links.Select(link => link.Text)));
+            string.Join('\n', links.Select(link => link.Text)), cleanUrls, notFound);
         var expectsPhp = folder.RunsPhp || RouteOf(section) is { IsWithinPhpSite: true };
         if (root.Text[0] != '/' || root.Text.Contains('\0'))
             section.Reading.Fail(root, "must be the absolute path of a folder");
         else if ((section.FindOwn("servers") ?? section.FindOwn("discovery")) is not null && !AllowsServers(section))
             section.Reading.Fail(root, "cannot be combined with servers or discovery; use a second backend");
-        else if (!section.Reading.IsOffline && FolderProbe.FindFaultInTime(folder, reportsPhp: !expectsPhp) is { } fault)
+        else if (!section.Reading.IsOffline && FolderProbe.FindFaultInTime(folder, reportsPhp: !expectsPhp, reportsPage: true) is { } fault)
             section.Reading.Warnings.Add($"{root.Path}: {fault}");
+        if (notFound.Length > 0 && fallback.Length > 0 && section.FindOwn("not-found-page") is { } page)
+            section.Reading.Warnings.Add($"{page.Path}: is not sent where fallback = {fallback} applies. To send it, set fallback = \"\"");
         return folder;
     }
 

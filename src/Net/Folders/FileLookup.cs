@@ -20,6 +20,9 @@ internal enum FileMatch : byte
 
     /// <summary>The index.html of a folder that lacks the index script.</summary>
     HtmlIndex = 7,
+
+    /// <summary>PATH.html; see <see cref="StaticFolder.CleanUrls"/>.</summary>
+    Page = 8,
 }
 
 /// <summary>The precompressed siblings of a file. The broker adds these numbers to a <see cref="FileMatch"/>.</summary>
@@ -70,6 +73,8 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     private int ScriptLength =>
         (IsFolder ? $"{Relative}/" : Relative)?.IndexOf(".php/", StringComparison.Ordinal) is >= 0 and var at ? at + ".php".Length : 0;
 
+    private bool MayBePage => Folder.CleanUrls && !IsFolder && Relative is [_, ..];
+
     /// <param name="path">The path of a request, not decoded.</param>
     public static FileLookup ForPath(StaticFolder folder, string path)
     {
@@ -96,11 +101,20 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         // A worker of release 0.4 sends eight.
         if (all.Length == 8)
             all = [.. all, "", ""];
-        if (all is not [var root, var index, var fallback, var relative, var end, var user, var siblings, var coding, var php, var links])
+        if (all.Length == 10)
+            all = [.. all, "", ""];
+        if (all is not
+            [
+                var root, var index, var fallback, var relative, var end, var user, var siblings, var coding, var php, var links,
+                var clean, var notFound,
+            ])
+        {
             return null;
+        }
+
         if (!byte.TryParse(coding, out var wanted) || (relative is not ("" or Hidden) && !relative.Split('/').All(IsPublic)))
             return null;
-        var folder = new StaticFolder(root, index, fallback, user, siblings == "on", php == "on", links);
+        var folder = new StaticFolder(root, index, fallback, user, siblings == "on", php == "on", links, clean == "on", notFound);
         return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted)
         {
             WantsReason = coding[0] == ReasonMark,
@@ -112,6 +126,8 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         [
             Folder.Root, Folder.Index, Folder.Fallback, Relative ?? Hidden, IsFolder ? "/" : "", Folder.User,
             Folder.Precompressed ? "on" : "", $"{ReasonMark}{(int)Coding}", Folder.RunsPhp ? "on" : "", Folder.LinkTargets,
+            // A node that has gone back to release 0.8 accepts only ten fields.
+            .. Folder is { CleanUrls: false, NotFoundPage: "" } ? [] : new[] { Folder.CleanUrls ? "on" : "", Folder.NotFoundPage },
         ]));
 
     /// <summary>Returns the name of the file that a match stands for, relative to the root.</summary>
@@ -121,6 +137,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         FileMatch.Fallback => Folder.Fallback.TrimStart('/'),
         FileMatch.HtmlIndex => Path.Join(Relative, "index.html"),
         FileMatch.ScriptWithPath => Relative![..ScriptLength],
+        FileMatch.Page => $"{Relative}.html",
         _ => Relative!,
     };
 
@@ -134,6 +151,8 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         if (walk.FindRoot(Folder.Root) is not { } root)
             return walk.Error == Errno.AccessDenied ? DescribeFailure(walk) : new FoundFile(FileMatch.Unreadable);
         var found = Folder.RunsPhp && ScriptLength > 0 ? Open(walk, root, FileMatch.ScriptWithPath) : default;
+        if (found.Match == FileMatch.None && MayBePage && walk.Find(root, Relative!) is not { Status.IsRegular: true })
+            found = Open(walk, root, FileMatch.Page);
         if (found.Match == FileMatch.None && Relative is not null)
             found = OpenPath(walk, root, walk.Find(root, Relative));
         if (found.Match == FileMatch.None && Relative is not null && Folder.RunsPhp && PhpFiles.IsScript(Folder.Index))
@@ -164,7 +183,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
             return KnownScripts.Find(this, FileMatch.ScriptWithPath);
         if (PhpFiles.IsScript(Relative))
             return KnownScripts.Find(this, FileMatch.File);
-        return KnownScripts.Find(this, FileMatch.Index) ?? KnownScripts.Find(this, FileMatch.Fallback);
+        return MayBePage ? null : KnownScripts.Find(this, FileMatch.Index) ?? KnownScripts.Find(this, FileMatch.Fallback);
     }
 
     private bool IsScript(string name) => Folder.RunsPhp && PhpFiles.IsScript(name);

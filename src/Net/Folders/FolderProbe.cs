@@ -13,11 +13,13 @@ public static class FolderProbe
 
     /// <summary>Like <see cref="FindFault"/>, but waits only briefly. Probes nothing while an earlier probe still hangs.</summary>
     /// <param name="reportsPhp">True to report PHP files too.</param>
-    public static string? FindFaultInTime(StaticFolder folder, bool reportsPhp = false)
+    /// <param name="reportsPage">True to report a missing <see cref="StaticFolder.NotFoundPage"/> too.</param>
+    public static string? FindFaultInTime(StaticFolder folder, bool reportsPhp = false, bool reportsPage = false)
     {
         if (!Volatile.Read(ref _overdue).IsCompleted)
             return null;
-        var probe = DiskThreads.RunAsync(() => FindFault(folder) ?? (reportsPhp ? DescribePhp(folder) : null));
+        var probe = DiskThreads.RunAsync(() =>
+            FindFault(folder) ?? (reportsPhp ? DescribePhp(folder) : null) ?? (reportsPage ? DescribeNotFoundPage(folder) : null));
         if (probe.Wait(Timeout))
             return probe.Result;
         Volatile.Write(ref _overdue, probe);
@@ -48,6 +50,17 @@ public static class FolderProbe
         return null;
     }
 
+    private static string? DescribeNotFoundPage(StaticFolder folder)
+    {
+        if (folder.NotFoundPage.Length == 0)
+            return null;
+        var found = FileLookup.ForPath(folder, folder.NotFoundPage).Open();
+        found.File?.Dispose();
+        return found.Match == FileMatch.File
+            ? null
+            : $"the not-found-page {folder.NotFoundPage} is not a readable file in {folder.Root}, so missing files get the error page";
+    }
+
     private static string? DescribePhp(StaticFolder folder) => PhpFiles.FindAny(folder.Root) is { } file
         ? $"the folder has PHP files, such as {PrintableText.From(file)}, which are never served as files. "
             + "To run them, give the site php = \"unix:/run/php/php-fpm.sock\""
@@ -56,6 +69,8 @@ public static class FolderProbe
     // The names on the path come from the owner of the folder.
     private static string Describe(StaticFolder folder, PathWalk walk) => walk.Error switch
     {
+        Errno.NotAFolder when File.Exists(folder.Root) =>
+            $"{folder.Root} is a file, so requests get 503. Give its folder as root, and its name as index",
         Errno.NoEntry or Errno.NotAFolder => $"there is no folder {folder.Root} on this machine, so requests get 503",
         Errno.AccessDenied => $"the folder {folder.Root} cannot be read, so requests get 403: {PrintableText.From(walk.Denial)}. "
             + "Change the permissions or file-user",

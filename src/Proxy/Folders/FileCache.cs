@@ -43,7 +43,7 @@ internal sealed class FileCache
     /// <summary>True if another <see cref="OpenFile"/> may be stored. Concurrent callers may each add one.</summary>
     public bool CanKeepOpen => Volatile.Read(ref _openFiles) < Room.Budget.OpenFiles;
 
-    public ServedFolder GetFolder(StaticFolder settings) => _folders.GetValue(settings, static _ => new ServedFolder());
+    public ServedFolder GetFolder(StaticFolder settings) => _folders.GetValue(settings, static each => new ServedFolder(each));
 
     /// <param name="key">See <see cref="ServedFolder.WriteKey"/>.</param>
     public StaticFile? Find(ReadOnlySpan<byte> key) => _filesBySpan.TryGetValue(key, out var file) ? file : null;

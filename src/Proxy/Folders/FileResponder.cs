@@ -44,6 +44,7 @@ internal sealed class FileResponder(EventLoop loop)
     {
         null or FileMatch.Unreadable or FileMatch.None or FileMatch.Forbidden when request.BackendRules!.FallsBackToServers =>
             StageResult.Continue,
+        FileMatch.File when request.IsFileMissing => SendAsNotFound(request, file),
         null or FileMatch.Unreadable => Fail(request),
         FileMatch.None => SendErrorPage(request, 404),
         FileMatch.Forbidden => SendErrorPage(request, 403),
@@ -93,6 +94,23 @@ internal sealed class FileResponder(EventLoop loop)
         writer.Add("\r\n"u8);
         Send(request, writer.Written, file, part);
         return ContentResponder.SetSource(request, file, part);
+    }
+
+    /// <summary>Leaves out the validators and ranges, because the page is not the requested resource.</summary>
+    private StageResult SendAsNotFound(RequestContext request, StaticFile page)
+    {
+        var writer = new HeadWriter(loop.Memory.HeadBuffer);
+        writer.Add("HTTP/1.1 404 Not Found\r\n"u8);
+        foreach (var line in new HeaderLines(page.Head.AsSpan(page.Head.IndexOf((byte)'\n') + 1)))
+        {
+            if (line.StartsWith("content-"u8) || line.Is("vary"u8))
+                writer.Add(line.Text);
+        }
+
+        writer.Add("Content-Length: "u8);
+        writer.Add(page.Status.Length);
+        writer.Add("\r\n\r\n"u8);
+        return Send(request, writer.Written, page, (0, request.Head.Method == RequestMethod.Head ? 0 : page.Status.Length));
     }
 
     private StageResult Send(RequestContext request, ReadOnlySpan<byte> head, StaticFile file, (long Start, long End) part)

@@ -1,10 +1,12 @@
+using System.Text;
 using HaActors.Net.Folders;
+using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
 
 namespace HaActors.Proxy.Folders;
 
 /// <summary>The state of one configured folder. Shared by all loops.</summary>
-internal sealed class ServedFolder
+internal sealed class ServedFolder(StaticFolder settings)
 {
     private const int MaxBacklog = 4096;
 
@@ -13,6 +15,9 @@ internal sealed class ServedFolder
     private readonly long _number = Interlocked.Increment(ref _count);
 
     public DiskQueue Queue { get; } = new(MaxBacklog);
+
+    /// <summary>The path of a request for <see cref="StaticFolder.NotFoundPage"/>.</summary>
+    public byte[] NotFoundPath { get; } = Encoding.UTF8.GetBytes($"/{settings.NotFoundPage.TrimStart('/')}");
 
     /// <summary>Writes the key of a file in the <see cref="FileCache"/>.</summary>
     /// <param name="path">The path of the request, not decoded.</param>

@@ -77,6 +77,12 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>Null unless the request is for a FastCGI server.</summary>
     public PhpScript? Script { get; set; }
 
+    /// <summary>True once the requested file has proved missing, so that the folder's <c>not-found-page</c> takes its place.</summary>
+    public bool IsFileMissing { get; set; }
+
+    /// <summary>The own path of a page that was requested without .html, and how many sets of rules it has passed under it.</summary>
+    public (byte[]? Path, int PassedSets) Page { get; set; }
+
     public string? BackendName => Backend?.Name;
 
     public string? ServerName { get; set; }
@@ -352,6 +358,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         Site = null;
         SiteHeaders = null;
         Script = null;
+        IsFileMissing = false;
+        Page = default;
         Backend = SubrequestBackend = null;
         BackendRules = null;
         User = null;

@@ -13,7 +13,12 @@ namespace HaActors.Proxy.Rules;
 /// <param name="seesChanges">See <see cref="RuleSet"/>.</param>
 internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment, bool seesChanges)
 {
+    private readonly HttpRuleSettings _settings = settings;
+
     public RuleSet Rules { get; } = new(RouteRules.ForRequests(settings), environment, seesChanges);
+
+    /// <summary>Only a folder with clean URLs needs these.</summary>
+    public PageRules PageRules => field ??= PageRules.Select(_settings, Rules);
 
     public RuleSet ResponseRules { get; } = new(settings.ResponseRules, environment, seesChanges);
 

@@ -36,6 +36,9 @@ internal sealed class RuleSet
     public RuleSet Where(Func<int, bool> isKept) =>
         _rules.Where((_, i) => isKept(i)).ToArray() is [_, ..] kept ? new(kept, _seesChanges) : Empty;
 
+    /// <summary>Returns the same rules, with conditions that see the changes of a message.</summary>
+    public RuleSet SeeingChanges() => new(_rules, seesChanges: true);
+
     /// <summary>Returns the changes that conditions and templates may see, or null.</summary>
     public MessageChanges? VisibleChanges(MessageChanges changes) => _seesChanges ? changes : null;
 

@@ -33,7 +33,7 @@ internal static class StageList
             guards,
             new PathRuleStage(backendRules),
             new SiteHeaderStage(),
-            new StaticFolderStage(loop, files, guards),
+            new StaticFolderStage(loop, files, guards, new PageGuard(backendRules)),
             // After the logins, so that only an admitted client can occupy memory.
             new BufferStage(),
             // Last, so that it serves only what passed all logins, and stores a response before rules and filters change it.

@@ -11,7 +11,8 @@ using HaActors.Proxy.Pipeline;
 namespace HaActors.Proxy.Stages;
 
 /// <summary>Serves the folder of a backend with <c>root</c>. A file that is in memory is served without allocating or locking.</summary>
-internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, GuardStage guards) : RequestStage("static-folder")
+internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, GuardStage guards, PageGuard pages)
+    : RequestStage("static-folder")
 {
     // The fetch's own timer resumes the request first.
     private static readonly TimeSpan Timeout = 2 * DiskQueue.Deadline;
@@ -27,6 +28,8 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
         // A request that has waited for the login of its file finishes that, and then looks the file up again.
         if (guards.OnRequest(request) is var result and not StageResult.Continue)
             return result;
+        if (pages.Continue(request) is var guarded and not StageResult.Continue)
+            return guarded;
         if (folder.RunsPhp)
             return SelectScriptOrFile(request, folder);
         var isRead = FileResponder.IsRead(request);
@@ -72,6 +75,8 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
     private StageResult Serve(RequestContext request, StaticFolder settings, ReadOnlySpan<byte> path)
     {
         var folder = loader.Cache.GetFolder(settings);
+        if (request.IsFileMissing)
+            path = folder.NotFoundPath;
         var key = folder.WriteKey(loop.Memory.HeadBuffer, path);
         if (key.IsEmpty)
             return request.BackendRules!.FallsBackToServers ? StageResult.Continue : _responder.SendErrorPage(request, 404);
@@ -123,9 +128,17 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
     private StageResult Respond(RequestContext request, StaticFile? file)
     {
         request.Refusal = file?.Refusal;
+        var rules = request.BackendRules!;
+        if (request.IsFileMissing && file?.Match != FileMatch.File)
+            return _responder.SendErrorPage(request, 404);
+        if (file?.Match == FileMatch.None && rules is { Folder.NotFoundPage: not "", FallsBackToServers: false })
+        {
+            request.IsFileMissing = true;
+            return Serve(request, rules.Folder, path: default);
+        }
+
         if (file?.OwnPath is not { } own)
             return _responder.Respond(request, file);
-        var rules = request.BackendRules!;
         if (request is { Site: { } site, Paths.Selected: not null })
         {
             var path = new HeadWriter(loop.Memory.HeadBuffer[..(loop.Memory.BufferSize - 1)]);
@@ -140,6 +153,8 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
                 return _responder.RefuseScript(request, new Refusal(RefusalKind.Script, refusal));
         }
 
+        if (file.Match == FileMatch.Page && pages.Begin(request, own) is var guarded and not StageResult.Continue)
+            return guarded;
         if (file.Script is { } script && !rules.Php!.Lists(script.Path))
             return _responder.RefuseScript(request, new Refusal(RefusalKind.Script, $"To run {script.Path}, add it to php-scripts."));
         return _responder.Respond(request, file);
@@ -153,7 +168,9 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
             site.AddFile(path, request.Paths);
         if (file.CodingSuffixLength > 0)
             site.AddFile(path[..^file.CodingSuffixLength], request.Paths);
-        if (file.Match == FileMatch.Fallback || IsRewritten(request, url))
+        if (file.Lookup.Folder.CleanUrls && path[..^file.CodingSuffixLength] is var name && name.EndsWith(".html"u8))
+            site.AddFile(name[..^".html".Length], request.Paths);
+        if (file.Match is FileMatch.Fallback or FileMatch.Page || request.IsFileMissing || IsRewritten(request, url))
             site.GuardFallback(path, request.Paths);
         return LimitStage.OnFile(request) is var limited and not StageResult.Continue ? limited : guards.OnRequest(request);
     }

@@ -22,6 +22,8 @@ internal sealed record KeyGuide(string Page, string Example)
         ["php-env"] = Site("web/php.md", Root, Php, "php-env { APP_ENV = production }"),
         ["php-scripts"] = Site("web/php.md#which-script-runs", Root, Php, "php-scripts = [index.php, api.php]"),
         ["link-targets"] = Site("web/static-files.md", Root, "link-targets = [\"/srv/uploads\"]"),
+        ["clean-urls"] = Site("web/static-files.md#generated-sites", Root, "clean-urls = on"),
+        ["not-found-page"] = Site("web/static-files.md#a-page-for-missing-files", Root, "not-found-page = 404.html"),
         ["backup"] = Site("servers/balancing.md#weights-and-backups", To, "backup = [\"10.0.0.22:8080\"]"),
         ["root"] = Site("web/static-files.md", Root, "fallback = index.html"),
         ["redirect"] = Site("web/sites.md#add-a-site", "redirect = \"https://example.com\""),
