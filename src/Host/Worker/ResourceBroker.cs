@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text;
+using System.Text.Unicode;
 using HaActors.Net.Folders;
+using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Proxy.Broker;
@@ -20,13 +22,17 @@ internal sealed class ResourceBroker : IDisposable
     private const int QueueBytes = 4 << 20;
 
     // Each waiting lookup holds a descriptor. A worker sends only a few at a time.
-    private const int MaxFolderBacklog = 64;
+    private const int MaxFolderBacklog = 128;
+
+    private const int MaxRecentFolders = 256;
 
     private static readonly TimeSpan PauseTimeout = TimeSpan.FromSeconds(2);
 
     private readonly EventFd _wake = new();
     private readonly Dictionary<string, DiskQueue> _folders = [];
     private readonly ImmutableArray<int> _passedOn = CreateQueue();     // the requests that the standby cannot serve
+    private readonly Dictionary<string, RecentFolder> _recent = [];     // by their text in a request
+    private readonly TimeProvider _time;
     private Thread? _thread;
     private int _openFiles;
 
@@ -34,6 +40,7 @@ internal sealed class ResourceBroker : IDisposable
     public ResourceBroker(ImmutableArray<int>? queue, TimeProvider time)
     {
         Queue = queue ?? CreateQueue();
+        _time = time;
         Grants = new GrantTable(time);
     }
 
@@ -88,11 +95,29 @@ internal sealed class ResourceBroker : IDisposable
     private static void Reply(int socket, byte result, SafeHandle? handle, byte[]? text = null) =>
         Reply(socket, result, handle is null ? -1 : (int)handle.DangerousGetHandle(), text);
 
-    private static void ConnectServer(string path, int reply)
+    private static void ConnectServer(ReadOnlySpan<byte> path, int count, int reply)
     {
-        var socket = Sockets.Open(SocketName.FamilyUnix);
-        var isConnected = socket >= 0 && Sockets.ConnectUnix(socket, Encoding.UTF8.GetBytes(path)) == 0;
-        Reply(reply, 0, isConnected ? socket : -1);
+        Span<int> sockets = stackalloc int[count];
+        var connected = 0;
+        for (var i = 0; i < count; i++)
+        {
+            var socket = Sockets.Open(SocketName.FamilyUnix);
+            if (socket >= 0 && Sockets.ConnectUnix(socket, path) == 0)
+                sockets[connected++] = socket;
+            else
+                _ = FileDescriptor.Close(socket);
+        }
+
+        EndReply(reply, UnixSockets.SendMany(reply, [0], sockets[..connected]) > 0);
+        foreach (var socket in sockets[..connected])
+            _ = FileDescriptor.Close(socket);
+    }
+
+    private static void EndReply(int socket, bool isSent)
+    {
+        // Closing alone would not wake a worker that keeps a copy of the socket.
+        if (!isSent)
+            UnixSockets.Shutdown(socket);
         _ = FileDescriptor.Close(socket);
     }
 
@@ -117,19 +142,21 @@ internal sealed class ResourceBroker : IDisposable
         if (reply < 0 || (length > 0 && TryServe((BrokerRequest)buffer[0], buffer.AsSpan(1, length - 1), reply)))
             return;
         var isPassedOn = NodeQueue >= 0 && length > 0 && UnixSockets.Send(NodeQueue, buffer.AsSpan(0, length), reply, waits: false) > 0;
-        // Closing alone would not wake a worker that keeps a copy of the socket.
-        if (!isPassedOn)
-            UnixSockets.Shutdown(reply);
-        _ = FileDescriptor.Close(reply);
+        EndReply(reply, isPassedOn);
     }
 
     private bool TryServe(BrokerRequest kind, ReadOnlySpan<byte> argument, int reply)
     {
         switch (kind)
         {
-            case BrokerRequest.UnixServer when Encoding.UTF8.GetString(argument) is var path && Grants.Allows(path):
-                ConnectServer(path, reply);
+            case BrokerRequest.UnixServer when IsGranted(argument):
+                ConnectServer(argument, 1, reply);
                 return true;
+            case BrokerRequest.UnixServers when argument is [<= BrokerBatch.MaxCount, .. var path] && IsGranted(path):
+                ConnectServer(path, argument[0], reply);
+                return true;
+            case BrokerRequest.StaticFiles:
+                return TryServeFiles(argument, reply);
             case BrokerRequest.StaticFile when FileLookup.Parse(argument, out var knowsCodings) is { } file && Grants.Allows(file.Folder):
                 QueueOnDisk(file.Folder.Root, reply, () => OpenFile(file, knowsCodings, reply));
                 return true;
@@ -145,7 +172,30 @@ internal sealed class ResourceBroker : IDisposable
         }
     }
 
+    private bool IsGranted(ReadOnlySpan<byte> socket) => Utf8.IsValid(socket) && Grants.Allows(Encoding.UTF8.GetString(socket));
+
+    private bool TryServeFiles(ReadOnlySpan<byte> request, int reply)
+    {
+        var description = LookupMessages.SplitFolder(request, out var rest);
+        var text = Encoding.UTF8.GetString(description);
+        if (!_recent.TryGetValue(text, out var folder) && FileLookup.Parse(description, out _) is { } parsed)
+        {
+            if (_recent.Count == MaxRecentFolders)
+                _recent.Clear();
+            _recent[text] = folder = new RecentFolder(parsed.Folder, new RecentRoot(_time));
+        }
+
+        return folder is not null && Grants.Allows(folder.Settings) && LookupMessages.ReadLookups(folder.Settings, rest) is { } lookups
+            && TryQueueOnDisk(folder.Settings.Root, () => OpenFiles(lookups, folder.Root, reply));
+    }
+
     private void QueueOnDisk(string folder, int reply, Action operation)
+    {
+        if (!TryQueueOnDisk(folder, operation))
+            Reply(reply, (byte)FileMatch.Unreadable, -1);
+    }
+
+    private bool TryQueueOnDisk(string folder, Action operation)
     {
         if (!_folders.TryGetValue(folder, out var queue))
         {
@@ -156,20 +206,24 @@ internal sealed class ResourceBroker : IDisposable
 
         Interlocked.Increment(ref _openFiles);
         if (queue.TryRun(operation))
-            return;
+            return true;
         Interlocked.Decrement(ref _openFiles);
-        Reply(reply, (byte)FileMatch.Unreadable, -1);
+        return false;
     }
 
     private void OpenFile(FileLookup lookup, bool knowsCodings, int reply)
     {
         var found = lookup.Open();
-        var (match, file, siblings) = found;
-        var text = found.ScriptRoot;
-        if (lookup.WantsReason && found.Reason is { } reason)
-            text = [Convert.ToByte(found.IsOutside), .. Encoding.UTF8.GetBytes(reason)];
-        using (file)
-            Reply(reply, (byte)((int)match | (knowsCodings ? (int)siblings : 0)), file, text);
+        using (found.File)
+            Reply(reply, knowsCodings ? found.Code : (byte)found.Match, found.File, lookup.WantsReason ? found.ToText() : found.ScriptRoot);
+        Interlocked.Decrement(ref _openFiles);
+    }
+
+    private void OpenFiles(List<StampedLookup> lookups, RecentRoot root, int reply)
+    {
+        using var results = new LookupReply();
+        results.LookUp(lookups, root, _time);
+        EndReply(reply, results.TrySend(reply));
         Interlocked.Decrement(ref _openFiles);
     }
 
@@ -179,4 +233,6 @@ internal sealed class ResourceBroker : IDisposable
             Reply(reply, 0, file);
         Interlocked.Decrement(ref _openFiles);
     }
+
+    private sealed record RecentFolder(StaticFolder Settings, RecentRoot Root);
 }

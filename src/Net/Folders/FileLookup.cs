@@ -1,53 +1,8 @@
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
-using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Net.Folders;
-
-/// <summary>The result of a <see cref="FileLookup"/>. The broker sends these numbers.</summary>
-internal enum FileMatch : byte
-{
-    None = 0,
-    File = 1,
-    Index = 2,
-    Fallback = 3,
-    Forbidden = 4,
-    Unreadable = 5,
-
-    /// <summary>A script whose name is followed by more of the path.</summary>
-    ScriptWithPath = 6,
-
-    /// <summary>The index.html of a folder that lacks the index script.</summary>
-    HtmlIndex = 7,
-
-    /// <summary>PATH.html; see <see cref="StaticFolder.CleanUrls"/>.</summary>
-    Page = 8,
-}
-
-/// <summary>The precompressed siblings of a file. The broker adds these numbers to a <see cref="FileMatch"/>.</summary>
-[Flags]
-internal enum FileCodings : byte
-{
-    None = 0,
-    Brotli = 0x10,
-    Gzip = 0x20,
-    All = Brotli | Gzip,
-}
-
-/// <param name="File">Null unless the match is a file. The receiver disposes of it.</param>
-/// <param name="Siblings">The codings in which the file also exists.</param>
-internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File = null, FileCodings Siblings = FileCodings.None)
-{
-    /// <summary>The real path of the root if the match is a script, which is never opened. Otherwise null.</summary>
-    public byte[]? ScriptRoot { get; init; }
-
-    /// <summary>For <see cref="FileMatch.Forbidden"/>: why, and what would allow it. The folder's owner chose the names in it.</summary>
-    public string? Reason { get; init; }
-
-    /// <summary>True if the <see cref="Reason"/> is a link out of the root.</summary>
-    public bool IsOutside { get; init; }
-}
 
 /// <summary>
 /// Opens the file that a path selects in a static folder. Whatever the path, the result is a public file inside the folder that
@@ -58,7 +13,8 @@ internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File 
 /// <param name="Coding">The sibling to open in place of the file, if the result lists it.</param>
 internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool IsFolder, FileCodings Coding = FileCodings.None)
 {
-    private const string Hidden = ".";
+    /// <summary>Stands for a <see cref="Relative"/> of null in a request.</summary>
+    public const string Hidden = ".";
 
     // Marks the coding in the request of a worker that reads a reason. A broker of release 0.5 takes it for the sign of the number.
     private const char ReasonMark = '+';
@@ -78,6 +34,9 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     /// <param name="path">The path of a request, not decoded.</param>
     public static FileLookup ForPath(StaticFolder folder, string path)
     {
+        // The usual path has nothing to decode or to hide.
+        if (path is ['/', ..] && !path.AsSpan().ContainsAny('%', '\0') && !path.Contains("/.") && !path.Contains("//"))
+            return new FileLookup(folder, path.Trim('/'), IsFolder: path[^1] == '/');
         var names = Array.ConvertAll(path.Split('/'), Uri.UnescapeDataString);
         // apt requests /./Packages from a flat repository.
         var segments = Array.FindAll(names, name => name is not ("" or "."));
@@ -112,7 +71,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
             return null;
         }
 
-        if (!byte.TryParse(coding, out var wanted) || (relative is not ("" or Hidden) && !relative.Split('/').All(IsPublic)))
+        if (!byte.TryParse(coding, out var wanted) || !IsValid(relative))
             return null;
         var folder = new StaticFolder(root, index, fallback, user, siblings == "on", php == "on", links, clean == "on", notFound);
         return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted)
@@ -120,6 +79,9 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
             WantsReason = coding[0] == ReasonMark,
         };
     }
+
+    /// <summary>True for a path that a request to the broker may have.</summary>
+    public static bool IsValid(string relative) => relative is "" or Hidden || Array.TrueForAll(relative.Split('/'), IsPublic);
 
     public byte[] ToRequest() => Encoding.UTF8.GetBytes(string.Join(
         '\0',
@@ -143,18 +105,20 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
 
     public FoundFile Open()
     {
-        if (Folder.RunsPhp && FindKnownScript() is { } script)
-            return script;
-        if (FileAccount.Find(Folder.User) is not { } account)
-            return new FoundFile(FileMatch.Unreadable);
-        using var walk = new PathWalk(account, MaySwitch && ThreadRights.CanSwitch);
-        if (walk.FindRoot(Folder.Root) is not { } root)
+        using var visit = new FolderVisit(Folder, MaySwitch);
+        return visit.Open(this);
+    }
+
+    /// <param name="root">Null if the walk has not reached it.</param>
+    public FoundFile Open(PathWalk walk, PathEntry? root)
+    {
+        if (root is null)
             return walk.Error == Errno.AccessDenied ? DescribeFailure(walk) : new FoundFile(FileMatch.Unreadable);
         var found = Folder.RunsPhp && ScriptLength > 0 ? Open(walk, root, FileMatch.ScriptWithPath) : default;
-        if (found.Match == FileMatch.None && MayBePage && walk.Find(root, Relative!) is not { Status.IsRegular: true })
+        if (found.Match == FileMatch.None && MayBePage && walk.FindBelow(root, Relative!) is not { Status.IsRegular: true })
             found = Open(walk, root, FileMatch.Page);
         if (found.Match == FileMatch.None && Relative is not null)
-            found = OpenPath(walk, root, walk.Find(root, Relative));
+            found = OpenPath(walk, root, walk.FindBelow(root, Relative));
         if (found.Match == FileMatch.None && Relative is not null && Folder.RunsPhp && PhpFiles.IsScript(Folder.Index))
             found = Open(walk, root, FileMatch.HtmlIndex);
         return found.Match == FileMatch.None ? Open(walk, root, FileMatch.Fallback) : found;
@@ -174,8 +138,8 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         // A link may lead through a hidden folder, as in a Kubernetes volume, but not to a hidden file.
         !file.Status.IsRegular || !IsPublic(file.Name) || (!IsScript(name) && (IsSource(name) || IsSource(file.Name)));
 
-    // In the order of the walk.
-    private FoundFile? FindKnownScript()
+    /// <summary>Tries the <see cref="KnownScripts"/> in the order of the walk.</summary>
+    public FoundFile? FindKnownScript()
     {
         if (Relative is null)
             return KnownScripts.Find(this, FileMatch.Fallback);
@@ -210,7 +174,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         _ => Open(walk, root, FileMatch.File, entry),
     };
 
-    private FoundFile Open(PathWalk walk, PathEntry root, FileMatch match) => Open(walk, root, match, walk.Find(root, NameOf(match)));
+    private FoundFile Open(PathWalk walk, PathEntry root, FileMatch match) => Open(walk, root, match, walk.FindBelow(root, NameOf(match)));
 
     /// <param name="entry">Null if the walk has failed.</param>
     private FoundFile Open(PathWalk walk, PathEntry root, FileMatch match, PathEntry? entry)
@@ -240,8 +204,9 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         // An older sibling was probably made from an earlier version of the file.
         FoundFile AddSibling(FoundFile known, FileCodings coding, string suffix)
         {
-            if (walk.Find(root, name + suffix) is not { } sibling || IsHidden(name + suffix, sibling) || !IsInside(walk, root, sibling)
-                || sibling.Status.ModifiedSeconds < entry.Status.ModifiedSeconds || walk.OpenRead(sibling) is not { } opened)
+            if (walk.FindBelow(root, name + suffix) is not { } sibling || IsHidden(name + suffix, sibling)
+                || !IsInside(walk, root, sibling) || sibling.Status.ModifiedSeconds < entry.Status.ModifiedSeconds
+                || walk.OpenRead(sibling) is not { } opened)
             {
                 return known;
             }

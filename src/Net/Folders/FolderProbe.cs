@@ -69,9 +69,9 @@ public static class FolderProbe
     // The names on the path come from the owner of the folder.
     private static string Describe(StaticFolder folder, PathWalk walk) => walk.Error switch
     {
-        Errno.NotAFolder when File.Exists(folder.Root) =>
-            $"{folder.Root} is a file, so requests get 503. Give its folder as root, and its name as index",
-        Errno.NoEntry or Errno.NotAFolder => $"there is no folder {folder.Root} on this machine, so requests get 503",
+        Errno.NotAFolder =>
+            $"the path {folder.Root} leads to a file, so requests get 503. Give the file's folder as root, and its name as index",
+        Errno.NoEntry => $"there is no folder {folder.Root} on this machine, so requests get 503",
         Errno.AccessDenied => $"the folder {folder.Root} cannot be read, so requests get 403: {PrintableText.From(walk.Denial)}. "
             + "Change the permissions or file-user",
         _ => $"the folder {folder.Root} cannot be read, so requests get 503: {Marshal.GetPInvokeErrorMessage(walk.Error)}",

@@ -10,10 +10,10 @@ namespace HaActors.Net.Folders;
 /// </summary>
 internal static class KnownScripts
 {
-    // A change of the rights on the way to a script shows after this time.
-    private const long LifetimeMilliseconds = 900;
+    // A change of the rights on the way to a script shows after this time, plus that of RecentRoot.
+    private const long LifetimeMilliseconds = 850;
 
-    private static readonly ConcurrentDictionary<(StaticFolder Folder, string Name), Script> Known = [];
+    private static readonly ConcurrentDictionary<Key, Script> Known = [];
     private static long _clearedAt;
 
     /// <param name="name">The script's path below the root.</param>
@@ -27,7 +27,7 @@ internal static class KnownScripts
             Known.Clear();
         }
 
-        Known[(folder, name)] = new Script(root, script, realRoot, now);
+        Known[new Key(folder, name)] = new Script(root, script, realRoot, now);
     }
 
     /// <summary>Returns null if the lookup needs a walk. May block.</summary>
@@ -35,7 +35,9 @@ internal static class KnownScripts
     {
         var name = lookup.NameOf(match);
         var root = lookup.Folder.Root;
-        if (!Known.TryGetValue((lookup.Folder, name), out var known) || Environment.TickCount64 - known.FoundAt > LifetimeMilliseconds)
+        if (!Known.TryGetValue(new Key(lookup.Folder, name), out var known))
+            return null;
+        if (Environment.TickCount64 - known.FoundAt > LifetimeMilliseconds)
             return null;
         // Only the first name is tried, because a longer path could lead through a link that the account may not follow.
         if (match == FileMatch.Fallback && lookup.Relative is { } path && !PathCalls.IsMissing(Path.Join(root, path.Split('/')[0])))
@@ -43,6 +45,11 @@ internal static class KnownScripts
         return PathCalls.ReadStatus(root) == known.Root && PathCalls.ReadStatus(Path.Join(root, name)) == known.Status
             ? new FoundFile(match) { ScriptRoot = known.RealRoot }
             : null;
+    }
+
+    private sealed record Key(StaticFolder Folder, string Name)
+    {
+        public override int GetHashCode() => Folder.Root.GetHashCode() ^ Name.GetHashCode();
     }
 
     private sealed record Script(FileStatus Root, FileStatus Status, byte[] RealRoot, long FoundAt);

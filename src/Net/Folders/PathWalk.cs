@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Sandbox;
@@ -7,10 +6,10 @@ using Microsoft.Win32.SafeHandles;
 namespace HaActors.Net.Folders;
 
 /// <summary>A file or folder that a <see cref="PathWalk"/> has reached.</summary>
+/// <param name="Handle">A descriptor that the walk closes.</param>
 /// <param name="Parent">The folder that really contains it; null for the root of the file system.</param>
 /// <param name="Owners">The unprivileged owners of the folders and links that have led here.</param>
-internal sealed record PathEntry(
-    SafeFileHandle Handle, FileStatus Status, string Name, PathEntry? Parent, ImmutableArray<FileAccount> Owners)
+internal sealed record PathEntry(int Handle, FileStatus Status, string Name, PathEntry? Parent, FileAccount[] Owners)
 {
     public string Path => Parent is null ? "/" : System.IO.Path.Join(Parent.Path, Name);
 
@@ -30,12 +29,19 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
     private const int WritableByOthers = 0x12, Sticky = 0x200;      // S_IWGRP | S_IWOTH; S_ISVTX
 
     private readonly ThreadRights _rights = new(maySwitch);
-    private readonly List<SafeFileHandle> _handles = [];
+    private readonly List<int> _handles = [];
 
     // The parents of the configured folder that only the node's account controls, such as /root. The operator has chosen that part of
     // the path, so the account need not be able to enter them.
-    private readonly List<FileStatus> _trusted = [];
+    private readonly List<PathEntry> _trusted = [];
     private bool _isTrusted;
+    private bool _isResumed;
+    private int _rootHandles, _rootLinks;
+    private string _lastFolderPath = "";
+    private PathEntry? _lastFolder;
+
+    /// <summary>True if a link was not followed after <see cref="ResumeAt"/>. The results are then not valid.</summary>
+    public bool NeedsWholePath { get; private set; }
 
     /// <summary>The errno of the last call that returned null.</summary>
     public int Error { get; private set; }
@@ -57,15 +63,56 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         _isTrusted = false;
         if (root is null)
             return null;
-        _trusted.RemoveAll(folder => folder.IsSameFile(root.Status));
-        return Step(root, ".");
+        _trusted.RemoveAll(folder => folder.Status.IsSameFile(root.Status));
+        root = Step(root, ".");
+        _rootHandles = _handles.Count;
+        _rootLinks = Links.Count;
+        return root;
+    }
+
+    /// <summary>
+    /// Takes the place of <see cref="FindRoot"/> if the path still leads to the unchanged folder that an earlier walk has found. Its
+    /// parents are not open, so the walk follows no link.
+    /// </summary>
+    public PathEntry? ResumeAt(string path, PathEntry root)
+    {
+        var handle = PathCalls.LocateFolder(path);
+        if (handle < 0)
+            return null;
+        _handles.Add(handle);
+        _rootHandles = _handles.Count;
+        _isResumed = PathCalls.ReadStatus(handle) is { } status && status == root.Status;
+        return _isResumed ? root with { Handle = handle } : null;
+    }
+
+    /// <summary>Forgets all that was found after the root.</summary>
+    public void ReturnToRoot()
+    {
+        CloseFrom(_rootHandles);
+        Links.RemoveRange(_rootLinks, Links.Count - _rootLinks);
+        _lastFolder = null;
+    }
+
+    /// <summary>Like <see cref="Find"/> for a relative path, but walks only once to the folder of several files.</summary>
+    public PathEntry? FindBelow(PathEntry root, string path)
+    {
+        var slash = path.LastIndexOf('/');
+        if (slash <= 0)
+            return Find(root, path);
+        if (_lastFolder is null || !path.AsSpan(0, slash).SequenceEqual(_lastFolderPath))
+        {
+            _lastFolderPath = path[..slash];
+            _lastFolder = Find(root, _lastFolderPath);
+        }
+
+        return _lastFolder is null ? null : Find(_lastFolder, path[(slash + 1)..]);
     }
 
     /// <summary>Follows a path, with all its links.</summary>
     /// <param name="start">Null only for an absolute path.</param>
     public PathEntry? Find(PathEntry? start, string path)
     {
-        var at = path.StartsWith('/') ? Enter(_rights.Locate(null, null, default, "/"), "", null, start?.Owners ?? []) : start;
+        var at = path.StartsWith('/') ? Enter(_rights.Locate(null, -1, default, "/"), "", null, start?.Owners ?? []) : start;
         foreach (var name in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
             if (at is not null)
@@ -80,8 +127,10 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
     /// <summary>Opens a regular file. The caller disposes of it.</summary>
     public SafeFileHandle? OpenRead(PathEntry file)
     {
-        foreach (var owner in file.Owners.Where(owner => owner.Identity.User != file.Status.User))
+        foreach (var owner in file.Owners)
         {
+            if (owner.Identity.User == file.Status.User)
+                continue;
             using var opened = _rights.OpenRead(owner, file.Handle, file.Status);
             if (opened is null)
                 return Fail<SafeFileHandle>(owner, "read", file);
@@ -93,11 +142,25 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
     public void Dispose()
     {
         _rights.Dispose();
-        _handles.ForEach(handle => handle.Dispose());
+        CloseFrom(0);
+    }
+
+    private static bool Includes(FileAccount[] owners, uint user) => Array.Exists(owners, owner => owner.Identity.User == user);
+
+    private bool IsTrusted(PathEntry folder) => _trusted.Exists(each => each.Status.IsSameFile(folder.Status));
+
+    private void CloseFrom(int first)
+    {
+        for (var i = first; i < _handles.Count; i++)
+            PathCalls.Close(_handles[i]);
+        _handles.RemoveRange(first, _handles.Count - first);
     }
 
     private PathEntry? Follow(PathEntry link)
     {
+        NeedsWholePath = _isResumed;
+        if (NeedsWholePath)
+            return Fail(Errno.Again);
         if (PathCalls.ReadLink(link.Handle) is not { } target)
             return Fail(Marshal.GetLastPInvokeError());
         Links.Add(link);
@@ -111,20 +174,23 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         if (_handles.Count >= MaxSteps)
             return Fail(Errno.TooManyLinks);
         // An owner could give itself the right.
-        foreach (var owner in folder.Owners.Where(owner => owner.Identity.User != folder.Status.User))
+        foreach (var owner in folder.Owners)
         {
-            using var entered = _rights.Locate(owner, folder.Handle, folder.Status, ".");
-            if (entered is null)
+            if (owner.Identity.User == folder.Status.User)
+                continue;
+            var entered = _rights.Locate(owner, folder.Handle, folder.Status, ".");
+            if (entered < 0)
                 return Fail<PathEntry>(owner, "enter", folder);
+            PathCalls.Close(entered);
         }
 
         if (_isTrusted)
-            _trusted.Add(folder.Status);
+            _trusted.Add(folder);
         var own = name == ".." ? "." : name;
         var found = _rights.Locate(account, folder.Handle, folder.Status, own);
-        if (found is null && _rights.Error == Errno.AccessDenied && _trusted.Exists(each => each.IsSameFile(folder.Status)))
+        if (found < 0 && _rights.Error == Errno.AccessDenied && IsTrusted(folder))
             found = _rights.Locate(null, folder.Handle, folder.Status, own);
-        if (found is null)
+        if (found < 0)
             return Fail<PathEntry>(account, "enter", folder);
         _isTrusted &= (folder.Status.Mode & WritableByOthers) == 0 || (folder.Status.Mode & Sticky) != 0;
         if (own != ".")
@@ -133,9 +199,9 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         return name == "." ? folder : (folder.Parent ?? folder) with { Owners = folder.Owners };
     }
 
-    private PathEntry? Enter(SafeFileHandle? handle, string name, PathEntry? parent, ImmutableArray<FileAccount> owners)
+    private PathEntry? Enter(int handle, string name, PathEntry? parent, FileAccount[] owners)
     {
-        if (handle is null)
+        if (handle < 0)
             return Fail(_rights.Error);
         _handles.Add(handle);
         if (PathCalls.ReadStatus(handle) is not { } status)
@@ -143,8 +209,8 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         if (!status.IsRegular && status.User != 0 && status.User != FileIdentity.Own.User)
         {
             _isTrusted = false;
-            if (!owners.Any(owner => owner.Identity.User == status.User))
-                owners = owners.Add(FindOwner(status.User));
+            if (!Includes(owners, status.User))
+                owners = [.. owners, FindOwner(status.User)];
         }
 
         return new PathEntry(handle, status, name, parent, owners);

@@ -24,15 +24,21 @@ internal sealed class ThreadRights(bool maySwitch) : IDisposable
     /// <summary>True if this process can assume the identity of another account.</summary>
     public static bool CanSwitch { get; } = Credentials.IsRoot && (OwnCapabilities & ChangeUser) == ChangeUser;
 
-    /// <summary>The errno of the last call that returned null.</summary>
+    /// <summary>The errno of the last call that failed.</summary>
     public int Error { get; private set; }
 
     /// <summary>See <see cref="PathCalls.Locate"/>.</summary>
     /// <param name="account">Null for the rights of the process.</param>
-    public SafeFileHandle? Locate(FileAccount? account, SafeFileHandle? folder, in FileStatus status, string name) =>
-        Enter(account, status, Search) ? Check(PathCalls.Locate(folder, name)) : null;
+    public int Locate(FileAccount? account, int folder, in FileStatus status, string name)
+    {
+        if (!Enter(account, status, Search))
+            return -1;
+        var located = PathCalls.Locate(folder, name);
+        Error = Marshal.GetLastPInvokeError();
+        return located;
+    }
 
-    public SafeFileHandle? OpenRead(FileAccount account, SafeFileHandle located, in FileStatus status) =>
+    public SafeFileHandle? OpenRead(FileAccount account, int located, in FileStatus status) =>
         Enter(account, status, Read) ? Check(PathCalls.OpenRead(located)) : null;
 
     public void Dispose() => Restore();

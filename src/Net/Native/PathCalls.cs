@@ -19,12 +19,24 @@ internal readonly record struct FileStatus(
 
     public long ModifiedSeconds => (long)(Modified / 1_000_000_000);
 
+    /// <summary>False for a second after a change. The file may then be half written, or change again without a new timestamp.</summary>
+    public bool IsSettled => Int128.Abs(((Int128)(DateTime.UtcNow - DateTime.UnixEpoch).Ticks * 100) - Changed) >= 1_000_000_000;
+
+    /// <summary>Nearly always differs between two versions.</summary>
+    public long Stamp => (long)Changed ^ (long)Inode;
+
+    // The generated method needs generic comparers, which the node does not optimize.
+    public bool Equals(FileStatus other) => IsSameFile(other) && Mode == other.Mode && User == other.User && Group == other.Group
+        && Length == other.Length && Modified == other.Modified && Changed == other.Changed;
+
+    public override int GetHashCode() => Stamp.GetHashCode();
+
     public bool IsSameFile(in FileStatus other) => Device == other.Device && Inode == other.Inode;
 }
 
 /// <summary>
 /// Resolves a path one name at a time, with descriptors that only locate a file (O_PATH). The calls may block on the disk. A failed call
-/// returns null and leaves errno in <see cref="Marshal.GetLastPInvokeError"/>.
+/// returns null or a negative descriptor, and leaves errno in <see cref="Marshal.GetLastPInvokeError"/>.
 /// </summary>
 internal static unsafe partial class PathCalls
 {
@@ -41,20 +53,31 @@ internal static unsafe partial class PathCalls
     private static readonly int NoFollow = OnlyFolder << 1;
 
     /// <summary>Locates a name in a folder, without following a link.</summary>
-    /// <param name="folder">Null for an absolute name.</param>
-    public static SafeFileHandle? Locate(SafeFileHandle? folder, string name)
+    /// <param name="folder">Ignored for an absolute name.</param>
+    public static int Locate(int folder, string name)
     {
-        var at = folder is null ? CurrentFolder : NumberOf(folder);
         // Only a lookup that asks for a folder triggers an automount.
-        var descriptor = openat(at, name, PathOnly | NoFollow | OnlyFolder);
+        var descriptor = openat(folder, name, PathOnly | NoFollow | OnlyFolder);
         if (descriptor < 0 && Marshal.GetLastPInvokeError() == Errno.NotAFolder)
-            descriptor = openat(at, name, PathOnly | NoFollow);
-        return Own(descriptor);
+            descriptor = openat(folder, name, PathOnly | NoFollow);
+        return descriptor;
     }
 
+    /// <summary>Follows all links of an absolute path.</summary>
+    public static int LocateFolder(string path) => openat(CurrentFolder, path, PathOnly | OnlyFolder);
+
+    /// <summary>Unlike <see cref="FileDescriptor.Close"/>, this lets the garbage collector run while it waits for the disk.</summary>
+    public static void Close(int located) => _ = close(located);
+
     /// <summary>Opens a located file for reading, with the rights of the calling thread.</summary>
-    public static SafeFileHandle? OpenRead(SafeFileHandle located) =>
-        Own(openat(CurrentFolder, $"/proc/self/fd/{NumberOf(located)}", ReadOnly));
+    public static SafeFileHandle? OpenRead(int located) => Own(openat(CurrentFolder, "/proc/self/fd/" + located, ReadOnly));
+
+    /// <summary>Reads the start of a file with one call. Returns the number of bytes, or a negative value.</summary>
+    public static int ReadStart(SafeFileHandle file, Span<byte> buffer)
+    {
+        fixed (byte* start = buffer)
+            return (int)pread(NumberOf(file), start, (nuint)buffer.Length, 0);
+    }
 
     /// <summary>Creates a private file in a folder, and removes its name. Not every file system supports O_TMPFILE.</summary>
     public static SafeFileHandle? CreateUnnamed(string folder)
@@ -77,14 +100,16 @@ internal static unsafe partial class PathCalls
         return fstatfs(NumberOf(file), system) == 0 ? system[1] * system[4] : 0;
     }
 
-    public static string? ReadLink(SafeFileHandle link)
+    public static string? ReadLink(int link)
     {
         var target = stackalloc byte[MaxPathLength];
-        var length = (int)readlinkat(NumberOf(link), "", target, MaxPathLength);
+        var length = (int)readlinkat(link, "", target, MaxPathLength);
         return length < 0 ? null : Marshal.PtrToStringUTF8((nint)target, length);
     }
 
-    public static FileStatus? ReadStatus(SafeFileHandle file) => ReadStatus(NumberOf(file), "", EmptyPath);
+    public static FileStatus? ReadStatus(SafeFileHandle file) => ReadStatus(NumberOf(file));
+
+    public static FileStatus? ReadStatus(int file) => ReadStatus(file, "", EmptyPath);
 
     /// <summary>Follows all links of an absolute path.</summary>
     public static FileStatus? ReadStatus(string path) => ReadStatus(CurrentFolder, path, flags: 0);
@@ -150,6 +175,12 @@ internal static unsafe partial class PathCalls
 
     [LibraryImport(FileDescriptor.Libc)]
     private static partial int unlink(byte* path);
+
+    [LibraryImport(FileDescriptor.Libc)]
+    private static partial int close(int file);
+
+    [LibraryImport(FileDescriptor.Libc)]
+    private static partial nint pread(int file, byte* buffer, nuint count, long offset);
 
     [LibraryImport(FileDescriptor.Libc)]
     private static partial int fstatfs(int file, long* system);

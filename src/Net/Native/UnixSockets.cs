@@ -78,6 +78,41 @@ internal static unsafe partial class UnixSockets
         }
     }
 
+    /// <summary>Like <see cref="Send"/>, with a few descriptors. Does not wait.</summary>
+    public static int SendMany(int socket, ReadOnlySpan<byte> bytes, ReadOnlySpan<int> descriptors)
+    {
+        var length = ControlMessage.LengthFor(descriptors.Length);
+        var space = stackalloc ControlMessage[1 + descriptors.Length];
+        *space = new ControlMessage { Length = length, Level = LevelSocket, Type = Rights };
+        descriptors.CopyTo(new Span<int>(&space->Descriptor, descriptors.Length));
+        fixed (byte* start = bytes)
+        {
+            var vector = new Vector { Start = start, Length = (nuint)bytes.Length };
+            var message = new Message { Vectors = &vector, VectorCount = 1, Control = space };
+            message.ControlLength = descriptors.IsEmpty ? 0 : length;
+            return (int)sendmsg(socket, &message, NoSignal | DoNotWait);
+        }
+    }
+
+    /// <summary>Like <see cref="Receive"/>, with a few descriptors. Does not wait.</summary>
+    /// <param name="count">The number of descriptors. The last ones are missing if the process has reached its limit.</param>
+    public static int ReceiveMany(int socket, Span<byte> buffer, Span<int> descriptors, out int count)
+    {
+        var space = stackalloc ControlMessage[1 + descriptors.Length];
+        *space = default;
+        fixed (byte* start = buffer)
+        {
+            var vector = new Vector { Start = start, Length = (nuint)buffer.Length };
+            var message = new Message { Vectors = &vector, VectorCount = 1, Control = space };
+            message.ControlLength = ControlMessage.LengthFor(descriptors.Length);
+            var received = (int)recvmsg(socket, &message, ReceiveCloseOnExec | DoNotWait);
+            var hasRights = received >= 0 && *space is { Level: LevelSocket, Type: Rights };
+            count = hasRights ? (int)(space->Length - ControlMessage.LengthFor(0)) / sizeof(int) : 0;
+            new Span<int>(&space->Descriptor, count).CopyTo(descriptors);
+            return received;
+        }
+    }
+
     /// <summary>Ends both directions, which wakes the threads that wait on the socket.</summary>
     public static void Shutdown(int socket)
     {
@@ -127,6 +162,8 @@ internal static unsafe partial class UnixSockets
         public int Level;
         public int Type;
         public int Descriptor;
+
+        public static nuint LengthFor(int descriptors) => (nuint)(Used + ((descriptors - 1) * sizeof(int)));
     }
 
     /// <summary>struct iovec.</summary>

@@ -13,6 +13,8 @@ internal sealed class BackendLoopState(EventLoop loop) : IDisposable
     /// <summary>Connects to Unix sockets for a sandboxed process; null to connect directly.</summary>
     public BrokerClient? Broker { get; init; }
 
+    public BatchPool<ConnectBatch> ConnectBatches { get; } = new(loop, () => new ConnectBatch(loop, loop.Backends.Broker!));
+
     /// <summary>The active and idle server connections of both modes.</summary>
     public LoopPool<ServerConnection> Connections { get; } = new(loop, MemoryCost.ServerConnection, () => new ServerConnection(loop));
 
@@ -57,6 +59,7 @@ internal sealed class BackendLoopState(EventLoop loop) : IDisposable
     {
         foreach (var connection in Connections.All)
             connection.Close();
+        ConnectBatches.Dispose();
     }
 }
 

@@ -46,6 +46,7 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     private PrivateConnections? _owner;       // set while the connection is kept for its only client
     private bool _isHandshaking;
     private bool _awaitsBroker;               // the socket only receives the broker's reply, and is then replaced
+    private ConnectBatch? _batch;             // set while the connection waits for its socket
     private Http2ServerConnection? _http2;    // set if this connection carries HTTP/2 streams
     private Http2Stream? _ownStream;          // created the first time this object runs over a stream
     private FastCgiProtocol? _fastCgi;        // created for the first FastCGI server
@@ -202,7 +203,33 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
         transport._http2!.OpenStream(_ownStream);
     }
 
+    /// <param name="socket">Negative if the server has refused the connection, or there is no reply.</param>
+    public void OnBatchEnded(bool hasReply, int socket)
+    {
+        _batch = null;
+        var user = _user!;
+        try
+        {
+            user.ContinueConnect(hasReply ? UseSocket(user, socket) : RequestSocket(Loop.Backends.Broker!, Server.UnixPath!));
+            user.Owner.Process();
+        }
+        catch (Exception error)
+        {
+            Loop.Contain(error, user);
+        }
+    }
+
     private ConnectResult ConnectThroughBroker(BrokerClient broker, byte[] path)
+    {
+        _batch = Loop.Backends.ConnectBatches.Find(path);
+        if (_batch is null)
+            return RequestSocket(broker, path);
+        Reset(fd: -1, connected: false);
+        _batch.Add(this);
+        return ConnectResult.Pending;
+    }
+
+    private ConnectResult RequestSocket(BrokerClient broker, byte[] path)
     {
         var reply = broker.Begin(BrokerRequest.UnixServer, path);
         if (reply < 0)
@@ -216,6 +243,11 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
     {
         var socket = BrokerClient.TakeDescriptor(Fd);
         _awaitsBroker = false;
+        return UseSocket(user, socket);
+    }
+
+    private ConnectResult UseSocket(Exchange user, int socket)
+    {
         if (socket < 0)
             return ConnectResult.Refused;
         Close(abort: false);
@@ -425,6 +457,8 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
         }
 
         Close(abort);
+        _batch?.Remove(this);
+        _batch = null;
         _awaitsBroker = false;
         _user = null;
         Loop.Backends.Connections.Return(this);

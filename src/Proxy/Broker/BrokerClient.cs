@@ -16,6 +16,12 @@ internal enum BrokerRequest : byte
 
     /// <summary>Creates a file without a name, for the body of a PHP request or response.</summary>
     TemporaryFile = 4,
+
+    /// <summary>Like <see cref="UnixServer"/>, after a byte with the number of connections. The reply lacks refused ones.</summary>
+    UnixServers = 5,
+
+    /// <summary>Looks up several files of one folder; see <see cref="LookupMessages"/>.</summary>
+    StaticFiles = 6,
 }
 
 /// <summary>
@@ -68,7 +74,8 @@ public sealed class BrokerClient(int socket)
         return count > 0 ? result[..count].ToArray() : null;
     }
 
-    private bool TrySend(BrokerRequest kind, ReadOnlySpan<byte> argument, int reply)
+    /// <summary>Sends a request with the socket for its reply, without waiting.</summary>
+    internal bool TrySend(BrokerRequest kind, ReadOnlySpan<byte> argument, int reply)
     {
         if (argument.Length >= MaxRequestLength)
             return false;

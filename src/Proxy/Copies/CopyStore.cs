@@ -53,7 +53,7 @@ internal sealed class CopyStore(ResourceBudget budget) : IMemoryRoom
         if (!_copies.TryGetValue(key, out var copy))
         {
             // The first hit of a cached response is already its second request.
-            if ((file is null || (IsRepeated(key) && CanRead(file) && FileLoader.IsSettled(file.Status))) && HasRoom((int)content.Length))
+            if ((file is null || (IsRepeated(key) && CanRead(file) && file.Status.IsSettled)) && HasRoom((int)content.Length))
                 Add(new CompressedCopy(key, now), content);
             return null;
         }

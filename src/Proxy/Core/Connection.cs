@@ -445,7 +445,7 @@ internal class Connection(EventLoop loop)
         loop.Epoll.Modify(Fd, ReadEvents, _token);
     }
 
-    private void Reset(int fd, bool connected)
+    protected void Reset(int fd, bool connected)
     {
         Fd = fd;
         Readable = Writable = connected;

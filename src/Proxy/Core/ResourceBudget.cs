@@ -75,6 +75,9 @@ internal sealed class ResourceBudget(int descriptors, int loops, long memory = 1
     /// <summary>The maximum number of static files that stay open between requests. Their descriptors come from the reserve.</summary>
     public int OpenFiles => Math.Min(1024, Reserve / 8);
 
+    /// <summary>The maximum number of batches for the broker, per loop and kind. Each takes two descriptors from the reserve.</summary>
+    public int BrokerBatches => Math.Min(32, Reserve / 32 / loops);
+
     /// <summary>The maximum number of idle server connections per loop.</summary>
     public int IdleConnections => Spare / loops;
 

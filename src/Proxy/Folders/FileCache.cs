@@ -38,6 +38,12 @@ internal sealed class FileCache
 
     public ScriptActivity Scripts { get; } = new();
 
+    /// <summary>For the small files that come with the broker's reply.</summary>
+    public EntryQuota NewFiles { get; } = new();
+
+    /// <summary>For the results without content.</summary>
+    public EntryQuota NewMisses { get; } = new();
+
     public long Size => Volatile.Read(ref _size);
 
     /// <summary>True if another <see cref="OpenFile"/> may be stored. Concurrent callers may each add one.</summary>
@@ -67,7 +73,7 @@ internal sealed class FileCache
             Charge(key, file, -1);
         }
 
-        RemoveOlder(key, file.CheckedAt - 1);
+        RemoveOlder(key, file.CheckedAt);
     }
 
     /// <summary>Removes a file unless it was checked after a time.</summary>

@@ -1,15 +1,20 @@
 using System.Buffers;
-using System.Text;
 using HaActors.Net.Folders;
 using HaActors.Net.Native;
 using HaActors.Net.Traffic;
 using HaActors.Proxy.Broker;
 using HaActors.Proxy.Content;
+using HaActors.Proxy.Core;
 using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Proxy.Folders;
 
-/// <summary>Looks files up, and keeps the <see cref="FileCache"/> up to date. May block, so only disk threads call it.</summary>
+/// <summary>A lookup that has begun.</summary>
+/// <param name="Known">The result that it will replace, or null.</param>
+/// <param name="ScriptCount">See <see cref="StaticFile.ScriptCount"/>.</param>
+internal sealed record PendingLookup(ServedFolder Folder, byte[] Key, FileLookup Lookup, StaticFile? Known, long Time, long ScriptCount);
+
+/// <summary>Looks files up, and keeps the <see cref="FileCache"/> up to date. Only disk threads call the methods that may block.</summary>
 /// <param name="broker">Null to open files directly.</param>
 internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
 {
@@ -22,12 +27,9 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
     private const int MaxStoredLength = 256 * 1024;
     private const int ReadSize = 64 * 1024;
 
-    // A file that has changed more recently may be half written, or may change again without getting another timestamp.
-    private const long SettleNanoseconds = 1_000_000_000;
-
     public FileCache Cache => cache;
 
-    /// <summary>Returns the stored result if it needs no refresh, and otherwise looks the file up. Never throws.</summary>
+    /// <summary>Returns the stored result if it needs no refresh, and otherwise looks the file up. May block. Never throws.</summary>
     /// <param name="mustBeFresh">See <see cref="StaticFile.IsFresh"/>.</param>
     /// <returns>The caller must release its <see cref="StaticFile.Open"/>.</returns>
     public StaticFile Load(ServedFolder folder, byte[] key, FileLookup lookup, bool mustBeFresh = false)
@@ -41,34 +43,81 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
             return known;
         }
 
-        known?.TryBeginRefresh(now);
-        FoundFile found = default;
+        return Load(Begin(folder, key, lookup));
+    }
+
+    /// <summary>Looks the file up in any case. May block. Never throws.</summary>
+    public StaticFile Load(PendingLookup pending)
+    {
         try
         {
-            found = broker is null ? lookup.Open() : OpenThrough(broker, lookup);
-            if (found.File is not null)
-                return Prepare(folder, key, lookup, found, known, now, scriptCount);
+            var found = broker is null ? pending.Lookup.Open() : OpenThrough(broker, pending.Lookup);
             if (found.Match != FileMatch.Unreadable)
-            {
-                var withoutContent = new StaticFile(lookup, found.Match, now, found.ScriptRoot)
-                {
-                    Refusal = found.Reason is null ? null : new(found.IsOutside ? RefusalKind.Link : RefusalKind.File, found.Reason),
-                };
-                cache.Store(key, withoutContent);
-                return withoutContent;
-            }
+                pending.Folder.IsStalled = false;
+            return Complete(pending, found);
         }
         catch (Exception)
         {
-            // Fails the request. An exception that left this thread would end the process.
-            found.File?.Dispose();
+            // An exception that left this thread would end the process.
+            return Fail(pending);
         }
-
-        cache.RemoveOlder(key, now);
-        return new StaticFile(lookup, FileMatch.Unreadable, now);
     }
 
-    /// <summary>Has the node call <see cref="FileLookup.Open"/>.</summary>
+    /// <summary>Returns null without a broker. The loop disposes of the pool.</summary>
+    public BatchPool<LookupBatch>? AddBatchesTo(EventLoop loop)
+    {
+        if (broker is null)
+            return null;
+        var batches = LookupBatch.CreatePool(loop, broker, this);
+        loop.Layers.Add(batches);
+        return batches;
+    }
+
+    /// <summary>The caller must complete the lookup, because an expired file is served while its lookup seems to hang.</summary>
+    public PendingLookup Begin(ServedFolder folder, byte[] key, FileLookup lookup)
+    {
+        var pending = new PendingLookup(folder, key, lookup, cache.Find(key), Environment.TickCount64, cache.Scripts.Count);
+        pending.Known?.TryBeginRefresh(pending.Time);
+        return pending;
+    }
+
+    /// <summary>Stores a result. May block if that has a file.</summary>
+    /// <returns>The caller must release its <see cref="StaticFile.Open"/>.</returns>
+    public StaticFile Complete(PendingLookup pending, in FoundFile found)
+    {
+        if (found.File is null)
+            return found.Match == FileMatch.Unreadable ? Fail(pending) : StoreWithoutContent(pending, found);
+        try
+        {
+            return Prepare(pending, found);
+        }
+        catch (Exception)
+        {
+            found.File.Dispose();
+            return Fail(pending);
+        }
+    }
+
+    /// <summary>Stores a file that the broker has read. Returns null if the content is missing, or the budget has no room.</summary>
+    public StaticFile? TryComplete(PendingLookup pending, in FoundFile found, in FileStatus status, ReadOnlySpan<byte> content)
+    {
+        var known = RetainKnownBody(pending, status);
+        var body = known ?? new StoredBody(cache.Room, content.Length);
+        StaticFile? file = null;
+        if (known is not null || (content.Length == status.Length && body.TryAppend(content)))
+        {
+            file = Create(pending, found, status, body);
+            if (known is not null || (cache.HasRoom(status.Length) && (pending.Known is not null || cache.NewFiles.TryTake(pending.Time))))
+                cache.Store(pending.Key, file);
+            else if (pending.Known is not null)
+                cache.RemoveOlder(pending.Key, pending.Time);
+        }
+
+        body.Release();
+        return file;
+    }
+
+    /// <summary>Has the node call <see cref="FileLookup.Open()"/>.</summary>
     public static FoundFile OpenThrough(BrokerClient broker, FileLookup lookup)
     {
         var request = lookup.ToRequest();
@@ -76,41 +125,59 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
             return new FoundFile(FileMatch.None);
         if (broker.CallForBytes(BrokerRequest.StaticFile, request, out var descriptor) is not [var reply, .. var text])
             return new FoundFile(FileMatch.Unreadable);
-        var match = (FileMatch)(reply & ~(int)FileCodings.All);
-        if (match == FileMatch.Forbidden && text is [var isOutside, .. var reason])
-            return new FoundFile(match) { Reason = Encoding.UTF8.GetString(reason), IsOutside = isOutside != 0 };
-        if (text.Length > 0)
-            return new FoundFile(match) { ScriptRoot = text };
-        if (descriptor < 0)
-            return new FoundFile(match is FileMatch.None or FileMatch.Forbidden ? match : FileMatch.Unreadable);
-        return new FoundFile(match, new SafeFileHandle(descriptor, ownsHandle: true), (FileCodings)reply & FileCodings.All);
+        var found = FoundFile.FromReply(reply, text);
+        if (descriptor >= 0)
+            return found with { File = new SafeFileHandle(descriptor, ownsHandle: true) };
+        return text.Length > 0 || found.Match is FileMatch.None or FileMatch.Forbidden ? found : new FoundFile(FileMatch.Unreadable);
     }
 
     private static bool TryShare(OpenFile? file) => file is null || (file.IsCurrent() && file.TryRetain());
 
-    public static bool IsSettled(in FileStatus status) =>
-        Int128.Abs(((Int128)(DateTime.UtcNow - DateTime.UnixEpoch).Ticks * 100) - status.Changed) >= SettleNanoseconds;
-
-    private StaticFile Prepare(
-        ServedFolder folder, byte[] key, FileLookup lookup, in FoundFile found, StaticFile? known, long now, long scriptCount)
+    private static StoredBody? RetainKnownBody(PendingLookup pending, in FileStatus status)
     {
-        var handle = found.File!;
-        var status = PathCalls.ReadStatus(handle) ?? throw new IOException("the file has no status");
-        var isSettled = IsSettled(status);
-        var head = StaticFile.CreateHead(lookup, found, status);
-        var body = known?.Status == status ? known.Body : null;
+        var body = pending.Known?.Status == status ? pending.Known.Body : null;
         body?.Retain();
-        if (body is null && status.Length <= MaxStoredLength && isSettled && cache.HasRoom(status.Length))
-            body = TryRead(handle, (int)status.Length);
-        var file = new StaticFile(lookup, found.Match, now)
+        return body;
+    }
+
+    private static StaticFile Create(PendingLookup pending, in FoundFile found, in FileStatus status, StoredBody? body) =>
+        new(pending.Lookup, found.Match, pending.Time)
         {
-            ScriptCount = scriptCount,
+            ScriptCount = pending.ScriptCount,
             Siblings = found.Siblings,
             Status = status,
-            Head = head,
+            Head = StaticFile.CreateHead(pending.Lookup, found, status),
             Body = body,
-            Open = body is null ? new OpenFile(handle, status, folder.Queue) : null,
+            Open = body is null ? new OpenFile(found.File!, status, pending.Folder.Queue) : null,
         };
+
+    private StaticFile Fail(PendingLookup pending)
+    {
+        cache.RemoveOlder(pending.Key, pending.Time);
+        return new StaticFile(pending.Lookup, FileMatch.Unreadable, pending.Time);
+    }
+
+    private StaticFile StoreWithoutContent(PendingLookup pending, in FoundFile found)
+    {
+        var file = new StaticFile(pending.Lookup, found.Match, pending.Time, found.ScriptRoot)
+        {
+            Refusal = found.Reason is null ? null : new(found.IsOutside ? RefusalKind.Link : RefusalKind.File, found.Reason),
+        };
+        if (pending.Known is not null || cache.NewMisses.TryTake(pending.Time))
+            cache.Store(pending.Key, file);
+        return file;
+    }
+
+    private StaticFile Prepare(PendingLookup pending, in FoundFile found)
+    {
+        var key = pending.Key;
+        var handle = found.File!;
+        var status = PathCalls.ReadStatus(handle) ?? throw new IOException("the file has no status");
+        var isSettled = status.IsSettled;
+        var body = RetainKnownBody(pending, status);
+        if (body is null && status.Length <= MaxStoredLength && isSettled && cache.HasRoom(status.Length))
+            body = TryRead(handle, (int)status.Length);
+        var file = Create(pending, found, status, body);
         if (body is not null)
         {
             cache.Store(key, file);
@@ -123,7 +190,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         }
         else
         {
-            cache.RemoveOlder(key, now);
+            cache.RemoveOlder(key, pending.Time);
         }
 
         return file;

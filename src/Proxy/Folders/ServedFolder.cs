@@ -2,6 +2,7 @@ using System.Text;
 using HaActors.Net.Folders;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Broker;
 
 namespace HaActors.Proxy.Folders;
 
@@ -10,9 +11,22 @@ internal sealed class ServedFolder(StaticFolder settings)
 {
     private const int MaxBacklog = 4096;
 
+    // Stays below the backlog that the broker allows a folder.
+    private const int MaxBatches = 16;
+
     private static long _count;
 
     private readonly long _number = Interlocked.Increment(ref _count);
+    private int _batches;
+
+    /// <summary>See <see cref="LookupMessages.DescribeFolder"/>.</summary>
+    public byte[] Description { get; } = LookupMessages.DescribeFolder(settings);
+
+    /// <summary>True from a batch without a reply until the next successful lookup.</summary>
+    public bool IsStalled { get; set; }
+
+    /// <summary>False if a lookup must wait in the <see cref="Queue"/>. Concurrent loops may each add one more batch.</summary>
+    public bool AcceptsBatch => !IsStalled && Volatile.Read(ref _batches) < MaxBatches;
 
     public DiskQueue Queue { get; } = new(MaxBacklog);
 
@@ -31,6 +45,9 @@ internal sealed class ServedFolder(StaticFolder settings)
         writer.Add(path);
         return writer.Overflowed ? default : buffer[..writer.Length];
     }
+
+    /// <summary>Counts a begun batch (1) or an ended one (-1).</summary>
+    public void AddBatches(int change) => Interlocked.Add(ref _batches, change);
 
     /// <summary>Changes a key to that of a precompressed sibling.</summary>
     public static void SetCoding(Span<byte> key, FileCodings coding) => key[0] = (byte)coding;

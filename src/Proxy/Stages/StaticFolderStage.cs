@@ -3,6 +3,7 @@ using HaActors.Net.Folders;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Broker;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Folders;
@@ -18,6 +19,7 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
     private static readonly TimeSpan Timeout = 2 * DiskQueue.Deadline;
 
     private readonly FileResponder _responder = new(loop);
+    private readonly BatchPool<LookupBatch>? _batches = loader.AddBatchesTo(loop);
 
     public override StageResult OnRequest(RequestContext request)
     {
@@ -105,7 +107,7 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
             return Respond(request, file);
         }
 
-        var fetch = new FileFetch(loop, request, loader, folder, mustBeFresh);
+        var fetch = new FileFetch(loop, request, loader, _batches, folder, mustBeFresh);
         if (!fetch.TryStart(key.ToArray(), FileLookup.ForPath(settings, Encoding.UTF8.GetString(path)), ReadAcceptedCodings(request), file))
             return Respond(request, file);
         request.ContentSource = fetch;

@@ -113,7 +113,7 @@ public sealed partial class GeneratedSiteTests : SiteProxyTest
     }
 
     [Theory]
-    [InlineData("/about.html", "", "about.html is a file, so requests get 503")]
+    [InlineData("/about.html", "", "about.html leads to a file, so requests get 503")]
     [InlineData("", "not-found-page = gone.html", "gone.html is not a readable file")]
     [InlineData("", "not-found-page = 404.html, fallback = index.html", "is not sent where fallback = index.html applies")]
     public void Setting_without_an_effect_loads_with_a_warning(string below, string keys, string warning)
@@ -125,12 +125,12 @@ public sealed partial class GeneratedSiteTests : SiteProxyTest
     }
 
     [Theory]
-    [InlineData("to = @A, clean-urls = on", "needs the key")]
-    [InlineData("to = @A, root = /srv, not-found-page = 404.html", "as the only target")]
+    [InlineData("respond = 410, clean-urls = on", "needs the key")]
+    [InlineData("to = \"127.0.0.1:8080\", root = /srv, not-found-page = 404.html", "as the only target")]
     [InlineData("root = /srv, not-found-page = ../404.html", "must be a file in the root")]
     [InlineData("root = /srv, not-found-page = 404.php", "must be a static file")]
     public void Key_that_cannot_apply_is_refused(string keys, string rule) =>
-        Assert.Contains(rule, Assert.Single(TestConfig.Text(TextOf($"\"a.test\" {{ {keys} }}")).Errors).Rule);
+        Assert.Contains(rule, Assert.Single(TestConfig.Text($"ha.sites.\"a.test\" {{ https = off, {keys} }}").Errors).Rule);
 
     [GeneratedRegex("/srv/[a-z]+")]
     private static partial Regex FolderPath();

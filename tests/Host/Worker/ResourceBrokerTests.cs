@@ -173,6 +173,32 @@ public sealed class ResourceBrokerTests : IDisposable
         Assert.Equal(names, names.AsParallel().AsOrdered().WithDegreeOfParallelism(4).Select(name => Read(_site, name)!).ToList());
     }
 
+    [Fact]
+    public void Batch_is_refused_unless_its_folder_and_all_its_paths_are_allowed()
+    {
+        var valid = Batch(_site, "missing", "link");
+        Assert.Equal((byte)FileMatch.None, _client.Call(BrokerRequest.StaticFiles, valid, out _));
+
+        byte[][] refused =
+        [
+            Batch(_site with { Root = _files.Folder }, "cluster.key"), Batch(_site with { CleanUrls = true }, "index"), Batch(_site),
+            Batch(_site, "missing", "../cluster.key"), Batch(_site, "/index.html"), Batch(_site, ".env"), valid[..^1], valid[..9], [],
+            Batch(_site, [.. Enumerable.Repeat("missing", BrokerBatch.MaxCount + 1)]),
+        ];
+        Assert.All(refused, request => Assert.Null(_client.Call(BrokerRequest.StaticFiles, request, out _)));
+        Assert.Null(_client.Call(BrokerRequest.UnixServers, [1, .. Encoding.UTF8.GetBytes($"{_files.Folder}/a.sock")], out _));
+    }
+
+    private static byte[] Batch(StaticFolder folder, params string[] paths)
+    {
+        using var stream = new MemoryStream();
+        using var writer = new BinaryWriter(stream);
+        writer.Write(LookupMessages.DescribeFolder(folder));
+        foreach (var path in paths)
+            LookupMessages.WriteLookup(writer, new FileLookup(folder, path, IsFolder: false), knownStamp: 0);
+        return stream.ToArray();
+    }
+
     private bool CanConnect(string path)
     {
         _client.Call(BrokerRequest.UnixServer, Encoding.UTF8.GetBytes(path), out var socket);

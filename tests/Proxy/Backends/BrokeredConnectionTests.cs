@@ -11,6 +11,7 @@ namespace HaActors.Proxy.Tests.Backends;
 public sealed class BrokeredConnectionTests : IDisposable
 {
     private readonly (int Receiver, int Sender) _queue = UnixSockets.CreatePair(UnixSocketType.SequencedPackets);
+    private readonly byte[] _request = new byte[64];
     private readonly ProxyFixture _proxy;
     private readonly Socket _server;
     private readonly Socket _toServer;
@@ -68,6 +69,22 @@ public sealed class BrokeredConnectionTests : IDisposable
         _server.Expect("early");
     }
 
+    [Fact]
+    public void Batch_that_a_node_of_release_0_8_rejects_is_repeated_as_a_single_request()
+    {
+        using var client = Connect(ProxyHeader.None);
+        client.SendText("early");
+        var batch = TakeRequest();
+        Assert.Equal((byte)BrokerRequest.UnixServers, _request[0]);
+
+        UnixSockets.Shutdown(batch);
+        _ = FileDescriptor.Close(batch);
+
+        Reply(TakeRequest());
+        Assert.Equal((byte)BrokerRequest.UnixServer, _request[0]);
+        _server.Expect("early");
+    }
+
     private Socket Connect(ProxyHeader header)
     {
         var server = new PoolServer("s1", new IPEndPoint(IPAddress.Loopback, 0), 100) { Host = "/app.sock", SendProxy = header };
@@ -79,7 +96,7 @@ public sealed class BrokeredConnectionTests : IDisposable
     private int TakeRequest()
     {
         var reply = -1;
-        ProxyFixture.WaitUntil(() => UnixSockets.Receive(_queue.Receiver, new byte[64], out reply, waits: false) > 0, "a request arrives");
+        ProxyFixture.WaitUntil(() => UnixSockets.Receive(_queue.Receiver, _request, out reply, waits: false) > 0, "a request arrives");
         return reply;
     }
 

@@ -1,0 +1,103 @@
+using System.Buffers;
+using HaActors.Net.Folders;
+using HaActors.Net.Native;
+using HaActors.Proxy.Broker;
+using Microsoft.Win32.SafeHandles;
+
+namespace HaActors.Host.Worker;
+
+/// <summary>Builds the reply to <see cref="BrokerRequest.StaticFiles"/>. May block. Used by one disk thread.</summary>
+internal sealed class LookupReply : IDisposable
+{
+    // A larger file costs less as a descriptor.
+    private const int MaxContentLength = 64 * 1024;
+
+    // After this time the disk counts as slow. The worker then repeats the remaining lookups, which run side by side.
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromMilliseconds(10);
+
+    // The shared pool would keep a buffer for each disk thread.
+    private static readonly ArrayPool<byte> Buffers = ArrayPool<byte>.Create(BrokerBatch.MaxReplyLength, maxArraysPerBucket: 8);
+
+    private readonly byte[] _buffer = Buffers.Rent(BrokerBatch.MaxReplyLength);
+    private readonly List<SafeFileHandle> _files = [];
+    private readonly MemoryStream _stream;
+    private readonly BinaryWriter _writer;
+
+    public LookupReply()
+    {
+        _stream = new MemoryStream(_buffer);
+        _writer = new BinaryWriter(_stream);
+    }
+
+    private long Room => BrokerBatch.MaxReplyLength - (BrokerBatch.MaxCount * LookupMessages.MaxOverhead) - _stream.Position;
+
+    public void LookUp(List<StampedLookup> lookups, RecentRoot root, TimeProvider time)
+    {
+        var startedAt = time.GetTimestamp();
+        using var visit = new FolderVisit(lookups[0].Lookup.Folder, recent: root);
+        foreach (var (lookup, knownStamp) in lookups)
+        {
+            var found = visit.Open(lookup);
+            if (found.File is not null)
+                AddFile(found.Code, found.File, knownStamp);
+            else if (!TryAddText(found.Code, found.ToText()))
+                return;
+            if (time.GetElapsedTime(startedAt) > MaxDuration)
+                return;
+        }
+    }
+
+    public bool TrySend(int socket)
+    {
+        Span<int> descriptors = stackalloc int[_files.Count];
+        for (var i = 0; i < _files.Count; i++)
+            descriptors[i] = (int)_files[i].DangerousGetHandle();
+        return UnixSockets.SendMany(socket, _buffer.AsSpan(0, (int)_stream.Position), descriptors) > 0;
+    }
+
+    public void Dispose()
+    {
+        _files.ForEach(file => file.Dispose());
+        _writer.Dispose();
+        Buffers.Return(_buffer);
+    }
+
+    private bool TryAddText(byte code, ReadOnlySpan<byte> text)
+    {
+        if (text.Length > Room)
+            return false;
+        LookupMessages.WriteResult(_writer, code, LookupPayload.Text, default, text.Length);
+        _stream.Write(text);
+        return true;
+    }
+
+    private void AddFile(byte code, SafeFileHandle file, long knownStamp)
+    {
+        if (PathCalls.ReadStatus(file) is { IsSettled: true } status && TryAddContent(code, file, status, knownStamp))
+        {
+            file.Dispose();
+            return;
+        }
+
+        LookupMessages.WriteResult(_writer, code, LookupPayload.Descriptor, default, 0);
+        _files.Add(file);
+    }
+
+    private bool TryAddContent(byte code, SafeFileHandle file, in FileStatus status, long knownStamp)
+    {
+        if (status.Stamp == knownStamp)
+        {
+            LookupMessages.WriteResult(_writer, code, LookupPayload.Unchanged, status, 0);
+            return true;
+        }
+
+        if (status.Length < 0 || status.Length > Math.Min(MaxContentLength, Room))
+            return false;
+        var start = _stream.Position;
+        var length = (int)status.Length;
+        LookupMessages.WriteResult(_writer, code, LookupPayload.Content, status, length);
+        var isRead = PathCalls.ReadStart(file, _buffer.AsSpan((int)_stream.Position, length)) == length;
+        _stream.Position = isRead ? _stream.Position + length : start;
+        return isRead;
+    }
+}

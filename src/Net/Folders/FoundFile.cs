@@ -1,0 +1,63 @@
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+
+namespace HaActors.Net.Folders;
+
+/// <summary>The result of a <see cref="FileLookup"/>. The broker sends these numbers.</summary>
+internal enum FileMatch : byte
+{
+    None = 0,
+    File = 1,
+    Index = 2,
+    Fallback = 3,
+    Forbidden = 4,
+    Unreadable = 5,
+
+    /// <summary>A script whose name is followed by more of the path.</summary>
+    ScriptWithPath = 6,
+
+    /// <summary>The index.html of a folder that lacks the index script.</summary>
+    HtmlIndex = 7,
+
+    /// <summary>PATH.html; see <see cref="Model.StaticFolder.CleanUrls"/>.</summary>
+    Page = 8,
+}
+
+/// <summary>The precompressed siblings of a file. The broker adds these numbers to a <see cref="FileMatch"/>.</summary>
+[Flags]
+internal enum FileCodings : byte
+{
+    None = 0,
+    Brotli = 0x10,
+    Gzip = 0x20,
+    All = Brotli | Gzip,
+}
+
+/// <param name="File">Null unless the match is a file. The receiver disposes of it.</param>
+/// <param name="Siblings">The codings in which the file also exists.</param>
+internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File = null, FileCodings Siblings = FileCodings.None)
+{
+    /// <summary>The real path of the root if the match is a script, which is never opened. Otherwise null.</summary>
+    public byte[]? ScriptRoot { get; init; }
+
+    /// <summary>For <see cref="FileMatch.Forbidden"/>: why, and what would allow it. The folder's owner chose the names in it.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>True if the <see cref="Reason"/> is a link out of the root.</summary>
+    public bool IsOutside { get; init; }
+
+    /// <summary>The first byte of the broker's reply.</summary>
+    public byte Code => (byte)((int)Match | (int)Siblings);
+
+    /// <summary>Reads a reply of the broker, without its file.</summary>
+    public static FoundFile FromReply(byte code, ReadOnlySpan<byte> text)
+    {
+        var found = new FoundFile((FileMatch)(code & ~(int)FileCodings.All), Siblings: (FileCodings)code & FileCodings.All);
+        if (found.Match == FileMatch.Forbidden && text is [var isOutside, .. var reason])
+            return found with { Reason = Encoding.UTF8.GetString(reason), IsOutside = isOutside != 0 };
+        return text.IsEmpty ? found : found with { ScriptRoot = text.ToArray() };
+    }
+
+    /// <summary>Returns the rest of the broker's reply, or null.</summary>
+    public byte[]? ToText() => Reason is null ? ScriptRoot : [Convert.ToByte(IsOutside), .. Encoding.UTF8.GetBytes(Reason)];
+}

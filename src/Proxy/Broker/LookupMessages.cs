@@ -1,0 +1,126 @@
+using HaActors.Net.Folders;
+using HaActors.Net.Model;
+using HaActors.Net.Native;
+
+namespace HaActors.Proxy.Broker;
+
+/// <summary>What a reply has for one lookup. The broker sends these numbers.</summary>
+internal enum LookupPayload : byte
+{
+    /// <summary><see cref="FoundFile.ToText"/>, for a result without a file.</summary>
+    Text = 0,
+
+    /// <summary>The next descriptor of the message.</summary>
+    Descriptor = 1,
+
+    /// <summary>The status and the whole file.</summary>
+    Content = 2,
+
+    /// <summary>Only the status, which has the stamp that the worker has sent.</summary>
+    Unchanged = 3,
+}
+
+/// <param name="KnownStamp">The <see cref="FileStatus.Stamp"/> of the content that the worker has; 0 for none.</param>
+internal sealed record StampedLookup(FileLookup Lookup, long KnownStamp);
+
+/// <summary>
+/// The format of <see cref="BrokerRequest.StaticFiles"/>, which later releases must accept from old workers. A request has the folder and
+/// then the lookups. Its reply has the results of the first few or of all: each a code, a <see cref="LookupPayload"/>, perhaps a status,
+/// and bytes with their length.
+/// </summary>
+internal static class LookupMessages
+{
+    /// <summary>More than a lookup takes without its path, and than a result takes without its bytes.</summary>
+    public const int MaxOverhead = 128;
+
+    /// <summary>Returns the start of each request for a folder.</summary>
+    public static byte[] DescribeFolder(StaticFolder folder)
+    {
+        var fields = new FileLookup(folder, "", IsFolder: false).ToRequest();
+        return [.. BitConverter.GetBytes(fields.Length), .. fields];
+    }
+
+    /// <summary>Returns the start of a request for <see cref="FileLookup.Parse"/>; empty if it is not valid.</summary>
+    public static ReadOnlySpan<byte> SplitFolder(ReadOnlySpan<byte> request, out ReadOnlySpan<byte> lookups)
+    {
+        lookups = default;
+        var length = request.Length < sizeof(int) ? -1 : BitConverter.ToInt32(request);
+        if (length < 0 || length > request.Length - sizeof(int))
+            return default;
+        lookups = request[(sizeof(int) + length)..];
+        return request.Slice(sizeof(int), length);
+    }
+
+    public static void WriteLookup(BinaryWriter writer, FileLookup lookup, long knownStamp)
+    {
+        writer.Write(lookup.Relative ?? FileLookup.Hidden);
+        writer.Write(lookup.IsFolder);
+        writer.Write((byte)lookup.Coding);
+        writer.Write(knownStamp);
+    }
+
+    /// <summary>Returns null if the bytes, which are untrusted, are not valid.</summary>
+    public static List<StampedLookup>? ReadLookups(StaticFolder folder, ReadOnlySpan<byte> bytes)
+    {
+        using var reader = new BinaryReader(new MemoryStream(bytes.ToArray()));
+        List<StampedLookup> lookups = [];
+        try
+        {
+            do
+            {
+                var path = reader.ReadString();
+                if (!FileLookup.IsValid(path) || lookups.Count == BrokerBatch.MaxCount)
+                    return null;
+                var relative = path == FileLookup.Hidden ? null : path;
+                var lookup = new FileLookup(folder, relative, reader.ReadBoolean(), (FileCodings)reader.ReadByte());
+                lookups.Add(new StampedLookup(lookup, reader.ReadInt64()));
+            }
+            while (reader.BaseStream.Position < bytes.Length);
+            return lookups;
+        }
+        catch (Exception error) when (error is IOException or FormatException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Writes a result up to its bytes.</summary>
+    public static void WriteResult(BinaryWriter writer, byte code, LookupPayload payload, in FileStatus status, int length)
+    {
+        writer.Write(code);
+        writer.Write((byte)payload);
+        if (payload >= LookupPayload.Content)
+        {
+            writer.Write(status.Device);
+            writer.Write(status.Inode);
+            writer.Write(status.Mode);
+            writer.Write(status.User);
+            writer.Write(status.Group);
+            writer.Write(status.Length);
+            WriteTime(writer, status.Modified);
+            WriteTime(writer, status.Changed);
+        }
+
+        writer.Write(length);
+    }
+
+    /// <summary>Reads a result up to its bytes.</summary>
+    public static (byte Code, LookupPayload Payload, FileStatus Status, int Length) ReadResult(BinaryReader reader)
+    {
+        var code = reader.ReadByte();
+        var payload = (LookupPayload)reader.ReadByte();
+        return (code, payload, payload >= LookupPayload.Content ? ReadStatus(reader) : default, reader.ReadInt32());
+    }
+
+    private static FileStatus ReadStatus(BinaryReader reader) => new(
+        reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadInt32(), reader.ReadUInt32(), reader.ReadUInt32(), reader.ReadInt64(),
+        ReadTime(reader), ReadTime(reader));
+
+    private static Int128 ReadTime(BinaryReader reader) => new(reader.ReadUInt64(), reader.ReadUInt64());
+
+    private static void WriteTime(BinaryWriter writer, Int128 time)
+    {
+        writer.Write((ulong)(time >> 64));
+        writer.Write((ulong)time);
+    }
+}
