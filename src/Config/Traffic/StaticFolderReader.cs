@@ -14,7 +14,7 @@ internal static partial class StaticFolderReader
         const string fileRule = "must be a file in the root folder, such as index.html, or empty";
         var index = section.GetMatchingText("index", FileOrEmptyPattern(), fileRule);
         var fallback = section.GetMatchingText("fallback", FileOrEmptyPattern(), fileRule);
-        var cleanUrls = section.GetBool("clean-urls");
+        var extension = section.GetBool("clean-urls") ? ".html" : "";
         var notFound = section.GetMatchingText("not-found-page", FileOrEmptyPattern(), fileRule.Replace("index", "404"));
         if (notFound.EndsWith(".php", StringComparison.OrdinalIgnoreCase))
             section.Reading.Fail(section.Find("not-found-page")!, "must be a static file; to run a script instead, set fallback");
@@ -34,7 +34,7 @@ internal static partial class StaticFolderReader
 
         var folder = new StaticFolder(
             root.Text, index, fallback, user, precompressed, PhpReader.IsUsedBy(section),
-            string.Join('\n', links.Select(link => link.Text)), cleanUrls, notFound);
+            string.Join('\n', links.Select(link => link.Text)), extension, notFound);
         var expectsPhp = folder.RunsPhp || RouteOf(section) is { IsWithinPhpSite: true };
         if (root.Text[0] != '/' || root.Text.Contains('\0'))
             section.Reading.Fail(root, "must be the absolute path of a folder");

@@ -29,7 +29,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     private int ScriptLength =>
         (IsFolder ? $"{Relative}/" : Relative)?.IndexOf(".php/", StringComparison.Ordinal) is >= 0 and var at ? at + ".php".Length : 0;
 
-    private bool MayBePage => Folder.CleanUrls && !IsFolder && Relative is [_, ..];
+    private bool MayBePage => Folder.PageExtension.Length > 0 && !IsFolder && Relative is [_, ..];
 
     /// <param name="path">The path of a request, not decoded.</param>
     public static FileLookup ForPath(StaticFolder folder, string path)
@@ -65,7 +65,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         if (all is not
             [
                 var root, var index, var fallback, var relative, var end, var user, var siblings, var coding, var php, var links,
-                var clean, var notFound,
+                var extension, var notFound,
             ])
         {
             return null;
@@ -73,7 +73,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
 
         if (!byte.TryParse(coding, out var wanted) || !IsValid(relative))
             return null;
-        var folder = new StaticFolder(root, index, fallback, user, siblings == "on", php == "on", links, clean == "on", notFound);
+        var folder = new StaticFolder(root, index, fallback, user, siblings == "on", php == "on", links, extension, notFound);
         return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted)
         {
             WantsReason = coding[0] == ReasonMark,
@@ -89,7 +89,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
             Folder.Root, Folder.Index, Folder.Fallback, Relative ?? Hidden, IsFolder ? "/" : "", Folder.User,
             Folder.Precompressed ? "on" : "", $"{ReasonMark}{(int)Coding}", Folder.RunsPhp ? "on" : "", Folder.LinkTargets,
             // A node that has gone back to release 0.8 accepts only ten fields.
-            .. Folder is { CleanUrls: false, NotFoundPage: "" } ? [] : new[] { Folder.CleanUrls ? "on" : "", Folder.NotFoundPage },
+            .. Folder is { PageExtension: "", NotFoundPage: "" } ? [] : new[] { Folder.PageExtension, Folder.NotFoundPage },
         ]));
 
     /// <summary>Returns the name of the file that a match stands for, relative to the root.</summary>
@@ -99,7 +99,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         FileMatch.Fallback => Folder.Fallback.TrimStart('/'),
         FileMatch.HtmlIndex => Path.Join(Relative, "index.html"),
         FileMatch.ScriptWithPath => Relative![..ScriptLength],
-        FileMatch.Page => $"{Relative}.html",
+        FileMatch.Page => Relative + Folder.PageExtension,
         _ => Relative!,
     };
 

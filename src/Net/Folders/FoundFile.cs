@@ -19,7 +19,7 @@ internal enum FileMatch : byte
     /// <summary>The index.html of a folder that lacks the index script.</summary>
     HtmlIndex = 7,
 
-    /// <summary>PATH.html; see <see cref="Model.StaticFolder.CleanUrls"/>.</summary>
+    /// <summary>PATH.html; see <see cref="Model.StaticFolder.PageExtension"/>.</summary>
     Page = 8,
 }
 

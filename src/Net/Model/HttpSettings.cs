@@ -175,11 +175,11 @@ public enum HttpReuse
 /// <param name="Precompressed">Whether NAME.br and NAME.gz are sent to clients that accept them.</param>
 /// <param name="RunsPhp">Whether a path can select a script. PHP files are never served as files.</param>
 /// <param name="LinkTargets">The other folders into which links may lead, one on each line. A list would not compare by value.</param>
-/// <param name="CleanUrls">Whether PATH.html is served for a PATH that is not a file.</param>
+/// <param name="PageExtension">Is appended to a path that is not a file: .html with <c>clean-urls</c>, and otherwise empty.</param>
 /// <param name="NotFoundPage">The file, relative to the root, that is sent with status 404; empty for the error page.</param>
 public sealed record StaticFolder(
     string Root, string Index, string Fallback, string User = "", bool Precompressed = true, bool RunsPhp = false, string LinkTargets = "",
-    bool CleanUrls = false, string NotFoundPage = "");
+    string PageExtension = "", string NotFoundPage = "");
 
 /// <summary>How a backend's FastCGI servers are called.</summary>
 /// <param name="Root">The folder as the servers see it; empty if that is the node's path.</param>

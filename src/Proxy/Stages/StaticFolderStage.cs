@@ -170,8 +170,10 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, Guard
             site.AddFile(path, request.Paths);
         if (file.CodingSuffixLength > 0)
             site.AddFile(path[..^file.CodingSuffixLength], request.Paths);
-        if (file.Lookup.Folder.CleanUrls && path[..^file.CodingSuffixLength] is var name && name.EndsWith(".html"u8))
-            site.AddFile(name[..^".html".Length], request.Paths);
+        var name = path[..^file.CodingSuffixLength];
+        var extension = file.Lookup.Folder.PageExtension;
+        if (extension.Length > 0 && name.Length > extension.Length && Ascii.Equals(name[^extension.Length..], extension))
+            site.AddFile(name[..^extension.Length], request.Paths);
         if (file.Match is FileMatch.Fallback or FileMatch.Page || request.IsFileMissing || IsRewritten(request, url))
             site.GuardFallback(path, request.Paths);
         return LimitStage.OnFile(request) is var limited and not StageResult.Continue ? limited : guards.OnRequest(request);

@@ -181,9 +181,9 @@ public sealed class ResourceBrokerTests : IDisposable
 
         byte[][] refused =
         [
-            Batch(_site with { Root = _files.Folder }, "cluster.key"), Batch(_site with { CleanUrls = true }, "index"), Batch(_site),
+            Batch(_site with { Root = _files.Folder }, "cluster.key"), Batch(_site with { PageExtension = ".html" }, "index"),
             Batch(_site, "missing", "../cluster.key"), Batch(_site, "/index.html"), Batch(_site, ".env"), valid[..^1], valid[..9], [],
-            Batch(_site, [.. Enumerable.Repeat("missing", BrokerBatch.MaxCount + 1)]),
+            Batch(_site, [.. Enumerable.Repeat("missing", BrokerBatch.MaxCount + 1)]), Batch(_site),
         ];
         Assert.All(refused, request => Assert.Null(_client.Call(BrokerRequest.StaticFiles, request, out _)));
         Assert.Null(_client.Call(BrokerRequest.UnixServers, [1, .. Encoding.UTF8.GetBytes($"{_files.Folder}/a.sock")], out _));
