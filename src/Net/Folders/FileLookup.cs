@@ -189,7 +189,8 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         if (IsScript(name))
         {
             var realRoot = Encoding.UTF8.GetBytes(root.Path);
-            KnownScripts.Add(Folder, name, root.Status, entry.Status, realRoot);
+            if (walk.Confirm())
+                KnownScripts.Add(Folder, name, root.Status, entry.Status, realRoot);
             return new FoundFile(match) { ScriptRoot = realRoot };
         }
 

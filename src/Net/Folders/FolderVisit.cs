@@ -21,7 +21,7 @@ internal sealed class FolderVisit(StaticFolder folder, bool maySwitch = true, Re
         else if (!TryBegin(recent?.Find()))
             return new FoundFile(FileMatch.Unreadable);
         var found = lookup.Open(_walk!, _root);
-        if (!_walk!.NeedsWholePath)
+        if (_walk!.Confirm())
             return found;
         found.File?.Dispose();
         return TryBegin(known: null) ? lookup.Open(_walk, _root) : new FoundFile(FileMatch.Unreadable);

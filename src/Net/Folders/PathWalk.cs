@@ -5,17 +5,6 @@ using Microsoft.Win32.SafeHandles;
 
 namespace HaActors.Net.Folders;
 
-/// <summary>A file or folder that a <see cref="PathWalk"/> has reached.</summary>
-/// <param name="Handle">A descriptor that the walk closes.</param>
-/// <param name="Parent">The folder that really contains it; null for the root of the file system.</param>
-/// <param name="Owners">The unprivileged owners of the folders and links that have led here.</param>
-internal sealed record PathEntry(int Handle, FileStatus Status, string Name, PathEntry? Parent, FileAccount[] Owners)
-{
-    public string Path => Parent is null ? "/" : System.IO.Path.Join(Parent.Path, Name);
-
-    public bool IsWithin(PathEntry folder) => Status.IsSameFile(folder.Status) || Parent?.IsWithin(folder) == true;
-}
-
 /// <summary>
 /// Resolves paths like the kernel, but one name at a time, so that no link can change between its check and its use. Each step needs the
 /// rights of the account, and also those of everybody who owns an earlier folder or link, and so could have redirected the path. May
@@ -34,14 +23,12 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
     // The parents of the configured folder that only the node's account controls, such as /root. The operator has chosen that part of
     // the path, so the account need not be able to enter them.
     private readonly List<PathEntry> _trusted = [];
+    private readonly List<PathEntry> _deferred = [];
     private bool _isTrusted;
-    private bool _isResumed;
+    private bool _isResumed, _isInvalid;
     private int _rootHandles, _rootLinks;
     private string _lastFolderPath = "";
-    private PathEntry? _lastFolder;
-
-    /// <summary>True if a link was not followed after <see cref="ResumeAt"/>. The results are then not valid.</summary>
-    public bool NeedsWholePath { get; private set; }
+    private PathEntry? _root, _lastFolder;
 
     /// <summary>The errno of the last call that returned null.</summary>
     public int Error { get; private set; }
@@ -64,15 +51,15 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         if (root is null)
             return null;
         _trusted.RemoveAll(folder => folder.Status.IsSameFile(root.Status));
-        root = Step(root, ".");
+        _root = Step(root, ".");
         _rootHandles = _handles.Count;
         _rootLinks = Links.Count;
-        return root;
+        return _root;
     }
 
     /// <summary>
     /// Takes the place of <see cref="FindRoot"/> if the path still leads to the unchanged folder that an earlier walk has found. Its
-    /// parents are not open, so the walk follows no link.
+    /// parents are not open, so the walk follows no link. Each result needs <see cref="Confirm"/>.
     /// </summary>
     public PathEntry? ResumeAt(string path, PathEntry root)
     {
@@ -82,7 +69,7 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         _handles.Add(handle);
         _rootHandles = _handles.Count;
         _isResumed = PathCalls.ReadStatus(handle) is { } status && status == root.Status;
-        return _isResumed ? root with { Handle = handle } : null;
+        return _root = _isResumed ? root with { Handle = handle } : null;
     }
 
     /// <summary>Forgets all that was found after the root.</summary>
@@ -125,18 +112,20 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
     }
 
     /// <summary>Opens a regular file. The caller disposes of it.</summary>
-    public SafeFileHandle? OpenRead(PathEntry file)
-    {
-        foreach (var owner in file.Owners)
-        {
-            if (owner.Identity.User == file.Status.User)
-                continue;
-            using var opened = _rights.OpenRead(owner, file.Handle, file.Status);
-            if (opened is null)
-                return Fail<SafeFileHandle>(owner, "read", file);
-        }
+    public SafeFileHandle? OpenRead(PathEntry file) => CheckOwners(file)
+        ? _rights.OpenRead(account, file.Handle, file.Status) ?? Fail<SafeFileHandle>(account, "read", file)
+        : null;
 
-        return _rights.OpenRead(account, file.Handle, file.Status) ?? Fail<SafeFileHandle>(account, "read", file);
+    /// <summary>
+    /// Runs the checks of the owners that a resumed walk has deferred, which spares two changes of identity for each name. Returns false
+    /// if one fails, or the walk has met a link. Its results are then not valid, and the caller needs a walk of the whole path.
+    /// </summary>
+    public bool Confirm()
+    {
+        foreach (var entry in _deferred)
+            _isInvalid |= FindDeniedOwner(entry) is not null;
+        _deferred.Clear();
+        return !_isInvalid;
     }
 
     public void Dispose()
@@ -149,6 +138,30 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
 
     private bool IsTrusted(PathEntry folder) => _trusted.Exists(each => each.Status.IsSameFile(folder.Status));
 
+    private bool CheckOwners(PathEntry entry)
+    {
+        if (entry.Owners.Length == 0 || ReferenceEquals(entry, _root) || _deferred.Exists(each => ReferenceEquals(each, entry)))
+            return true;
+        if (_isResumed)
+            _deferred.Add(entry);
+        if (_isResumed || FindDeniedOwner(entry) is not { } denied)
+            return true;
+        Fail<PathEntry>(denied, entry.Status.IsFolder ? "enter" : "read", entry);
+        return false;
+    }
+
+    private FileAccount? FindDeniedOwner(PathEntry entry)
+    {
+        foreach (var owner in entry.Owners)
+        {
+            // The entry's own owner could give itself the right.
+            if (owner.Identity.User != entry.Status.User && !_rights.MayUse(owner, entry.Handle, entry.Status))
+                return owner;
+        }
+
+        return null;
+    }
+
     private void CloseFrom(int first)
     {
         for (var i = first; i < _handles.Count; i++)
@@ -158,8 +171,8 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
 
     private PathEntry? Follow(PathEntry link)
     {
-        NeedsWholePath = _isResumed;
-        if (NeedsWholePath)
+        _isInvalid = _isResumed;
+        if (_isInvalid)
             return Fail(Errno.Again);
         if (PathCalls.ReadLink(link.Handle) is not { } target)
             return Fail(Marshal.GetLastPInvokeError());
@@ -173,17 +186,8 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
             return Fail(Errno.NotAFolder);
         if (_handles.Count >= MaxSteps)
             return Fail(Errno.TooManyLinks);
-        // An owner could give itself the right.
-        foreach (var owner in folder.Owners)
-        {
-            if (owner.Identity.User == folder.Status.User)
-                continue;
-            var entered = _rights.Locate(owner, folder.Handle, folder.Status, ".");
-            if (entered < 0)
-                return Fail<PathEntry>(owner, "enter", folder);
-            PathCalls.Close(entered);
-        }
-
+        if (!CheckOwners(folder))
+            return null;
         if (_isTrusted)
             _trusted.Add(folder);
         var own = name == ".." ? "." : name;

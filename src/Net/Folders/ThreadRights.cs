@@ -41,6 +41,22 @@ internal sealed class ThreadRights(bool maySwitch) : IDisposable
     public SafeFileHandle? OpenRead(FileAccount account, int located, in FileStatus status) =>
         Enter(account, status, Read) ? Check(PathCalls.OpenRead(located)) : null;
 
+    /// <summary>Returns true if an account may enter a folder, or read a file.</summary>
+    public bool MayUse(FileAccount account, int located, in FileStatus status)
+    {
+        if (!status.IsFolder)
+        {
+            using var file = OpenRead(account, located, status);
+            return file is not null;
+        }
+
+        if (!Enter(account, status, Search))
+            return false;
+        var mayEnter = PathCalls.MayEnter(located);
+        Error = Marshal.GetLastPInvokeError();
+        return mayEnter;
+    }
+
     public void Dispose() => Restore();
 
     /// <summary>Prepares a call for an account. Returns false if the mode already denies it.</summary>

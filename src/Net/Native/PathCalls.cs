@@ -114,6 +114,9 @@ internal static unsafe partial class PathCalls
     /// <summary>Follows all links of an absolute path.</summary>
     public static FileStatus? ReadStatus(string path) => ReadStatus(CurrentFolder, path, flags: 0);
 
+    /// <summary>True if the calling thread may look up names in a folder.</summary>
+    public static bool MayEnter(int folder) => ReadStatus(folder, ".", DoNotSync) is not null;
+
     /// <summary>True if nothing has this absolute path, not even a broken link.</summary>
     public static bool IsMissing(string path) =>
         ReadStatus(CurrentFolder, path, KeepLink) is null && Marshal.GetLastPInvokeError() == Errno.NoEntry;

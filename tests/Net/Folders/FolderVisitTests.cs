@@ -53,6 +53,19 @@ public sealed class FolderVisitTests : IDisposable
     }
 
     [SkippableTheory]
+    [InlineData("a", "a/b/f")]
+    [InlineData("a", "a/missing")]
+    [InlineData("a/b/f", "a/b/f")]
+    public void Resumed_walk_needs_the_rights_of_an_owner_above_the_root(string closed, string path)
+    {
+        Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, for files of other accounts");
+        Run($"chown 4321 home; chgrp www-data home/v1/{closed}; chmod 750 home/v1/{closed}");
+        Assert.StartsWith("File", Visit("f")[0]);
+
+        Assert.Matches("^Forbidden .*user 4321", Visit(path)[0]);
+    }
+
+    [SkippableTheory]
     [InlineData(1)]
     [InlineData(2)]
     public void Shared_walk_finds_the_same_as_separate_walks_while_the_tree_changes(int seed)
@@ -70,11 +83,11 @@ public sealed class FolderVisitTests : IDisposable
                 $"chown {Pick("0:0", "4321:4321", "www-data:", "0:www-data")} {entry}",
                 $"l={release}/{Pick("l", "a/l")}; ln -sfn {target} $l; chown -h {Pick("0", "4321")} $l",
                 $"ln -sfn ../{release} home/current"));
-            var paths = random.GetItems(Paths, 16);
+            var batches = random.GetItems(Paths, 24).Chunk(3).ToList();
 
-            var results = Visit(paths);
+            var results = batches.SelectMany(Visit).ToList();
 
-            Assert.Equal(paths.Select(path => Describe(LookupOf(path).Open())), results);
+            Assert.Equal(batches.SelectMany(paths => paths).Select(path => Describe(LookupOf(path).Open())), results);
             matches.UnionWith(results.Select(result => result.Split(' ')[0]));
         }
 
