@@ -26,6 +26,7 @@ public sealed class ServiceMap
     private readonly Lazy<ILookup<string, Entry>> _entriesByBackend;
     private readonly Lazy<Dictionary<(string Backend, string Server), ServerSettings>> _servers;
     private readonly Lazy<ILookup<string, (string Backend, ServerSettings Server)>> _addresses;
+    private readonly Lazy<Dictionary<string, string>> _pools;
 
     private ServiceMap(NodeConfiguration settings)
     {
@@ -47,6 +48,7 @@ public sealed class ServiceMap
             .ToLookup(each => each.backend, each => each.entry));
         _servers = new(() => AllServers.ToDictionary(each => (each.Backend, each.Server.Name), each => each.Server));
         _addresses = new(() => AllServers.ToLookup(each => each.Server.Address));
+        _pools = new(() => settings.Sites.SelectMany(ListPools).ToDictionary());
     }
 
     /// <summary>The sites, then the services and other frontends.</summary>
@@ -90,6 +92,9 @@ public sealed class ServiceMap
 
     /// <summary>Whether a backend is a path that only repeats the servers of its site.</summary>
     public bool SharesServers(string backend) => FindBackend(backend)?.SharesServersOf is not null;
+
+    /// <summary>Returns the same name for all backends of one site that have the same servers.</summary>
+    public string PoolOf(string backend) => _pools.Value.GetValueOrDefault(backend, backend);
 
     /// <inheritdoc cref="BackendPolicy.Title"/>
     public string TitleOf(string backend) => FindBackend(backend)?.Title ?? backend;
@@ -165,6 +170,12 @@ public sealed class ServiceMap
 
     private static bool Accepts(FrontendSettings frontend, VipSettings vip) => frontend.Binds.Concat(frontend.Kernel?.UdpBinds ?? [])
         .Any(bind => vip.Addresses.Any(prefix => bind.Overlaps(new IPEndPoint(prefix.Address, bind.Port))));
+
+    private IEnumerable<(string Backend, string Pool)> ListPools(SiteSettings site)
+    {
+        var backends = BackendsOf(site).Select(name => _backends[name]).Where(backend => backend.NeedsServers).ToList();
+        return backends.Select(backend => (backend.Name, backends.First(backend.HasServersOf).Name));
+    }
 
     private Entry ToEntry(SiteSettings site) => new(EntryKind.Site, site.Name, [.. FrontendsOf(site.Id)], [.. BackendsOf(site)]);
 

@@ -25,11 +25,13 @@ internal sealed class LossStreak
     public bool IsConfirmed(long delay) =>
         IsOutage && (_count >= LossesToConfirm * Math.Max(1, delay / DefaultDelay) || _lastAt - _firstAt >= delay);
 
-    public void Add(VisitCounts visits, long now)
+    /// <param name="servesOtherPages">True if the same servers have just served a page for any path of the site.</param>
+    public void Add(VisitCounts visits, bool servesOtherPages, long now)
     {
-        if (visits.Good + visits.Stale > 0)
+        var hasSucceeded = servesOtherPages || visits.Good + visits.Stale > 0;
+        if (hasSucceeded)
             HasBrokenPath = false;
-        if (visits.Good + visits.Stale > 0 || (!IsLong && now - _lastAt > MaxGapSeconds))
+        if (hasSucceeded || (!IsLong && now - _lastAt > MaxGapSeconds))
             Clear();
         if (visits.Lost == 0)
             return;

@@ -43,11 +43,14 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         var now = Now;
         FollowWallClock(now);
         var map = ServiceMap.Of(settings);
+        var serving = counters.Backends.Where(read => _backends.GetValueOrDefault(read.Backend)?.HasNewPages(read.Exchanges) == true)
+            .Select(read => map.PoolOf(read.Backend)).ToHashSet();
         _backends = (from backend in settings.Backends
                      where backend.NeedsServers || backend.Http.Folder is not null || map.LoginsOf(backend.Name).Any()
                      where !IsEmpty(backend.Name) && !map.LoginsOf(backend.Name).Any(IsEmpty)
                      join read in counters.Backends on backend.Name equals read.Backend
-                     select (backend.Name, AddReading(backend, read.Exchanges, now, settings.Alerts.Delay))).ToDictionary();
+                     let servesPages = serving.Contains(map.PoolOf(backend.Name))
+                     select (backend.Name, AddReading(backend, read.Exchanges, servesPages, now, settings.Alerts.Delay))).ToDictionary();
         _frontends = (from frontend in settings.Frontends
                       where !IsEmpty(frontend.Backend)
                       join read in counters.Frontends on frontend.Name equals read.Frontend
@@ -158,11 +161,11 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         _backends.Where(each => each.Value.Verdict == verdict)
             .ToDictionary(each => RequestProblems.SubjectOfBackend(each.Key), each => (Describe(map, each.Key), each.Value.Share));
 
-    private VisitHistory AddReading(BackendSettings backend, ExchangeCounters read, long now, TimeSpan delay)
+    private VisitHistory AddReading(BackendSettings backend, ExchangeCounters read, bool servesPages, long now, TimeSpan delay)
     {
         if (!_backends.TryGetValue(backend.Name, out var history) || !history.IsContinuedBy(read))
             history = new VisitHistory(read, PageChecks.ResemblesVisit(backend));
-        history.Add(read, now, (long)delay.TotalSeconds, _origin);
+        history.Add(read, servesPages, now, (long)delay.TotalSeconds, _origin);
         return history;
     }
 

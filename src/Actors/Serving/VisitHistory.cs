@@ -61,18 +61,22 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
     /// <summary>False if the counters have started again, because a reload has recreated the backend.</summary>
     public bool IsContinuedBy(ExchangeCounters reading) => reading.Visits >= _previous.Visits;
 
+    /// <summary>A stale page from the cache does not count, because it hides a failure of the servers.</summary>
+    public bool HasNewPages(ExchangeCounters reading) =>
+        reading.GoodPages - _previous.GoodPages > reading.StaleVisits - _previous.StaleVisits;
+
     /// <summary>Another site of the same servers has recovered, so only new failures prove that this one has not.</summary>
     public void ExpectRecovery() => _idleLimit = ShortIdleSeconds;
 
     /// <param name="delay">The delay of alerts.</param>
     /// <param name="origin">Second 0, in Unix milliseconds.</param>
-    public void Add(ExchangeCounters reading, long now, long delay, long origin)
+    public void Add(ExchangeCounters reading, bool servesOtherPages, long now, long delay, long origin)
     {
         var visits = new VisitCounts(_previous, reading);
         var wasDown = Judge.IsDown;
         _previous = reading;
         Judge.Add(visits, now);
-        Count(visits, now);
+        Count(visits, servesOtherPages, now);
         if (Judge.Probes.HasJustRecovered || now - _lastFailureAt > _idleLimit)
             Clear();
         else if (HasJustRecovered || (wasDown && !Judge.IsDown))
@@ -82,7 +86,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
         UpdatePeriod(now, origin);
     }
 
-    private void Count(VisitCounts visits, long now)
+    private void Count(VisitCounts visits, bool servesOtherPages, long now)
     {
         if (visits.Failed + visits.Stale + visits.Lost > 0)
         {
@@ -97,7 +101,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
             _otherPageAt = now;
         var wasFailing = _quota.IsExceeded || _streak.IsOutage;
         _quota.Add(visits.Good + visits.Stale, CountOutages(visits, now), now);
-        _streak.Add(visits, now);
+        _streak.Add(visits, servesOtherPages, now);
         HasJustRecovered = wasFailing && !_quota.IsExceeded && !_streak.IsOutage;
         _errors.Add(visits, Judge, now);
     }

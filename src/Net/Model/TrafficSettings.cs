@@ -268,6 +268,10 @@ public sealed record BackendSettings(
     /// Whether the server's state comes from a health check: either its own check or the check of a server that it tracks.
     /// </summary>
     public bool IsChecked(ServerSettings server) => CheckOf(server) is not null || !server.Health.Track.IsEmpty;
+
+    /// <summary>Whether both backends have the same server addresses, whatever their other settings.</summary>
+    public bool HasServersOf(BackendSettings other) => Discovery == other.Discovery
+        && Servers.Select(server => server.Address).ToHashSet().SetEquals(other.Servers.Select(server => server.Address));
 }
 
 /// <summary>One server of a backend.</summary>

@@ -1,0 +1,38 @@
+using HaActors.Actors.Messages;
+using HaActors.Net.Health;
+using HaActors.Net.Traffic.Stats;
+using HaActors.Tests.Fakes;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Host.Tests.Admin.Situations;
+
+public sealed class FailingPathTests
+{
+    [Theory]
+    [InlineData("timeout = 5s", "/", false)]
+    [InlineData("rate-limit = \"100/10s\"", "/", false)]
+    [InlineData("to = \"10.0.0.21:80\"", "/", false)]
+    [InlineData("to = \"10.0.0.22:80\"", "/", true)]
+    [InlineData("timeout = 5s", "/logo.png", true)]
+    public Task Failing_path_is_an_outage_unless_its_servers_serve_other_pages(string key, string other, bool isOutage) => Task.Run(() =>
+    {
+        var clock = new ManualClock { Start = DateTimeOffset.UnixEpoch.AddYears(56) };
+        var settings = TestConfig.ReadValid($$"""
+            ha.node { name = h1, interface = eth0 }
+            ha.sites."shop.test" { to = "10.0.0.21:80", https = off, paths."/weather" { {{key}} } }
+            """).Services;
+        var node = new StatusPipeline(["shop.test"], 1, new VirtualApplication(clock), clock) { Settings = settings };
+        var parts = settings.Sites[0].Backends.Select(name => (Name: name, Visits: new VisitCounter(clock))).ToList();
+        var server = new HealthMessages.BackendServer("10_0_0_21_80", VirtualNode.First, 100, HealthState.Up, default, default);
+
+        for (var second = 0; second < 90; second++, clock.AdvanceSeconds(1))
+        {
+            parts[0].Visits.Count("/weather", second < 10 ? 200 : 500, 0);
+            parts[1].Visits.Count(other, 200, 0);
+            node.Add(new([], [.. parts.Select(part => new BackendCounters(part.Name, 0) { Exchanges = part.Visits.Read(0) })]), [server]);
+        }
+
+        Assert.Equal(isOutage, node.Messages.Exists(message => message.Label == "CRITICAL"));
+        Assert.Equal(isOutage, node.ListIncidents("shop.test").Exists(row => row.Kind == "outage"));
+    });
+}
