@@ -25,13 +25,13 @@ internal sealed class LastingErrors
 
     public int Percent { get; private set; }
 
-    public void Add(VisitCounts visits, ProbeJudge judge, long now)
+    public void Add(VisitCounts visits, ProbeEvidence probe, long now)
     {
         var failed = visits.Failed + visits.Stale;
         if (failed > 0)
             _lastFailureAt = now;
         if (visits.All > 0 && (failed > 0 || _recent.Count > 0))
-            Count(visits, judge, now);
+            Count(visits, probe, now);
         if (_inARow.Count == 0 && now - _lastFailureAt >= RecoverySeconds)
             Clear();
     }
@@ -43,7 +43,7 @@ internal sealed class LastingErrors
         IsFound = false;
     }
 
-    private void Count(VisitCounts visits, ProbeJudge judge, long now)
+    private void Count(VisitCounts visits, ProbeEvidence probe, long now)
     {
         _recent.Enqueue((now, visits));
         while (now - _recent.Peek().Time > WindowSeconds)
@@ -60,14 +60,14 @@ internal sealed class LastingErrors
         Percent = (int)(100 * failed / _recent.Sum(each => each.Visits.All));
 
         // After a restart, the only URL of a broken API looks like a polled one that has never worked.
-        var isUnexplained = visits.Stale > 0 || (!judge.HasEverSucceeded && failed >= MinUnexplainedFailures)
-            || judge is { Probes.Failure: not null, Trouble.HasBrokenPath: true }
-            || _inARow.Unrepeated >= (judge.Probes.Failure is null ? MinUnexplainedFailures : MinFailuresWithProbe);
+        var isUnexplained = visits.Stale > 0 || (!probe.HasEverSucceeded && failed >= MinUnexplainedFailures)
+            || probe is { IsFailing: true, Trouble.HasBrokenPath: true }
+            || _inARow.Unrepeated >= (probe.IsFailing ? MinFailuresWithProbe : MinUnexplainedFailures);
         var hasOnlyErrors = isUnexplained && _inARow.Count >= MinFailuresInARow && now - _inARow.Since >= MinSeconds;
-        IsFound = IsFound ? Percent >= FailureQuota.RecoveredPercent : hasOnlyErrors || HasBrokenUrl(judge);
+        IsFound = IsFound ? Percent >= FailureQuota.RecoveredPercent : hasOnlyErrors || HasBrokenUrl(probe);
     }
 
-    private bool HasBrokenUrl(ProbeJudge judge) =>
+    private bool HasBrokenUrl(ProbeEvidence probe) =>
         Percent >= FailureQuota.FailingPercent && _lastFailureAt - _recent.Peek().Time >= MinSeconds
-        && _recent.Sum(each => each.Visits.Repeated + (judge.LacksHomePage ? 0 : each.Visits.HomeFailures)) >= MinRepeats;
+        && _recent.Sum(each => each.Visits.Repeated + (probe.LacksHomePage ? 0 : each.Visits.HomeFailures)) >= MinRepeats;
 }

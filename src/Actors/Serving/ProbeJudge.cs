@@ -27,22 +27,8 @@ internal sealed class ProbeJudge(ExchangeCounters first, bool resemblesVisit)
 
     public ProbeSeries Probes { get; } = new();
 
-    public VisitorTrouble Trouble { get; } = new();
-
-    public bool IsDown { get; private set; }
-
     /// <summary>True while an outage from before a restart, a reload or a move of the VIP has not ended.</summary>
     public bool InheritsOutage { get; set; }
-
-    public bool HasEverSucceeded => _hasHadPages || _lastPageAt >= 0;
-
-    /// <summary>True if the site has worked, but neither its home page nor the probe ever has.</summary>
-    public bool LacksHomePage => HasEverSucceeded && !_hasHomePage && !_hasPassed;
-
-    /// <summary>True if the probe is known to pass while the site works.</summary>
-    public bool IsReliable => (_hasPassed || (_hasHomePage && resemblesVisit)) && !_isContradicted;
-
-    public bool HasJustServedPage => _lastPageAt == _now;
 
     /// <inheritdoc cref="DueProbe.IsUrgent"/>
     public bool IsUrgent => Probes.Failure is null && (Trouble.HasBrokenPath || MayHang);
@@ -52,6 +38,15 @@ internal sealed class ProbeJudge(ExchangeCounters first, bool resemblesVisit)
 
     /// <inheritdoc cref="DueProbe.HasLostHomePage"/>
     public bool HasLostHomePage => IsReliable && _hasHomePage && Trouble.HasLostHomePage;
+
+    private VisitorTrouble Trouble { get; } = new();
+
+    private bool IsDown { get; set; }
+
+    private bool HasEverSucceeded => _hasHadPages || _lastPageAt >= 0;
+
+    /// <inheritdoc cref="ProbeEvidence.IsReliable"/>
+    private bool IsReliable => (_hasPassed || (_hasHomePage && resemblesVisit)) && !_isContradicted;
 
     /// <param name="awaitsRecovery">True if a finding would end with a probe that passes.</param>
     public bool WantsProbe(bool awaitsRecovery)
@@ -66,10 +61,11 @@ internal sealed class ProbeJudge(ExchangeCounters first, bool resemblesVisit)
             && Probes.MayStart(_now, IsReliable || (MayHang && !IsDown) ? ProbeSeries.ShortPause : backOff);
     }
 
-    public void Add(VisitCounts visits, long now)
+    public ProbeEvidence Add(VisitCounts visits, long now)
     {
         _now = now;
-        CollectProbe();
+        var result = Probes.Collect(now);
+        CountProbe(result);
         CountSuccesses(visits);
         if (visits.BrokenPaths > 0 && !Trouble.HasBrokenPath)
             Probes.EndBackOff();
@@ -78,14 +74,23 @@ internal sealed class ProbeJudge(ExchangeCounters first, bool resemblesVisit)
         var quiet = _isContradicted && !Probes.HasTimedOut && !Trouble.HasBrokenPath ? ContradictedSeconds : QuietSeconds;
         var continues = IsDown && (Trouble.Victims > 0 || (Probes.HasTimedOut && visits.Waiting > 0));
         IsDown = Probes.Failure is not null && (continues || (now - _lastPageAt >= quiet && HasWitnesses()));
+        return new(result, Probes.Failure is not null, Probes.HasTimedOut, Probes.EndedAt, Probes.GetWait(now))
+        {
+            IsDown = IsDown,
+            IsReliable = IsReliable,
+            HasEverSucceeded = HasEverSucceeded,
+            LacksHomePage = HasEverSucceeded && !_hasHomePage && !_hasPassed,
+            HasServedPage = _lastPageAt == now,
+            Trouble = Trouble.Evidence,
+        };
     }
 
-    private void CollectProbe()
+    private void CountProbe(ProbeEvent result)
     {
-        Probes.Collect(_now);
-        if (Probes.HasJustPassed || Probes is { HasJustFailed: true, HasTimedOut: false })
-            _waitsByDesign = Trouble.IsStalled && !Probes.HasJustRecovered;
-        if (!Probes.HasJustPassed)
+        var hasPassed = result is ProbeEvent.Passed or ProbeEvent.Recovered;
+        if (hasPassed || (result == ProbeEvent.Failed && !Probes.HasTimedOut))
+            _waitsByDesign = Trouble.IsStalled && result != ProbeEvent.Recovered;
+        if (!hasPassed)
             return;
         _hasPassed = true;
         _isContradicted = false;

@@ -36,15 +36,6 @@ internal sealed class ProbeSeries
     /// <summary>When the last result was collected.</summary>
     public long EndedAt { get; private set; } = -PauseAfterPass;
 
-    /// <summary>True if the last <see cref="Collect"/> has found a probe that passed.</summary>
-    public bool HasJustPassed { get; private set; }
-
-    /// <summary>Like <see cref="HasJustPassed"/>, if the probe before it had failed.</summary>
-    public bool HasJustRecovered { get; private set; }
-
-    /// <summary>True if the last <see cref="Collect"/> has found an error, a timeout or a late response.</summary>
-    public bool HasJustFailed { get; private set; }
-
     private double Cost => _runs.Select(run => run.Cost).DefaultIfEmpty().Min();
 
     /// <summary>For how long the current probe has been without a result.</summary>
@@ -83,42 +74,39 @@ internal sealed class ProbeSeries
         _previousCost = 0;
     }
 
-    public void Collect(long now)
+    public ProbeEvent Collect(long now)
     {
-        HasJustPassed = HasJustRecovered = HasJustFailed = false;
         if (_awaitsResult)
-        {
-            CollectResult(now);
-        }
-        else if (_awaitsLateResponse && _runs.TrueForAll(run => run.Outcome is not null))
-        {
-            _awaitsLateResponse = false;
-            HasJustFailed = Cost > 0;
-        }
+            return CollectResult(now);
+        if (!_awaitsLateResponse || _runs.Exists(run => run.Outcome is null))
+            return ProbeEvent.None;
+        _awaitsLateResponse = false;
+        return Cost > 0 ? ProbeEvent.Failed : ProbeEvent.None;
     }
 
-    private void CollectResult(long now)
+    private ProbeEvent CollectResult(long now)
     {
         var outcomes = _runs.ConvertAll(run => run.Outcome);
         var isIncomplete = outcomes.Exists(outcome => outcome is null);
-        HasJustPassed = outcomes.Exists(outcome => outcome is { Ok: true });
-        if (isIncomplete && !HasJustPassed && GetWait(now) < ProbeRun.TimeoutSeconds)
-            return;
+        var hasPassed = outcomes.Exists(outcome => outcome is { Ok: true });
+        if (isIncomplete && !hasPassed && GetWait(now) < ProbeRun.TimeoutSeconds)
+            return ProbeEvent.None;
 
         _awaitsResult = false;
         EndedAt = now;
-        if (HasJustPassed)
+        if (hasPassed)
         {
-            HasJustRecovered = Failure is not null;
+            var result = Failure is null ? ProbeEvent.Passed : ProbeEvent.Recovered;
             Failure = null;
             _backOff = 0;
+            return result;
         }
-        else if (outcomes[0] is not { Code: ProbeCode.SOCKERR })
-        {
-            HasJustFailed = true;
-            Failure = outcomes[0]?.Detail ?? TimeoutText;
-            _awaitsLateResponse = isIncomplete;
-            _backOff = Math.Clamp(2 * _backOff, 1, LongPause);
-        }
+
+        if (outcomes[0] is { Code: ProbeCode.SOCKERR })
+            return ProbeEvent.None;
+        Failure = outcomes[0]?.Detail ?? TimeoutText;
+        _awaitsLateResponse = isIncomplete;
+        _backOff = Math.Clamp(2 * _backOff, 1, LongPause);
+        return ProbeEvent.Failed;
     }
 }

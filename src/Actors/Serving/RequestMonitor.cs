@@ -116,9 +116,10 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
             var judge = history.Judge;
             var isAwaited = awaited.Contains(name);
             judge.InheritsOutage = isAwaited;
-            if (judge.Probes.HasJustRecovered || (judge.Probes.HasJustPassed && isAwaited))
+            var probe = history.Evidence.Probe;
+            if (probe.Event == ProbeEvent.Recovered || (probe.Event == ProbeEvent.Passed && isAwaited))
                 Recoveries.OnProbePassed(name);
-            if (judge.Probes.HasJustFailed && judge.IsReliable && isAwaited)
+            if (probe is { Event: ProbeEvent.Failed, IsReliable: true } && isAwaited)
                 Recoveries.Downtimes?.OnProbeFailed(name);
             var awaitsRecovery = isAwaited || (history.Verdict is not null && judge.Probes.Failure is not null);
             if (judge.WantsProbe(awaitsRecovery) && map.FindBackend(name) is { NeedsServers: true } backend)
@@ -151,7 +152,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
 
     private void ShareRecoveries(ServiceMap map)
     {
-        var siblings = _backends.Where(each => each.Value.HasJustRecovered).SelectMany(each => map.FindBackend(each.Key)!.Servers)
+        var siblings = _backends.Where(each => each.Value.Evidence.HasRecovered).SelectMany(each => map.FindBackend(each.Key)!.Servers)
             .Select(server => server.Address).Distinct().SelectMany(map.ServersAt);
         foreach (var (backend, _) in siblings)
             _backends.GetValueOrDefault(backend)?.ExpectRecovery();

@@ -28,8 +28,7 @@ internal sealed class Suspect(ServerSettings server, ServerCounters first, long 
 
     public void Add(ServerCounters read, long now)
     {
-        Probes.Collect(now);
-        if (Probes.HasJustRecovered || CountSuccesses(read) > CountSuccesses(Read))
+        if (Probes.Collect(now) == ProbeEvent.Recovered || CountSuccesses(read) > CountSuccesses(Read))
             _hasSucceeded = true;
         else if (CountFailures(read) > CountFailures(Read))
             _hasSucceeded = false;

@@ -37,6 +37,8 @@ internal sealed class VisitorTrouble
     /// <summary>When a visitor last failed, left or was overdue.</summary>
     public long? LastAt { get; private set; }
 
+    public TroubleEvidence Evidence => new(Victims, Abandoned, IsStalled, HasRegressed, HasBrokenPath, LastAt);
+
     public void Add(VisitCounts visits, long now)
     {
         var hasResponse = visits.All > visits.Abandoned;

@@ -10,10 +10,6 @@ internal sealed class SpanRecorder
     /// <summary>From the fourth outage in ten minutes on, one that follows closely continues the previous one.</summary>
     public const long SeriesMilliseconds = 600_000, ReturnMilliseconds = 60_000;
 
-    // How long a span stays open after its last failure. It doubles for a site with rare visitors, because each change writes the file.
-    private const long MinHold = 10_000, MaxHold = 160_000;
-    private const long MinUnknown = 5000;
-
     private readonly Dictionary<string, long> _holds = [];
     private HashSet<string> _unserved = [];
     private long _now;
@@ -33,8 +29,8 @@ internal sealed class SpanRecorder
     /// <param name="start">For the new names among <see cref="OutageEvidence.Checked"/>.</param>
     public List<IncidentSpan> Update(Incident entry, OutageEvidence evidence, IEnumerable<Incident> others, long start)
     {
-        var spans = entry.SplitSpans().Select(span => entry.IsOpen ? Continue(span, evidence) : Confirm(span, evidence)).ToList();
-        var current = spans.Where(span => span.End == 0 || span.AwaitsSuccess).Select(span => span.Names);
+        var spans = entry.SplitSpans().Select(span => Advance(span, evidence, entry.IsOpen)).ToList();
+        var current = spans.Where(span => SpanRules.StateOf(span) != SpanState.Closed).Select(span => span.Names);
         var added = evidence.Checked.Concat(evidence.Measured.Where(evidence.Downtimes.ContainsKey)).Except(current).ToList();
         if (added.Count == 0)
             return spans;
@@ -70,52 +66,23 @@ internal sealed class SpanRecorder
             spans.Add(next with { Start = returns ? last.End : Math.Max(next.Start, last.End), Returns = returns ? 1 : 0 });
     }
 
-    private IncidentSpan Continue(IncidentSpan span, OutageEvidence evidence)
+    private IncidentSpan Advance(IncidentSpan span, OutageEvidence evidence, bool isIncidentOpen)
     {
         var name = span.Names;
-        if (span is { End: > 0, AwaitsSuccess: false })
-            return span;
-        if (evidence.Checked.Contains(name))
-            return span.End == 0 ? span with { AwaitsSuccess = false } : Settle(span, _now);
-
-        var downtime = evidence.Downtimes.GetValueOrDefault(name);
-        if (!span.AwaitsSuccess && !(downtime is { End: 0 } && evidence.Measured.Contains(name)))
-            return _unserved.Contains(name) || !evidence.HasFinding ? span : span with { End = _now };
-        if (downtime is null || (span.End > 0 && downtime.Start > span.End))
-            return Confirm(span with { End = span.End == 0 ? _now : span.End }, evidence);
-        return Confirm(Follow(span, downtime, isReported: evidence.Measured.Contains(name)), evidence);
-    }
-
-    private IncidentSpan Follow(IncidentSpan span, Downtime downtime, bool isReported)
-    {
-        var hold = downtime.RecoveredAt == 0 ? _holds.GetValueOrDefault(span.Names, MinHold) : MinHold;
-        var isHeld = downtime.End > span.End && _now - downtime.End < hold && (downtime.RecoveredAt == 0 || isReported);
-        if (downtime.End > 0 && !isHeld)
-            return span with { End = Math.Max(span.Start + 1, Math.Min(downtime.End, _now)) };
-
-        IsWaiting |= isHeld;
-        if (span.End > 0)
-            _holds[span.Names] = Math.Min(2 * hold, MaxHold);
-        return span with { End = 0, AwaitsSuccess = true };
-    }
-
-    /// <summary>Ends the unknown time after a span, at the next success or the next outage.</summary>
-    private IncidentSpan Confirm(IncidentSpan span, OutageEvidence evidence)
-    {
-        if (span.End == 0 || !span.AwaitsSuccess)
-            return span;
-        return evidence.Downtimes.GetValueOrDefault(span.Names) switch
+        var facts = new SpanFacts(_now, evidence.Downtimes.GetValueOrDefault(name), _holds.GetValueOrDefault(name, SpanRules.MinHold))
         {
-            null when evidence.HasWorked(span.Names) => Settle(span, _now),
-            { } next when next.Start > span.End => Settle(span, next.Start),
-            { RecoveredAt: > 0 } same => Settle(span, same.RecoveredAt),
-            _ => span,
+            IsIncidentOpen = isIncidentOpen,
+            IsChecked = evidence.Checked.Contains(name),
+            IsMeasured = evidence.Measured.Contains(name),
+            HasLeftFinding = evidence.HasFinding && !_unserved.Contains(name),
+            HasWorked = span.AwaitsSuccess && evidence.HasWorked(name),
         };
-    }
-
-    private IncidentSpan Settle(IncidentSpan span, long time)
-    {
-        _holds.Remove(span.Names);
-        return span with { AwaitsSuccess = false, UnknownUntil = time - span.End > MinUnknown ? time : 0 };
+        var step = SpanRules.Next(span, facts);
+        IsWaiting |= step.IsHeld;
+        if (step.Hold == SpanRules.MinHold)
+            _holds.Remove(name);
+        else
+            _holds[name] = step.Hold;
+        return step.Span;
     }
 }

@@ -1,0 +1,63 @@
+using HaActors.Actors.Model;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Serving;
+
+/// <summary>A backend's verdict, with the details for the node's report.</summary>
+internal sealed record VisitFinding(RequestVerdict Verdict, FailureShare Share);
+
+/// <summary>Derives the verdict and the period of failures from the evidence of one reading. Pure. Times are in seconds.</summary>
+internal static class VisitRules
+{
+    // For how long a failure counts as current. Both are well below the delay of an alert.
+    private const int MinCurrentSeconds = 2, MaxCurrentSeconds = 5;
+
+    // Visitors who leave need only a probe that has waited this long, so that a short hang is on record too.
+    private const int StalledProbeSeconds = 2;
+
+    // A period of failures has an end after this pause. A repeated probe needs the longer one.
+    private const int EndSeconds = 3, ProbedEndSeconds = 7;
+
+    /// <summary>Returns null if the backend works.</summary>
+    /// <param name="outage">The previous reading's share if that was an outage; otherwise null.</param>
+    /// <param name="delay">The delay of alerts.</param>
+    /// <param name="origin">Second 0, in Unix milliseconds.</param>
+    public static VisitFinding? Decide(VisitEvidence seen, OutageClock clock, FailureShare? outage, long delay, long origin)
+    {
+        var isConfirmed = seen.Probe.IsFailing || seen.Streak.IsConfirmed
+            || seen.Quota?.LastFailureAt - seen.Quota?.FirstFailureAt >= delay;
+        return seen switch
+        {
+            { Probe.IsDown: true } => Outage(100),
+            { Probe: { Wait: >= StalledProbeSeconds, Trouble: { HasRegressed: true, Abandoned: > 0, IsStalled: true } } } => Outage(100),
+            { Streak: { IsLong: true, HasBrokenPath: true } } when IsCurrent(clock.LastFailureAt) => Outage(100),
+            { Quota: { } quota } when IsCurrent(quota.LastFailureAt) => Outage(quota.Percent),
+            { Streak: { IsLong: true, HasBrokenPath: false } } => Warning(100),
+            { ErrorPercent: { } percent } => Warning(seen.Streak.IsLong ? 100 : percent),
+            _ => null,
+        };
+
+        bool IsCurrent(long failedAt) => isConfirmed || seen.Now - failedAt < Math.Clamp(delay / 6, MinCurrentSeconds, MaxCurrentSeconds);
+
+        VisitFinding Warning(int percent) => new(RequestVerdict.Doubtful, new(percent, seen.FailedStatus));
+
+        VisitFinding Outage(int percent) => new(RequestVerdict.Failing, new(percent, seen.FailedStatus)
+        {
+            IsBrief = !isConfirmed,
+            LeadSeconds = outage?.LeadSeconds ?? (int)(seen.Now - FindStart(seen, clock)),
+            Period = FindPeriod(seen, clock, outage?.Period, origin),
+        });
+    }
+
+    private static long FindStart(in VisitEvidence seen, OutageClock clock) =>
+        clock.IsRunning || seen.Quota is not null ? clock.Start : clock.WaitingSince ?? seen.Now;
+
+    private static FailurePeriod FindPeriod(in VisitEvidence seen, OutageClock clock, FailurePeriod? previous, long origin)
+    {
+        var hasVictim = previous?.Start > 0 || clock.IsRunning || clock.LastFailureAt == seen.Now;
+        if (!hasVictim)
+            return FailurePeriod.None;
+        var hasEnded = seen.Now - clock.LastFailureAt >= (seen.Probe is { IsDown: true, IsReliable: true } ? ProbedEndSeconds : EndSeconds);
+        return new(origin + (1000 * clock.Start), hasEnded ? origin + (1000 * clock.LastFailureAt) : 0);
+    }
+}
