@@ -122,6 +122,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         if (!snapshot.View.SelfIsUp)
             _lastOutside = _time.GetTimestamp();
         _status.Requests.Recoveries.OnSnapshot(_settings, snapshot);
+        _status.Requests.Monitors.OnSnapshot(snapshot);
         _conflicts.Update(snapshot, _time.GetTimestamp());
         foreach (var (node, request) in _configs.Update(Observe(snapshot)))
             Context.SelectOnNode(snapshot.View.Nodes[node].Address).Tell(request);
@@ -192,6 +193,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
         var survey = new ServiceSurvey(_settings, snapshot, _backends, ListOwners())
         {
             Recoveries = _status.Requests.Recoveries,
+            Monitors = _status.Requests.Monitors,
             IsJoining = IsJoining,
         };
         return survey.Build() with
@@ -199,6 +201,7 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
             Kept = FormerOwnerProblems.ListKept(Observe(snapshot)),
             CutOff = CutOff,
             Trends = _status.Requests.Trends,
+            FailingVisits = _status.Requests.ListFailingVisits(ServiceMap.Of(_settings)),
         };
     }
 

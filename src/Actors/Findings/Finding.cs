@@ -40,6 +40,9 @@ public sealed record Effect(string Title, Impact Impact, ImmutableArray<string> 
 {
     /// <summary>For <see cref="Impact.UnavailableOnStandby"/>: the nodes.</summary>
     public string Nodes { get; init; } = "";
+
+    /// <summary>True if the site's monitor has found it.</summary>
+    public bool IsMonitored { get; init; }
 }
 
 /// <summary>One cause with its evidence and everything that it affects, or one count of what is served.</summary>

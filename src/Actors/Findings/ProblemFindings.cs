@@ -11,9 +11,13 @@ internal sealed class ProblemFindings(Observations seen, BackendEffects backends
     public IEnumerable<Finding> Find() =>
         seen.Problems.Where(IsCause).DistinctBy(problem => problem.Text).Concat(ListFolderProblems()).Select(Convert);
 
-    // Failed requests and folders are read from lists that are not cut.
-    private static bool IsCause(StatusMessages.ProblemRow problem) => !problem.IsConsequence
+    // Failed requests, monitors and folders are read from lists that are not cut.
+    private bool IsCause(StatusMessages.ProblemRow problem) => !problem.IsConsequence && !IsKnownMonitor(problem)
         && problem.Kind is not (ProblemKind.FailedRequests or ProblemKind.OnlyErrors or ProblemKind.Folder);
+
+    // The monitor of a peer with another configuration remains a plain warning.
+    private bool IsKnownMonitor(StatusMessages.ProblemRow problem) => problem.Kind == ProblemKind.Monitor
+        && (problem.IsSummary || seen.Service.Entries.Any(entry => entry.Monitor is not null && entry.Name == problem.Subject));
 
     private static Impact ImpactOn(EntryView entry, StatusMessages.ProblemRow problem, ProblemTraits kind)
     {

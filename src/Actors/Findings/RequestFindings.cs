@@ -79,6 +79,7 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
             Titles = [.. addresses.DefaultIfEmpty(backends[0].Title)],
             Effects = effects.Describe(backends.OrderBy(each => each.Title, StringComparer.Ordinal).Select(backend => (backend, impact))),
             NeedsRequest = !failures.TrueForAll(failure => failure.Share is { IsBrief: true })
+                && !backends.TrueForAll(backend => backend.IsMonitored)
                 && (failures.Exists(failure => failure.Frontend.Length == 0) || backends.Exists(backend => !backend.IsChecked)),
         };
     }

@@ -35,6 +35,7 @@ public sealed record StatusReport(Observations Observations, ImmutableArray<Find
         var findings = ServedCounts.Find(seen)
             .Concat(cluster[true])
             .Concat(new ServerFindings(seen, backends).Find())
+            .Concat(new MonitorFindings(seen.Service, backends).Find())
             .Concat(new RequestFindings(seen.Service, backends).Find())
             .Concat(cluster[false])
             .Concat(new ProblemFindings(seen, backends).Find());

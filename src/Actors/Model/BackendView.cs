@@ -29,6 +29,9 @@ public sealed record BackendView(string Name, string Title, ImmutableArray<Serve
     /// <summary>True if this node has seen a request succeed on any node, after the last failures.</summary>
     public bool IsWorking { get; init; }
 
+    /// <inheritdoc cref="ServiceMap.IsMonitored"/>
+    public bool IsMonitored { get; init; }
+
     /// <summary>Null if its requests have not failed lately.</summary>
     public Downtime? Downtime { get; init; }
 

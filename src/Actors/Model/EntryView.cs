@@ -65,5 +65,8 @@ public sealed record EntryView(string Name, EntryState State, ImmutableArray<Bac
     /// <summary>True if its last requests failed, and it has had none since.</summary>
     public bool IsUnconfirmed { get; init; }
 
+    /// <summary>Null unless it is a site with <c>monitor</c>.</summary>
+    public MonitorView? Monitor { get; init; }
+
     public bool IsServed => State <= EntryState.Degraded && Certificate == CertificateCondition.Usable;
 }

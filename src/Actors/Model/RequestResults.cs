@@ -43,10 +43,16 @@ public sealed record RequestFailure(string Node, string Backend, RequestVerdict 
 /// <param name="RecoveredAt">The first success after it; 0 if there was none.</param>
 public sealed record Downtime(long Start, long End, long RecoveredAt = 0)
 {
+    /// <summary>True if a site's monitor has measured it, which also proves that the site worked before it.</summary>
+    public bool IsMonitored { get; init; }
+
     /// <summary>Returns the period that covers all of them.</summary>
     public static Downtime Join(IReadOnlyCollection<Downtime> all)
     {
-        return new(all.Min(each => each.Start), Latest(each => each.End), Latest(each => each.RecoveredAt));
+        return new(all.Min(each => each.Start), Latest(each => each.End), Latest(each => each.RecoveredAt))
+        {
+            IsMonitored = all.All(each => each.IsMonitored),
+        };
 
         long Latest(Func<Downtime, long> time) => all.Min(time) == 0 ? 0 : all.Max(time);
     }

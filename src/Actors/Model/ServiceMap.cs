@@ -93,6 +93,9 @@ public sealed class ServiceMap
     /// <summary>Whether a backend is a path that only repeats the servers of its site.</summary>
     public bool SharesServers(string backend) => FindBackend(backend)?.SharesServersOf is not null;
 
+    /// <summary>True if a site's monitor decides whether the backend is down.</summary>
+    public bool IsMonitored(string backend) => SiteOf(backend)?.Monitor?.Covered.Contains(backend) == true;
+
     /// <summary>Returns the same name for all backends of one site that have the same servers.</summary>
     public string PoolOf(string backend) => _pools.Value.GetValueOrDefault(backend, backend);
 

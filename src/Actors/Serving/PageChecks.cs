@@ -4,7 +4,7 @@ using HaActors.Net.Model.Checks;
 
 namespace HaActors.Actors.Serving;
 
-/// <summary>Derives from a backend's settings the request with which status probes its servers. Pure.</summary>
+/// <summary>Derives from a backend's settings the request of its status probe or monitor. Pure.</summary>
 internal static class PageChecks
 {
     // A probe has failed long before this. The node still waits, because servers such as PHP-FPM also run abandoned requests.
@@ -16,11 +16,26 @@ internal static class PageChecks
 
     public static CheckSettings Create(ServiceMap map, BackendSettings backend, ServerSettings server)
     {
-        var site = map.SiteOf(backend.Name);
         var check = backend.CheckOf(server) ?? backend.Check;
         var health = check is { Port: 0, Host: null, Probe: HttpProbeSettings { Method: "GET" or "HEAD" } http } ? http : null;
+        return Create(map, backend, server, health, backend.Http.Route?.RequestHeaders ?? []);
+    }
+
+    public static CheckSettings Create(ServiceMap map, MonitorSettings monitor, ServerSettings server)
+    {
+        var check = Create(map, map.FindBackend(monitor.Backend)!, server, health: null, monitor.Headers);
+        var page = (PageProbeSettings)check.Probe;
+        var request = page.Request with { Uri = monitor.Target, Statuses = monitor.Statuses, ExpectedText = monitor.ExpectedText };
+        return check with { Probe = page with { Request = request, MonitorUrl = monitor.Url }, ConnectTimeout = monitor.Timeout };
+    }
+
+    private static CheckSettings Create(
+        ServiceMap map, BackendSettings backend, ServerSettings server, HttpProbeSettings? health, IEnumerable<RouteHeader> added)
+    {
+        var site = map.SiteOf(backend.Name);
+        var check = backend.CheckOf(server) ?? backend.Check;
         var isSecure = site?.UsesTls ?? map.FrontendsOf(backend.Name).Any(frontend => frontend.Tls is not null);
-        var headers = ListHeaders(backend, health, isSecure);
+        var headers = ListHeaders(backend, health, added, isSecure);
         var host = headers.Remove("Host", out var configured) ? configured : health?.Host ?? HostOf(site);
         headers.TryAdd("X-Forwarded-Host", HostOf(site) ?? "");
         var tls = backend.Tls is { } used && !server.SkipsTls ? new TlsSettings(used.Sni, used.Verify, used.CaFile, TimeSpan.Zero) : null;
@@ -35,7 +50,8 @@ internal static class PageChecks
     private static string? HostOf(SiteSettings? site) =>
         site is null || site.HostNames.First() == SiteSettings.AnyHost ? null : site.Name.Replace("*", "www");
 
-    private static Dictionary<string, string> ListHeaders(BackendSettings backend, HttpProbeSettings? health, bool isSecure)
+    private static Dictionary<string, string> ListHeaders(
+        BackendSettings backend, HttpProbeSettings? health, IEnumerable<RouteHeader> added, bool isSecure)
     {
         var scheme = isSecure ? "https" : "http";
         var headers = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase)
@@ -47,7 +63,7 @@ internal static class PageChecks
             ["X-Forwarded-Prefix"] = backend.Http.Route?.StrippedPrefix ?? "",
             ["Forwarded"] = backend.Http.Forwarded ? $"proto={scheme};for=127.0.0.1" : "",
         };
-        foreach (var (name, value) in backend.Http.Route?.RequestHeaders ?? [])
+        foreach (var (name, value) in added)
             headers[name] = value;
         foreach (var field in (health?.Headers ?? []).Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries)))
             headers[field[0]] = field[1];

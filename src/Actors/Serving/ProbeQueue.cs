@@ -1,6 +1,7 @@
 using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
+using HaActors.Net.Model.Checks;
 
 namespace HaActors.Actors.Serving;
 
@@ -17,7 +18,7 @@ internal sealed record DueProbe(ProbeSeries Series, BackendSettings Backend, Lis
     public bool HasLostHomePage { get; init; }
 }
 
-/// <summary>Starts the status probes: one at a time for each server address, and the sites in turn. Times are in seconds.</summary>
+/// <summary>Starts status probes and monitors: one at a time for each server address, in turn. Times are in seconds.</summary>
 internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
 {
     // Repeated probes occupy about a fifth of one worker at most.
@@ -26,7 +27,14 @@ internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
 
     private readonly Dictionary<string, (ProbeRun Run, double PreviousCost)> _latest = [];
 
-    public void Start(IEnumerable<DueProbe> due, ServiceMap map, long now)
+    // A site with several servers keeps its turn on each, until all are free.
+    private readonly HashSet<string> _reserved = [];
+
+    /// <summary>One slow response is usually the end of a stall, so it takes two to lengthen the interval.</summary>
+    public static long GetInterval(double cost, double previousCost) =>
+        (long)Math.Ceiling(Math.Min(IntervalPerCost * Math.Min(cost, previousCost), MaxIntervalSeconds));
+
+    public void Start(IEnumerable<DueProbe> due, IEnumerable<MonitorSeries> monitors, ServiceMap map, long now)
     {
         foreach (var (address, (run, _)) in _latest)
         {
@@ -34,37 +42,46 @@ internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
                 _latest.Remove(address);
         }
 
-        // A site with several servers keeps its turn on each, until all are free.
-        HashSet<string> reserved = [];
-        var allowed = due.Where(each => each is { Backend.UsesStatusProbe: true, Servers.Count: > 0 });
-        foreach (var next in allowed.OrderByDescending(each => each.IsUrgent).ThenBy(each => each.Series.StartedAt))
-        {
-            var servers = next.Servers.DistinctBy(server => server.Address).Where(server => RunOf(server)?.IsOverdue(now) != true).ToList();
-            if (servers.Count == 0 && next.SharesTimeout)
-                next.Series.ShareTimeout();
-            else if (servers.Count == 0 && next.HasLostHomePage)
-                next.Series.AdoptVisitorsFailure();
-            if (servers.Count > 0 && servers.TrueForAll(server => !reserved.Contains(server.Address) && IsFree(server, next.IsUrgent, now)))
-                next.Series.Start(servers.ConvertAll(server => Send(next.Backend, server, map, now)), now);
-            reserved.UnionWith(servers.Select(server => server.Address));
-        }
+        var turns = due.Where(each => each is { Backend.UsesStatusProbe: true, Servers.Count: > 0 })
+            .Select(each => new Turn(each.IsUrgent, each.Series.StartedAt, () => StartProbe(each, map, now)))
+            .Concat(monitors.Select(each => new Turn(each.IsUrgent, each.Run?.StartedAt ?? -1, () => StartMonitor(each, map, now))));
+        _reserved.Clear();
+        foreach (var turn in turns.OrderByDescending(each => each.IsUrgent).ThenBy(each => each.LastStartedAt))
+            turn.StartIfFree();
+    }
+
+    private void StartProbe(DueProbe next, ServiceMap map, long now)
+    {
+        var servers = next.Servers.DistinctBy(server => server.Address).Where(server => RunOf(server)?.IsOverdue(now) != true).ToList();
+        if (servers.Count == 0 && next.SharesTimeout)
+            next.Series.ShareTimeout();
+        else if (servers.Count == 0 && next.HasLostHomePage)
+            next.Series.AdoptVisitorsFailure();
+        if (servers.Count > 0 && servers.TrueForAll(server => !_reserved.Contains(server.Address) && IsFree(server, next.IsUrgent, now)))
+            next.Series.Start(servers.ConvertAll(SendTo), now);
+        _reserved.UnionWith(servers.Select(server => server.Address));
+
+        ProbeRun SendTo(ServerSettings server) => Send(next.Backend.Name, PageChecks.Create(map, next.Backend, server), server, now);
+    }
+
+    // An urgent monitor is next in turn, but does not shorten the server's interval.
+    private void StartMonitor(MonitorSeries next, ServiceMap map, long now)
+    {
+        if (_reserved.Add(next.Server.Address) && IsFree(next.Server, isUrgent: false, now))
+            next.Start(Send(next.Settings.Backend, PageChecks.Create(map, next.Settings, next.Server), next.Server, now));
     }
 
     private ProbeRun? RunOf(ServerSettings server) => _latest.GetValueOrDefault(server.Address).Run;
 
-    // One slow response is usually the end of a stall, so it takes two to lengthen the interval.
-    private bool IsFree(ServerSettings server, bool isUrgent, long now)
-    {
-        if (!_latest.TryGetValue(server.Address, out var latest))
-            return true;
-        var interval = Math.Min(IntervalPerCost * Math.Min(latest.Run.Cost, latest.PreviousCost), MaxIntervalSeconds);
-        return latest.Run.Outcome is not null && (isUrgent || now - latest.Run.StartedAt >= interval);
-    }
+    private bool IsFree(ServerSettings server, bool isUrgent, long now) => !_latest.TryGetValue(server.Address, out var last)
+        || (last.Run.Outcome is not null && (isUrgent || now - last.Run.StartedAt >= GetInterval(last.Run.Cost, last.PreviousCost)));
 
-    private ProbeRun Send(BackendSettings backend, ServerSettings server, ServiceMap map, long now)
+    private ProbeRun Send(string backend, CheckSettings check, ServerSettings server, long now)
     {
-        var run = new ProbeRun(probes.Create(backend.Name, PageChecks.Create(map, backend, server), server), now, time);
+        var run = new ProbeRun(probes.Create(backend, check, server), now, time);
         _latest[server.Address] = (run, RunOf(server)?.Cost ?? 0);
         return run;
     }
+
+    private sealed record Turn(bool IsUrgent, long LastStartedAt, Action StartIfFree);
 }

@@ -63,8 +63,8 @@ public sealed class RecoveryWatch
 
         foreach (var backend in _failures.Keys.Where(backend => !_reported.Contains(backend)).ToList())
         {
-            // A failing check explains the failures, and will show their end.
-            if (map.LoginsOf(backend).Append(backend).Any(each => FailsChecks(each, map, snapshot)))
+            // A failing check explains the failures, and will show their end. A monitor needs no visitor either.
+            if (map.IsMonitored(backend) || map.LoginsOf(backend).Append(backend).Any(each => FailsChecks(each, map, snapshot)))
                 OnSuccess(backend);
             if (_working.Contains(backend) || map.FindBackend(backend) is null)
                 _failures.Remove(backend);

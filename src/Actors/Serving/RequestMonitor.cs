@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
@@ -30,7 +31,16 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
     /// <summary>By frontend name.</summary>
     public ImmutableDictionary<string, SuccessTrend> Trends => _frontends.ToImmutableDictionary(each => each.Key, each => each.Value.Trend);
 
+    internal SiteMonitors Monitors { get; } = new(time);
+
     private long Now => (long)Math.Round(time.GetElapsedTime(_started).TotalSeconds);
+
+    /// <summary>Continues the outages of an earlier process. Call it before the actors start.</summary>
+    public void Resume(IReadOnlyCollection<Incident> stored)
+    {
+        Recoveries.Resume(stored);
+        Monitors.Resume(stored);
+    }
 
     /// <param name="health">This node's backends, by name.</param>
     public void Update(
@@ -43,11 +53,13 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         var now = Now;
         FollowWallClock(now);
         var map = ServiceMap.Of(settings);
+        Monitors.Update(settings, health, IsEmpty, now);
+        Monitors.Report(problems, _origin);
         var serving = counters.Backends.Where(read => _backends.GetValueOrDefault(read.Backend)?.HasNewPages(read.Exchanges) == true)
             .Select(read => map.PoolOf(read.Backend)).ToHashSet();
         _backends = (from backend in settings.Backends
                      where backend.NeedsServers || backend.Http.Folder is not null || map.LoginsOf(backend.Name).Any()
-                     where !IsEmpty(backend.Name) && !map.LoginsOf(backend.Name).Any(IsEmpty)
+                     where !IsEmpty(backend.Name) && !map.LoginsOf(backend.Name).Any(IsEmpty) && !FailsMonitor(backend.Name)
                      join read in counters.Backends on backend.Name equals read.Backend
                      let servesPages = serving.Contains(map.PoolOf(backend.Name))
                      select (backend.Name, AddReading(backend, read.Exchanges, servesPages, now, settings.Alerts.Delay))).ToDictionary();
@@ -74,6 +86,8 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
 
         // A missing server or folder is a fault of its own, and its failures must not count once it has ended.
         bool IsEmpty(string backend) => health.GetValueOrDefault(backend)?.Failed == true || unreadable.Contains(backend);
+
+        bool FailsMonitor(string backend) => map.IsMonitored(backend) && Monitors.Find(map.SiteOf(backend)!.Name)!.IsDown;
     }
 
     /// <summary>Discards the history of backends whose past requests no longer say anything about the next ones.</summary>
@@ -86,6 +100,22 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
     /// <summary>Names a backend in a sentence.</summary>
     internal static string Describe(ServiceMap map, string backend) =>
         map.SiteOf(backend) is null ? $"backend {backend}" : map.TitleOf(backend);
+
+    /// <summary>Returns the servers in this condition that would get the visitors.</summary>
+    internal static IEnumerable<ServerSettings> SelectServers(
+        ServiceMap map, HealthMessages.BackendChanged? backend, ServerCondition condition)
+    {
+        if (backend is null)
+            return [];
+        var servers = backend.Servers.Where(server => server.Condition == condition)
+            .Select(server => map.FindServer(backend.Backend, server.Server)).OfType<ServerSettings>().ToList();
+        var usesBackups = servers.TrueForAll(server => server.Backup);
+        return servers.Where(server => server.Backup == usesBackups);
+    }
+
+    /// <inheritdoc cref="StatusMessages.ServiceReport.FailingVisits"/>
+    internal ImmutableArray<string> ListFailingVisits(ServiceMap map) =>
+        [.. _backends.Where(each => each.Value.Verdict == RequestVerdict.Failing).Select(each => each.Key).Where(map.IsMonitored)];
 
     // The text is for the nodes of release 0.5.
     private static void Report(
@@ -124,7 +154,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
             var awaitsRecovery = isAwaited || (history.Verdict is not null && judge.Probes.Failure is not null);
             if (judge.WantsProbe(awaitsRecovery) && map.FindBackend(name) is { NeedsServers: true } backend)
             {
-                var servers = SelectServers(map, health.GetValueOrDefault(name));
+                var servers = SelectServers(map, health.GetValueOrDefault(name), ServerCondition.Usable).Take(MaxServersPerProbe);
                 due.Add(new(judge.Probes, backend, [.. servers])
                 {
                     IsUrgent = judge.IsUrgent,
@@ -134,20 +164,12 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
             }
         }
 
-        due.AddRange(Suspects.ListDueProbes(map, now));
-        if (due.Count > 0)
-            _probes.Start(due, map, now);
-    }
-
-    /// <summary>Returns some of the servers that get the visitors.</summary>
-    private static IEnumerable<ServerSettings> SelectServers(ServiceMap map, HealthMessages.BackendChanged? backend)
-    {
-        if (backend is null)
-            return [];
-        var usable = backend.Servers.Where(server => server.Condition == ServerCondition.Usable)
-            .Select(server => map.FindServer(backend.Backend, server.Server)).OfType<ServerSettings>().ToList();
-        var usesBackups = usable.TrueForAll(server => server.Backup);
-        return usable.Where(server => server.Backup == usesBackups).Take(MaxServersPerProbe);
+        var suspects = Suspects.ListDueProbes(map, now).ToList();
+        due.AddRange(suspects);
+        if (due.Count > 0 || Monitors.Due.Any())
+            _probes.Start(due, Monitors.Due, map, now);
+        foreach (var suspect in suspects.Where(each => map.IsMonitored(each.Backend.Name)))
+            Monitors.ShareRequest(map.SiteOf(suspect.Backend.Name)!.Name, suspect);
     }
 
     private void ShareRecoveries(ServiceMap map)
@@ -159,8 +181,12 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
     }
 
     private Dictionary<string, (string Title, FailureShare Share)> ListBackends(RequestVerdict verdict, ServiceMap map) =>
-        _backends.Where(each => each.Value.Verdict == verdict)
-            .ToDictionary(each => RequestProblems.SubjectOfBackend(each.Key), each => (Describe(map, each.Key), each.Value.Share));
+        (from each in _backends
+         where each.Value.Verdict is not null
+         let isMonitored = map.IsMonitored(each.Key)
+         where verdict == (isMonitored ? RequestVerdict.Doubtful : each.Value.Verdict)
+         let share = isMonitored ? new FailureShare(each.Value.Share.Percent, each.Value.Share.Status) : each.Value.Share
+         select (RequestProblems.SubjectOfBackend(each.Key), (Describe(map, each.Key), share))).ToDictionary();
 
     private VisitHistory AddReading(BackendSettings backend, ExchangeCounters read, bool servesPages, long now, TimeSpan delay)
     {

@@ -55,6 +55,10 @@ internal sealed class ServiceCheck(NodeConfiguration settings, ClusterSnapshot s
     /// <summary>False for a frontend that an operator has drained. It is not expected to serve.</summary>
     public bool IsOpen(FrontendSettings frontend) => snapshot.Intent.Overrides.StateOf("", frontend.Name) == AdminState.Ready;
 
+    /// <summary>Adds a backend to a fault, with the frontends and VIPs that need it.</summary>
+    public ServiceFault ForBackend(ServiceFault fault, string backend) =>
+        ForFrontends(fault with { Backend = backend }, _map.FrontendsOf(backend));
+
     /// <summary>While a rename is rolled out, the owner has another name for the same addresses.</summary>
     private string LocalNameOf(string vip)
     {
@@ -141,9 +145,6 @@ internal sealed class ServiceCheck(NodeConfiguration settings, ClusterSnapshot s
             ? ForFrontends(fault, each => each.Name == failure.Frontend)
             : ForBackend(fault, failure.Backend);
     }
-
-    private ServiceFault ForBackend(ServiceFault fault, string backend) =>
-        ForFrontends(fault with { Backend = backend }, _map.FrontendsOf(backend));
 
     private ServiceFault ForFrontends(ServiceFault fault, Func<FrontendSettings, bool> isAffected) =>
         ForFrontends(fault, settings.Frontends.Where(isAffected));

@@ -21,6 +21,7 @@ internal sealed class ServiceSurvey
     private readonly ClusterSnapshot _snapshot;
     private readonly ServiceMap _map;
     private readonly ServiceCheck _check;
+    private readonly MonitorSurvey _monitors;
     private readonly IReadOnlyDictionary<string, HealthMessages.BackendChanged> _own;
     private readonly IReadOnlyDictionary<string, string> _owners;
     private readonly List<string> _nodes;
@@ -45,11 +46,14 @@ internal sealed class ServiceSurvey
         _check = new ServiceCheck(settings, snapshot);
         _nodes = [.. _check.Nodes.Union([Self])];
         _unserved = [.. _check.FindUnserved().Where(fault => fault.Kind != FaultKind.NoOwner || !HasForeignOwner(fault.Vips[0]))];
-        _faults = [.. _check.Nodes.SelectMany(_check.FindFaults)];
+        _monitors = new MonitorSurvey(snapshot, _check.Nodes);
+        _faults = [.. _check.Nodes.SelectMany(_check.FindFaults), .. _monitors.FindFaults(settings.Sites, _check)];
         _faultsOf = _faults.ToLookup(fault => (fault.Node, fault.Backend));
     }
 
     public RecoveryWatch Recoveries { get; init; } = new();
+
+    public SiteMonitors? Monitors { get; init; }
 
     /// <inheritdoc cref="StatusMessages.ServiceReport.IsJoining"/>
     public bool IsJoining { get; init; }
@@ -57,6 +61,9 @@ internal sealed class ServiceSurvey
     private string Self => _settings.Node.Name;
 
     private HashSet<string> UnconfirmedBackends => field ??= [.. Recoveries.Unconfirmed.Select(failure => failure.Backend)];
+
+    private Dictionary<string, MonitorView> MonitorViews =>
+        field ??= _settings.Sites.Where(site => site.Monitor is not null).ToDictionary(site => site.Name, ViewOfMonitor);
 
     public StatusMessages.ServiceReport Build()
     {
@@ -74,10 +81,18 @@ internal sealed class ServiceSurvey
         };
     }
 
+    private MonitorView ViewOfMonitor(SiteSettings site)
+    {
+        var frontends = _map.FrontendsOf(site.Id).Where(_check.IsOpen).ToList();
+        var nodes = frontends.SelectMany(frontend => EntryNodesOf(frontend).DefaultIfEmpty(Self));
+        return _monitors.ViewOf(site, [.. nodes], frontends.SelectMany(_map.VipsOf).Select(vip => vip.Name), Monitors);
+    }
+
     private BackendView ViewOf(string backend)
     {
         var settings = _map.FindBackend(backend)!;
         var own = _own.GetValueOrDefault(backend);
+        var monitor = _map.IsMonitored(backend) ? MonitorViews[_map.SiteOf(backend)!.Name] : null;
         return new BackendView(backend, settings.Title, [.. (own?.Servers ?? []).Select(server => ViewOf(backend, server))])
         {
             Site = _map.SiteOf(backend)?.Name ?? "",
@@ -89,8 +104,9 @@ internal sealed class ServiceSurvey
             MayBeEmpty = settings.MayBeEmpty,
             NeedsPrimary = settings.Check?.Probe.Role?.NeedsWrites == true,
             IsChecked = settings.Servers.All(settings.IsChecked),
-            IsWorking = Recoveries.Working.Contains(backend),
-            Downtime = Recoveries.Downtimes?.Find(backend),
+            IsMonitored = monitor is not null,
+            IsWorking = monitor is null ? Recoveries.Working.Contains(backend) : monitor.Downtime is null,
+            Downtime = monitor is null ? Recoveries.Downtimes?.Find(backend) : monitor.Downtime,
         };
     }
 
@@ -148,6 +164,7 @@ internal sealed class ServiceSurvey
             Nodes = [.. nodes.Where(node => node != NoNode)],
             Certificate = lacksCertificate ? CertificateCondition.Unusable : CertificateCondition.Usable,
             IsUnconfirmed = entry.Backends.Any(UnconfirmedBackends.Contains),
+            Monitor = entry.Kind == EntryKind.Site ? MonitorViews.GetValueOrDefault(entry.Name) : null,
         };
     }
 

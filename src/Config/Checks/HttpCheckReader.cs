@@ -26,11 +26,7 @@ internal static partial class HttpCheckReader
         var targets = form == CheckRequestForm.Standard ? RequestTargetPattern() : BareTargetPattern();
         var uri = section.GetMatchingText("uri", targets, "must start with '/' and contain no spaces");
         var host = section.GetMatchingText("host", HostPattern(), "must be a host name or address");
-        var statuses = section.GetList("expect-status");
-        if (statuses.IsEmpty && section.Find("expect-status") is ConfigList empty)
-            section.Reading.Fail(empty, "must name at least one status");
-        return new HttpProbeSettings(
-            method, uri, host.Length == 0 ? null : host, [.. statuses.SelectMany(text => ParseStatusRanges(section, text))])
+        return new HttpProbeSettings(method, uri, host.Length == 0 ? null : host, ReadStatuses(section, "expect-status"))
         {
             Form = form,
             Headers = [.. section.GetList("headers").Select(text => ParseHeader(section, text))],
@@ -42,6 +38,14 @@ internal static partial class HttpCheckReader
             DrainsOn404 = section.GetBool("disable-on-404"),
             AcceptsInvalidResponse = section.GetBool("accept-invalid-response"),
         };
+    }
+
+    public static ImmutableArray<StatusRange> ReadStatuses(Section section, string key)
+    {
+        var statuses = section.GetList(key);
+        if (statuses.IsEmpty && section.Find(key) is ConfigList empty)
+            section.Reading.Fail(empty, "must name at least one status");
+        return [.. statuses.SelectMany(text => ParseStatusRanges(section, text))];
     }
 
     private static string ParseHeader(Section section, ConfigScalar text)

@@ -36,7 +36,8 @@ internal static class KeyAdvice
         }
 
         // A key that merely begins with a valid one is not a typo if a key fits the whole of it.
-        if (nearest is not null && (matches.Count == 0 || matches[0].Key == nearest || key.Length <= nearest.Length + 2))
+        // Neither is one that has another first word, as connect-timeout has beside monitor-timeout.
+        if (nearest is not null && (matches.Count == 0 || matches[0].Key == nearest || MayBeTypo(key, nearest)))
             return $"did you mean {nearest}?";
         if (matches.Count > 0)
             return $"similar keys: {Join(matches)}. See haactors explain KEY";
@@ -55,6 +56,9 @@ internal static class KeyAdvice
     }
 
     public static string ForWrongEntry(EntryKind kind) => KeyExamples.FindEntry(kind.Key) is { } entry ? $", as in {entry}" : "";
+
+    private static bool MayBeTypo(string key, string valid) =>
+        key.Length <= valid.Length + 2 && (!key.Contains('-') || key[0] == valid[0]);
 
     private static string Join(List<KeyMatch> matches) => string.Join("; ", matches.Select(match => match.Example));
 }

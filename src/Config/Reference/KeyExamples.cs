@@ -37,6 +37,7 @@ internal static partial class KeyExamples
         ["backend"] = "app",
         ["root"] = "\"/srv/www\"",
         ["health"] = "\"/health\"",
+        ["monitor"] = "\"/\"",
         ["aliases"] = "[\"www.example.com\"]",
         ["allow"] = "[\"10.0.0.0/8\"]",
         ["deny"] = "[\"192.0.2.0/24\"]",

@@ -8,7 +8,9 @@ namespace HaActors.Config.Sites;
 internal static class EntryKeys
 {
     private static readonly string[] SiteKeys =
-        ["paths", "name", "aliases", "https", "http3", "certificate", "key", "acme", "backend-name", "frontend-name"];
+    [
+        "paths", "name", "aliases", "https", "http3", "certificate", "key", "acme", "backend-name", "frontend-name", .. MonitorReader.Keys,
+    ];
 
     private static readonly string[] TargetKeys = ["to", "to-nodes", "php", "root", "redirect", "respond", "backup", "strip-prefix"];
 

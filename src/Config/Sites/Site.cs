@@ -24,6 +24,9 @@ internal sealed record Site(ImmutableArray<ConfigScalar> Hosts, bool UsesTls, Im
 
     public bool WantsHttp3 { get; init; }
 
+    /// <summary>Null if it has none. <see cref="SiteBinder"/> adds the covered backends.</summary>
+    public MonitorSettings? Monitor { get; init; }
+
     public SiteSettings Settings { get; } = new([.. Hosts.Select(host => host.Text)], UsesTls, [.. Routes.Select(route => route.Path)])
     {
         OwnFrontend = OwnFrontend,

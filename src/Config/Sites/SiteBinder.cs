@@ -18,7 +18,7 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
     {
         if (sites.Count == 0 || !sites.SelectMany(site => site.Routes).All(route => _backends.ContainsKey(route.Path.Backend)))
             return services;
-        var bound = services with { Sites = [.. sites.Select(BindBackends)] };
+        var bound = services with { Sites = [.. sites.Select(site => BindBackends(site) with { Monitor = BindMonitor(site) })] };
         // Visitors reach a loopback bind with accept-proxy only through another proxy, which has the standard port.
         if (services.Frontends.FirstOrDefault(frontend => frontend.Name == SiteSettings.TlsFrontend) is { Binds: [var first, ..] } secure
             && !secure.Binds.Any(bind => bind.Port == 443)
@@ -76,6 +76,17 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
         written.Find(["ha", "backend-defaults", .. key]) is not null
         || written.Find(["ha", "backends", route.Path.Backend, .. key]) is not null
         || (route.Path.Role == PathRole.Merged && written.Find(["ha", "backends", route.Parent!, .. key]) is not null);
+
+    private MonitorSettings? BindMonitor(Site site)
+    {
+        if (site.Monitor is not { } monitor)
+            return null;
+        var covered = site.Settings.Backends.Select(name => _backends[name])
+            .Where(backend => !backend.NeedsServers || backend.HasServersOf(_backends[monitor.Backend])).ToList();
+        foreach (var backend in covered)
+            _backends[backend.Name] = backend with { UsesStatusProbe = false };
+        return monitor with { Covered = [.. covered.Select(backend => backend.Name)] };
+    }
 
     private bool HidesHttp3(Site site, FrontendSettings frontend)
     {

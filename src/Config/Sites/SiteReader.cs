@@ -86,6 +86,7 @@ internal static class SiteReader
             Http3 = section.Find("http3") is { } http3 && !ReferenceConf.IsDefault(http3) ? http3 : null,
             WantsHttp3 = wantsHttp3 && usesTls,
         };
+        site = site with { Monitor = MonitorReader.Read(section, site.Routes) };
         section.RejectUnknownKeys();
         return site;
     }

@@ -134,7 +134,7 @@ internal static partial class NodeProcess
             state.Attach(services.HealthStates);
             state.Attach(services.Alerts);
             state.Attach(services.Incidents);
-            services.LocalStatus.Requests.Recoveries.Resume(services.Incidents.Read());
+            services.LocalStatus.Requests.Resume(services.Incidents.Read());
             var parts = new NodeParts(reloader, services, proxy, forwarding, bans, tracks, state, names);
             if (inherited is not null)
                 parts.Restore(inherited);

@@ -25,6 +25,8 @@ internal sealed class LimitedStream(Socket socket) : Stream
         set => throw new NotSupportedException();
     }
 
+    public void RaiseLimit(int bytes) => _remaining += bytes;
+
     /// <exception cref="ProbeFailure">More than <see cref="MaxBytes"/> bytes were received.</exception>
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancel = default)
     {

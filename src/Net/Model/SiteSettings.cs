@@ -32,6 +32,9 @@ public sealed record SiteSettings(ImmutableArray<string> Hosts, bool UsesTls, Im
     /// <summary>True if its responses do not advertise HTTP/3, although its frontend serves that for other sites.</summary>
     public bool HidesHttp3 { get; init; }
 
+    /// <summary>Null if visitors and the status probe decide whether the site is down.</summary>
+    public MonitorSettings? Monitor { get; init; }
+
     /// <summary>0 unless the site has its own port.</summary>
     public int Port => Name.IndexOf(':') is >= 0 and var colon ? int.Parse(Name.AsSpan(colon + 1), CultureInfo.InvariantCulture) : 0;
 

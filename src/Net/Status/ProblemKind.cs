@@ -13,6 +13,9 @@ public enum ProblemKind
 
     /// <summary>Many recent requests failed, but that proves no outage. Subject: <c>backend NAME</c>. The node still serves.</summary>
     OnlyErrors,
+
+    /// <summary>A site's monitor fails on this node, whether or not its clients arrive here. Subject: the site.</summary>
+    Monitor,
     OwnerWithoutServers,
 
     /// <summary>Requests have shown that a server fails. Subject: its address. The node still serves.</summary>

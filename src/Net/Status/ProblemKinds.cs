@@ -63,6 +63,7 @@ public static class ProblemKinds
         // Sites and servers
         new(ProblemKind.FailedRequests, "errors") { Timing = AlertTiming.Strict },
         new(ProblemKind.OnlyErrors, "errors"),
+        new(ProblemKind.Monitor, "site show") { Timing = AlertTiming.Slow },
         new(ProblemKind.OwnerWithoutServers, "health show"),
         new(ProblemKind.SuspectServer, "lb show", SubjectKind.Server),
         new(ProblemKind.Folder, "check", SubjectKind.Backend) { BlocksClients = true },

@@ -25,14 +25,35 @@ public sealed class ProbeQueueTests
         for (var now = 0; now < Duration; now++, clock.AdvanceSeconds(1))
         {
             all.ForEach(site => site.Series.Collect(now));
-            queue.Start(all.Where(site => site.Series.MayStart(now, ProbeSeries.ShortPause)), ServiceMap.Of(SampleSites.Settings), now);
+            var due = all.Where(site => site.Series.MayStart(now, ProbeSeries.ShortPause));
+            queue.Start(due, [], ServiceMap.Of(SampleSites.Settings), now);
         }
 
         Assert.All(all, site => Assert.NotNull(site.Series.Failure));
         Assert.InRange(100 * server.Count * seconds / Duration, 1, maxPercent);
     });
 
-    private sealed class SlowServer(ManualClock clock, TimeSpan delay) : IProbeFactory, IProbe
+    [Fact]
+    public Task Monitor_skips_the_queue_once_after_a_late_success() => Task.Run(() =>
+    {
+        var clock = new ManualClock();
+        var queue = new ProbeQueue(new SlowServer(clock, TimeSpan.FromSeconds(25), ProbeCode.L7OK), clock);
+        var backend = SampleSites.Settings.Backends[0];
+        var settings = new MonitorSettings("/", TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(10), [], "") { Backend = backend.Name };
+        var all = Enumerable.Range(0, 3).Select(_ => new MonitorSeries(settings, backend.Servers[0], 0)).ToList();
+        List<int> turns = [];
+
+        for (var now = 0; now < 900; now++, clock.AdvanceSeconds(1))
+        {
+            all.ForEach(series => series.Collect(now));
+            queue.Start([], all.Where(series => series.IsDue(now)), ServiceMap.Of(SampleSites.Settings), now);
+            turns.Add(all.FindIndex(series => series.Run?.StartedAt == now));
+        }
+
+        Assert.Equal([0, 0, 1, 1, 2, 2, 0, 1, 2], turns.Where(site => site >= 0));
+    });
+
+    private sealed class SlowServer(ManualClock clock, TimeSpan delay, ProbeCode code = ProbeCode.L7STS) : IProbeFactory, IProbe
     {
         public int Count { get; private set; }
 
@@ -44,7 +65,7 @@ public sealed class ProbeQueueTests
         {
             Count++;
             var result = new TaskCompletionSource<ProbeResult>();
-            clock.CreateTimer(_ => result.SetResult(new(ProbeCode.L7STS, "status 500", default)), null, delay, TimeSpan.Zero);
+            clock.CreateTimer(_ => result.SetResult(new(code, "status 500", default)), null, delay, TimeSpan.Zero);
             return result.Task;
         }
     }

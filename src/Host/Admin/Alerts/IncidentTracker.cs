@@ -163,7 +163,9 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
             return new(Describe(cause, StartOf(history.Since)), levelAge, wait);
 
         // The sites of one server notice its failure one after the other, which must not cause a message each.
-        if (history.SpreadSince is { } spread && AgeOf(open.Stamp) >= CauseHistory.SlowDelays * Delay + _stagger)
+        // Only a site with a monitor does not wait, because its message is promised.
+        var addsMonitored = cause.Effects.Where(each => each.IsMonitored).SelectMany(each => each.Entries).Except(open.ListSites()).Any();
+        if (history.SpreadSince is { } spread && (addsMonitored || AgeOf(open.Stamp) >= CauseHistory.SlowDelays * Delay + _stagger))
             return new(Describe(cause, open.Since).WithSites(history.Unavailable.Union(open.ListSites())), _now - spread, Delay);
         if (_settings.Reminder > TimeSpan.Zero && AgeOf(open.Stamp) >= _settings.Reminder + _stagger)
             return new(Describe(cause, open.Since) with { Reason = AlertReason.Reminder }, levelAge, Delay);

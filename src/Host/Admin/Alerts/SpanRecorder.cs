@@ -42,14 +42,14 @@ internal sealed class SpanRecorder
             var period = isMeasured ? evidence.Downtimes[name] : new Downtime(start, 0);
             var isRecorded = period.End > 0 && earlier[name].Any(span => span.End >= period.End);
             if (!isRecorded)
-                Add(spans, new(name, Math.Min(period.Start, _now), 0) { AwaitsSuccess = isMeasured }, earlier[name]);
+                Add(spans, new(name, Math.Min(period.Start, _now), 0) { AwaitsSuccess = isMeasured }, earlier[name], period.IsMonitored);
         }
 
         IsWaiting = true;
         return spans;
     }
 
-    private static void Add(List<IncidentSpan> spans, IncidentSpan next, IEnumerable<IncidentSpan> earlier)
+    private static void Add(List<IncidentSpan> spans, IncidentSpan next, IEnumerable<IncidentSpan> earlier, bool isMonitored)
     {
         var recent = earlier.Where(span => next.Start - span.End < SeriesMilliseconds).OrderBy(span => span.End).ToList();
         if (recent is not [.., var last])
@@ -59,7 +59,7 @@ internal sealed class SpanRecorder
         }
 
         var count = Period.Merge(recent.Select(span => new Period(span.Start, span.End))).Count + recent.Sum(span => span.Returns);
-        var returns = count >= CauseHistory.SeriesLength && next.Start - last.End is > 0 and < ReturnMilliseconds;
+        var returns = !isMonitored && count >= CauseHistory.SeriesLength && next.Start - last.End is > 0 and < ReturnMilliseconds;
         if ((returns || next.Start <= last.End) && spans.Remove(last))
             spans.Add(next with { Start = last.Start, Returns = last.Returns + (returns ? 1 : 0) });
         else

@@ -22,7 +22,7 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="Expires">The certificate's expiry time, in UTC, ISO 8601 with milliseconds.</param>
 /// <param name="Aliases">Separated by spaces.</param>
 /// <param name="Backends">Separated by spaces.</param>
-[BriefColumns("site state servers requests errors availability withoutPlanned certificate? failsOn?")]
+[BriefColumns("site state servers requests errors availability withoutPlanned certificate? failsOn? monitor? interval? result?")]
 internal sealed record SiteRow(
     string Site,
     string State,
@@ -47,6 +47,17 @@ internal sealed record SiteRow(
     /// <summary>The same without planned downtime.</summary>
     [DisplayName("withoutPlanned")]
     public double? AvailabilityWithoutPlanned { get; init; }
+
+    /// <summary>The URL of its monitor; empty if it has none.</summary>
+    public string Monitor { get; init; } = "";
+
+    /// <summary>The monitor's effective interval, as in <c>10s</c>. See <see cref="MonitorView"/>.</summary>
+    [DisplayName("interval")]
+    public string MonitorInterval { get; init; } = "";
+
+    /// <summary>The monitor's last result. It begins with passed, failed, waiting or paused.</summary>
+    [DisplayName("result")]
+    public string MonitorResult { get; init; } = "";
 }
 
 /// <summary>Adds traffic, certificates and availability to the state of each site.</summary>
@@ -101,6 +112,9 @@ internal static class SiteTable
             {
                 Served = view.IsServed,
                 FailsOn = string.Join(' ', view.FailsOn),
+                Monitor = view.Monitor?.Url ?? "",
+                MonitorInterval = view.Monitor is { } monitor ? $"{monitor.IntervalSeconds}s" : "",
+                MonitorResult = view.Monitor?.Result ?? "",
             };
         }
     }

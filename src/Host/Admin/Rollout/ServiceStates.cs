@@ -27,7 +27,9 @@ internal static class ServiceStates
         foreach (var backend in settings.Backends)
         {
             var needsNoServer = !backend.NeedsServers && (backend.Http.Folder is not null || map.SiteOf(backend.Name) is not null);
-            states[KeyOf(map, backend.Name)] = faults.Exists(fault => fault.Backend == backend.Name)
+            // A monitor is slower than the watch, so visitors count here although they only warn.
+            var fails = faults.Exists(fault => fault.Backend == backend.Name) || service.FailingVisits.Contains(backend.Name);
+            states[KeyOf(map, backend.Name)] = fails
                 ? ServiceState.Down
                 : servers[backend.Name].DefaultIfEmpty(needsNoServer ? ServiceState.Served : ServiceState.Undecided).Min();
         }

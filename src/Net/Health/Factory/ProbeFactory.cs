@@ -1,5 +1,6 @@
 using System.Net;
 using HaActors.Net.Certificates;
+using HaActors.Net.Folders;
 using HaActors.Net.Health.Databases;
 using HaActors.Net.Health.Http;
 using HaActors.Net.Health.Mail;
@@ -27,6 +28,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     private readonly ExpectedPromotions _promotions = new(time ?? TimeProvider.System);
     private readonly UdpHosts _udpHosts = new(time ?? TimeProvider.System);
     private readonly OwnLinks _links = new(time ?? TimeProvider.System);
+    private readonly FolderPages _folders = new(LimitedStream.MaxBytes);
 
     // The server's host name is passed to a check program unresolved, because the program decides where to connect.
     public IProbe Create(string backend, CheckSettings check, ServerSettings server) => check.Probe is ProgramProbeSettings program
@@ -48,6 +50,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     {
         HttpProbeSettings { DetectsTls: true, Tls: null } http => new TlsDetectingProbe(check, http, target, _time),
         HttpProbeSettings http => new HttpProbe(check, http, target, _time),
+        PageProbeSettings { MonitorUrl: not null } page => new MonitorProbe(check, page, target, _folders, _time),
         PageProbeSettings page => new PageProbe(check, page, target, _time),
         GrpcProbeSettings grpc => new GrpcProbe(check, grpc, target, _time),
         TlsProbeSettings { IsHelloOnly: true } => new TlsHelloProbe(check, target, _time),

@@ -11,4 +11,7 @@ public sealed record PageProbeSettings(HttpProbeSettings Request, HttpPoolSettin
 
     /// <summary>True if visitors use HTTPS.</summary>
     public bool IsSecure { get; init; }
+
+    /// <summary>For a site's monitor: its URL before <c>strip-prefix</c>. Null for a status probe.</summary>
+    public string? MonitorUrl { get; init; }
 }

@@ -1,4 +1,5 @@
 using HaActors.Actors.Alerts;
+using HaActors.Actors.Cluster;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
@@ -52,6 +53,9 @@ internal sealed class StatusPipeline
 
     public NodeConfiguration Settings { get; set; }
 
+    /// <summary>The members and their reports, except for the problems of this node, h1.</summary>
+    public ClusterSnapshot Cluster { get; set; } = Snapshots.Of(1);
+
     public RequestMonitor Monitor { get; private set; } = null!;
 
     public StatusReport Status { get; private set; } = null!;
@@ -67,7 +71,7 @@ internal sealed class StatusPipeline
     {
         _problems = new NodeProblems(_clock);
         Monitor = new RequestMonitor(_probes, _clock);
-        Monitor.Recoveries.Resume(_incidents.Read());
+        Monitor.Resume(_incidents.Read());
         _sender = new AlertSender("h1", _alerts, _problems, _clock, NullLogger.Instance);
         _recorder = new IncidentRecorder("h1", _incidents);
     }
@@ -96,7 +100,7 @@ internal sealed class StatusPipeline
         Monitor.Suspects.Update(Settings, counters, health, _problems);
         Monitor.Update(Settings, counters, health, _problems);
 
-        var snapshot = Snapshots.Of(1).Reporting("h1", report => report with
+        var snapshot = Cluster.Reporting("h1", report => report with
         {
             Problems = ReportedProblems.ToReported(_problems.Current, []),
             EmptyBackends = isEmpty ? [.. visits.Keys] : [],
@@ -104,7 +108,11 @@ internal sealed class StatusPipeline
         Monitor.Recoveries.OnTraffic(
             visits.Select(each => new BackendResults("h1", each.Key, each.Value.GoodVisits, each.Value.FailedVisits)));
         Monitor.Recoveries.OnSnapshot(Settings, snapshot);
-        var survey = new ServiceSurvey(Settings, snapshot, health, snapshot.Owners()) { Recoveries = Monitor.Recoveries };
+        var survey = new ServiceSurvey(Settings, snapshot, health, snapshot.Owners())
+        {
+            Recoveries = Monitor.Recoveries,
+            Monitors = Monitor.Monitors,
+        };
         var idle = new AdminMessages.TrafficRow(TrafficType.Backend, "", "", "h1", FrontendState.None, 0, 0, 0, 0, 0, 0, 0);
         var traffic = visits.Select(each =>
             idle with { Backend = each.Key, Name = each.Key, ClientRequests = each.Value.Visits, Errors = each.Value.FailedVisits });

@@ -9,14 +9,11 @@ namespace HaActors.Host.Tests.Admin.Situations;
 public sealed class StatusPromiseTests
 {
     [Fact]
-    public Task Generated_situations_keep_the_promises() => Task.Run(() =>
-    {
-        var broken = Enumerable.Range(Read("HA_TEST_SEED", 0), Read("HA_STATUS_SEEDS", 25)).SelectMany(Check).ToList();
+    public Task Generated_situations_keep_the_promises() => AssertSeeds(Check, 25);
 
-        Assert.True(broken.Count == 0, string.Join('\n', broken));
-
-        static int Read(string name, int fallback) => int.TryParse(Environment.GetEnvironmentVariable(name), out var set) ? set : fallback;
-    });
+    [Fact]
+    [Trait("Tier", "Full")]
+    public Task Generated_sites_with_a_monitor_keep_its_promise() => AssertSeeds(MonitorPromise.Check, 12);
 
     [Theory]
     [InlineData(96, "a crawler comes after a restart during an outage")]
@@ -24,6 +21,15 @@ public sealed class StatusPromiseTests
     [InlineData(1003, "a crawler comes between the recovery and a probe that has backed off")]
     public Task Named_situation_keeps_the_promises(int seed, string name) =>
         Task.Run(() => Assert.All(Check(seed), fault => Assert.Fail($"{name}: {fault}")));
+
+    private static Task AssertSeeds(Func<int, IEnumerable<string>> check, int count) => Task.Run(() =>
+    {
+        var broken = Enumerable.Range(Read("HA_TEST_SEED", 0), Read("HA_STATUS_SEEDS", count)).SelectMany(check).ToList();
+
+        Assert.True(broken.Count == 0, string.Join('\n', broken));
+
+        static int Read(string name, int fallback) => int.TryParse(Environment.GetEnvironmentVariable(name), out var set) ? set : fallback;
+    });
 
     private static IEnumerable<string> Check(int seed)
     {

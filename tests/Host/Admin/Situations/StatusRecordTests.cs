@@ -11,6 +11,17 @@ public sealed class StatusRecordTests
     public Task Alerts_and_downtime_equal_their_record() =>
         Task.Run(() => RuleRecord.Check("status", Enumerable.Range(0, 25).Concat([96, 119, 1003]).SelectMany(Observe)));
 
+    [Fact]
+    public Task Alerts_and_downtime_with_monitors_equal_their_record() =>
+        Task.Run(() => RuleRecord.Check("monitor", Enumerable.Range(0, 8).SelectMany(ObserveMonitors)));
+
+    private static IEnumerable<string> ObserveMonitors(int seed)
+    {
+        var pair = new MonitoredPair(seed);
+        pair.Run();
+        return [$"seed {seed}: {pair}; {pair.Requests.Count} requests", .. Describe(pair.Node, pair.ToSeconds)];
+    }
+
     private static IEnumerable<string> Observe(int seed)
     {
         var host = new GeneratedHost(seed);

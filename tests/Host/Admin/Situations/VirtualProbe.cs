@@ -19,8 +19,11 @@ internal sealed class VirtualProbe(CheckSettings check, long sentAt) : IProbe
     public void Respond(int status, long now)
     {
         if (status != VirtualApplication.Hangs)
-            _result.TrySetResult(new(status < 500 ? ProbeCode.L7OK : ProbeCode.L7STS, $"status {status}", default));
+            _result.TrySetResult(new(IsExpected(status) ? ProbeCode.L7OK : ProbeCode.L7STS, $"status {status}", default));
         else if (now - sentAt >= check.Timeout.TotalSeconds)
             _result.TrySetResult(new(ProbeCode.L7TOUT, "no answer", default));
     }
+
+    private bool IsExpected(int status) =>
+        ((PageProbeSettings)check.Probe).Request.Statuses.Any(range => status >= range.Min && status <= range.Max);
 }

@@ -12,7 +12,8 @@ const siteState = site => html`<span class="state ${looks[site.state]}">${site.s
 const breakAtDots = name => name.split(/(?=\.)/).map(label => html`${label}<wbr>`);
 
 // The servers of a site that is down may still pass their health checks.
-function serverCount({ state, servers }) {
+function serverCount({ state, servers, monitorResult }) {
+  if (state === 'down' && monitorResult?.startsWith('failed')) return 'monitor fails';
   if (!servers) return '';
   return state === 'down' && !servers.startsWith('0/') ? 'clients fail' : `${servers} up`;
 }
@@ -74,6 +75,7 @@ export function siteContent(site, backends, rankings) {
   return [
     facts([
       ['State', siteState(site)], ['Aliases', site.aliases], ['Usable servers', site.servers], ['Fails on', site.failsOn],
+      ['Monitor', site.monitor ? `${site.monitor} every ${site.monitorInterval}, ${site.monitorResult}` : ''],
       ['Availability', availability(site.site)],
       ['Certificate', html`${certificate(site)} ${site.expires ? `until ${date(site.expires)}` : ''}`],
       ['Requests', `${site.rate ?? 0}/s, ${site.requests ?? 0} so far`],

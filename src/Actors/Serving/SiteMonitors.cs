@@ -1,0 +1,94 @@
+using HaActors.Actors.Cluster;
+using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
+using HaActors.Net.Model;
+using HaActors.Net.Status;
+
+namespace HaActors.Actors.Serving;
+
+/// <summary>
+/// Runs the monitors of all sites, and raises a problem for each that fails. A standby runs them too, so that it knows their state when it
+/// takes over. One per process. Only the admin actor uses it. Times are in seconds.
+/// </summary>
+internal sealed class SiteMonitors(TimeProvider time)
+{
+    private readonly HashSet<string> _resumed = [];
+    private readonly Dictionary<string, long> _drainedAt = [];
+    private Dictionary<string, SiteMonitor> _sites = [];
+    private long _now;
+
+    public IEnumerable<MonitorSeries> Due => _sites.Values.SelectMany(site => site.Series).Where(series => series.IsDue(_now));
+
+    public SiteMonitor? Find(string site) => _sites.GetValueOrDefault(site);
+
+    /// <summary>Returns 0 for a monitor without servers.</summary>
+    public long GetEffectiveInterval(string site) => Find(site)?.Series.Max(series => (long?)series.GetEffectiveInterval(_now)) ?? 0;
+
+    /// <summary>When a node was last seen drained and without a VIP, in Unix milliseconds; 0 for never.</summary>
+    public long GetDrainedAt(string node) => _drainedAt.GetValueOrDefault(node);
+
+    /// <summary>A site that an earlier process has left down stays so until its monitor passes.</summary>
+    public void Resume(IEnumerable<Incident> stored) => _resumed.UnionWith(
+        stored.Where(incident => incident.IsOpen).SelectMany(incident => incident.SplitSpans())
+            .Where(span => span is { End: 0, AwaitsSuccess: true }).Select(span => span.Names));
+
+    public void OnSnapshot(ClusterSnapshot snapshot)
+    {
+        foreach (var report in snapshot.Reports.Values.Where(report => report.Owned.IsEmpty && snapshot.IsDrainedOrStopping(report.Node)))
+            _drainedAt[report.Node] = time.GetUtcNow().ToUnixTimeMilliseconds();
+    }
+
+    /// <param name="isEmpty">True for a backend that lacks servers or its folder.</param>
+    public void Update(
+        NodeConfiguration settings, IReadOnlyDictionary<string, HealthMessages.BackendChanged> health, Func<string, bool> isEmpty, long now)
+    {
+        var map = ServiceMap.Of(settings);
+        _now = now;
+        _sites = settings.Sites.Where(site => site.Monitor is not null).ToDictionary(site => site.Name, Advance);
+        _resumed.Clear();
+
+        SiteMonitor Advance(SiteSettings site)
+        {
+            var monitor = Find(site.Name) ?? new SiteMonitor(_resumed.Contains(site.Name) ? now : null);
+            var backend = map.FindBackend(site.Monitor!.Backend)!;
+            if (isEmpty(backend.Name))
+                monitor.Pause(now);
+            else
+                monitor.Update(site.Monitor, ListTargets(backend, health.GetValueOrDefault(backend.Name), map), now);
+            return monitor;
+        }
+    }
+
+    /// <summary>The problem is a warning, because only <see cref="MonitorSurvey"/> knows whether clients arrive at this node.</summary>
+    /// <param name="origin">Second 0, in Unix milliseconds.</param>
+    public void Report(NodeProblems problems, long origin)
+    {
+        problems.Clear(ProblemKind.Monitor, site => Find(site)?.IsDown != true);
+        foreach (var (site, monitor) in _sites.Where(each => each.Value.IsDown))
+        {
+            var share = new FailureShare(100, 0) { Probe = monitor.Failure, Period = new(origin + (1000 * monitor.DownSince!.Value), 0) };
+            problems.Raise(ProblemKind.Monitor, site, $"the monitor of {site} fails: {monitor.Failure.TrimEnd('.')}.", share: share);
+        }
+    }
+
+    /// <summary>Lets a request that the monitor has just sent stand for the probe of a suspect server.</summary>
+    public void ShareRequest(string site, DueProbe probe)
+    {
+        if (Find(site)?.Series.Find(series => series.Server.Address == probe.Servers[0].Address)?.Run is { } run && run.StartedAt == _now)
+            probe.Series.Start([run], _now);
+    }
+
+    private static List<ServerSettings> ListTargets(BackendSettings backend, HealthMessages.BackendChanged? health, ServiceMap map)
+    {
+        // A folder takes the place of a server in the queue. No probe connects to it.
+        if (!backend.NeedsServers)
+            return [new ServerSettings("folder", backend.Name, 0, 100, false)];
+        var servers = RequestMonitor.SelectServers(map, health, ServerCondition.Usable).ToList();
+        if (servers.Count == 0 && (backend.Balancing.FailOpen || health?.UsesSlowServers == true))
+            return [.. RequestMonitor.SelectServers(map, health, ServerCondition.Down)];
+        if (servers is not [{ Backup: true } first, ..] || backend.Balancing.AllBackups)
+            return servers;
+        return servers.Min(server => server.Priority) is { } best ? servers.FindAll(server => server.Priority == best) : [first];
+    }
+}
