@@ -31,11 +31,13 @@ internal sealed class ScheduleRun
     private Violation? FirstViolation => _invariants.Select(each => each.Violation).OfType<Violation>().MinBy(found => found.Time);
 
     /// <param name="settings">Further lines of the configuration.</param>
-    public static RunResult Execute(Schedule schedule, TextWriter? trace = null, string settings = "")
+    /// <param name="onStarted">Called once the site serves, before the first fault.</param>
+    public static RunResult Execute(Schedule schedule, TextWriter? trace = null, string settings = "", Action<Site>? onStarted = null)
     {
         var simulation = new Simulation(schedule.TimingSeed, trace);
         var run = new ScheduleRun(Site.Create(simulation, schedule, settings));
         run.StartSite();
+        onStarted?.Invoke(run._site);
         foreach (var round in schedule.Rounds.TakeWhile(_ => run.FirstViolation is null))
             run.RunRound(round);
         return new RunResult(run.FirstViolation, simulation.Hash, simulation.Now);

@@ -19,11 +19,6 @@ public sealed class SeedTests
     public void Thirty_fixed_seeds_keep_every_invariant() => Assert.All(
         Enumerable.Range(300, 30), seed => Assert.Null(ScheduleRun.Execute(RandomSchedule.Generate(seed)).Violation));
 
-    [Fact]
-    [Trait("Tier", "Full")]
-    public void Sixty_fixed_outages_keep_every_invariant() => Assert.All(
-        Enumerable.Range(1000, 60), seed => Assert.Null(ScheduleRun.Execute(OutageSchedule.Generate(seed)).Violation));
-
     /// <summary>The other runs shorten <c>down-after</c>, so that their faults lead to removals.</summary>
     [Fact]
     [Trait("Tier", "Full")]

@@ -20,6 +20,8 @@ public abstract class GaleraTest : VirtualTimeTest
 
     protected static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
+    private readonly List<Node> _nodes = [];
+
     protected bool KeepsBlockedWriter { get; set; }
 
     /// <summary>The release that node h3 reports.</summary>
@@ -41,6 +43,7 @@ public abstract class GaleraTest : VirtualTimeTest
     protected Node StartNode(string name)
     {
         var node = new Node(name, Services.Traffic with { DataPlane = new FakeDataPlane(), HealthStates = new() });
+        _nodes.Add(node);
         StartActor(node);
         Advance(BackendRoles.MaxPeerWait + Tick);
         Probe(node, Synced);
@@ -147,11 +150,19 @@ public abstract class GaleraTest : VirtualTimeTest
 
     private void Send(Node node, object message)
     {
-        Received<object>();
         node.Actor.Tell(message);
-        var sent = Received<object>();
-        Warnings.AddRange(sent.OfType<EventMessages.WarningRaised>().Select(warning => warning.Text));
-        node.Report = sent.OfType<HealthMessages.BackendChanged>().LastOrDefault() ?? node.Report;
+        while (HasMessages)
+        {
+            switch (ExpectMsg<object>())
+            {
+                case EventMessages.WarningRaised warning:
+                    Warnings.Add(warning.Text);
+                    break;
+                case HealthMessages.BackendChanged report:
+                    _nodes.Find(each => each.Actor.Path == LastSender.Path)?.Report = report;
+                    break;
+            }
+        }
     }
 
     protected sealed class Node(string name, TrafficServices services)
