@@ -48,11 +48,10 @@ internal sealed class GaleraCluster(TimeProvider time)
     }
 
     /// <summary>
-    /// Whether writes wait for a server's state transfer, which is not worth waiting for. A short lock looks the same on the donor, so a
-    /// member must have joined just before, and must not be ready yet.
+    /// Whether a state transfer locks a server, which is not worth waiting for. A short lock looks the same on the donor, so a member
+    /// must have joined just before, and must not be ready yet. An idle donor counts too: no counter shows a waiting locking read.
     /// </summary>
     public bool IsBlockedByTransfer(string server) => _donorsOfJoiner.Contains(server) && _known[server].MayBlockWrites
-        && _known[server].StalledAt is not null
         && ListSilentMembers(_known[server], _current.Where(state => !state.IsJoining)).Count > 0;
 
     /// <summary>

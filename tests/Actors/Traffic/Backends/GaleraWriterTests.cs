@@ -15,7 +15,7 @@ public sealed class GaleraWriterTests : GaleraTest
     [InlineData("falling falling falling", "silent silent silent", "silent synced synced", "rising synced synced")]
     [InlineData("stalled synced synced", "rising synced synced")]
     [InlineData("stalled desynced dead", "blocked desynced dead")]
-    [InlineData("synced synced dead", "synced synced silent", "idle-rsync synced silent")]
+    [InlineData("synced dead dead", "synced dead silent", "idle-rsync dead silent")]
     // A backup, although the method of state transfer is rsync.
     [InlineData("synced synced dead", Synced, "rsync synced synced")]
     [InlineData("rsync synced silent")]
@@ -37,6 +37,7 @@ public sealed class GaleraWriterTests : GaleraTest
     [InlineData("full synced synced", "full-and-cut-off synced synced")]
     [InlineData("full synced synced", "full-and-cut-off desynced silent")]
     [InlineData("synced synced dead", "synced synced silent", "rsync synced silent")]
+    [InlineData("synced synced dead", "synced synced silent", "idle-rsync synced silent")]
     public void Writer_that_cannot_commit_is_replaced_immediately(params string[] steps)
     {
         var node = StartNode("h1");
