@@ -273,6 +273,7 @@ internal static class NodeActors
         yield return new ChildSpec(
                 "alerts", settings => AlertActor.Props(Replication(settings), services.Alerts, services.Incidents, active))
             .Handles<IAlertQuery>()
+            .Receives<EventMessages.LockedWriterReplaced>()
             .Receives<ClusterSnapshot>()
             .Receives<VipMessages.VipStateChanged>();
 

@@ -11,8 +11,8 @@ using HaActors.Net.Redundancy;
 namespace HaActors.Actors.Alerts;
 
 /// <summary>
-/// Replicates the <see cref="AlertTable"/>, and adds this node's unplanned takeovers to it, because those may leave no trace in the status.
-/// One per node, created by the guardian. The host decides what to send.
+/// Replicates the <see cref="AlertTable"/>, and adds this node's unplanned takeovers and replaced writers to it, because those may leave
+/// no trace in the status. One per node, created by the guardian. The host decides what to send.
 /// </summary>
 internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
 {
@@ -42,6 +42,7 @@ internal sealed class AlertActor : ReplicatedTableActor<AlertEntry>
         _onChanged = entries => self.Tell(new TableChanged(entries));
         Receive<TableChanged>(OnTableChanged);
         Receive<VipMessages.VipStateChanged>(OnVipStateChanged);
+        Receive<EventMessages.LockedWriterReplaced>(replaced => ReplacedWriterNotice.Add(table, replaced, _node, settings.Effective));
         Receive<ReviewTakeovers>(_ => OnReviewTakeovers());
         Receive<IncidentMessages.GetSilences>(_ => Sender.Tell(new IncidentMessages.SilenceList(
             [.. table.Read().Values.Where(entry => entry.Reason == AlertReason.Silence && entry.Until > table.Now)])));

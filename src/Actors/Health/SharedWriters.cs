@@ -100,6 +100,9 @@ internal sealed class SharedWriters(TimeProvider time)
     /// <summary>Whether the lock that has stalled a server may belong to a session, unlike that of a state transfer.</summary>
     public bool WasLocked(string server) => _galera.WasStalled(server) && !_galera.IsBlockedByTransfer(server);
 
+    /// <summary>Whether this node gives a server up because of a lock other than that of a state transfer.</summary>
+    public bool ReplacesForLock(string server) => _toReplace.Contains(server) && !_galera.IsBlockedByTransfer(server);
+
     /// <param name="takesNewClients">False for a server that is drained or has no weight. It is the writer only if no other can be.</param>
     public List<PrimaryCandidate> Enter(List<PrimaryCandidate> candidates, Func<ServerSettings, bool> takesNewClients)
     {

@@ -30,6 +30,9 @@ public static class EventMessages
     /// <param name="Subject">The name of the frontend, backend or node.</param>
     public sealed record WarningRaised(string Subject, string Text) : INodeMessage;
 
+    /// <summary>This node has replaced a writer that a lock had blocked. Closing its sessions may have cut a backup.</summary>
+    public sealed record LockedWriterReplaced(string Backend, string Server) : INodeMessage;
+
     /// <summary>A server has become a suspect of <c>server-failover</c>, or has ceased to be one.</summary>
     public sealed record SuspicionChanged(string Address, string Text, bool IsSuspect) : INodeMessage;
 

@@ -77,6 +77,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<TrafficMessages.BackendTraffic>(traffic => Context.Parent.Tell(traffic));
         Receive<TrafficMessages.FrontendWarning>(warning => Context.Parent.Tell(warning));
         Receive<EventMessages.WarningRaised>(warned => Context.Parent.Tell(warned));
+        Receive<EventMessages.LockedWriterReplaced>(replaced => Context.Parent.Tell(replaced));
         Receive<TrafficMessages.StopAccepting>(StopAccepting);
         Receive<TrafficMessages.DrainSessions>(Drain);
         Receive<TrafficMessages.SessionsDrained>(drained => UpdateDrain(drain => drain.OnBackendDrained(drained.Killed)));

@@ -35,6 +35,24 @@ public sealed class AlertActorTests : VirtualTimeTest
     [Fact]
     public void First_election_is_no_failover() => Assert.Null(TakeOver(Healthy.Owning("h2"), TransitionCause.MasterNoResponse));
 
+    [Theory]
+    [InlineData(2, 1)]
+    [InlineData(60, 2)]
+    public void Writer_that_a_peer_has_just_reported_is_not_reported_again(int secondsLater, int count)
+    {
+        var settings = SampleSites.Settings with { Alerts = new() { Program = ["/bin/true"] } };
+        var backend = settings.Backends.First(each => !each.Servers.IsEmpty);
+        var replaced = new EventMessages.LockedWriterReplaced(backend.Name, backend.Servers[0].Name);
+        ReplacedWriterNotice.Add(Services.Alerts, replaced, "h2", settings);
+        Advance(TimeSpan.FromSeconds(secondsLater));
+
+        Start(AlertActor.Props(Replication, Services.Alerts, Services.Incidents, new(settings))).Tell(replaced);
+
+        var notice = Assert.Single(Services.Alerts.Read().Values);
+        Assert.Equal((count, false), (notice.Count, notice.IsBad));
+        Assert.Empty(notice.ListSites().Append(backend.Servers[0].Host).Except(notice.Nodes));
+    }
+
     private string? TakeOver(ClusterSnapshot snapshot, TransitionCause cause)
     {
         var settings = SampleSites.Settings with { Alerts = new() { Program = ["/bin/true"] } };

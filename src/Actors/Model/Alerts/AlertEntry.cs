@@ -72,7 +72,7 @@ public sealed record AlertEntry(string Key, AlertState State, string Node, bool 
     /// <summary>What the operator should run next.</summary>
     public string? Command { get; init; }
 
-    /// <summary>The nodes that have the cause.</summary>
+    /// <summary>The nodes that have the cause. For a notice: all names whose silence mutes it, also on a node of release 0.8.</summary>
     public ImmutableArray<string> Nodes { get => field.IsDefault ? [] : field; init; }
 
     /// <summary>True if only a successful request proves the end of the cause.</summary>

@@ -62,8 +62,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
             (new ServerTransitionTracker(backend, services.HealthStates, services.Time), new ServerAdminStates(backend, services));
         _times = new ServerStateTimes(backend, services.HealthStates, services.Time);
         _pools = new PoolSender(services.DataPlane, sendPool, Self, _log);
-        _roles = new BackendRoles(
-            backend.Name, services, _log, text => Context.Parent.Tell(new EventMessages.WarningRaised(backend.Name, text)));
+        _roles = new BackendRoles(backend.Name, services, _log, message => Context.Parent.Tell(message));
         _closer = new SessionCloser(backend.Name, services.DataPlane, services.Time);
 
         Receive<ClusterSnapshot>(OnSnapshot);

@@ -13,8 +13,8 @@ namespace HaActors.Actors.Traffic.Backends;
 /// Decides how the check results of a backend count: keeps the writes of a database on its primary, and excuses refused logins. Owned by
 /// the <see cref="BackendActor"/>, whose log it uses.
 /// </summary>
-/// <param name="raiseEvent">Records a warning as an event of the backend.</param>
-internal sealed class BackendRoles(string name, TrafficServices services, ILoggingAdapter log, Action<string> raiseEvent) : IDisposable
+/// <param name="publish">Publishes one of the <see cref="EventMessages"/>.</param>
+internal sealed class BackendRoles(string name, TrafficServices services, ILoggingAdapter log, Action<object> publish) : IDisposable
 {
     /// <summary>How long the first choice may wait for the peers' reports.</summary>
     public static readonly TimeSpan MaxPeerWait = TimeSpan.FromSeconds(10);
@@ -107,7 +107,9 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
 
         _warnings.Update(backend, checks.Values, Primary);
         if (_warnings.UpdateBlockedWriter(backend, _shared.Blocked, Primary) is { } warning)
-            raiseEvent(warning);
+            publish(new EventMessages.WarningRaised(name, warning));
+        if (before.Latest is { } previous && previous != Primary.Latest && _shared.ReplacesForLock(previous))
+            publish(new EventMessages.LockedWriterReplaced(name, previous));
 
         bool IsExcluded(ServerSettings server) => admin.StateOf(server) == AdminState.Maint || admin.AgentDownReason(server) is not null;
 

@@ -92,4 +92,19 @@ public sealed class GaleraBackupTests : GaleraTest
         Advance(Tick);
         Assert.Equal(("s2", true), (node.Writer, node.HasClosed("s1")));
     }
+
+    [Theory]
+    [InlineData("s1", "stalled synced synced", "blocked synced synced", "blocked synced synced", Synced)]
+    [InlineData("s1", "synced dead dead", "blocked dead dead", "blocked synced dead")]
+    [InlineData("s1 s2", "blocked synced synced", "blocked blocked synced")]
+    [InlineData("", "synced dead dead", "blocked dead dead")]
+    [InlineData("", "synced blocked synced")]
+    [InlineData("", "stalled synced synced", "cut-off synced synced")]
+    [InlineData("", "synced synced dead", "synced synced silent", "rsync synced silent")]
+    public void Only_a_replacement_for_a_lock_is_published(string replaced, params string[] steps)
+    {
+        Probe(StartNode("h1"), steps);
+
+        Assert.Equal(replaced, string.Join(' ', ReplacedForLock));
+    }
 }

@@ -29,6 +29,8 @@ public abstract class GaleraTest : VirtualTimeTest
 
     protected List<string> Warnings { get; } = [];
 
+    protected List<string> ReplacedForLock { get; } = [];
+
     private BackendSettings Backend => Samples.Backend with
     {
         Check = new CheckSettings(
@@ -157,6 +159,9 @@ public abstract class GaleraTest : VirtualTimeTest
             {
                 case EventMessages.WarningRaised warning:
                     Warnings.Add(warning.Text);
+                    break;
+                case EventMessages.LockedWriterReplaced replaced:
+                    ReplacedForLock.Add(replaced.Server);
                     break;
                 case HealthMessages.BackendChanged report:
                     _nodes.Find(each => each.Actor.Path == LastSender.Path)?.Report = report;
