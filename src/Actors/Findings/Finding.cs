@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Common;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Net.Status;
 
 namespace HaActors.Actors.Findings;
@@ -100,14 +101,14 @@ public sealed record Finding(StatusLevel Level, string Key, string Kind, string 
         Effects.Where(effect => effect.Impact == Impact.Unavailable).SelectMany(effect => effect.Entries).Distinct();
 
     /// <summary>One line of bounded length. The text of a problem is complete, so only findings about servers list their effects.</summary>
-    public string Text
-    {
-        get
-        {
-            var effects = About == SubjectKind.Server && !Effects.IsEmpty ? $" ({DescribeEffects()})" : "";
-            return Evidence.Length == 0 ? Cause + effects : $"{Cause}{effects}: {Evidence}";
-        }
-    }
+    public string Text => new CauseParts(Cause, ListsEffects ? DescribeEffects() : "", Evidence).ToString();
+
+    private bool ListsEffects => About == SubjectKind.Server && !Effects.IsEmpty;
+
+    /// <summary>Returns where <see cref="Text"/> names the sites that are known to be affected.</summary>
+    public CauseLayout MeasureText() => ListsEffects && Effects.Any(effect => effect.Impact != Impact.Unknown)
+        ? new(Cause.Length, DescribeEffects().Length)
+        : CauseLayout.Whole;
 
     private static string Describe(Impact impact, IEnumerable<Effect> effects) => impact switch
     {

@@ -55,6 +55,10 @@ public sealed record Incident(IncidentKind Kind, string Key, string Node, long S
     // An entry must fit into a cluster message.
     private const int MaxSpanBytes = 40_000, BytesPerSpan = 60, BytesPerLongSpan = 100;
 
+    /// <summary>The layout of an outage's or warning's cause. Null if a release before 0.9 has written or relayed it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CauseLayout? Layout { get; init; }
+
     public bool IsOpen { get; init; }
 
     /// <summary>For an open run, when the node was last known to run. 0 for another open entry.</summary>

@@ -41,6 +41,7 @@ internal static class HostIncidents
     private static Incident Summarize(List<Incident> group) => group[0] with
     {
         Cause = $"{group.Count} servers on {HostOf(group[0])} failed ({EvidenceOf(group[0])})",
+        Layout = CauseLayout.Whole,
         End = group.Max(each => each.End),
         Spans = [.. group.SelectMany(each => each.Spans)],
     };

@@ -176,10 +176,11 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
                      join backend in _status.Observations.Service.Backends on failure.Backend equals backend.Name
                      where backend.Entries.Any(affected.Contains)
                      select backend.Name;
+        // The first text has the cause. A later one may only describe the repair.
+        if (entry.Cause.Length == 0 || hasSpread)
+            entry = entry with { Cause = cause.Text[..Math.Min(cause.Text.Length, MaxCauseLength)], Layout = cause.MeasureText() };
         return entry with
         {
-            // The first text has the cause. A later one may only describe the repair.
-            Cause = entry.Cause.Length == 0 || hasSpread ? cause.Text[..Math.Min(cause.Text.Length, MaxCauseLength)] : entry.Cause,
             Nodes = cause.Nodes,
             NeedsRequest = cause.NeedsRequest,
             Probed = [.. entry.Probed.Union(probed).Take(MaxProbed)],
@@ -194,7 +195,8 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
             return [whole];
         var end = entry.IsOpen ? _now : entry.End;
         var overflow = spans.Where(span => span.End > 0).Chunk(SpansPerOverflow)
-            .Select((part, i) => new Incident(entry.Kind, entry.Key, node, end - i - 1, entry.Cause) { End = end }.WithSpans(part));
+            .Select((part, i) => new Incident(entry.Kind, entry.Key, node, end - i - 1, entry.Cause) { End = end, Layout = entry.Layout }
+                .WithSpans(part));
         return [entry.WithSpans(spans.Where(span => span.End == 0)), .. overflow];
     }
 

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using HaActors.Actors.Common;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Model.Alerts;
@@ -8,16 +7,12 @@ namespace HaActors.Host.Admin.Alerts;
 
 /// <summary>Builds the rows of <c>haactors incidents</c>. Pure.</summary>
 /// <param name="name">Empty for all incidents.</param>
-internal sealed partial class IncidentRows(IncidentHistory history, string name)
+internal sealed class IncidentRows(IncidentHistory history, string name)
 {
     // The start and the end of an outage are accurate to a few seconds.
     private const long MaxUnplannedMilliseconds = 10_000;
 
     public bool IsNameOnRecord => history.Incidents.Exists(IsNamed);
-
-    // A finding about servers, as in "ADDRESS down (SITE unavailable): EVIDENCE".
-    [GeneratedRegex(@"^(?<cause>[^(]+) \((?<effects>[^)]+ (unavailable|degraded)[^)]*)\)(: (?<evidence>.*))?$")]
-    private static partial Regex ServerFinding { get; }
 
     /// <param name="since">Unix milliseconds.</param>
     public List<IncidentRow> List(long since, int maxRows = int.MaxValue)
@@ -41,14 +36,15 @@ internal sealed partial class IncidentRows(IncidentHistory history, string name)
         if (!HasDuration(incident) || affected.Count == 0)
             return incident.Cause;
         var effects = NameList.Format(affected, Finding.MaxNames) + (incident.Kind == IncidentKind.Outage ? " unavailable" : " affected");
-        if (ServerFinding.Match(incident.Cause) is not { Success: true, Groups: var parts })
+        var parts = incident.Layout is { } layout ? CauseParts.Split(incident.Cause, layout) : Release08Causes.Parse(incident.Cause);
+        if (parts is null)
             return affected.Exists(incident.Cause.Contains) ? incident.Cause : $"{effects}: {incident.Cause}";
 
         // The stored text also has the paths, and the sites that were only degraded.
-        var stored = parts["effects"].Value;
+        var stored = parts.Effects;
         if (affected.TrueForAll(stored.Contains) && (affected.Count > 1 || !stored.Contains(',')))
             effects = stored;
-        return $"{effects}: {parts["cause"]}" + (parts["evidence"].Success ? $" ({parts["evidence"]})" : "");
+        return $"{effects}: {parts.Subject}" + (parts.Evidence.Length > 0 ? $" ({parts.Evidence})" : "");
     }
 
     private bool IsNamed(Incident incident) => incident.ListAffected().Contains(name) || incident.Nodes.Contains(name)

@@ -87,6 +87,7 @@ internal sealed class IncidentHistory
             combined[^1] = last with
             {
                 Cause = next.Version > last.Version ? next.Cause : last.Cause,
+                Layout = next.Version > last.Version ? next.Layout : last.Layout,
                 Version = Math.Max(last.Version, next.Version),
                 End = next.Kind == IncidentKind.Edit ? last.End : Math.Max(last.End, next.End),
                 IsOpen = last.IsOpen || next.IsOpen,
