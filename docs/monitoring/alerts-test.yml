@@ -5,13 +5,26 @@ tests:
   - interval: 10s
     input_series:
       - { series: 'haactors_finding{instance="a",cause="server app:80",kind="server-down",level="bad"}', values: '1x60' }
-      - { series: 'haactors_finding{instance="a",cause="server app:25",kind="server-down",level="bad"}', values: '1x60' }
+      - { series: 'haactors_finding{instance="a",cause="server app:25",kind="server-down",level="bad"}', values: '_x12 1x48' }
+      - { series: 'haactors_finding{instance="a",cause="server [2001:db8::1]:80",kind="server-down",level="bad"}', values: '_x12 1x48' }
+      - { series: 'haactors_finding{instance="a",cause="servers web1:80",kind="failed-requests",level="bad"}', values: '_x12 1x48' }
+      - { series: 'haactors_outage_info{instance="a",cause="server app:80",entries="a.test"}', values: '1x17 stale' }
+      - { series: 'haactors_outage_info{instance="a",cause="server app:80",entries="a.test, b.test"}', values: '_x18 1x42' }
+      - { series: 'haactors_outage_info{instance="a",cause="server app:25",entries="mail"}', values: '_x12 1x48' }
+      - { series: 'haactors_outage_info{instance="a",cause="servers web1:80",entries="c.test"}', values: '_x12 1x48' }
       - { series: 'haactors_finding{instance="b",cause="server app:80",kind="failed-requests",level="bad"}', values: '1x60' }
       - { series: 'haactors_finding{instance="a",cause="disk h2",kind="disk",level="warning"}', values: '1x60' }
     alert_rule_test:
       - eval_time: 30s
         alertname: HaActorsStatusBad
-        exp_alerts: [{ exp_labels: { cause: "server app", severity: "critical" }, exp_annotations: { summary: "Clients are affected by server app; see haactors status" } }]
+        exp_alerts: [{ exp_labels: { cause: "server app", port: "80", severity: "critical" }, exp_annotations: { summary: "Clients of a.test are affected by server app:80; see haactors status" } }]
+      - eval_time: 3m
+        alertname: HaActorsStatusBad
+        exp_alerts:
+          - { exp_labels: { cause: "server app", port: "80", severity: "critical" }, exp_annotations: { summary: "Clients of a.test, b.test are affected by server app:80; see haactors status" } }
+          - { exp_labels: { cause: "server app", port: "25", severity: "critical" }, exp_annotations: { summary: "Clients of mail are affected by server app:25; see haactors status" } }
+          - { exp_labels: { cause: "server [2001:db8::1]", port: "80", severity: "critical" }, exp_annotations: { summary: "Clients are affected by server [2001:db8::1]:80; see haactors status" } }
+          - { exp_labels: { cause: "servers web1:80", severity: "critical" }, exp_annotations: { summary: "Clients of c.test are affected by servers web1:80; see haactors status" } }
       - { eval_time: 4m, alertname: HaActorsStatusWarning }
       - eval_time: 9m
         alertname: HaActorsStatusWarning

@@ -13,11 +13,16 @@ groups:
         labels: { severity: critical }
         annotations: { summary: "{{ $value }} nodes own {{ $labels.vip }}: they do not hear each other's adverts" }
       - alert: HaActorsStatusBad
-        # The servers of one host are one alert.
-        expr: max by (cause) (label_replace(label_replace(haactors_finding{level="bad",kind!="no-owner"}, "id", "$1", "cause", "(.*)"), "cause", "$1", "cause", "(server .+):[0-9]+")) == 1
+        # Each port of a host is one alert. Group by cause for one notification per host.
+        expr: max by (cause, port) (label_replace(label_replace(haactors_finding{level="bad",kind!="no-owner"}, "port", "$1", "cause", "server .+:([0-9]+)"), "cause", "$1", "cause", "(server .+):[0-9]+")) == 1
         for: 10s
         labels: { severity: critical }
-        annotations: { summary: "Clients are affected by {{ $labels.cause }}; see haactors status" }
+        annotations:
+          # The sites are not a label, so an outage that spreads stays the same alert.
+          summary: >-
+            {{ $cause := $labels.cause }}{{ with $labels.port }}{{ $cause = printf "%s:%s" $cause . }}{{ end -}}
+            Clients{{ with printf "haactors_outage_info{cause=%q}" $cause | query }} of {{ first . | label "entries" }}{{ end }}
+            are affected by {{ $cause }}; see haactors status
       - alert: HaActorsNodeDoesNotAnswer
         # Silent while another node reports a drained or cleanly stopped member.
         expr: up{job="haactors"} == 0 unless on () (max(haactors_node_drained) == 1 or max(haactors_problem{kind="stopped-member",level="wanted"}) == 1)

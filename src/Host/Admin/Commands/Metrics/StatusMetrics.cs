@@ -1,3 +1,4 @@
+using HaActors.Actors.Common;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
@@ -9,6 +10,8 @@ namespace HaActors.Host.Admin.Commands.Metrics;
 /// <summary>Exports the status summary as metrics.</summary>
 internal static class StatusMetrics
 {
+    private const int MaxListedEntries = 10;
+
     public static void AddMetrics(PrometheusText text, StatusReport status)
     {
         var worst = status.Findings is [var first, ..] ? first.Level : StatusLevel.Good;
@@ -27,7 +30,14 @@ internal static class StatusMetrics
                 "haactors_finding",
                 "1 for each cause that needs an operator, however many sites it affects.",
                 from cause in status.Causes
-                select new Sample(1, ("cause", cause.Key.TrimEnd()), ("kind", cause.Kind), ("level", StatusLine.NameOf(cause.Level))));
+                select new Sample(1, ("cause", cause.Key.TrimEnd()), ("kind", cause.Kind), ("level", StatusLine.NameOf(cause.Level))))
+            .AddGauge(
+                "haactors_outage_info",
+                "Names the sites, services and other frontends that a cause of haactors_finding makes unavailable.",
+                from cause in status.Causes
+                where cause.Unavailable.Any()
+                let entries = NameList.Format(cause.Unavailable.Order(StringComparer.Ordinal), MaxListedEntries)
+                select new Sample(1, ("cause", cause.Key.TrimEnd()), ("entries", entries)));
     }
 
     public static void AddMetrics(PrometheusText text, IEnumerable<EntryView> sites, IEnumerable<AdminMessages.TrafficRow> traffic)
