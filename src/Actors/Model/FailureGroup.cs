@@ -11,4 +11,8 @@ public sealed record FailureGroup(string Node, FailureKey Key, string Reason, lo
 public sealed record FailureKey(string Frontend, string Backend, string Server, int Status, string Cause);
 
 /// <summary>A failed request with its ID, method and path. Both texts are empty in mode tcp.</summary>
-public sealed record FailedRequest(long UnixMs, string Id, string Request);
+public sealed record FailedRequest(long UnixMs, string Id, string Request)
+{
+    /// <summary>With <c>keep-port</c>, the server's port; otherwise 0.</summary>
+    public int KeptPort { get; init; }
+}

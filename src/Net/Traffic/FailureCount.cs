@@ -13,6 +13,9 @@ public sealed record FailureCount(FailureKind Kind, long Count, string RequestId
     /// <summary>The explanation of a refusal, or PHP's error stream for one request. Null if PHP's text was dropped.</summary>
     public string? Message { get; init; }
 
+    /// <summary>With <c>keep-port</c>, the port of the latest failure; otherwise 0. A port scan must not add a kind for each.</summary>
+    public int KeptPort { get; init; }
+
     /// <summary>Like <see cref="FailureKind.Explain"/>, with the message.</summary>
     public (string Cause, string Reason) Explain()
     {

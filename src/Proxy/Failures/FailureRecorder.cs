@@ -34,11 +34,12 @@ internal sealed class FailureRecorder
 
     /// <param name="id">Empty in mode tcp.</param>
     /// <param name="message">See <see cref="FailureCount.Message"/>.</param>
-    public void Record(in FailureKind kind, Guid id, in RequestExcerpt request, string? message = null)
+    /// <param name="keptPort">See <see cref="FailureCount.KeptPort"/>.</param>
+    public void Record(in FailureKind kind, Guid id, in RequestExcerpt request, string? message = null, int keptPort = 0)
     {
         var hasRoom = _entries.Count < MaxKinds || _entries.ContainsKey(kind);
         ref var entry = ref CollectionsMarshal.GetValueRefOrAddDefault(_entries, hasRoom ? kind : FailureKind.Other, out _);
-        entry = new Entry(entry.Count + 1, id, request, hasRoom ? message : null);
+        entry = new Entry(entry.Count + 1, id, request, hasRoom ? message : null, hasRoom ? keptPort : 0);
     }
 
     /// <summary>Keeps the error stream of a request. That allocates, so above a limit the request is only counted.</summary>
@@ -57,7 +58,11 @@ internal sealed class FailureRecorder
     public IEnumerable<FailureCount> Read() => _entries.Select(pair => ToCount(pair.Key, pair.Value)).Concat(_phpMessages);
 
     private static FailureCount ToCount(FailureKind kind, Entry entry) =>
-        new(kind, entry.Count, entry.Id == Guid.Empty ? "" : $"{entry.Id}", entry.Request.ToString()) { Message = entry.Message };
+        new(kind, entry.Count, entry.Id == Guid.Empty ? "" : $"{entry.Id}", entry.Request.ToString())
+        {
+            Message = entry.Message,
+            KeptPort = entry.KeptPort,
+        };
 
-    private readonly record struct Entry(long Count, Guid Id, RequestExcerpt Request, string? Message);
+    private readonly record struct Entry(long Count, Guid Id, RequestExcerpt Request, string? Message, int KeptPort = 0);
 }

@@ -143,7 +143,11 @@ internal sealed class LoopFrontend
         var exchange = session.Exchange;
         var loop = session.Client.Loop;
         if (FailureRecorder.IsFailure(0, outcome))
-            loop.Frontends.Failures.Record(DescribeFailure(exchange, 0, outcome, session.LimitDecision.Blocks), default, default);
+        {
+            var kind = DescribeFailure(exchange, 0, outcome, session.LimitDecision.Blocks);
+            loop.Frontends.Failures.Record(kind, default, default, keptPort: exchange.Server is null ? 0 : exchange.KeptPort);
+        }
+
         if (exchange.Backend is { } backend)
         {
             if (outcome == SessionOutcome.NoServer)

@@ -45,6 +45,7 @@ public sealed class KeptPortTests : IDisposable
         WaitUntil(() => _proxy.OutcomeCount(SessionOutcome.ServerReset) == 1, "the refusal");
 
         Assert.Equal((0, 0, 0), (_proxy.Www.Refused, _proxy.Server("s1").ConnectErrors, _proxy.Server("s1").Redispatches));
+        Assert.Equal(_proxy.Endpoint.Port, Assert.Single(_proxy.Plane.TakeFailures()).KeptPort);
     }
 
     public void Dispose()

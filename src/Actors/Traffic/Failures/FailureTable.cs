@@ -23,12 +23,13 @@ internal sealed class FailureTable(string self, TimeProvider time)
         // Never let the timestamp decrease, even if the clock is set back, because peers use it to decide which version of a failure group
         // is newer.
         var now = Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), previous?.Latest[0].UnixMs ?? 0);
+        var request = new FailedRequest(now, failures.RequestId, failures.Request) { KeptPort = failures.KeptPort };
         var group = new FailureGroup(
             self,
             key,
             reason,
             (previous?.Count ?? 0) + failures.Count,
-            [new(now, failures.RequestId, failures.Request), .. previous?.Latest.Take(MaxRequestsPerGroup - 1) ?? []]);
+            [request, .. previous?.Latest.Take(MaxRequestsPerGroup - 1) ?? []]);
         Merge(group);
         return group;
     }

@@ -31,7 +31,8 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
             var groups = (await console.Ask<DiagnosisMessages.FailureGroups>(new DiagnosisMessages.GetFailures())).Groups
                 .Where(group => backends?.Contains(group.Key.Backend) != false)
                 .Where(group => frontend.Length == 0 || group.Key.Frontend == frontend)
-                .Where(group => backend.Length == 0 || group.Key.Backend == backend);
+                .Where(group => backend.Length == 0 || group.Key.Backend == backend)
+                .Select(group => format == RowFormat.Json ? group : OmitMainPort(group));
             return view switch
             {
                 "summary" => Render([.. Summarize(groups)], format, row => row with { Cause = Explain(row.Cause, row.Reason) }),
@@ -47,14 +48,25 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
     private CommandResult Render<T>(List<T> rows, RowFormat format, Func<T, T> forTerminal) =>
         console.Render(rows, format) with { Table = console.Render(rows.ConvertAll(row => forTerminal(row)), format).Table };
 
+    // With keep-port, the port in a server's address need not be the one that has failed.
+    private FailureGroup OmitMainPort(FailureGroup group)
+    {
+        var key = group.Key;
+        var keepsPort = console.Names.FindBackend(key.Backend) is { Balancing.KeepsPort: true };
+        return keepsPort && console.Names.FindServer(key.Backend, key.Server) is { } server && server.Title == server.Address
+            ? group with { Key = key with { Server = server.Host } }
+            : group;
+    }
+
     private IEnumerable<SummaryRow> Summarize(IEnumerable<FailureGroup> groups) =>
         from nodes in groups.GroupBy(each => each.Key)
         let key = nodes.Key
         let count = nodes.Sum(each => each.Count)
         let last = FormatTime(nodes.Max(each => each.Latest[0].UnixMs))
+        let ports = ListPorts(nodes.SelectMany(each => each.Latest))
         orderby count descending
         select new SummaryRow(
-            count, last, key.Frontend, key.Backend, key.Server, StatusOf(key), key.Cause, nodes.First().Reason, TargetOf(key));
+            count, last, key.Frontend, key.Backend, key.Server, StatusOf(key), key.Cause, nodes.First().Reason, TargetOf(key), ports);
 
     private IEnumerable<RequestRow> GetLatestRequests(IEnumerable<FailureGroup> groups) =>
         from each in groups
@@ -63,21 +75,26 @@ internal sealed class ErrorConsole(NodeConsole console, bool showsPaths = true)
         orderby request.UnixMs descending
         select new RequestRow(
             FormatTime(request.UnixMs), each.Node, request.Id, showsPaths ? request.Request : "",
-            key.Frontend, key.Backend, key.Server, StatusOf(key), each.Reason, key.Cause, TargetOf(key));
+            key.Frontend, key.Backend, key.Server, StatusOf(key), each.Reason, key.Cause, TargetOf(key), ListPorts([request]));
 
     private string TargetOf(FailureKey key) => key.Backend.Length == 0 ? key.Frontend : console.Names.TitleOf(key.Backend);
+
+    private static string ListPorts(IEnumerable<FailedRequest> requests) =>
+        string.Join(' ', requests.Select(request => request.KeptPort).Where(port => port > 0).Distinct().Order());
 
     private static int? StatusOf(FailureKey key) => key.Status == 0 ? null : key.Status;
 
     private static string FormatTime(long unixMs) => DisplayText.Format(DateTimeOffset.FromUnixTimeMilliseconds(unixMs));
 
     /// <param name="Target">The site and path, or else the backend or the frontend.</param>
-    [BriefColumns("count last target server? status cause")]
+    /// <param name="Ports">With <c>keep-port</c>, the ports of the latest failures.</param>
+    [BriefColumns("count last target server? ports? status cause")]
     internal sealed record SummaryRow(
-        long Count, string Last, string Frontend, string Backend, string Server, int? Status, string Cause, string Reason, string Target);
+        long Count, string Last, string Frontend, string Backend, string Server, int? Status, string Cause, string Reason, string Target,
+        string Ports = "");
 
-    [BriefColumns("time target request? status cause")]
+    [BriefColumns("time target port? request? status cause")]
     internal sealed record RequestRow(
         string Time, string Node, string Id, string Request, string Frontend, string Backend, string Server, int? Status, string Reason,
-        string Cause, string Target);
+        string Cause, string Target, string Port = "");
 }
