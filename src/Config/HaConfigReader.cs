@@ -240,6 +240,8 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         reading.Warnings.UnionWith(IgnoredDefaults.FindWarnings(asWritten, services));
         reading.Warnings.UnionWith(UnguardedNames.FindWarnings(services));
         reading.Warnings.UnionWith(ServiceHints.FindWarnings(services));
+        reading.Warnings.UnionWith(new UnwatchedPorts(services, withSites, root).FindWarnings());
+        reading.Warnings.UnionWith(KernelModeWarnings.Find(services, IsOffline));
         ApplyReader.Validate(settings, reading);
         HaConfigValidator.Validate(settings, root, reading, interfaces);
         if (sites.Count > 0 && reading.Errors.IsEmpty)

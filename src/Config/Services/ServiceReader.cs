@@ -85,8 +85,8 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         var lacking = WrittenServers.Where(ServerPorts.LacksPort).ToList();
         foreach (var server in lacking)
         {
-            Reading.Fail(server, "must be \"HOST:PORT\" to send all ports of listen to one port. To send each to the same port of the "
-                + $"server, set {block.Path}.keep-port = on");
+            Reading.Fail(server, "must be \"HOST:PORT\" to send all ports of listen to one port. Otherwise write one service per "
+                + $"port, so that each is checked. For a range, FTP, RADIUS or TURN, set {block.Path}.keep-port = on");
         }
 
         return lacking.Count == 0;

@@ -104,7 +104,7 @@ internal static class TrafficReader
             else
             {
                 section.Reading.Fail(text, "must be \"*:PORT\", \"ADDRESS:PORT\" or \"[IPV6-ADDRESS]:PORT\", in quotes, with a port "
-                    + "1-65535 or a range FIRST-LAST of at most 1000 ports");
+                    + "1-65535 or a range FIRST-LAST of at most 1000 ports; write a longer range as several");
             }
         }
 

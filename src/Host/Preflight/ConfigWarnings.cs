@@ -26,6 +26,7 @@ internal static class ConfigWarnings
         .. MapWarnings.Find(settings.Services),
         .. ProviderWarnings.Find(settings),
         .. UnreachableFrontends.FindWarnings(settings, interfaces),
+        .. EphemeralPorts.FindWarnings(settings.Services),
         .. FindBlockedFrontends(settings.Services, interfaces),
         .. SessionLogs.FindWarnings(settings),
         .. CheckCertificateExpiry(settings, now),

@@ -25,6 +25,7 @@ public sealed class KeptPortTests
 
     [Theory]
     [InlineData("""services.x { listen = "30000-30009", to = a }""", "set ha.services.x.keep-port = on")]
+    [InlineData("services.x { listen = [25, 143], to = a }", "one service per port")]
     [InlineData("""services.x { listen = [1, 2], to = "a:3", keep-port = on }""", "set check.port")]
     [InlineData("""services.x { listen = [1, 2], to = "unix:/a", keep-port = on }""", "cannot have keep-port")]
     [InlineData("""frontends.x { bind = "*:1", mode = http, backend = x }, backends.x { servers = "a:1", keep-port = on }""", "mode = tcp")]
