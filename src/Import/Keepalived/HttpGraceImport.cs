@@ -25,7 +25,7 @@ internal static class HttpGraceImport
             return;
         var node = ha.GetOrAddBlock("node");
         node.Set(Key, ImportDurations.Format(timeout < Max ? timeout : Max));
-        node.Comment(Key, "The web clients of a lost node reconnect no later than with keepalived.");
+        node.Comment(Key, "Web clients leave a lost node as soon as with keepalived. A longer pause resets WebSockets and uploads.");
     }
 
     private static TimeSpan TimeoutOf(HoconBlock vip) =>
