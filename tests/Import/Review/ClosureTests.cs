@@ -7,6 +7,7 @@ namespace HaActors.Import.Tests.Review;
 public sealed class ClosureTests
 {
     private const string Deny = "http-request deny if { lua.bad }";
+    private const string Api = "use_backend api if { hdr(host) api }\nbackend api\nmode http\nserver a 10.0.10.5:80";
     private const string Table = "stick-table type ip size 1k store http_err_rate(9s)\n", Tracked = $"{Table}http-request track-sc0 src";
     private const string DenyRate = "\nhttp-request deny if { sc_http_err_rate(0) gt 9 }";
 
@@ -18,6 +19,7 @@ public sealed class ClosureTests
     [InlineData($"{Deny} {{ path_beg / }}", "every client that matches { path-beg / }")]
     [InlineData($"use_backend b if {{ path /b }}\nbackend b\nmode http\n{Deny}", "backend b refuses every client.")]
     [InlineData("use_backend web if { lua.bad }", "every client without an earlier route")]
+    [InlineData($"{Deny} {{ hdr(host) api }}\n{Api}", "{ hdr(host) api }, which closes backend api.")]
     [InlineData("default_backend missing", "every client without an earlier route")]
     [InlineData("frontend f\nmode http\nbind *:81\nuse_backend web if { queue gt 1 }", "frontend f has no route left")]
     [InlineData("http-response return status 403 if { res.hdr(x-private) -m found }", "every client")]
@@ -37,6 +39,7 @@ public sealed class ClosureTests
 
     [Theory]
     [InlineData($"{Deny} {{ path_beg /admin }} !{{ src 10.0.0.1 }}", "matches { path-beg /admin } and not { src 10.0.0.1 }.")]
+    [InlineData($"{Deny} {{ hdr(host) api }} {{ path /a }}\n{Api}", "and { path /a }.")]
     [InlineData($"{Deny} !METH_GET", "except those that match { method GET HEAD }")]
     [InlineData($"{Deny} {{ path /a }} || !{{ src 10.0.0.0/8 }}", "refuses")]
     [InlineData("http-request deny unless { hdr(x-forwarded-for,-1) 10.0.0.1 }", "refuses")]

@@ -35,7 +35,7 @@ internal sealed partial class SideBySide : IAsyncDisposable
     private StatusPages? _pages;
 
     /// <param name="copy">A corrected copy to import instead of the text. It cannot name files.</param>
-    /// <param name="pasted">Lines of HOCON, each of which replaces the import's values.</param>
+    /// <param name="pasted">HOCON to append to the import.</param>
     public SideBySide(string text, string? copy = null, string pasted = "")
     {
         var pem = _haproxy.Write("site.pem", File.ReadAllText(_haproxy.CertificateFile) + "\n" + File.ReadAllText(_haproxy.KeyFile));
@@ -124,9 +124,7 @@ internal sealed partial class SideBySide : IAsyncDisposable
         using var output = new StringWriter();
         using var errors = new StringWriter();
         Assert.True(ImportCommand.Run(new(null, [file], null), output, errors));
-        var includes = pasted.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select((line, i) => $"include \"{_haproxy.Write($"pasted-{i}.conf", line)}\"\n");
-        output.Write(string.Concat(includes));
+        output.Write(pasted);
         var written = _haproxy.Write("ha.conf", output + "\nha.node { name = h1, interface = eth0, address = 192.0.2.1 }\n");
         var read = new HaConfigReader(Interfaces.None, "h1").ReadFile(written, revision: 1);
         Assert.True(read.Errors.IsEmpty, string.Join('\n', read.Errors) + "\n" + output);

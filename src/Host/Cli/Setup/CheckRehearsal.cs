@@ -52,12 +52,11 @@ internal sealed class CheckRehearsal(OriginalServer original, string path, Func<
     /// <summary>Advises only settings with which the check has passed.</summary>
     private async Task<Correction> FindCorrectionAsync(ProbeSettings own, ProbeSettings theirs)
     {
-        const string Add = "Write this in the node's file, in place of any present values for this server:";
         if ((own, theirs, original.Check) is (HttpProbeSettings http, HttpProbeSettings form, OriginalCheck.Http sent))
         {
             var advised = http with { Form = form.Form, Method = form.Method, Host = form.Host };
             if (advised != http && Passes(await run(advised)))
-                return new(Add, $"{path} {{ request-form = \"{sent.Form}\", method = {sent.Method}, host = \"{sent.Host}\" }}");
+                return AddKeys($"request-form = \"{sent.Form}\"", $"method = {sent.Method}", $"host = \"{sent.Host}\"");
             if (Passes(await run(http with { AcceptsInvalidResponse = true })))
             {
                 var caveat = "In mode http, a client gets 502 for such a response. If the server sends it only to checks, add:";
@@ -66,7 +65,10 @@ internal sealed class CheckRehearsal(OriginalServer original, string path, Func<
         }
 
         return own is TlsProbeSettings { IsHelloOnly: false }
-            ? new(Add, $"{path} {{ hello-only = true, verify = none }}")
+            ? AddKeys("hello-only = true", "verify = none")
             : new("The server would get no traffic. Correct its response, or change the check in a copy of the file and import that.");
     }
+
+    /// <summary>Only a full path may override a value in the same file.</summary>
+    private Correction AddKeys(params string[] keys) => new("Add to the node's file:", [.. keys.Select(key => $"{path}.{key}")]);
 }

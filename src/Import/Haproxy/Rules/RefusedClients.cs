@@ -14,6 +14,24 @@ internal static class RefusedClients
     /// <inheritdoc cref="OfGuard"/>
     public static Closure OfRoute(HaproxySection section, Formula when) => Describe(section, when, "every client without an earlier route");
 
+    /// <summary>Like <see cref="OfGuard"/>. The closure is also total if the rule covers all routes to one of the backends.</summary>
+    public static Closure OfGuardBeforeRoutes(HaproxySection section, Formula when, SectionAcls acls)
+    {
+        var closure = OfGuard(section, when);
+        var backends = section.LinesOf("use_backend").Where(line => !line[1].Contains('%')).GroupBy(line => line[1])
+            .Where(routes => routes.Key != (section.FindLast("default_backend")?[1] ?? section.Name));
+        return !closure.IsTotal && backends.FirstOrDefault(routes => routes.All(IsCovered)) is { Key: var name }
+            ? closure with { Effect = $"{closure.Effect}, which closes backend {name}", IsTotal = true }
+            : closure;
+
+        bool IsCovered(Statement line)
+        {
+            var route = acls.ParseIfOrUnless(line.WordsFrom(2), line);
+            var required = route.Acls.Where(acl => route.Requires(new Formula.AclTest(acl))).Select(acl => acl.Key).ToHashSet();
+            return RefusesOrdinaryClient(when, acl => IsUsual(acl) || required.Contains(acl.Key));
+        }
+    }
+
     private static Closure Describe(HaproxySection section, Formula when, string clients)
     {
         var widened = when.Approximate(widen: true);
@@ -24,21 +42,21 @@ internal static class RefusedClients
             effect += $", except those that match {widened.Invert().Write(Format)}";
 
         // The generated backend of a statistics page is only a route of the operator's section.
-        var isTotal = section.GeneratedFrom != section.Name
-            && RefusesOrdinaryClient(widened, when.IsExact ? Formula.False : when.Approximate(widen: false));
+        var isTotal = section.GeneratedFrom != section.Name && RefusesOrdinaryClient(when, IsUsual);
         return new Closure(effect, isTotal) { Section = section.Head };
     }
 
     /// <summary>An ordinary client is on no list. If HAProxy refuses that client too, it is on one list that admits it.</summary>
-    /// <param name="certain">The clients that HAProxy is known to refuse.</param>
-    private static bool RefusesOrdinaryClient(Formula widened, Formula certain)
+    private static bool RefusesOrdinaryClient(Formula when, Func<ImportedAcl, bool> isUsual)
     {
-        var variations = widened.Acls.Concat(certain.Acls).Where(acl => certain.Evaluate(IsUsual) || SelectsListener(acl));
+        var widened = when.Approximate(widen: true);
+        var certain = when.IsExact ? Formula.False : when.Approximate(widen: false);
+        var variations = widened.Acls.Concat(certain.Acls).Where(acl => certain.Evaluate(isUsual) || SelectsListener(acl));
         return variations.Select(acl => acl.Key).Prepend("").Any(inverted =>
         {
             return widened.Evaluate(Matches) && !certain.Evaluate(Matches);
 
-            bool Matches(ImportedAcl acl) => IsUsual(acl) != (acl.Key == inverted);
+            bool Matches(ImportedAcl acl) => isUsual(acl) != (acl.Key == inverted);
         });
     }
 

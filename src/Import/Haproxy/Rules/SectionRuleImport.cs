@@ -219,7 +219,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         if (imported.ClosesRoute)
         {
             warnings.AddBlocker(line, loss);
-            warnings.AddClosure(line, RefusedClients.OfGuard(section, full.Approximate(widen: true)));
+            warnings.AddClosure(line, RefusedClients.OfGuardBeforeRoutes(section, full.Approximate(widen: true), _routeAcls));
         }
         else
         {
@@ -281,7 +281,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         warnings.AddBlocker(line, $"{condition.UnknownReasons}. {effect}");
         // ClosedFrontend reports the line that closes a frontend.
         if (line != ClosedBy)
-            warnings.AddClosure(line, RefusedClients.OfGuard(section, condition));
+            warnings.AddClosure(line, RefusedClients.OfGuardBeforeRoutes(section, condition, _routeAcls));
     }
 
     private void AddModifyRule(Statement line, ImportedAction imported, Formula condition, ImmutableArray<string> action)

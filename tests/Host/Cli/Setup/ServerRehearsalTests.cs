@@ -91,17 +91,18 @@ public sealed class ServerRehearsalTests : IDisposable
 
     [Theory]
     [InlineData("httpchk", "request-form = standard", Good)]
-    [InlineData("httpchk", "", "HTTP/1.0 200 OK\r\nA: \u0001\r\n\r\n")]
+    [InlineData("httpchk", "method = OPTIONS", "HTTP/1.0 200 OK\r\nA: \u0001\r\n\r\n")]
     [InlineData("ssl-hello-chk", "hello-only = false", Alert)]
     public async Task Check_that_only_haproxy_passes_blocks_until_the_advised_line_is_added(string option, string change, string response)
     {
         var line = $"{StartServer(request => request.Contains("Host:") ? Bad : response)} check\noption {option}";
-        var added = $"include \"{_files.Write("earlier.conf", $"ha.backends.web.check {{ {change} }}")}\"\n";
+        var added = $"ha.backends.web.check.{change}\n";
 
         var blocker = Assert.Single((await RehearseAsync(line, added: added)).Blockers);
 
         Assert.True(blocker.Closure?.IsTotal);
-        Assert.True(await RehearseAsync(line, added: added + blocker.Corrections[0].Lines[0]) is { Blockers: [], Findings: [] });
+        added += string.Join('\n', blocker.Corrections[0].Lines);
+        Assert.True(await RehearseAsync(line, added: added) is { Blockers: [], Findings: [] });
     }
 
     [Theory]
@@ -179,8 +180,7 @@ public sealed class ServerRehearsalTests : IDisposable
     {
         var file = _files.Write("haproxy.cfg", $"listen web\nbind *:80\nserver a {server}");
         var translation = Translation.TryCreate(new(null, [file], null), Interfaces.None, TextWriter.Null)!;
-        var written = _files.Write("node.conf", translation.Text + added + ImportSanitizer.PlaceholderNode);
-        var read = new HaConfigReader(Interfaces.None, "import").ReadFile(written, revision: 1);
+        var read = new HaConfigReader(Interfaces.None, "import").ReadText(translation.Text + added + ImportSanitizer.PlaceholderNode);
         Assert.Empty(read.Errors);
         var names = new HostNames(_ => systemAddress is null ? [] : [IPAddress.Parse(systemAddress)]);
         return new ServerRehearsal(translation.Haproxy.Servers, names) { Timeout = TimeSpan.FromMinutes(1) }
