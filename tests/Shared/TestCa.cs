@@ -38,10 +38,16 @@ internal sealed class TestCa : IDisposable
     /// <param name="serverOnly">True if the certificate is not valid for TLS clients.</param>
     /// <param name="extraNames">Additional DNS names.</param>
     public IssuedCertificate Issue(
-        string name, string address = "127.0.0.1", TimeSpan? validFor = null, bool serverOnly = false, params string[] extraNames)
+        string name, string address = "127.0.0.1", TimeSpan? validFor = null, bool serverOnly = false, params string[] extraNames) =>
+        Issue(new X500DistinguishedName($"CN={name}"), name, address, validFor, serverOnly, extraNames);
+
+    /// <summary>Issues a certificate with another subject than its name.</summary>
+    public IssuedCertificate Issue(
+        X500DistinguishedName subject, string name, string address = "127.0.0.1", TimeSpan? validFor = null, bool serverOnly = false,
+        params string[] extraNames)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         foreach (var each in extraNames.Prepend(name))
             names.AddDnsName(each);

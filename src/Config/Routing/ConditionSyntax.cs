@@ -83,6 +83,14 @@ internal sealed class ConditionSyntax
         return CreateComparison(subject, _match ?? (Values.IsEmpty ? HttpMatch.Present : HttpMatch.Exact), ignoreCase: false);
     }
 
+    /// <summary>Parses a condition on the subject of the client's certificate. Returns null if the syntax does not match.</summary>
+    public HttpCondition.Text? ParseClientSubject()
+    {
+        ClientSubject.Validate(Argument ?? "");
+        var match = _match ?? (Values.IsEmpty ? HttpMatch.Present : HttpMatch.Exact);
+        return CreateComparison(HttpSubject.ClientSubject, match, ignoreCase: false);
+    }
+
     /// <summary>True if <c>query-raw</c> and <c>cookie-raw</c> accept the name.</summary>
     public static bool IsRawName(string name) => name.Length > 0 && !name.AsSpan().ContainsAny(" \t\"'(){},;=?&");
 

@@ -142,6 +142,11 @@ internal static class ConditionTable
             "ssl-fc-sni www.example.com",
             call => call.ParseText(HttpSubject.TerminatedServerName, ignoreCase: true)),
         new(
+            "ssl-c-s-dn[-MATCH][(ATTRIBUTE[,POSITION])] [VALUE...]",
+            "Compares the subject of the client's certificate or one of its attributes, or tests that it exists; for mode http.",
+            "ssl-c-s-dn(CN) alice bob",
+            call => call.ParseClientSubject()),
+        new(
             "sni[-MATCH] NAME...",
             "Compares the server name in the ClientHello, in connection-rules of mode tcp.",
             "sni-end .example.com",

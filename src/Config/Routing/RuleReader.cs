@@ -26,6 +26,7 @@ internal static class RuleReader
             or HttpCondition.Text { Subject: HttpSubject.Path or HttpSubject.Url or HttpSubject.Method or HttpSubject.Host }
             or HttpCondition.Text { Subject: HttpSubject.Cookie or HttpSubject.Query or HttpSubject.QueryParameter }
             or HttpCondition.Text { Subject: HttpSubject.RawCookie or HttpSubject.RawQueryParameter };
+        var readsCertificate = condition is HttpCondition.Text { Subject: HttpSubject.ClientSubject };
         if (condition is HttpCondition.Status && kind != RuleKind.Response)
             throw new FormatException("status: available only in response-rules");
         if (condition is HttpCondition.Text { Subject: HttpSubject.ServerName } && kind != RuleKind.Connection)
@@ -36,6 +37,8 @@ internal static class RuleReader
             throw new FormatException("ssl-hello and req-content: available only in connection-rules of mode tcp");
         if (condition is HttpCondition.Content && kind != RuleKind.Connection)
             throw new FormatException("req-http, payload and first.CONDITION: available only in connection-rules of mode tcp");
+        if (readsCertificate && kind is RuleKind.Connection or RuleKind.HttpConnection)
+            throw new FormatException("ssl-c-s-dn: available only for requests and responses in mode http, not for connections");
         if (needsMessage && kind is RuleKind.Connection or RuleKind.HttpConnection)
         {
             throw new FormatException(

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
 
@@ -29,6 +30,8 @@ internal static partial class BalanceReader
             return default;
         if (Algorithms.TryGetValue(word.Text, out var algorithm))
             return (algorithm, "");
+        if (ReadParameter(section).Length > 0)
+            return (BalanceAlgorithm.UrlParameter, "");
         if (HeaderOrCookiePattern().Match(word.Text) is { Success: true } call
             && call.Groups["what"].Value == "hdr"
             && HttpNames.IsToken(call.Groups["name"].Value))
@@ -36,9 +39,13 @@ internal static partial class BalanceReader
             return (BalanceAlgorithm.Header, call.Groups["name"].Value);
         }
 
-        section.Reading.Fail(word, $"must be one of: {string.Join(", ", Algorithms.Keys)}, hdr(NAME)");
+        section.Reading.Fail(word, $"must be one of: {string.Join(", ", Algorithms.Keys)}, hdr(NAME), url_param(NAME)");
         return default;
     }
+
+    /// <summary>Returns the name in <c>url_param(NAME)</c>; empty for another algorithm.</summary>
+    public static string ReadParameter(Section section) =>
+        section.Find("balance") is ConfigScalar word ? ParameterPattern().Match(word.Text).Groups["name"].Value : "";
 
     /// <summary>Returns null if the backend uses no stick table.</summary>
     public static StickSettings? ReadStickSettings(Section section)
@@ -78,6 +85,9 @@ internal static partial class BalanceReader
             Name = call.Groups["name"].Value,
         };
     }
+
+    [GeneratedRegex(@"^url[-_]param\((?<name>[!-~-[()&=#]]+)\)\z")]
+    private static partial Regex ParameterPattern();
 
     [GeneratedRegex(@"^(?<what>hdr|cook)\((?<name>[^()]+)\)\z")]
     private static partial Regex HeaderOrCookiePattern();

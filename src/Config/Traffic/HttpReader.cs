@@ -78,6 +78,7 @@ internal static class HttpReader
     public static HttpPoolSettings ReadBackend(Section section) => ReadCommon(section, new AclReader(section), new HttpPoolSettings
     {
         HashHeader = BalanceReader.Algorithm(section).Header,
+        HashParameter = BalanceReader.ReadParameter(section),
         Folder = StaticFolderReader.Read(section),
         Php = PhpReader.Read(section),
         Cache = CacheReader.Read(section),
@@ -161,6 +162,8 @@ internal static class HttpReader
     {
         var cookie = new CookieSettings(ReadToken(section, "name"))
         {
+            Prefix = section.GetBool("prefix"),
+            Preserve = section.GetBool("preserve"),
             Indirect = section.GetBool("indirect"),
             NoCache = section.GetBool("nocache"),
             HttpOnly = section.GetBool("httponly"),
@@ -168,6 +171,18 @@ internal static class HttpReader
             SameSite = section.GetChoice("same-site", SameSites),
             Domain = section.GetText("domain"),
         };
+        if (cookie.Prefix && cookie != new CookieSettings(cookie.Name) { Prefix = true })
+        {
+            section.Reading.Fail(section.Find("prefix")!, "uses the application's cookie, so it cannot be combined with a site's sticky, "
+                + "or with preserve, indirect, nocache, httponly, secure, domain or same-site");
+        }
+
+        if ((cookie.Prefix || cookie.Preserve) && cookie.Name.Length == 0 && section.Path != "ha.backend-defaults.cookie"
+            && (section.FindOwn("prefix") ?? section.FindOwn("preserve")) is { } unused)
+        {
+            section.Reading.Fail(unused, "needs cookie.name");
+        }
+
         if (cookie.Domain.Length > 0 && !Names.IsHostName(cookie.Domain.TrimStart('.')))
             section.Reading.Fail(section.GetScalar("domain")!, "must be a domain");
         section.RejectUnknownKeys();

@@ -188,6 +188,8 @@ internal sealed class BackendValidator(ConfigValidationContext context)
                     $"needs mode = http; frontend {frontend.Name} has mode tcp");
             }
 
+            if (backend.Http.HashParameter is [_, ..] name)
+                context.Fail(PathOf(backend, "balance"), $"url_param({name})", $"needs mode = http; frontend {frontend.Name} has mode tcp");
             if (backend.Http.Folder is { } folder)
                 context.Fail(PathOf(backend, "root"), folder.Root, $"needs mode = http; frontend {frontend.Name} has mode tcp");
             string[] httpKeys =
@@ -216,6 +218,8 @@ internal sealed class BackendValidator(ConfigValidationContext context)
     /// </summary>
     private void ValidateCookie(BackendSettings backend)
     {
+        foreach (var server in backend.Servers.Where(server => backend.Http.Cookie is { Prefix: true } && server.Cookie.Contains('~')))
+            context.Fail(PathOf(backend, server, "cookie"), server.Cookie, "must not contain ~, which ends the prefix of cookie.prefix");
         if (backend.Http.Cookie is { } cookie && context.IsSetExplicitly(PathOf(backend, "cookie"))
             && !HttpFrontendsOf(backend).Any()
             && TcpFrontendsOf(backend).FirstOrDefault() is { } tcp)

@@ -9,7 +9,8 @@ internal static class Consequences
         ["stick", _, "dst", ..] => "clients return to a server that has failed and recovered, which may split a database's writes",
         ["stick" or "balance" or "persist" or "appsession" or "force-persist" or "ignore-persist", ..] =>
             "a user's requests or connections may reach another server than the one with the session",
-        ["cookie", ..] when !at.Words.Contains("insert") =>
+        ["cookie", ..] when at.Words.Contains("prefix") && at.Words.Contains("dynamic") => "users who are logged in lose their server",
+        ["cookie", ..] when !at.Words.Contains("insert") && !at.Words.Contains("prefix") =>
             "users who are logged in lose their server once, and servers get their cookies as HAProxy has changed them",
         ["cookie", ..] => "the cookie is set without this option",
         ["http-request", "set-header" or "add-header", var name, ..] => $"servers do not get this value of {name}",

@@ -62,7 +62,7 @@ internal static class CorrectionTemplates
     private static Correction? FindReplacement(Statement at, BlockerCause cause) => at.Words switch
     {
         ["stick", _, var key, ..] when IsHttpKey(key) => ReplaceByCookie("this backend's stick lines"),
-        ["appsession", ..] or ["balance", "url_param", ..] => ReplaceByCookie("this line"),
+        ["appsession", ..] => ReplaceByCookie("this line"),
         ["option", "originalto"] => Replace("http-request add-header X-Original-To %[dst]"),
         ["monitor-net", var network] => Replace($"http-request return status 200 if {{ src {network} }}"),
         [_, "replace-header", var name, _, var value] when AddsSecureFlag(name, value) =>

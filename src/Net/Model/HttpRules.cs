@@ -197,6 +197,9 @@ public enum HttpSubject
 
     /// <summary>Each request cookie with a given name, as HAProxy's <c>req.cook</c> reads it.</summary>
     RawCookie,
+
+    /// <summary>The subject of the client's certificate, or a named attribute of it (HAProxy <c>ssl_c_s_dn</c>).</summary>
+    ClientSubject,
 }
 
 /// <summary>How a text is compared.</summary>
@@ -328,9 +331,15 @@ public abstract record HttpAction
     public sealed record ReplacePath(string Regex, string With) : HttpAction;
 }
 
-/// <summary>Persistence by a cookie that the proxy adds (HAProxy <c>cookie NAME insert</c>).</summary>
+/// <summary>Persistence by a cookie that names the server (HAProxy <c>cookie</c>).</summary>
 public sealed record CookieSettings(string Name)
 {
+    /// <summary>The proxy adds no cookie, but prefixes the application's. No other option applies.</summary>
+    public bool Prefix { get; init; }
+
+    /// <summary>A cookie of this name from the server is forwarded, and the proxy then adds none.</summary>
+    public bool Preserve { get; init; }
+
     /// <summary>
     /// The server does not see the cookie. The proxy sets the cookie only if the request had none, or had a cookie for a different server.
     /// </summary>

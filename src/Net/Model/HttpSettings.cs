@@ -105,6 +105,9 @@ public sealed record HttpPoolSettings : HttpRuleSettings
     /// <summary>Name of the header for <see cref="BalanceAlgorithm.Header"/>; else empty.</summary>
     public string HashHeader { get; init; } = "";
 
+    /// <summary>Name of the query parameter for <see cref="BalanceAlgorithm.UrlParameter"/>; else empty.</summary>
+    public string HashParameter { get; init; } = "";
+
     /// <summary>Uses HTTP/2 to the servers (HAProxy <c>proto h2</c>).</summary>
     public bool UsesHttp2 { get; init; }
 

@@ -35,6 +35,9 @@ public enum BalanceAlgorithm
 
     /// <summary>Weighted round robin, in which a server leaves its turn to a less busy one.</summary>
     LeastBusy,
+
+    /// <summary>By hash of a query parameter, and by round robin for requests without it; mode http.</summary>
+    UrlParameter,
 }
 
 /// <summary>A <c>ha.frontends.NAME</c> entry: where to listen, and which backend receives the connections.</summary>

@@ -14,6 +14,7 @@ internal enum TemplatePart
     ServerName,
     TlsProtocol,
     TlsCipher,
+    ClientSubject,
     Variable,
     Method,
     Path,

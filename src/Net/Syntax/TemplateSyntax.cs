@@ -31,6 +31,11 @@ public static class TemplateSyntax
         new(TemplatePart.ServerName, "ssl_fc_sni", "The server name of the client's TLS handshake.", "%[ssl_fc_sni]"),
         new(TemplatePart.TlsProtocol, "ssl_fc_protocol", "The client's TLS version, such as TLSv1.3.", "%[ssl_fc_protocol]"),
         new(TemplatePart.TlsCipher, "ssl_fc_cipher", "The OpenSSL name of the client's TLS cipher.", "%[ssl_fc_cipher]"),
+        new(
+            TemplatePart.ClientSubject,
+            "ssl_c_s_dn[(ATTRIBUTE[,POSITION])]",
+            "The subject of the client's certificate, or one of its attributes.",
+            "%[ssl_c_s_dn(CN)]"),
         new(TemplatePart.Method, "method", "The request's method.", "%[method]"),
         new(TemplatePart.Path, "path", "The request's path without the query.", "%[path]"),
         new(TemplatePart.Query, "query", "The request's query with its question mark.", "%[query]"),

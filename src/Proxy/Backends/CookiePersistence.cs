@@ -5,10 +5,11 @@ using HaActors.Proxy.Log;
 
 namespace HaActors.Proxy.Backends;
 
-/// <summary>Binds clients to servers with a cookie that the proxy adds to responses (HAProxy <c>cookie NAME insert</c>).</summary>
+/// <summary>Binds clients to servers with a cookie that the proxy adds to responses, or prefixes (HAProxy <c>cookie</c>).</summary>
 internal sealed class CookiePersistence(CookieSettings settings)
 {
     private readonly byte[] _name = Encoding.ASCII.GetBytes(settings.Name);
+    private readonly ApplicationCookie _application = new(Encoding.ASCII.GetBytes(settings.Name));
     private readonly byte[] _attributes = Encoding.ASCII.GetBytes(
         "; path=/" + (settings.Domain.Length > 0 ? $"; domain={settings.Domain}" : "") + (settings.HttpOnly ? "; HttpOnly" : "")
         + (settings.Secure ? "; Secure" : "") + (settings.SameSite == CookieSameSite.Unset ? "" : $"; SameSite={settings.SameSite}")
@@ -22,6 +23,8 @@ internal sealed class CookiePersistence(CookieSettings settings)
         RequestHead head, ReadOnlySpan<byte> bytes, LoopBackend backend, scoped ref HeadWriter writer, ref HttpRecord record)
     {
         (record.ClientCookie, record.ServerCookie) = (RequestCookieState.None, ResponseCookieState.None);
+        if (settings.Prefix)
+            return null;
         LoopServer? bound = null;
         foreach (ref var field in head.Fields)
         {
@@ -36,6 +39,18 @@ internal sealed class CookiePersistence(CookieSettings settings)
         }
 
         return bound;
+    }
+
+    /// <summary>With <c>prefix</c>: restores the application's cookie in a complete request head.</summary>
+    /// <returns>The server that the prefix names, or null.</returns>
+    public LoopServer? RemovePrefixes(scoped ref HeadWriter writer, LoopBackend backend, ref RequestCookieState state) =>
+        settings.Prefix ? _application.RemovePrefixes(ref writer, backend, ref state) : null;
+
+    /// <summary>Does the same for a subrequest, which is neither bound to a server nor logged.</summary>
+    public void RemovePrefixes(scoped ref HeadWriter writer, LoopBackend backend)
+    {
+        var state = RequestCookieState.None;
+        RemovePrefixes(ref writer, backend, ref state);
     }
 
     /// <summary>
@@ -76,6 +91,8 @@ internal sealed class CookiePersistence(CookieSettings settings)
     /// <summary>Drops any cookie that the server sets with the persistence cookie's name.</summary>
     public void DropFromResponse(ReadOnlySpan<byte> bytes, ResponseHead head)
     {
+        if (settings.Prefix || settings.Preserve)
+            return;
         foreach (ref var field in head.Fields)
         {
             if (field.Name == FieldName.SetCookie && IsPersistenceCookie(head.GetValue(bytes, field)))
@@ -87,12 +104,20 @@ internal sealed class CookiePersistence(CookieSettings settings)
     /// <param name="bound">The server that the request's cookie named, or null.</param>
     public void WriteSetCookie(scoped ref HeadWriter writer, LoopServer? bound, LoopServer server, ref HttpRecord record)
     {
-        if (ReferenceEquals(bound, server))
-            return;
-        record.ServerCookie = ResponseCookieState.Inserted;
         // The client's cookie named a server that was unavailable, so the session used another one.
-        if (bound is not null)
+        if (bound is not null && bound != server)
             record.ClientCookie = RequestCookieState.Down;
+        if (settings.Prefix)
+            record.ServerCookie = _application.AddPrefixes(ref writer, server) ? ResponseCookieState.Prefixed : ResponseCookieState.None;
+        else if (settings.Preserve && _application.IsSetBy(writer.Written))
+            record.ServerCookie = ResponseCookieState.Preserved;
+        else if (bound != server)
+            Insert(ref writer, server, ref record);
+    }
+
+    private void Insert(scoped ref HeadWriter writer, LoopServer server, ref HttpRecord record)
+    {
+        record.ServerCookie = ResponseCookieState.Inserted;
         writer.Add("Set-Cookie: "u8);
         writer.Add(_name);
         writer.Add((byte)'=');

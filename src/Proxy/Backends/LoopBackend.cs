@@ -1,9 +1,7 @@
 using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
-using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
-using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends.Balance;
 using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Core;
@@ -25,6 +23,7 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     private readonly Dictionary<string, LoopServer> _known = [];
     private LoopServer[] _pool = [];
     private LoopServer[] _spares = [];
+    private byte[] _hashParameter = [];
     private Balancer? _balancer;
     private Balancer? _overflow;
     private SharedQueueState? _queueState;
@@ -104,6 +103,7 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         foreach (var server in Restarting)
             server.InPool = false;
         HashHeader = Encoding.ASCII.GetBytes(pool.Http.HashHeader.ToLowerInvariant());
+        _hashParameter = Encoding.ASCII.GetBytes($"{pool.Http.HashParameter}=");
         Cookie = pool.Http.Cookie is null ? null : new CookiePersistence(pool.Http.Cookie);
         // Stagger the loops, so they do not all start with the same server.
         if (former.Length == 0)
@@ -222,11 +222,13 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     }
 
     /// <summary>Hashes the balancing key of a request. Returns 0 if the algorithm has no key.</summary>
-    public ulong HashRequest(in SocketName client, RequestHead head, ReadOnlySpan<byte> bytes) => Settings.Balance switch
+    /// <param name="request">With the changes of rules, which count only for a query parameter.</param>
+    public ulong HashRequest(scoped in MessageView request) => Settings.Balance switch
     {
-        BalanceAlgorithm.Uri => StableHash.Compute(head.Path(bytes)),
-        BalanceAlgorithm.Header when head.TryGetValue(bytes, HashHeader, out var value) => StableHash.Compute(value),
-        BalanceAlgorithm.Source or BalanceAlgorithm.Header => StableHash.Compute(client),
+        BalanceAlgorithm.UrlParameter => ParameterBalancer.Hash(request.Query, _hashParameter),
+        BalanceAlgorithm.Uri => StableHash.Compute(request.Request!.Path(request.Bytes)),
+        BalanceAlgorithm.Header when request.Request!.TryGetValue(request.Bytes, HashHeader, out var value) => StableHash.Compute(value),
+        BalanceAlgorithm.Source or BalanceAlgorithm.Header => StableHash.Compute(request.Source),
         _ => 0,
     };
 

@@ -1,6 +1,7 @@
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends.Balance;
 using HaActors.Proxy.Backends.Failover;
 using HaActors.Proxy.Core;
 
@@ -78,7 +79,8 @@ internal sealed class RequestFailover(Exchange exchange)
         var backend = exchange.Backend!.Settings;
         Policy = policy;
         Bound = bound;
-        IsSticky = bound is not null || backend.Balance is BalanceAlgorithm.Source or BalanceAlgorithm.Header;
+        IsSticky = bound is not null || backend.Balance is BalanceAlgorithm.Source or BalanceAlgorithm.Header
+            || (backend.Balance == BalanceAlgorithm.UrlParameter && exchange.Hash != ParameterBalancer.Missing);
         _settings = backend.Balancing.Failover!;
         _traits = traits;
         _repeated = null;

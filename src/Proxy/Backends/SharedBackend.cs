@@ -57,7 +57,8 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
             _cachedCounters = [];
         }
 
-        var hashes = pool.Balance is BalanceAlgorithm.Source or BalanceAlgorithm.Uri or BalanceAlgorithm.Header;
+        var hashes = pool.Balance is BalanceAlgorithm.Source or BalanceAlgorithm.Uri or BalanceAlgorithm.Header
+            or BalanceAlgorithm.UrlParameter;
         return new PoolPlan(
             pool,
             _waiting,

@@ -16,7 +16,7 @@ internal static class IgnoredCookies
         // Some servers also separate cookies at commas or white space, and would find another cookie in the value.
         if (name.IsEmpty || (pair.LastIndexOf((byte)'=') > name.Length && pair.ContainsAny(", \t"u8)))
             return false;
-        if (IsSiteCookie(name) || (backend.Cookie is { } own && Ascii.Equals(name, own.Name)))
+        if (IsSiteCookie(name) || (backend.Cookie is { Prefix: false } own && Ascii.Equals(name, own.Name)))
             return true;
         foreach (var pattern in backend.Cache?.IgnoredCookies ?? [])
         {

@@ -89,7 +89,7 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
         _exchange.Backend = request.Backend;
         ScheduleResume();
         _exchange.AcquireServer(
-            request.Backend!.HashRequest(request.Client.Source, request.Head, request.Bytes),
+            request.Backend!.HashRequest(request.View(request.ChangesIfAny)),
             bound,
             RequestTraits.Of(request.Head, request.Bytes, isRepeatable: false));
     }

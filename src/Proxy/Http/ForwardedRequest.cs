@@ -122,7 +122,7 @@ internal static class ForwardedRequest
         if (changes is not null)
             writer.Add(changes.Headers.All);
         writer.Add("\r\n"u8);
-        return cookieServer;
+        return cookieServer ?? backend.Cookie?.RemovePrefixes(ref writer, backend, ref record.ClientCookie);
     }
 
     private static void AddForwardedHeaders(

@@ -35,7 +35,7 @@ internal sealed class ServerAttempts(HttpTransaction transaction, HttpSession se
         Reuse.IsIdempotent = isRepeatable;
         Reuse.IsSentOnce = protectsWrites && !traits.IsSafe;
         Reuse.AuthenticatesConnection = ForwardedRequest.AuthenticatesConnection(Context);
-        Exchange.AcquireServer(backend.HashRequest(session.Source, Context.Head, Context.Bytes), Request.CookieServer, traits);
+        Exchange.AcquireServer(backend.HashRequest(Context.View(Context.ChangesIfAny)), Request.CookieServer, traits);
     }
 
     public void OnOverdue(RequestFailover failover, bool awaitsUpload)

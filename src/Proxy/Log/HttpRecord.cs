@@ -83,6 +83,8 @@ internal enum ResponseCookieState
     NotUsed,
     None,
     Inserted,
+    Prefixed,
+    Preserved,
 }
 
 /// <summary>HAProxy's log characters for the cookie states.</summary>
@@ -90,5 +92,5 @@ internal static class CookieCode
 {
     public static byte ToLogCharacter(RequestCookieState cookie) => "-NIDV"u8[(int)cookie];
 
-    public static byte ToLogCharacter(ResponseCookieState cookie) => "-NI"u8[(int)cookie];
+    public static byte ToLogCharacter(ResponseCookieState cookie) => "-NIRP"u8[(int)cookie];
 }

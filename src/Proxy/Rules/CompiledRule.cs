@@ -18,6 +18,8 @@ internal sealed class CompiledRule
         LowerName = Encoding.ASCII.GetBytes(name.ToLowerInvariant());
         Field = FieldNames.Identify(Name);
         Text = ParseText(rule.Action);
+        if (rule.Action is HttpAction.SetVariable)
+            Text = Text.AsVariable();
         Backend = rule.Action is HttpAction.UseBackend use ? environment.GetBackend(use.Backend) : null;
         Pattern = rule.Action switch
         {

@@ -73,6 +73,7 @@ internal sealed class TextCondition : CompiledCondition
         HttpSubject.TerminatedServerName => MatchesServerName(message.TlsServerName),
         HttpSubject.Alpn => MatchesProtocol(message.Preface.Protocols),
         HttpSubject.User => !message.User.IsEmpty && _asWritten.Matches(message.User),
+        HttpSubject.ClientSubject => MatchesClientSubject(message.Client),
         HttpSubject.Cookie => MatchesCookie(message),
         HttpSubject.Query => message.Request is not null && MatchesQuery(message),
         HttpSubject.QueryParameter => message.Request is not null && MatchesParameter(message.Query),
@@ -83,7 +84,7 @@ internal sealed class TextCondition : CompiledCondition
 
     private ValueForms CreateForms(HttpCondition.Text test)
     {
-        var values = _subject is HttpSubject.QueryParameter or HttpSubject.User
+        var values = _subject is HttpSubject.QueryParameter or HttpSubject.User or HttpSubject.ClientSubject
             ? test.Values.Select(Encoding.UTF8.GetBytes)
             : test.Values.SelectMany(Patterns.Encode);
         var isTarget = _subject is HttpSubject.Path or HttpSubject.Url;
@@ -111,6 +112,12 @@ internal sealed class TextCondition : CompiledCondition
 
     private bool MatchesServerName(ReadOnlySpan<byte> name) =>
         !name.IsEmpty && (_asWritten.Matches(name) || (name[^1] == '.' && _asWritten.Matches(name.TrimEnd((byte)'.'))));
+
+    private bool MatchesClientSubject(IRuleClient client)
+    {
+        var subject = new HeadWriter(_buffer);
+        return ClientSubject.TryWrite(ref subject, client, _name) && !subject.Overflowed && _asWritten.Matches(subject.Written);
+    }
 
     private bool MatchesProtocol(ReadOnlySpan<byte> protocols)
     {

@@ -17,6 +17,8 @@ public sealed class TextFormat
 
     private TextFormat((Part, byte[], TextConverter[])[] parts) => _parts = parts;
 
+    private bool IsVariable { get; init; }
+
     /// <summary>The literal parts, without placeholders.</summary>
     public string Literal =>
         string.Concat(_parts.Where(part => part.Part == Part.Literal).Select(part => Encoding.Latin1.GetString(part.Text)));
@@ -95,6 +97,9 @@ public sealed class TextFormat
         }
     }
 
+    /// <summary>Returns the template for the value of <c>set-var</c>.</summary>
+    internal TextFormat AsVariable() => new(_parts) { IsVariable = true };
+
     /// <summary>Expands the template for a message. Request placeholders are empty in a response.</summary>
     /// <param name="pattern">The pattern that supplies the capture groups, if any.</param>
     /// <param name="matched">The text that the pattern has just matched.</param>
@@ -111,11 +116,27 @@ public sealed class TextFormat
                 writer.Add(text);
             else if (part == Part.Group)
                 writer.Add(pattern!.GetGroup(matched, text[0]));
+            else if (part == Part.ClientSubject)
+                WriteClientSubject(ref writer, message, text, converters);
             else if (message.Request is not null && Array.Exists(converters, static converter => converter.IsMap))
                 WriteMapLookup(ref writer, message, part, text, converters);
             else
                 WriteSample(ref writer, message, part, text, converters, form);
         }
+    }
+
+    // As in HAProxy, a missing value is not converted, so a client without a certificate does not get the default of a map.
+    private void WriteClientSubject(scoped ref HeadWriter writer, scoped in MessageView message, byte[] name, TextConverter[] converters)
+    {
+        var start = writer.Length;
+        if (!ClientSubject.TryWrite(ref writer, message.Client, name))
+            return;
+        foreach (var converter in converters)
+            converter.Apply(ref writer, start);
+        if (IsVariable)
+            ValueEscaping.ForVariable(ref writer, start);
+        else
+            ValueEscaping.ForHeader(ref writer, start);
     }
 
     /// <summary>
@@ -305,6 +326,8 @@ public sealed class TextFormat
         var (word, argument) =
             call.IndexOf('(') is > 0 and var open && call.EndsWith(')') ? (call[..open], call[(open + 1)..^1]) : (call, "");
         var variable = TemplateSyntax.VariableTable.FirstOrDefault(each => each.Name == word.Replace('-', '_'));
+        if (variable?.Part == Part.ClientSubject)
+            return (variable.Part, ClientSubject.Validate(argument));
         if (variable is null || variable.Syntax.Contains('(') != (argument.Length > 0))
             throw new KeywordException(word, "variable", TemplateSyntax.Variables);
         var name = variable.Part is Part.Cookie or Part.Parameter ? argument : argument.ToLowerInvariant();

@@ -50,9 +50,11 @@ internal static class ForwardAuth
 
         AddChanges(ref writer, request.Changes.Headers.All, keepsHost: login.Host is null);
         writer.Add("\r\n"u8);
+        var service = (LoopBackend)rule.LoginBackend!;
+        service.Cookie?.RemovePrefixes(ref writer, service);
         return writer.Overflowed
             ? request.Fail(431, "the head for the login service is too large")
-            : request.SendSubrequest((LoopBackend)rule.LoginBackend!, writer.Written);
+            : request.SendSubrequest(service, writer.Written);
     }
 
     /// <summary>Copies the user's identity from the service's 2xx response to the request, and its cookies to the final response.</summary>

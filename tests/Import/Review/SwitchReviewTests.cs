@@ -63,7 +63,7 @@ public sealed class SwitchReviewTests : IDisposable
     [InlineData("future-keyword", "no equivalent")]
     [InlineData("source 10.0.10.9", "another source address")]
     [InlineData("stick on req.rdp_cookie(mstshash)", "another server")]
-    [InlineData("cookie SID prefix", "logged in")]
+    [InlineData("cookie SID rewrite", "logged in")]
     [InlineData("option forwarded by", "this header")]
     [InlineData("http-request set-header Client-Cert %[ssl_c_der,base64]", "servers do not get this value of Client-Cert")]
     [InlineData("http-request del-header x-.* -m reg", "one del-header line for each name")]

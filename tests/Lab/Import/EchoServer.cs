@@ -48,7 +48,7 @@ internal sealed class EchoServer : IDisposable
             await using Stream stream = _tls is null ? client.GetStream() : new SslStream(client.GetStream());
             if (stream is SslStream secure)
                 await secure.AuthenticateAsServerAsync(_tls!);
-            using var reader = new StreamReader(stream, Encoding.ASCII);
+            using var reader = new StreamReader(stream, Encoding.Latin1);
             while (await reader.ReadLineAsync() is { } line)
             {
                 var fields = new List<string>();
@@ -57,7 +57,7 @@ internal sealed class EchoServer : IDisposable
                 var body = $"{_name}\n{line}\n{CaseRequest.NormalizeHeaders(fields)}\n";
                 var status = line.Contains(" /missing ", StringComparison.Ordinal) ? "404 Not Found" : "200 OK";
                 var cookie = line.Contains(" /session ", StringComparison.Ordinal) ? "Set-Cookie: id=1\r\n" : "";
-                await stream.WriteAsync(Encoding.ASCII.GetBytes(
+                await stream.WriteAsync(Encoding.Latin1.GetBytes(
                     $"HTTP/1.1 {status}\r\nX-Server: {_name}\r\nServer: echo\r\nContent-Type: text/plain\r\nX-Powered-By: echo\r\n"
                     + $"{cookie}Content-Length: {body.Length}\r\n\r\n{(line.StartsWith("HEAD", StringComparison.Ordinal) ? "" : body)}"));
                 if (fields.Contains("Connection: close", StringComparer.OrdinalIgnoreCase))

@@ -74,6 +74,11 @@ internal sealed partial class SideBySide : IAsyncDisposable
     /// <summary>The warnings of the import, without the file path.</summary>
     public string Warnings { get; }
 
+    public string CertificateFolder => _certificates.Folder;
+
+    /// <summary>Returns the loopback ports that stand for a port of the file.</summary>
+    public (int Theirs, int Ours) PortsOf(int port) => (_haproxyPorts[port], _dataPlanePorts[port]);
+
     /// <summary>Sends the request to both proxies and returns their responses, HAProxy's first.</summary>
     public (string Theirs, string Ours) Send(CaseRequest request)
     {

@@ -28,6 +28,7 @@ public static class HaproxyLines
         .Add(BalanceAlgorithm.Random, "random")
         .Add(BalanceAlgorithm.Source, "source")
         .Add(BalanceAlgorithm.Uri, "uri")
+        .Add(BalanceAlgorithm.UrlParameter, "url_param")
         .Add(BalanceAlgorithm.Header, "hdr");
 
     // The values of the "type" column, from HAProxy's management.txt: 0 frontend, 1 backend, 2 server.

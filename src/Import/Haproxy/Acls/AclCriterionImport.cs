@@ -315,6 +315,9 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                 return TranslateHttpAuth(fetch, values, test);
             case "ssl_fc" when match == "bool" && converters.IsEmpty:
                 return test([new AclLine("ssl-fc", false, [])]);
+            // These would become regular expressions that assume a text without line breaks.
+            case "ssl_c_s_dn" when match is "dir" or "dom" or "len" or "ip" || converters.Any(converter => converter.Name == "url_dec"):
+                return null;
             case "dst_port" when isNumber:
                 return TranslateNumber("dst-port", 1, ushort.MaxValue, values, test);
             case "capture.req.hdr" when isResponse && converters.IsEmpty && facts.CaptureVariableOf(fetch) is { } variable:

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Config.Routing;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Import.Haproxy.Acls;
 
@@ -23,6 +24,8 @@ internal static class TextSample
             _ when !isHttp => null,
             ("path" or "url" or "method", 0) => new SampleLocation(fetch.Name),
             ("ssl_fc_sni", 0) => new SampleLocation("ssl-fc-sni"),
+            ("ssl_c_s_dn", _) when ClientSubject.IsValid(string.Join(',', fetch.Arguments)) =>
+                new SampleLocation($"{fetch with { Name = "ssl-c-s-dn" }}"),
             ("pathq", 0) => new SampleLocation("url"),
             ("query", 0) => new SampleLocation("url", @"^[^?]*\?"),
             ("hdr" or "hdr_ip", 1 or 2) when fetch[1] is "" or "1" or "-1" => SampleLocation.ForHeader(fetch[0], fetch[1]),

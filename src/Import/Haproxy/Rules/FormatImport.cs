@@ -107,6 +107,7 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
         var placeholder = (fetch.Name, fetch.Arguments.Length) switch
         {
             ("src" or "src_port" or "dst" or "dst_port" or "ssl_fc" or "ssl_fc_sni", _) => fetch.Name,
+            ("ssl_c_s_dn", _) => $"{fetch}",
             ("unique-id", 0) => "unique_id",
             ("uuid", <= 1) when fetch[0] is "" or "4" => "uuid",
             ("ssl_fc_protocol" or "ssl_fc_cipher" or "fe_name", 0) => fetch.Name,

@@ -119,6 +119,9 @@ internal sealed partial class UseBackendImport(
         Statement line, Sample sample, SampleCall map, Func<string, string> name, Formula when, BackendChoice[] rest)
     {
         var fallback = map[1].Length > 0 && backends.ContainsKey(name(map[1])) ? [new BackendChoice(line, name(map[1]), when)] : rest;
+        // A client without a certificate has no value to look up, and must not get the map's default.
+        if (sample.Fetch.Name == "ssl_c_s_dn" && fallback != rest)
+            fallback = [fallback[0] with { When = Formula.And(when, criteria.Read("", [$"{sample}", "-m", "found"], line)) }, .. rest];
         if (PatternFile.TryReadLines(map[0]) is not { } entries)
         {
             Close(line, when, BlockerCause.UnreadableFile, $"{map[0]} cannot be read on this machine, so this route is closed.");

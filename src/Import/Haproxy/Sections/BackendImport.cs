@@ -27,7 +27,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             new RuleWriter(block).Write("rules", lastRules);
         if (servers.IsEmpty)
             return;
-        BalanceImport.Write(block, section, _warnings);
+        BalanceImport.Write(block, section, file.FrontendsOf(section), _warnings);
         WriteSettings(block, servers);
         RetryImport.Write(block, section, servers, _warnings);
         TimeoutImport.WriteServer(block, section, _warnings);
@@ -155,14 +155,8 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             block.Set("pool-max-conn", "0", reuse.Consume());
         if (section.FindLast("source") is { Words: [_, _, "usesrc", "clientip" or "client", ..] } source)
             block.Set("source-client", "true", source.Consume(4));
-        if (!section.IsHttp || section.FindEffective(line => line.Keyword == "cookie") is not { } cookie)
-            return;
-        WriteCookie(block.GetOrAddBlock("cookie"), cookie.Consume(2));
-        foreach (var server in servers.Where(server => server.PeekOption("cookie") is null && !cookie.Words.Contains("dynamic")))
-        {
-            _warnings.AddChanged(server.Line, $"server {server.Name}", "the server has no cookie value, but clients now stick to it, "
-                + "with its name as the value.");
-        }
+        if (section.IsHttp && section.FindEffective(line => line.Keyword == "cookie") is { } cookie)
+            CookieImport.Write(block.GetOrAddBlock("cookie"), cookie.Consume(2), servers, _warnings);
     }
 
     private static bool BuffersRequests(HaproxySection proxy) => proxy.IsHttp && proxy.ConsumeOption("http-buffer-request") is not null;
@@ -173,43 +167,5 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
         if (mode?[1] == "httpclose" && proxy.IsHttp)
             _warnings.AddChanged(mode, "server connections are closed after each request, but client connections stay open.");
         return proxy.IsHttp && mode?[1] is "http-server-close" or "httpclose";
-    }
-
-    /// <summary>
-    /// Imports <c>cookie</c>. HaActors always inserts its own cookie. If HAProxy reused the application's cookie, the HaActors cookie needs
-    /// a different name, because HaActors drops any cookie that a server sets under that name.
-    /// </summary>
-    private void WriteCookie(HoconBlock block, Statement line)
-    {
-        var isInserted = line.Words.Contains("insert");
-        block.SetQuoted("name", isInserted ? line[1] : $"{line[1]}-SRV", line);
-        if (!isInserted)
-        {
-            _warnings.AddLoss(line, $"{line}",
-                $"the application's cookie is not modified. Persistence uses a separate cookie, {line[1]}-SRV.");
-        }
-
-        for (var i = 2; i < line.Words.Length; i++)
-        {
-            var start = i;
-            switch (line[i])
-            {
-                case "indirect" or "nocache" or "httponly" or "secure":
-                    block.Set(line[i], "true");
-                    break;
-                case "domain" when !block.Has("domain"):
-                    block.SetQuoted("domain", line[++i], line);
-                    break;
-                case "attr" when line[i + 1].StartsWith("SameSite=", StringComparison.OrdinalIgnoreCase):
-                    block.Set("same-site", line[++i].Split('=')[1].ToLowerInvariant(), line);
-                    break;
-                case "insert" or "prefix" or "rewrite":
-                    break;
-                default:
-                    continue;
-            }
-
-            line.Consume(start, i - start + 1);
-        }
     }
 }

@@ -64,6 +64,17 @@ internal ref struct HeadWriter(Span<byte> buffer)
         Length = start + count;
     }
 
+    /// <summary>Inserts text before the bytes that were written from an offset on.</summary>
+    public void Insert(int start, scoped ReadOnlySpan<byte> text)
+    {
+        var moved = WrittenFrom(start);
+        Add(text);
+        if (Overflowed)
+            return;
+        moved.CopyTo(_buffer[(start + text.Length)..]);
+        text.CopyTo(_buffer[start..]);
+    }
+
     /// <summary>Copies the field lines that are not dropped. Adjacent lines are copied together.</summary>
     public void AddFields(scoped ReadOnlySpan<byte> bytes, MessageHead head)
     {

@@ -36,6 +36,8 @@ internal abstract class Balancer
         BalanceAlgorithm.Random => new RandomBalancer(servers, pool.Balancing.RandomDraws),
         BalanceAlgorithm.Source or BalanceAlgorithm.Uri or BalanceAlgorithm.Header =>
             new HashBalancer(servers, table!, pool.Balancing.HashBalanceFactor),
+        BalanceAlgorithm.UrlParameter =>
+            new ParameterBalancer(new HashBalancer(servers, table!, pool.Balancing.HashBalanceFactor), new RoundRobin(servers)),
         _ => throw new ArgumentOutOfRangeException(nameof(pool), pool.Balance, "no such algorithm"),
     };
 

@@ -24,6 +24,9 @@ public sealed class FileKindTests : IDisposable
     [InlineData("deny if { src -f FILE }", false)]
     [InlineData("deny if !({ ssl-fc }) { src -f FILE }", false)]
     [InlineData("deny unless !{ src -f FILE }", false)]
+    [InlineData("deny unless { ssl_c_s_dn(CN) -f FILE }", true)]
+    [InlineData("allow if { ssl-c-s-dn(OU,-1) -i -f FILE }", true)]
+    [InlineData("deny if { ssl_c_s_dn -f FILE }", false)]
     [InlineData("return 503 if { src -f FILE }", false)]
     [InlineData("set-header X-Site %[path,map(FILE)]", false)]
     public Task List_in_a_rule_admits_by_its_action_and_negations(string rule, bool admits) =>
