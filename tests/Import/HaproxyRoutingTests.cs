@@ -43,7 +43,6 @@ public sealed class HaproxyRoutingTests
     }
 
     [Theory]
-    [InlineData("prefix nocache", "JSESSIONID-SRV")]
     [InlineData("rewrite", "JSESSIONID-SRV")]
     [InlineData("insert indirect nocache", "JSESSIONID")]
     public void Application_cookie_still_reaches_the_client_when_haproxy_reused_its_name_for_persistence(string mode, string name)

@@ -12,6 +12,9 @@ namespace HaActors.Config.Routing;
 internal sealed partial record ActionSyntax(
     string[] Words, RuleKind Kind, IReadOnlyDictionary<string, UserList> UserLists, Action<string> OnFile)
 {
+    /// <summary>Validates a template outside a rule as if a backend's rule had it.</summary>
+    public static ActionSyntax ForBackend { get; } = new([], RuleKind.BackendRequest, new Dictionary<string, UserList>(), _ => { });
+
     public string[] Arguments => Words[1..];
 
     /// <summary>Validates a text with variables.</summary>
@@ -33,6 +36,23 @@ internal sealed partial record ActionSyntax(
             throw new FormatException("be_name: available only in a backend's rules and in response-rules; move the rule to the backend");
         return text;
     }
+
+    /// <summary>Validates the template of a query that has no regular expression.</summary>
+    public string ValidateQuery(string text)
+    {
+        var literal = TextFormat.Parse(ValidateTemplate(text)).Literal;
+        if (ForeignCapture().Match(literal) is { Success: true } capture)
+        {
+            throw new FormatException($"{capture.Value}: is not replaced here. Use a variable such as %[path], or a rule such as "
+                + "replace-path ^/a/(.*) /a.php?id=\\1");
+        }
+
+        return IsUrlText(literal) && !text.StartsWith('?')
+            ? text
+            : throw new FormatException("a query must be ASCII without spaces, # or a leading ?; write an escape as in %%20");
+    }
+
+    public static bool IsUrlText(string text) => !text.Any(c => c is ' ' or '#' or > '~');
 
     /// <summary>Validates the name of a header that a rule may change.</summary>
     public static string ValidateHeader(string name, bool allowsHost = true) =>
@@ -57,6 +77,10 @@ internal sealed partial record ActionSyntax(
             throw new FormatException($"{file}: must be a readable file: {error.Reason}", error);
         }
     }
+
+    // A group, or one of nginx's variables. Other words with a dollar sign are common in queries, such as OData's $top.
+    [GeneratedRegex(@"[\\$][0-9]|\$(?:uri|request_uri|args|query_string)\b")]
+    private static partial Regex ForeignCapture();
 
     // The path of a map within a placeholder. It is never sent.
     [GeneratedRegex(@"(?<=(?<![%\\])%\[[^\]]*,map([_-](str|beg))?\()[^,)\]\p{Cc}]+")]

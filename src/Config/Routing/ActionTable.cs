@@ -93,16 +93,22 @@ internal static class ActionTable
                 : null),
         new(
             "set-path TEXT",
-            "Replaces the path and keeps the query.",
+            "Replaces the path and keeps the query; TEXT may end with ?PARAMETERS to add.",
             "set-path /v2%[path]",
             Requests,
             ParseSetPath),
         new(
             "replace-path REGEX TEXT",
-            "Replaces the whole path if the expression matches in it; \\1 to \\9 are the groups.",
+            "Like set-path, if the expression matches in the path; \\1 to \\9 are the groups.",
             "replace-path ^/api/(.*) /\\1",
             Requests,
             ParseReplacePath),
+        new(
+            "set-query TEXT",
+            "Replaces the query and keeps the path.",
+            "set-query lang=en&%[query]",
+            Requests,
+            call => call.Arguments is [var text] ? new HttpAction.SetQuery(call.ValidateQuery(text)) : null),
         new(
             "set-var NAME TEXT",
             "Stores a text for later rules and response-rules; a frontend needs rules-see-changes.",
@@ -172,21 +178,21 @@ internal static class ActionTable
     {
         if (call.Arguments is not [var text])
             return null;
-        return call.ValidateTemplate(text) is ['/' or '%', ..] && IsPathText(TextFormat.Parse(text).Literal)
+        return call.ValidateTemplate(text) is ['/' or '%', ..] && ActionSyntax.IsUrlText(TextFormat.Parse(text).Literal)
             ? new HttpAction.SetPath(text)
-            : throw new FormatException($"{text}: a path must start with a slash and be ASCII without spaces, ? or #");
+            : throw new FormatException($"{text}: a path must start with a slash and be ASCII without spaces or #");
     }
 
     private static HttpAction.ReplacePath? ParseReplacePath(ActionSyntax call)
     {
         if (call.Arguments is not [var regex, var text])
             return null;
-        return IsPathText(text)
+        if (text.StartsWith('?'))
+            throw new FormatException($"{text}: needs a path before the query; write %[path]{text} to keep the path");
+        return ActionSyntax.IsUrlText(text)
             ? new HttpAction.ReplacePath(ValidateRegex(regex), call.ValidateTemplate(text, hasGroups: true))
-            : throw new FormatException($"{text}: a path must be ASCII without spaces, ? or #");
+            : throw new FormatException($"{text}: a path must be ASCII without spaces or #");
     }
-
-    private static bool IsPathText(string text) => !text.Any(c => c is ' ' or '?' or '#' or > '~');
 
     private static string ValidateRegex(string regex)
     {

@@ -89,6 +89,14 @@ internal static partial class RuleSecrets
                    select action[at + 2].Index..EndIndexOf(action[at + 2]);
         }
 
+        if (action is [var rewrite, .., var target] && RewritePattern().IsMatch(rewrite.Value))
+        {
+            return from pair in ParameterPattern().Matches(target.Value)
+                   let value = pair.Groups[2]
+                   where IsSecret(pair.Groups[1].Value, onlyKnownSecrets: true)
+                   select (target.Index + value.Index)..(target.Index + value.Index + value.Length);
+        }
+
         if (action is not [var verb, var name, var first, ..] || !NamedActionPattern().IsMatch(verb.Value))
             return [];
         var isLiteral = !action[2..].All(word => OnlyVariablesPattern().IsMatch(word.Value));
@@ -110,6 +118,12 @@ internal static partial class RuleSecrets
 
     [GeneratedRegex(@"^(?:nbsrv|src[-_](?:rate|conns)|percent|.*hdr[-_]cnt)\z")]
     private static partial Regex NumericConditionPattern();
+
+    [GeneratedRegex(@"^(?:set|replace)[-_](?:path|query)\z")]
+    private static partial Regex RewritePattern();
+
+    [GeneratedRegex("""(?:^["']?|\?|(?<=^[^/].*|\?.*)&)([\w.-]+)=([^&"']+)""")]
+    private static partial Regex ParameterPattern();
 
     // Matches the actions that set headers. The pattern is loose enough to match misspelled actions too, because an error message would
     // quote their values.

@@ -43,6 +43,8 @@ internal static partial class BalanceReader
         return default;
     }
 
+    public static bool IsParameter(string name) => ParameterPattern().IsMatch($"url_param({name})");
+
     /// <summary>Returns the name in <c>url_param(NAME)</c>; empty for another algorithm.</summary>
     public static string ReadParameter(Section section) =>
         section.Find("balance") is ConfigScalar word ? ParameterPattern().Match(word.Text).Groups["name"].Value : "";

@@ -1,7 +1,9 @@
 using System.Text.RegularExpressions;
+using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Traffic;
 
@@ -37,7 +39,11 @@ internal static partial class PhpReader
 
         if (backend.GetText("root").Length == 0 || (backend.FindOwn("servers") ?? backend.FindOwn("discovery")) is null)
             backend.Reading.Fail(backend.Find("proto")!, "needs servers and root, the folder with the scripts");
-        return new PhpSettings(root, [.. variables], (int)backend.GetSize("request-buffer-size", 1 << 10, 1 << 30)) { Scripts = scripts };
+        return new PhpSettings(root, [.. variables], (int)backend.GetSize("request-buffer-size", 1 << 10, 1 << 30))
+        {
+            Scripts = scripts,
+            FallbackQuery = ReadFallbackQuery(backend),
+        };
     }
 
     /// <summary>Makes the HTTP checks of FastCGI servers run a script. A check with its own port stays HTTP.</summary>
@@ -56,13 +62,24 @@ internal static partial class PhpReader
             : check;
     }
 
+    private static string ReadFallbackQuery(Section backend)
+    {
+        if (backend.Find("fallback") is not ConfigScalar fallback || fallback.Text.Split('?', 2) is not [_, var query])
+            return "";
+        return RuleErrors.ParseOrReport(backend.Reading, fallback, Validate) ?? "";
+
+        string Validate() => TextFormat.Parse(ActionSyntax.ForBackend.ValidateQuery(query)).HasMap
+            ? throw new FormatException("cannot read a map; store the value with set-var in rules, and use %[var(NAME)]")
+            : query;
+    }
+
     private static string ReadScripts(Section backend)
     {
         var entries = backend.GetList("php-scripts");
         foreach (var invalid in entries.Where(entry => !ScriptPattern().IsMatch(entry.Text)))
             backend.Reading.Fail(invalid, "must be a script or a folder below the root, such as \"/index.php\", \"/*.php\" or \"/admin\"");
         var pattern = string.Join('|', entries.Select(entry => ToPattern(entry.Text.Trim('/'))));
-        var fallback = backend.GetText("fallback").TrimStart('/');
+        var fallback = backend.GetText("fallback").Split('?')[0].TrimStart('/');
         if (pattern.Length > 0 && IsScript(fallback) && !Regex.IsMatch($"/{fallback}", pattern))
             backend.Reading.Fail(backend.Find("php-scripts")!, $"must include the fallback /{fallback}; or write fallback = \"\"");
         return pattern;

@@ -13,7 +13,7 @@ internal static partial class StaticFolderReader
     {
         const string fileRule = "must be a file in the root folder, such as index.html, or empty";
         var index = section.GetMatchingText("index", FileOrEmptyPattern(), fileRule);
-        var fallback = section.GetMatchingText("fallback", FileOrEmptyPattern(), fileRule);
+        var fallback = section.GetMatchingText("fallback", FallbackPattern(), $"{fileRule}; only a .php script can have a query");
         var extension = section.GetBool("clean-urls") ? ".html" : "";
         var notFound = section.GetMatchingText("not-found-page", FileOrEmptyPattern(), fileRule.Replace("index", "404"));
         if (notFound.EndsWith(".php", StringComparison.OrdinalIgnoreCase))
@@ -33,8 +33,10 @@ internal static partial class StaticFolderReader
         }
 
         var folder = new StaticFolder(
-            root.Text, index, fallback, user, precompressed, PhpReader.IsUsedBy(section),
+            root.Text, index, fallback.Split('?')[0], user, precompressed, PhpReader.IsUsedBy(section),
             string.Join('\n', links.Select(link => link.Text)), extension, notFound);
+        if (fallback.Contains('?') && !folder.RunsPhp)
+            section.Reading.Fail(section.Find("fallback")!, "can have a query only with php");
         var expectsPhp = folder.RunsPhp || RouteOf(section) is { IsWithinPhpSite: true };
         if (root.Text[0] != '/' || root.Text.Contains('\0'))
             section.Reading.Fail(root, "must be the absolute path of a folder");
@@ -54,4 +56,7 @@ internal static partial class StaticFolderReader
 
     [GeneratedRegex(@"^(/?[\w-][\w.-]*(/[\w-][\w.-]*)*)?\z")]
     private static partial Regex FileOrEmptyPattern();
+
+    [GeneratedRegex(@"^(/?[\w-][\w.-]*(/[\w-][\w.-]*)*(\.php\?.+)?)?\z")]
+    private static partial Regex FallbackPattern();
 }

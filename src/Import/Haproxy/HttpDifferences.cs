@@ -50,6 +50,10 @@ internal sealed partial class HttpDifferences(ProxyRoutes routes, ImportWarnings
     {
         switch (line.Words)
         {
+            case ["http-request", "set-query", var query, ..]:
+                if (EscapedValuePattern().IsMatch(query))
+                    warnings.AddDifference(line, "set-query escapes & and + in a path or header, so that they stay in their parameter.");
+                break;
             case ["http-request", var action, ..] when RewritesPath(line)
                 && line[action.StartsWith("set-", StringComparison.Ordinal) ? 2 : 3] is not ['/', ..]:
                 warnings.AddDifference(
@@ -84,6 +88,9 @@ internal sealed partial class HttpDifferences(ProxyRoutes routes, ImportWarnings
         if (words.Any(WholeHeaderPattern().IsMatch))
             warnings.AddDifference(line, "%[hdr] yields a whole User-Agent, cookie or date. HAProxy yields the text after the last comma.");
     }
+
+    [GeneratedRegex(@"\[(?:path|base|(?:req\.)?f?hdr)|%HP")]
+    private static partial Regex EscapedValuePattern();
 
     [GeneratedRegex(@"capture\.req\.uri|%(?:\{[^}]*\})?H[UP]")]
     private static partial Regex OriginalUriPattern();

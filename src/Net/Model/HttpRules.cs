@@ -246,6 +246,7 @@ public enum HttpMatch
 [JsonDerivedType(typeof(DeleteHeader), nameof(DeleteHeader))]
 [JsonDerivedType(typeof(SetPath), nameof(SetPath))]
 [JsonDerivedType(typeof(ReplacePath), nameof(ReplacePath))]
+[JsonDerivedType(typeof(SetQuery), nameof(SetQuery))]
 public abstract record HttpAction
 {
     /// <summary>Selects the backend. The first matching rule of this kind wins.</summary>
@@ -321,14 +322,17 @@ public abstract record HttpAction
     /// <summary>Removes all headers of this name.</summary>
     public sealed record DeleteHeader(string Name) : HttpAction;
 
-    /// <summary>Replaces the path; the query stays.</summary>
+    /// <summary>Replaces the path. Parameters after a question mark come before the request's own.</summary>
     public sealed record SetPath(string Path) : HttpAction;
 
     /// <summary>
-    /// Replaces the whole path if a regular expression matches in it, and keeps the query. In the replacement, <c>\0</c> is the match and
+    /// Like <see cref="SetPath"/>, if a regular expression matches in the path. In the replacement, <c>\0</c> is the match and
     /// <c>\1</c> to <c>\9</c> are its groups (HAProxy replace-path).
     /// </summary>
     public sealed record ReplacePath(string Regex, string With) : HttpAction;
+
+    /// <summary>Replaces the query; the path stays (HAProxy set-query).</summary>
+    public sealed record SetQuery(string Query) : HttpAction;
 }
 
 /// <summary>Persistence by a cookie that names the server (HAProxy <c>cookie</c>).</summary>

@@ -191,6 +191,9 @@ public sealed record PhpSettings(string Root, ImmutableArray<PhpVariable> Variab
 {
     /// <summary>A regular expression for the paths below the root of the scripts that may run; empty for all.</summary>
     public string Scripts { get; init; } = "";
+
+    /// <summary>The template for the query of the fallback script, without the leading question mark; empty for none.</summary>
+    public string FallbackQuery { get; init; } = "";
 }
 
 /// <summary>An entry of <c>php-env</c>.</summary>

@@ -50,7 +50,7 @@ internal sealed class FileResponder(EventLoop loop)
         FileMatch.Forbidden => SendErrorPage(request, 403),
         FileMatch.Index or FileMatch.HtmlIndex when IsRead(request) && request.Head.Path(request.Bytes) is not [.., (byte)'/'] =>
             RedirectToFolder(request),
-        _ when file is { Script: { } script } => Run(request, script),
+        _ when file is { Script: { } script } => Run(request, script, file.Match),
         _ when !IsRead(request) => RejectMethod(request),
         _ => SendFile(request, file!),
     };
@@ -60,8 +60,15 @@ internal sealed class FileResponder(EventLoop loop)
     public static StageResult RejectMethod(RequestContext request) => request.Respond(
         "HTTP/1.1 405 Method Not Allowed\r\nAllow: GET, HEAD\r\nContent-Length: 0\r\n\r\n"u8, reason: "a folder is read-only");
 
-    private static StageResult Run(RequestContext request, PhpScript script)
+    private static StageResult Run(RequestContext request, PhpScript script, FileMatch match)
     {
+        if (match == FileMatch.Fallback && request.BackendRules!.FallbackQuery is { } query)
+        {
+            request.Changes.SetQuery(query, request.View(request.Changes));
+            if (request.Changes.Failed)
+                return request.Fail(414, "the query for the fallback is too long");
+        }
+
         request.Script = script;
         return StageResult.Continue;
     }

@@ -20,6 +20,10 @@ internal sealed class CompiledRule
         Text = ParseText(rule.Action);
         if (rule.Action is HttpAction.SetVariable)
             Text = Text.AsVariable();
+        else if (rule.Action is HttpAction.SetQuery)
+            Query = Text.AsQuery();
+        else if (rule.Action is HttpAction.SetPath or HttpAction.ReplacePath)
+            (Text, Query) = Text.SplitTarget();
         Backend = rule.Action is HttpAction.UseBackend use ? environment.GetBackend(use.Backend) : null;
         Pattern = rule.Action switch
         {
@@ -46,6 +50,9 @@ internal sealed class CompiledRule
     public FieldName Field { get; }
 
     public TextFormat Text { get; }
+
+    /// <summary>The query that the rule sets, or null.</summary>
+    public TextFormat? Query { get; }
 
     public IRuleBackend? Backend { get; }
 
@@ -87,6 +94,7 @@ internal sealed class CompiledRule
         HttpAction.SetVariable variable => (variable.Name, variable.Value),
         HttpAction.SetPath path => ("", path.Path),
         HttpAction.ReplacePath replace => ("", replace.With),
+        HttpAction.SetQuery query => ("", query.Query),
         HttpAction.Redirect redirect => ("", redirect.Location),
         HttpAction.Return { Template: { } template } => ("", template),
         HttpAction.RedirectToHttps => ("", "%[uri]"),

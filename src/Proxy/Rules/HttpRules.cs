@@ -47,6 +47,10 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
         ? new CompiledPhp(php, folder.Root, route?.StrippedPrefix ?? "")
         : null;
 
+    /// <summary>See <see cref="PhpSettings.FallbackQuery"/>; null for none.</summary>
+    public TextFormat? FallbackQuery { get; } =
+        settings is HttpPoolSettings { Php.FallbackQuery: [_, ..] query } ? TextFormat.Parse($"?{query}").SplitTarget().Query : null;
+
     /// <summary>See <see cref="RouteSettings.SlotsOf"/>.</summary>
     public IRuleBackend? SlotsOf { get; } = settings is HttpPoolSettings { Route.SlotsOf: { } pool } ? environment.GetBackend(pool) : null;
 

@@ -34,7 +34,7 @@ internal sealed class MessageChanges(RuleEnvironment environment)
     /// <summary>The normalized form of a path that a rule has replaced. It is computed when a rule first reads it.</summary>
     public NormalizedTarget Normalized { get; } = new();
 
-    /// <summary>True if a rule has replaced the path. The new target includes the query.</summary>
+    /// <summary>True if a rule has replaced the path or the query. The new target includes both.</summary>
     public bool HasTarget => _targetLength > 0;
 
     public ReadOnlySpan<byte> Path => Target[.._pathLength];
@@ -145,7 +145,7 @@ internal sealed class MessageChanges(RuleEnvironment environment)
         SetVariable(Variables, rule, message, UriForm.Forwarded);
     }
 
-    /// <summary>Replaces the path; the query stays.</summary>
+    /// <summary>Replaces the path, and applies the rule's query if it has one.</summary>
     /// <param name="matched">The text that the rule's pattern has just matched.</param>
     public void SetPath(CompiledRule rule, scoped in MessageView message, scoped ReadOnlySpan<byte> matched)
     {
@@ -155,7 +155,53 @@ internal sealed class MessageChanges(RuleEnvironment environment)
         // The path may contain header values, which must not be able to split the request line.
         var written = writer.Written;
         Failed |= written.IsEmpty || written[0] != '/' || written.ContainsAnyExcept(HeadSyntax.Target) || written.Contains((byte)'?');
-        writer.Add(HasTarget ? Query : message.Request!.Query(message.Bytes));
+        if (rule.Query is null)
+            writer.Add(GetQuery(message));
+        else if (!WriteQuery(ref writer, rule.Query, message, rule.Pattern, matched))
+            writer.KeepRange(path, 0, 0);
+        SetTarget(writer, path);
+    }
+
+    /// <summary>Changes the query; the path stays.</summary>
+    public void SetQuery(TextFormat query, scoped in MessageView message)
+    {
+        var writer = new HeadWriter(environment.ActionBuffer);
+        writer.Add(HasTarget ? Path : message.Request!.Path(message.Bytes));
+        // OPTIONS * cannot have a query.
+        if (writer.Written is [(byte)'*'])
+            return;
+        var path = writer.Length;
+        // As in HAProxy, an empty query keeps the request's question mark.
+        if (!WriteQuery(ref writer, query, message, pattern: null, matched: default) && GetQuery(message).IsEmpty)
+            writer.KeepRange(path, 0, 0);
+        SetTarget(writer, path);
+        // Other rules may approve the path without its dot segments, so the server must not receive them.
+        if (message.Request!.NormalizesPath)
+            Normalized.Load(Path, Query);
+    }
+
+    private ReadOnlySpan<byte> GetQuery(scoped in MessageView message) => HasTarget ? Query : message.Request!.Query(message.Bytes);
+
+    /// <returns>False if only the question mark was written.</returns>
+    private bool WriteQuery(
+        scoped ref HeadWriter writer, TextFormat query, scoped in MessageView message, CapturePattern? pattern,
+        scoped ReadOnlySpan<byte> matched)
+    {
+        writer.Add((byte)'?');
+        var start = writer.Length;
+        query.Write(ref writer, message, pattern, matched);
+        if (query.KeepsParameters && GetQuery(message) is [_, _, ..] kept)
+        {
+            if (writer.Length > start)
+                writer.Add((byte)'&');
+            writer.Add(kept[1..]);
+        }
+
+        return writer.Length > start;
+    }
+
+    private void SetTarget(scoped in HeadWriter writer, int path)
+    {
         Failed |= writer.Overflowed;
         environment.Memory.EnsureSize(ref _target, writer.Length);
         writer.Written.CopyTo(_target.Span);

@@ -84,6 +84,9 @@ internal sealed class RuleSet
                 case HttpAction.DeleteHeader:
                     changes.Delete(rule, message);
                     break;
+                case HttpAction.SetQuery:
+                    changes.SetQuery(rule.Query!, message);
+                    break;
                 case HttpAction.SetPath:
                 case HttpAction.ReplacePath when rule.Pattern!.Match(message.Path):
                     changes.SetPath(rule, message, message.Path);

@@ -52,6 +52,8 @@ internal sealed class TextConverter
 
     public bool IsMap => _map is not null;
 
+    public bool Decodes => _name == "url_dec";
+
     /// <summary>Transforms the writer's content from offset <c>start</c> to the end.</summary>
     /// <param name="isOnlyCompared">True if the result is never sent, so it may contain control characters.</param>
     /// <returns>False if this is a map without an entry for the text.</returns>

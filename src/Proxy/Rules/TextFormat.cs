@@ -11,7 +11,7 @@ namespace HaActors.Proxy.Rules;
 /// <summary>
 /// A rule's text with placeholders in HAProxy syntax, such as <c>%[hdr(host),field(1,:),lower]</c>. See <see cref="TemplateSyntax"/>.
 /// </summary>
-public sealed class TextFormat
+public sealed partial class TextFormat
 {
     private readonly (Part Part, byte[] Text, TextConverter[] Converters)[] _parts;
 
@@ -112,16 +112,21 @@ public sealed class TextFormat
     {
         foreach ((var part, var text, var converters) in _parts)
         {
+            var start = writer.Length;
             if (part == Part.Literal)
                 writer.Add(text);
             else if (part == Part.Group)
                 writer.Add(pattern!.GetGroup(matched, text[0]));
+            else if (part == Part.Query && IsQuery)
+                WriteParameters(ref writer, message.Query, converters);
             else if (part == Part.ClientSubject)
                 WriteClientSubject(ref writer, message, text, converters);
             else if (message.Request is not null && Array.Exists(converters, static converter => converter.IsMap))
                 WriteMapLookup(ref writer, message, part, text, converters);
             else
                 WriteSample(ref writer, message, part, text, converters, form);
+            if (IsQuery && part != Part.Literal)
+                EscapeInQuery(ref writer, start, part, converters);
         }
     }
 

@@ -111,6 +111,22 @@ public sealed class RuleSyntaxTests
         Assert.All(result.Warnings, warning => Assert.StartsWith($"ha.frontends.www.{key}: a later assignment drops 1 of", warning));
     }
 
+    [Theory]
+    [InlineData("rules = [\"set-query ?a=1\"]", "a leading ?")]
+    [InlineData("rules = [\"set-query a=$1\"]", "replace-path")]
+    [InlineData("rules = [\"replace-path (.*) ?a=1\"]", "needs a path")]
+    [InlineData("rules = [\"deny if { ssl_c_s_dn(commonName) a }\"]", "The attributes are CN")]
+    [InlineData("rules = [\"set-header A %[ssl_c_s_dn(CN,0)]\"]", "optional position")]
+    [InlineData("balance = url_param", "url_param(NAME)")]
+    [InlineData("cookie.prefix = on", "needs cookie.name")]
+    [InlineData("cookie { name = S, prefix = on, secure = on }", "cannot be combined")]
+    [InlineData("cookie { name = S, prefix = on }, servers.s1.cookie = \"a~b\"", "must not contain ~")]
+    [InlineData("root = /srv, servers = null, fallback = \"i.php?a=1\"", "only with php")]
+    [InlineData("root = /srv, proto = fastcgi, fallback = \"i.html?a=1\"", "only a .php script")]
+    [InlineData("root = /srv, proto = fastcgi, fallback = \"i.php?a=$uri\"", "%[path]")]
+    public void Setting_that_could_not_have_its_effect_is_rejected(string keys, string rule) =>
+        Assert.Contains(rule, TestConfig.ReadSingleError(Site + $"ha.backends.app {{ {keys} }}").Rule);
+
     [Fact]
     public void Tcp_frontend_cannot_use_a_backend_with_authentication() => Assert.Contains(
         "would bypass the authentication",
@@ -131,6 +147,8 @@ public sealed class RuleSyntaxTests
     [Theory]
     [InlineData("rules[0]", "deny unless { hdr(X-Pin) -m beg 4711 } { path /a }", "deny unless { hdr(X-Pin) -m beg (hidden) } { path /a }")]
     [InlineData("rules[0]", "allow if {cookie(pin) 4711}", "allow if {cookie(pin) (hidden)")]
+    [InlineData("rules[0]", "set-query a=1&api_key=4711&b=2", "set-query a=1&api_key=(hidden)&b=2")]
+    [InlineData("rules[0]", "set-path /a?token=4711", "set-path /a?token=(hidden)")]
     [InlineData("acls.a", "first.url /a?pin=4711", "first.url /a?pin=(hidden)")]
     [InlineData("limits.a.if", "!{ url_param(pin),lower 4711 }", "!{ url_param(pin),lower (hidden) }")]
     [InlineData("rules[0]", "basic-auth /etc/htpasswd if admin", "basic-auth /etc/htpasswd if admin")]

@@ -4,6 +4,7 @@ using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Hosting;
 
@@ -24,7 +25,10 @@ internal sealed class TestServer : IAsyncDisposable
         {
             using var body = new StreamReader(context.Request.Body);
             var headers = context.Request.Headers.ToDictionary(each => each.Key, each => $"{each.Value}", StringComparer.OrdinalIgnoreCase);
-            Requests.Enqueue(new Request($"{context.Request.Method} {context.Request.Path}", headers, await body.ReadToEndAsync()));
+            Requests.Enqueue(new Request($"{context.Request.Method} {context.Request.Path}", headers, await body.ReadToEndAsync())
+            {
+                Target = context.Features.Get<IHttpRequestFeature>()!.RawTarget,
+            });
             await respond(context);
         });
         _application.Start();
@@ -36,5 +40,9 @@ internal sealed class TestServer : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _application.DisposeAsync();
 
-    public sealed record Request(string Line, Dictionary<string, string> Headers, string Body);
+    public sealed record Request(string Line, Dictionary<string, string> Headers, string Body)
+    {
+        /// <summary>The path and query, not decoded.</summary>
+        public string Target { get; init; } = "";
+    }
 }

@@ -31,7 +31,10 @@ public sealed class PhpRecipeTests
             "wiki", "/autoload.php", "/mw-config/", "/maintenance/README", "/vendor/composer/installed.json", "/images/deleted/a.png");
 
         Curl("notes", "/doku.php", "-d", "id=cats&do=save&wikitext=fish-for-cats");
-        AssertPage("notes", "/doku.php/cats", "fish-for-cats");
+        AssertPage("notes", "/cats", "fish-for-cats");
+        AssertPage("notes", "/cats?do=edit", "<textarea");
+        AssertPage("notes", "/_detail/wiki:dokuwiki-128.png", "/_media/wiki:dokuwiki-128.png");
+        Assert.Equal("fish-for-cats", Curl("notes", "/_export/raw/cats").Trim());
         AssertClosed("notes", "/install.php", "/bin/indexer.php", "/inc/lang/en/login.txt", "/lib/tpl/dokuwiki/main.php");
 
         AssertPage("db", "/index.php?route=/server/databases", "information_schema");

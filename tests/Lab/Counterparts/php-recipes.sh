@@ -19,7 +19,7 @@ install_mediawiki() {
 }
 
 install_dokuwiki() {
-    echo '<?php $conf["userewrite"] = 2; $conf["updatecheck"] = 0; $conf["useacl"] = 1;' >/etc/dokuwiki/local.php
+    echo '<?php $conf["userewrite"] = 1; $conf["updatecheck"] = 0; $conf["useacl"] = 1;' >/etc/dokuwiki/local.php
     echo '* @ALL 8' >/var/lib/dokuwiki/acl/acl.auth.php
 }
 

@@ -36,10 +36,11 @@ public sealed class SessionComparisonTests
     [SkippableFact]
     public async Task Parameter_keeps_the_same_requests_together_as_in_haproxy()
     {
-        await using var both = new SideBySide(Section + "balance url_param doc\n");
+        await using var both = new SideBySide(Section + "balance url_param doc\nhttp-request set-query doc=1 if { path /one }\n");
 
         for (var i = 0; i < 8; i++)
             AssertServers(1, $"/?doc={i}", $"/other?a=1&doc={i}&b=2", $"/?doc={i}&doc=9", $"/?xdoc=9&doc&doc={i} from 127.0.0.2");
+        AssertServers(1, "/?doc=1", "/one", "/one", "/one?doc=2");
         AssertServers(1, "/?doc=", "/?doc=&a=1");
         AssertServers(2, [.. Enumerable.Range(0, 16).Select(i => $"/?doc=1;{i}")]);
         foreach (var without in new[] { "/", "/?doc", "/?DOC=1", "/?a=1;doc=1", "/;doc=1", "/?a=1?doc=1" })

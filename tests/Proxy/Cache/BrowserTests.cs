@@ -28,6 +28,17 @@ public sealed class BrowserTests
         Assert.StartsWith(isIgnored ? "hit" : "miss", site.Trace(Request("/", $"Cookie: {cookies}")));
     }
 
+    [Fact]
+    public void Prefixed_cookie_holds_a_session_and_is_not_ignored()
+    {
+        using var site = new CacheFixture(Lenient);
+        site.Use(site.Pool with { Http = site.Pool.Http with { Cookie = new CookieSettings("srv") { Prefix = true } } });
+        site.Forward(Request(), Response(""));
+
+        Assert.StartsWith("hit", site.Trace(Request()));
+        Assert.StartsWith("miss", site.Trace(Request("/", "Cookie: srv=s1~alice")));
+    }
+
     [Theory]
     [InlineData("", 200, "Cookie: session=1", true)]
     [InlineData(Expired + "|Vary: Cookie", 200, "Cookie: session=1", true)]

@@ -96,6 +96,21 @@ public sealed class HttpLogTests
         Assert.Contains($" - - {code} ", plane.NextLogLine());
     }
 
+    [Theory]
+    [InlineData(true, "--VR")]
+    [InlineData(false, "--IP")]
+    public void Prefixed_or_preserved_cookie_is_logged(bool isPrefix, string code)
+    {
+        var cookie = new CookieSettings("SRV") { Prefix = isPrefix, Preserve = !isPrefix };
+        using var plane = new HttpProxyFixture(pool: new HttpPoolSettings { Cookie = cookie });
+        using var client = plane.Connect();
+        client.SendText("GET / HTTP/1.1\r\nHost: a\r\nCookie: SRV=s1~7\r\n\r\n");
+        using var server = plane.Accept();
+        server.SendText("HTTP/1.1 204 No Content\r\nSet-Cookie: SRV=8\r\n\r\n");
+
+        Assert.Contains($" - - {code} ", plane.NextLogLine());
+    }
+
     [Fact]
     public void Monitor_uri_requests_are_neither_logged_nor_counted()
     {

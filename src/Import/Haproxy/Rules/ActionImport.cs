@@ -96,6 +96,7 @@ internal static class ActionImport
             "deny" or "tarpit" or "reject" or "silent-drop" or "auth" or "return" =>
                 ResponseActionImport.Read(name, words.AsSpan()[1..], format),
             "redirect" => RedirectActionImport.Read(words.AsSpan()[1..], format),
+            "set-query" when words is [_, var query] => QueryActionImport.Read(query, format),
             _ when PathActionImport.IsRewrite(name) => PathActionImport.Read(words, format),
             "use-service" when words is [_, "prometheus-exporter"] => new ImportedAction(ActionKind.Serve, MetricsBackend),
             "set-src" => new ImportedAction(ActionKind.Missing, "rules, logs and servers see the address of the upstream proxy."),
@@ -119,7 +120,7 @@ internal static class ActionImport
     {
         var value = string.Join(' ', words.Skip(1));
         var text = words[0].StartsWith("set-var-fmt", StringComparison.Ordinal)
-            ? format.TranslateFormat(value)
+            ? format.TranslateFormat(value, isVariable: true)
             : format.TranslateSample(value);
         return text is null
             ? null

@@ -44,12 +44,20 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
 
     private bool SelectsBackends => section.Lines.Any(line => line.Keyword is "use_backend" or "default_backend");
 
+    /// <summary>True in <c>set-query</c>, where a node's <c>%[query]</c> has no question mark, like HAProxy's.</summary>
+    private bool IsQuery { get; init; }
+
+    /// <summary>Like <see cref="TranslateFormat"/>, for <c>set-query</c>. The caller must parse the result.</summary>
+    public string? TranslateQuery(string format) =>
+        new FormatImport(section, facts, backend, isResponse) { IsQuery = true }.TranslateFormat(format);
+
     /// <summary>Returns null if any part cannot be expressed.</summary>
-    public string? TranslateFormat(string format) =>
-        TranslateBody(format) is { } text && !text.Any(character => character is < ' ' or '\x7f' or > '\xff') ? text : null;
+    /// <param name="isVariable">True for <c>set-var-fmt</c>. In a message, HAProxy ignores the flag Q of a sample.</param>
+    public string? TranslateFormat(string format, bool isVariable = false) =>
+        TranslateBody(format, isVariable) is { } text && !text.Any(code => code is < ' ' or '\x7f' or > '\xff') ? text : null;
 
     /// <summary>Like <see cref="TranslateFormat"/>, but also accepts the characters that a header cannot have.</summary>
-    public string? TranslateBody(string format)
+    public string? TranslateBody(string format, bool isVariable = false)
     {
         // In HaActors, %[query] includes the question mark, so that no question mark appears when there is no query.
         var text = new StringBuilder();
@@ -70,12 +78,14 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
                 : TranslateVariable(placeholder.Groups["name"].Value);
             if (value is null || placeholder.Groups["flags"].Value.Contains("+X", StringComparison.Ordinal))
                 return null;
-            text.Append(placeholder.Groups["flags"].Value.Contains("+Q", StringComparison.Ordinal) ? $"\"{value}\"" : value);
+            var isQuoted = placeholder.Groups["flags"].Value.Contains("+Q", StringComparison.Ordinal)
+                && (isVariable || !placeholder.Groups["sample"].Success);
+            text.Append(isQuoted ? $"\"{value}\"" : value);
         }
 
         text.Append(rest, at, rest.Length - at);
         var whole = text.ToString();
-        return LonePercentRegex().IsMatch(whole) ? null : whole;
+        return !IsQuery && LonePercentRegex().IsMatch(whole) ? null : whole;
     }
 
     /// <summary>
@@ -120,6 +130,7 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
                 fetch[0].Equals("host", StringComparison.OrdinalIgnoreCase) && !isResponse ? "host" : $"hdr({fetch[0]})",
             _ when isResponse => null,
             ("method" or "path", 0) => fetch.Name,
+            ("query", 0) when IsQuery => fetch.Name,
             ("url_param", 1) => $"{fetch}",
             ("url" or "pathq", 0) => "uri",
             _ => null,

@@ -13,7 +13,7 @@ internal static partial class PathActionImport
     private static readonly string[] QueryPreservingSuffixes = ["%[path]?%[query]", "%[pathq]", "%[url]", "%[capture.req.uri]"];
 
     public static bool IsRewrite(string action) =>
-        action is "set-path" or "set-pathq" or "set-uri" or "replace-path" or "replace-pathq" or "replace-uri";
+        action is "set-query" or "set-path" or "set-pathq" or "set-uri" or "replace-path" or "replace-pathq" or "replace-uri";
 
     public static ImportedAction? Read(ImmutableArray<string> words, FormatImport format) => words switch
     {
@@ -21,7 +21,7 @@ internal static partial class PathActionImport
             when format.TranslateFormat(path) is { } text && !TextFormat.TryParse(text)!.Literal.Contains('?') =>
                 CreatePathAction(null, text),
         ["set-pathq" or "set-uri", ['/' or '%', ..] path]
-            when QueryPreservingSuffixes.FirstOrDefault(path.EndsWith) is { } end
+            when QueryPreservingSuffixes.FirstOrDefault(path.EndsWith) is { } end && !path[..^end.Length].Contains('?')
                 && format.TranslateFormat(path[..^end.Length] + "%[path]") is { } text => CreatePathAction(null, text),
         ["set-pathq" or "set-uri", var uri] when PrefixSubstitutionPattern().Match(uri) is { Success: true, Groups: var parts } =>
             Read(["replace-path", $"{parts["prefix"]}(.*)", $"{parts["replacement"]}\\1"], format),

@@ -1,3 +1,4 @@
+using HaActors.Config.Traffic;
 using HaActors.Import.Haproxy.Acls;
 using HaActors.Import.Haproxy.Syntax;
 
@@ -16,7 +17,8 @@ internal static class BalanceImport
     public static void Write(HoconBlock block, HaproxySection section, IEnumerable<HaproxySection> frontends, ImportWarnings warnings)
     {
         var balance = section.FindEffective(line => line.Keyword == "balance")?.Consume(2);
-        if (balance is { Words: [_, "url_param", _, ..] } && (section.IsHttp || HasOneServer(section)))
+        var mayUseParameter = section.IsHttp || HasOneServer(section);
+        if (balance is { Words: [_, "url_param", var name, ..] } && BalanceReader.IsParameter(name) && mayUseParameter)
             WriteParameter(block, section, balance.Consume(), frontends.Append(section).Any(WaitsForBody), warnings);
         else if (balance is { Words.Length: > 1 })
             WriteAlgorithm(block, section, balance, warnings);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Config.Values;
 
 namespace HaActors.Import.Haproxy.Sections;
 
@@ -26,6 +27,8 @@ internal static class CookieImport
     {
         block.SetQuoted("name", line[1], line);
         block.Set("prefix", "true", line);
+        if (!HttpNames.IsToken(line[1]))
+            warnings.AddLoss(line, line[1], "not imported: a node does not accept this name for a cookie.");
         for (var i = 2; i < line.Words.Length; i++)
         {
             // HAProxy applies the attributes, nocache and postonly only to a cookie that it inserts.
