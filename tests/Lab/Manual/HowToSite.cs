@@ -45,6 +45,8 @@ internal sealed partial class HowToSite : IDisposable
         Install(_ca.Issue("example.com"), "/etc/letsencrypt/live/example.com", "fullchain.pem", "privkey.pem");
         File.WriteAllText(Relocate("/etc/haactors/users"), "alice:" + Shell.Run("openssl", "passwd", "-6", "secret"));
         File.WriteAllText(Relocate("/etc/haactors/maintenance.html"), "<h1>Back soon</h1>\n");
+        var redirects = HowToPage.All.Single(page => page.Name == "route-requests").Blocks("text").Single();
+        File.WriteAllText(Relocate("/etc/haactors/moved.map"), redirects);
         // The default certificates replace those from a public CA.
         File.WriteAllText(_node.Config, $"""
             ha.site-defaults.certificate = ["{Relocate("/etc/haactors/certs")}", "{Relocate("/etc/letsencrypt/live")}"]

@@ -34,7 +34,7 @@ class Web(BaseHTTPRequestHandler):
             self.respond(302, Location="https://auth.example.com/")
         elif self.path.startswith("/news/"):
             self.respond(200, name + "\n", **{"Cache-Control": "max-age=600"})
-        elif self.path.endswith("/headers"):
+        elif self.path.split("?")[0].endswith("/headers"):
             self.respond(200, f"{self.requestline}\n{self.headers}")
         else:
             self.respond(503 if name == "s1" and self.path.startswith("/report") else 200, name + "\n")
