@@ -62,6 +62,9 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     private PendingInput _pending = new(session.Client.Loop);
     private ResponseSpool? _spool;
 
+    // The uncounted bytes of a compressed copy, and of the content that it stands for; 0 for any other body.
+    private (long Copy, long Content) _uncounted;
+
     /// <summary>Forwards the body.</summary>
     public Pump Body { get; } = new();
 
@@ -150,7 +153,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     public PumpState Forward()
     {
         var state = Body.Run();
-        exchange.CountBytes(0, Body.TakeByteCount());
+        exchange.CountBytes(0, TakeContentCount());
         // Do not reuse the server connection if extra bytes follow the response, because they would be mistaken for the next response.
         if (Body.ExcessLength > 0)
             ServerKeepAlive = false;
@@ -222,10 +225,22 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     {
         _pending.Clear();
         _spool?.Clear();
+        _uncounted = default;
         Body.Release();
     }
 
     private static int HeadLengthOf(ReadOnlySpan<byte> message) => message.IndexOf("\r\n\r\n"u8) + 4;
+
+    /// <summary>Counters and limits see the size before compression, whether or not a stored copy exists.</summary>
+    private long TakeContentCount()
+    {
+        var moved = Body.TakeByteCount();
+        if (_uncounted.Copy == 0)
+            return moved;
+        var content = _uncounted.Content * moved / _uncounted.Copy;
+        _uncounted = (_uncounted.Copy - moved, _uncounted.Content - content);
+        return content;
+    }
 
     private bool TrySendAsServer()
     {
@@ -234,8 +249,11 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         if (!Context.Outgoing.TryCopyTo(bytes) || head.Parse(bytes[..Context.Outgoing.Length], request.IsHead) != HeadError.None)
             return false;
         var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
+        var contentLength = head.ContentLength;
         if (RewriteFinalHead(null, ref response) is not { } framing)
             return false;
+        if (head.Body == BodyKind.Length && head.ContentLength != contentLength)
+            _uncounted = (head.ContentLength, contentLength);
         if (head.Body == BodyKind.None)
             Body.BeginContent(default, session.Client);
         else

@@ -97,6 +97,29 @@ public sealed class SiteLogTests : SiteProxyTest, IDisposable
         Assert.InRange(ReadLines().Sum(long.Parse), 3 * TextLength, 3 * (TextLength + 1000));
     }
 
+    [Theory]
+    [InlineData("combined", 9, true)]
+    [InlineData("%B %HU", 0, false)]
+    public async Task Stored_copy_is_counted_like_a_response_that_is_compressed_as_it_passes(string format, int field, bool isAsSent)
+    {
+        await DownloadThreeTimesAsync("root = @R", "gzip", format);
+        using var client = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { DefaultRequestHeaders = { Host = "a.test" } };
+        client.DefaultRequestHeaders.Add("Accept-Encoding", "gzip");
+        using var timeout = new CancellationTokenSource(Timeout);
+
+        // Only a copy has a length.
+        long? length = null;
+        while (length is null)
+        {
+            await Task.Delay(50, timeout.Token);
+            using var response = await client.GetAsync($"http://{Endpoint}/a.txt?again", timeout.Token);
+            length = response.Headers.TransferEncodingChunked == true ? null : response.Content.Headers.ContentLength;
+        }
+
+        var logged = long.Parse(ReadLines().Last(line => line.Contains("?again")).Split(' ')[field]);
+        Assert.InRange(logged - (isAsSent ? length.Value : TextLength), 100, 1000);
+    }
+
     /// <summary>Returns the number of bytes that the one connection has received.</summary>
     private async Task<long> DownloadThreeTimesAsync(string target, string coding, string format)
     {
