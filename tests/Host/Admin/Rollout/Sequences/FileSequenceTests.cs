@@ -4,13 +4,13 @@ namespace HaActors.Host.Tests.Admin.Rollout.Sequences;
 
 /// <summary>
 /// The promises for shared files, on generated sequences. <c>HA_FILE_SEEDS</c> sets the number of runs, and <c>HA_TEST_SEED</c> the first
-/// seed. Any 16 consecutive seeds combine each use of the file with each tool.
+/// seed. Any 16 consecutive seeds combine each use of the file with each tool. <see cref="FileRecordTests"/> runs further fixed seeds.
 /// </summary>
 [Trait("Tier", "Full")]
 public sealed class FileSequenceTests(ITestOutputHelper output)
 {
     public static TheoryData<int> Seeds =>
-        Read("HA_FILE_SEEDS") is { } count ? [.. Enumerable.Range(Read("HA_TEST_SEED") ?? 0, count)] : [5, 9, 15, 34, 92];
+        Read("HA_FILE_SEEDS") is { } count ? [.. Enumerable.Range(Read("HA_TEST_SEED") ?? 0, count)] : [2];
 
     [Theory]
     [MemberData(nameof(Seeds))]
