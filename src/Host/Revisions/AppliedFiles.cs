@@ -23,7 +23,8 @@ internal sealed class AppliedFiles(FileVersions versions, Dictionary<string, byt
     /// <summary>Null unless a file of this node is left out.</summary>
     public string? Warning => _kept.Count == 0
         ? null
-        : $"Warning: not applied, because the cluster has a later version: {FileChanges.Describe(_kept)}. {FileChanges.StaleAdvice}";
+        : $"Warning: not applied, because the cluster has a later version: {FileChanges.DescribeUnapplied(_kept)}. "
+            + FileChanges.StaleAdvice;
 
     /// <summary>Returns the bundle with the chosen versions. Call it once.</summary>
     public ConfigBundle Choose(ConfigBundle bundle, FileChanges changes)
@@ -79,7 +80,7 @@ internal sealed class AppliedFiles(FileVersions versions, Dictionary<string, byt
         var log = versions.Logs.Of(path);
         var revoked = local.Lines.Where(line => cluster.Count(line) == 0)
             .Where(line => log.Find(line.Entry) is not (null or { IsRolledBack: true, Deployed: not null }));
-        if (EntryFile.Describe(kind, revoked.Select(line => line.Key), local, cluster) is { Length: > 0 } undone)
+        if (new EntryReport(local, cluster).DescribeUndone(revoked.Select(line => line.Key)) is { Length: > 0 } undone)
             _refused.Add(new OriginalFile(path, OriginalState.Stale, "", "") { Undone = undone });
     }
 

@@ -1,160 +1,81 @@
 namespace HaActors.Host.Revisions;
 
-/// <summary>What it takes to apply one difference between a node's file and the cluster's. Each member includes the earlier ones.</summary>
-internal enum MergeConsent
+/// <summary>A merge that waits for consent, with its result for each kind of consent. It holds no parsed lines.</summary>
+/// <param name="NeedsOperator">True if the same content on all nodes does not resolve it.</param>
+internal sealed record MergeConflict(OriginalFile IfSameOnAllNodes, OriginalFile IfExplicit, bool NeedsOperator);
+
+/// <summary>Applies the changes of a node's password file or admitting list to the cluster's version, entry by entry. Has no I/O.</summary>
+internal static class EntryMerge
 {
-    /// <summary>It is the operator's change.</summary>
-    None,
-
-    /// <summary>The file may be stale, unless all nodes have it.</summary>
-    SameOnAllNodes,
-
-    /// <summary>It brings back a revoked entry, perhaps on purpose.</summary>
-    Explicit,
-
-    /// <summary>The file is merely stale, so only <c>config publish FILE</c> applies it.</summary>
-    WholeFile,
-}
-
-/// <summary>Applies the changes of a node's password file or admitting list to the cluster's version, entry by entry.</summary>
-internal sealed class EntryMerge
-{
-    private readonly OriginalFile _file;
-    private readonly byte[] _content, _clusterContent;
-    private readonly EntryFile _local, _cluster;
-    private readonly EntryFile? _earlier;
-    private readonly FileLog _log;
-    private readonly Deployment? _deployment;
-    private readonly bool _isRepeated, _sharesEntry;
-    private readonly HashSet<string> _superseded;
-    private readonly Dictionary<string, MergeConsent> _differences;
-
-    /// <param name="earlier">The node's file before its change. Null if it is new, or that content is unknown.</param>
-    /// <param name="deployment">Null for a reload.</param>
-    public EntryMerge(OriginalFile file, byte[] cluster, byte[]? earlier, FileLog log, Deployment? deployment)
+    /// <summary>Returns the file as stale, with a <see cref="OriginalFile.Conflict"/>, or with the merged content.</summary>
+    /// <param name="head">The number of the latest revision.</param>
+    public static OriginalFile Run(MergeInput input, int head)
     {
-        _file = file;
-        _content = file.Read();
-        _clusterContent = cluster;
-        _local = new EntryFile(file.Kind, _content);
-        _cluster = new EntryFile(file.Kind, cluster);
-        _earlier = earlier is null ? null : new EntryFile(file.Kind, earlier);
-        _log = log;
-        _deployment = deployment;
-        _isRepeated = log.HasRolledBack(file.Seen);
-        _sharesEntry = _local.Keys.Any(IsSame);
-        _superseded = FindSuperseded();
-        _differences = _local.Keys.Union(_cluster.Keys).Where(key => !IsSame(key)).ToDictionary(key => key, Classify);
+        var file = input.File;
+        var differences = input.ListDifferences().Select(each => new Difference(each.Key, MergeTable.Decide(each.Facts))).ToList();
+        if (IsStale(input, differences))
+        {
+            var leftOut = DescribeLeftOut(input, differences);
+            return file with { State = OriginalState.Stale, Seen = file.Digest, SeenAt = head, LeftOut = leftOut };
+        }
+
+        var conflicts = differences.FindAll(each => each.Needs is MergeConsent.SameOnAllNodes or MergeConsent.Explicit);
+        if (conflicts.Count == 0)
+            return Apply(input, differences, MergeConsent.None);
+        var conflict = new MergeConflict(
+            Apply(input, differences, MergeConsent.SameOnAllNodes),
+            Apply(input, differences, MergeConsent.Explicit),
+            conflicts.Exists(each => NeedsOperator(input, each)));
+        return file with { Conflict = conflict, Undone = DescribeUndone(input, conflicts), LeftOut = DescribeLeftOut(input, conflicts) };
     }
 
-    public bool IsConflict => _differences.Values.Any(NeedsConsent);
-
-    public bool RestoresRevoked => _differences.ContainsValue(MergeConsent.Explicit);
-
     /// <summary>True if the file has nothing to apply. With an export, an unchanged file never brings a revoked entry back.</summary>
-    public bool IsStale =>
-        ((_differences.Count > 0 || !_file.IsChanged) && _differences.Values.All(need => need == MergeConsent.WholeFile))
-        || (_deployment is { IsExport: true } && !_file.IsChanged && RestoresRevoked);
-
-    public string Differences => Describe(_differences.Keys);
-
-    public string Conflicts => Describe(Select(NeedsConsent));
-
-    /// <summary>Returns the file with the content to publish.</summary>
-    public OriginalFile Apply(MergeConsent consent)
+    private static bool IsStale(MergeInput input, List<Difference> differences)
     {
-        var leftOut = Select(need => need > consent).ToHashSet();
-        return _file with
+        if (differences.Count == 0)
+            return !input.File.IsChanged;
+        return differences.TrueForAll(each => each.Needs == MergeConsent.WholeFile)
+            || (input is { Deployment.IsExport: true, File.IsChanged: false } && differences.Exists(each => each.IsExplicit));
+    }
+
+    /// <summary>
+    /// The command must not succeed without a removal, nor a deployment without an entry that it adds again. That addition makes a file
+    /// equal to the outdated ones on other nodes.
+    /// </summary>
+    private static bool NeedsOperator(MergeInput input, Difference conflict) =>
+        conflict.IsExplicit && (!input.Local.Has(conflict.Key) || input is { Deployment: not null, File.IsChanged: true });
+
+    private static OriginalFile Apply(MergeInput input, List<Difference> differences, MergeConsent consent)
+    {
+        var leftOut = differences.FindAll(each => each.Needs > consent);
+        var undone = differences.Where(each => each.Needs <= consent)
+            .Where(each => each.Needs != MergeConsent.None || input.Local.HasSame(each.Key, input.Earlier));
+        return input.File with
         {
-            Merged = Join(leftOut),
-            LeftOut = Describe(leftOut),
-            Undone = Describe(Select(need => need <= consent).Where(key => _differences[key] != MergeConsent.None || IsUntouched(key))),
+            Merged = Join(input.Local, input.Cluster, [.. leftOut.Select(each => each.Key)], differences.Count),
+            LeftOut = DescribeLeftOut(input, leftOut),
+            Undone = DescribeUndone(input, undone),
         };
     }
 
-    private static bool NeedsConsent(MergeConsent need) => need is MergeConsent.SameOnAllNodes or MergeConsent.Explicit;
-
-    private MergeConsent Classify(string key)
-    {
-        if (_local.Find(key) is not { } line)
-            return ClassifyRemoval(key);
-        var revocation = _log.Find(line.Entry);
-        var current = _cluster.Find(key);
-        if (revocation is { IsRolledBack: true } && Overrides(revocation) && _log.Find(current?.Entry ?? key) is { IsRolledBack: true })
-            return MergeConsent.None;
-        if (_earlier is null)
-            return ClassifyInNewFile(key, isRevoked: revocation is not null);
-
-        // A checkout may be outdated, or may revert the commit that another node has deployed.
-        if (_earlier.Count(line) >= _local.Count(line))
-            return current is null && Overrides(_log.Find(key) ?? _log.Initial) ? MergeConsent.Explicit : MergeConsent.WholeFile;
-        // The file may have been on its way during the revocation, and a repository does not know of one that was made by hand.
-        if (revocation is not null && (revocation.Revision > _file.SeenAt || (_deployment is not null && revocation.Deployed is null)))
-            return MergeConsent.Explicit;
-        // A new password is no decision to admit a user whom another node has deleted.
-        return current is null && _earlier.Has(key) ? MergeConsent.SameOnAllNodes : MergeConsent.None;
-    }
-
-    private MergeConsent ClassifyInNewFile(string key, bool isRevoked)
-    {
-        if (isRevoked)
-            return _cluster.Has(key) && _file.Seen.Length == 0 ? MergeConsent.WholeFile : MergeConsent.Explicit;
-        var isDeleted = !_cluster.Has(key) && _log.Find(key) is not null;
-        return isDeleted || !_log.IsComplete ? MergeConsent.SameOnAllNodes : MergeConsent.None;
-    }
-
-    /// <summary>A user whom this node never had is dropped only with consent, because the password would be lost.</summary>
-    private MergeConsent ClassifyRemoval(string key)
-    {
-        var addition = _log.Find(key);
-        var unseen = _file.Kind == FileKind.Passwords ? MergeConsent.SameOnAllNodes : MergeConsent.None;
-        // Hashes are salted, so a file that shares one is a copy, and not from htpasswd -c.
-        if (_earlier is null)
-            return _sharesEntry && _log.IsComplete && addition is null ? MergeConsent.None : unseen;
-        if (_earlier.Has(key))
-            return MergeConsent.None;
-        if (!_superseded.Contains(key) && !Overrides(addition ?? _log.Initial))
-            return MergeConsent.WholeFile;
-        return _isRepeated && addition is { IsRolledBack: true } ? MergeConsent.None : unseen;
-    }
-
-    private byte[] Join(HashSet<string> leftOut)
+    private static byte[] Join(EntryFile local, EntryFile cluster, HashSet<string> leftOut, int differences)
     {
         if (leftOut.Count == 0)
-            return _content;
-        if (leftOut.Count == _differences.Count)
-            return _clusterContent;
-        var own = _local.Lines.Select(line => leftOut.Contains(line.Key) ? _cluster.Find(line.Key) : line).OfType<EntryLine>();
-        return EntryFile.Join(own.Concat(_cluster.Lines.Where(line => leftOut.Contains(line.Key) && !_local.Has(line.Key))));
+            return local.Content;
+        if (leftOut.Count == differences)
+            return cluster.Content;
+        var own = local.Lines.Select(line => leftOut.Contains(line.Key) ? cluster.Find(line.Key) : line).OfType<EntryLine>();
+        return EntryFile.Join(own.Concat(cluster.Lines.Where(line => leftOut.Contains(line.Key) && !local.Has(line.Key))));
     }
 
-    /// <summary>Returns the cluster's successors of the entries that this node replaces too, as in a second rotation of a key.</summary>
-    private HashSet<string> FindSuperseded()
+    private static string DescribeUndone(MergeInput input, IEnumerable<Difference> undone) =>
+        new EntryReport(input.Local, input.Cluster).DescribeUndone(undone.Select(each => each.Key));
+
+    private static string DescribeLeftOut(MergeInput input, IEnumerable<Difference> leftOut) =>
+        new EntryReport(input.Local, input.Cluster).DescribeLeftOut(leftOut.Select(each => each.Key), input.Log);
+
+    private sealed record Difference(string Key, MergeConsent Needs)
     {
-        if (_file.Kind == FileKind.Passwords || _earlier is null)
-            return [];
-        // Generated lists of addresses gain and lose unrelated entries together, so only one that is overwritten whole counts.
-        if (_file.Kind == FileKind.AllowList && (_sharesEntry || _earlier.Keys.Any(key => _local.Has(key) || _cluster.Has(key))))
-            return [];
-        var revocations = _earlier.Keys.Where(key => !_local.Has(key) && !_cluster.Has(key)).Select(_log.Find).ToHashSet();
-        var unseen = _cluster.Keys.Where(key => !_earlier.Has(key) && !_local.Has(key)).ToList();
-        var successors = unseen.FindAll(key => revocations.Contains(_log.Find(key)));
-        // A successor may also have been added before the revocation, or have been replaced in turn, unless it has replaced another key.
-        var otherRevocations = _local.Keys.Where(key => _earlier.Has(key) && !_cluster.Has(key)).Select(_log.Find).ToHashSet();
-        if (successors.Count == 0)
-            successors = unseen.FindAll(key => !otherRevocations.Contains(_log.Find(key)));
-        var added = _local.Keys.Count(key => !_earlier.Has(key) && !_cluster.Has(key));
-        return revocations.Count > 0 && successors.Count <= added ? [.. successors] : [];
+        public bool IsExplicit => Needs == MergeConsent.Explicit;
     }
-
-    private bool Overrides(ChangeCause cause) => _deployment?.Overrides(cause, _file, _isRepeated) == true;
-
-    private bool IsSame(string key) => _local.Find(key)?.Value == _cluster.Find(key)?.Value;
-
-    private bool IsUntouched(string key) => _local.Find(key)?.Value == _earlier?.Find(key)?.Value;
-
-    private IEnumerable<string> Select(Func<MergeConsent, bool> matches) =>
-        _differences.Where(each => matches(each.Value)).Select(each => each.Key);
-
-    private string Describe(IEnumerable<string> keys) => EntryFile.Describe(_file.Kind, keys, _local, _cluster);
 }

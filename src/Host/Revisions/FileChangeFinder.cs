@@ -10,6 +10,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
 {
     private readonly Lock _lock = new();
     private readonly OriginalFiles _originals = new(store);
+    private readonly FileMerger _merger = new(store);
 
     // A stale certificate is examined at every synchronization, and loading it takes milliseconds.
     private readonly Dictionary<string, LoadedCertificate> _loaded = [];
@@ -22,7 +23,7 @@ internal sealed class FileChangeFinder(RevisionStore store)
             return new FileChanges();
         lock (_lock)
         {
-            var files = _originals.Compare(overlay.Id).Select(file => Merge(file, overlay, deployment)).ToDictionary(file => file.Path);
+            var files = _merger.Merge(_originals.Compare(overlay.Id), overlay.Id, deployment).ToDictionary(file => file.Path);
             var changes = new FileChanges { All = [.. files.Values] };
             foreach (var unused in _loaded.Keys.Except(files.Keys).ToList())
                 _loaded.Remove(unused);
@@ -99,27 +100,6 @@ internal sealed class FileChangeFinder(RevisionStore store)
         catch (Exception e) when (RevisionException.IsExpected(e))
         {
             return e is UnauthorizedAccessException;
-        }
-    }
-
-    /// <summary>Finds a password file or admitting list stale or in conflict, or else sets <see cref="OriginalFile.Merged"/>.</summary>
-    private OriginalFile Merge(OriginalFile file, ConfigOverlay running, Deployment? deployment)
-    {
-        var isOffered = file.IsChanged || (file.State == OriginalState.Stale && deployment is not null);
-        if (!isOffered || !file.Kind.GrantsAccess())
-            return file;
-        try
-        {
-            var cluster = store.ReadBundle(running.Id)!.ListFiles()[file.Path];
-            var merge = new EntryMerge(file, cluster, store.Versions.FindEarlier(file), store.Versions.Logs.Of(file.Path), deployment);
-            var head = store.History.Head.Number;
-            if (merge.IsStale)
-                return file with { State = OriginalState.Stale, Seen = file.Digest, SeenAt = head, Undone = merge.Differences };
-            return merge.IsConflict ? file with { Conflict = merge, Undone = merge.Conflicts } : merge.Apply(MergeConsent.None);
-        }
-        catch (Exception e) when (RevisionException.IsExpected(e))
-        {
-            return file;
         }
     }
 

@@ -47,7 +47,7 @@ internal sealed class FileChanges
     /// <summary>Null if there are no conflicts.</summary>
     public string? ConflictMessage => Conflicts.Count == 0
         ? null
-        : $"Not published, because the change did not begin from the cluster's version: {Describe(Conflicts)}. "
+        : $"Not published, because the change did not begin from the cluster's version: {DescribeUnapplied(Conflicts)}. "
             + "Run haactors config fetch FILE and repeat the change, or replace the cluster's version with haactors config publish FILE.";
 
     /// <summary>The reasons for which a reload fails.</summary>
@@ -59,6 +59,10 @@ internal sealed class FileChanges
     public static string Describe(IEnumerable<OriginalFile> files) => NameList.Format(
         files.OrderByDescending(file => file.Kind).Select(file => file.Undone.Length > 0 ? $"{file.Path} ({file.Undone})" : file.Path),
         MaxListed);
+
+    /// <summary>Lists the files with what holds because they were not applied, or not whole.</summary>
+    public static string DescribeUnapplied(IEnumerable<OriginalFile> files) =>
+        Describe(files.Select(file => file.Kind.GrantsAccess() ? file with { Undone = file.LeftOut } : file));
 
     /// <summary>Describes what this node's files undo when they replace the cluster's. Null if they undo nothing.</summary>
     /// <param name="current">The cluster's files, by path.</param>
@@ -72,8 +76,8 @@ internal sealed class FileChanges
 
     /// <summary>Null unless a merged file still differs from the cluster's version.</summary>
     public static string? DescribeLeftOut(IEnumerable<OriginalFile> files) =>
-        files.Where(file => file.LeftOut.Length > 0).Select(file => file with { Undone = file.LeftOut }).ToList() is [_, ..] merged
-            ? $"note: merged with the cluster's later version, which the whole file would undo: {Describe(merged)}. {StaleAdvice}"
+        files.Where(file => file.LeftOut.Length > 0).ToList() is [_, ..] merged
+            ? $"note: merged with the cluster's later version: {DescribeUnapplied(merged)}. {StaleAdvice}"
             : null;
 
     /// <summary>Sets <see cref="OriginalFile.Undone"/> for a block list or map. It can be large, so only commands call this.</summary>
@@ -84,7 +88,24 @@ internal sealed class FileChanges
         var (local, cluster) = (new EntryFile(file.Kind, file.Read()), new EntryFile(file.Kind, current));
         var earlier = new EntryFile(file.Kind, versions.FindEarlier(file) ?? []);
         var undone = local.Keys.Union(cluster.Keys).Where(key => local.Has(key) != cluster.Has(key) && local.Has(key) == earlier.Has(key));
-        return file with { Undone = EntryFile.Describe(file.Kind, undone, local, cluster) };
+        return file with { Undone = new EntryReport(local, cluster).DescribeUndone(undone) };
+    }
+
+    /// <summary>Sets <see cref="OriginalFile.LeftOut"/> for a stale file that admits clients. Only commands call this.</summary>
+    public static OriginalFile AddLeftOutEntries(OriginalFile file, FileVersions versions)
+    {
+        try
+        {
+            if (!file.Kind.GrantsAccess() || versions.FindLatest(file.Path) is not { } current)
+                return file;
+            var (local, cluster) = (new EntryFile(file.Kind, file.Read()), new EntryFile(file.Kind, current));
+            var log = versions.Logs.Of(file.Path);
+            return file with { LeftOut = new EntryReport(local, cluster).DescribeLeftOut(local.ListDifferences(cluster), log) };
+        }
+        catch (Exception e) when (RevisionException.IsExpected(e))
+        {
+            return file;
+        }
     }
 
     /// <summary>The reasons for which a deployment of the bundle would leave out a file of this node.</summary>

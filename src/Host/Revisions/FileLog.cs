@@ -7,7 +7,15 @@ namespace HaActors.Host.Revisions;
 /// <summary>What has changed an entry of a file. Property names are JSON keys on disk and on the wire.</summary>
 /// <param name="Deployed">The digest of the node's file that <c>config apply</c> has read. Null for any other command.</param>
 /// <param name="IsRolledBack">True if <paramref name="Revision"/> is a rollback that has undone that command.</param>
-internal sealed record ChangeCause(int Revision, string? Deployed, bool IsRolledBack);
+internal sealed record ChangeCause(int Revision, string? Deployed, bool IsRolledBack)
+{
+    /// <summary>After a rollback, the revision of the original command. Release 0.8 drops it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? MadeIn { get; init; }
+
+    /// <summary>Whether this is the rollback of a command that was in effect at the given revision.</summary>
+    public bool HasUndone(int revision) => IsRolledBack && revision >= (MadeIn ?? (Revision - 1)) && revision < Revision;
+}
 
 /// <param name="Entries">Short digests.</param>
 internal sealed record LoggedChange(ChangeCause Cause, ImmutableArray<string> Entries);
@@ -57,7 +65,7 @@ internal sealed record FileLog(bool IsComplete, ImmutableArray<LoggedChange> Cha
 
         // A second rollback puts the first command into effect again.
         ChangeCause CauseOf(string entry) => cause.IsRolledBack && Find(entry) is { } undone
-            ? new ChangeCause(cause.Revision, undone.Deployed, !undone.IsRolledBack)
+            ? new ChangeCause(cause.Revision, undone.Deployed, !undone.IsRolledBack) { MadeIn = undone.MadeIn ?? undone.Revision }
             : cause;
     }
 

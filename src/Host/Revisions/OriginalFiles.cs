@@ -39,14 +39,14 @@ internal sealed record OriginalFile(string Path, OriginalState State, string Dig
     /// <summary>The revision at which this machine got or last fetched the <see cref="Seen"/> content. 0 if unknown.</summary>
     public int SeenAt { get; init; }
 
-    /// <summary>The changes of other nodes that the file undoes. See <see cref="EntryFile.Describe"/>.</summary>
+    /// <summary>The changes of other nodes that the file undoes. See <see cref="EntryReport.DescribeUndone"/>.</summary>
     public string Undone { get; init; } = "";
 
-    /// <summary>The same for the differences that <see cref="Merged"/> does not apply.</summary>
+    /// <summary>The differences that are not applied. See <see cref="EntryReport.DescribeLeftOut"/>.</summary>
     public string LeftOut { get; init; } = "";
 
     /// <summary>The merge that waits for consent, or null.</summary>
-    public EntryMerge? Conflict { get; init; }
+    public MergeConflict? Conflict { get; init; }
 
     /// <summary>The key of a stale certificate, otherwise null.</summary>
     public string? KeyFile { get; init; }
@@ -56,7 +56,8 @@ internal sealed record OriginalFile(string Path, OriginalState State, string Dig
 
     public bool IsChanged => State is OriginalState.Changed or OriginalState.Diverged;
 
-    public OriginalFile With(MergeConsent consent) => Conflict?.Apply(consent) ?? this;
+    public OriginalFile With(MergeConsent consent) =>
+        (consent == MergeConsent.Explicit ? Conflict?.IfExplicit : Conflict?.IfSameOnAllNodes) ?? this;
 
     /// <summary>Returns null for a removed file.</summary>
     public byte[]? ReadForCluster() => State == OriginalState.Removed ? null : Merged ?? Read();

@@ -58,7 +58,8 @@ internal sealed class FilePublisher(
         var unused = changes.Stale.ExceptBy(pending, file => file.Path).ToList();
         if (unused.Count == 0)
             return result;
-        var stale = $"note: not in use, because the cluster has a later version: {FileChanges.NamesOf(unused)}. {FileChanges.StaleAdvice}";
+        var described = FileChanges.DescribeUnapplied(unused.Select(file => FileChanges.AddLeftOutEntries(file, Store.Versions)));
+        var stale = $"note: not in use, because the cluster has a later version: {described}. {FileChanges.StaleAdvice}";
         return result with { Warning = $"{result.Warning}\n{stale}".TrimStart() };
     }
 

@@ -20,7 +20,7 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
     public async Task<FileChanges> FindChangesAsync(ConfigResult running, Deployment? deployment = null)
     {
         var changes = running.Overlay is null ? new FileChanges() : follower.Store.FindChangedFiles(running, deployment);
-        if (changes.Conflicts.Count is > 0 and <= MaxFiles && await ResolveAsync(changes.Conflicts, deployment) is { } resolved)
+        if (changes.Conflicts.Count is > 0 and <= MaxFiles && await ResolveAsync(changes.Conflicts) is { } resolved)
         {
             changes.Edited.AddRange(resolved);
             changes.Conflicts.Clear();
@@ -38,7 +38,7 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
             .ToDictionary(file => file.Path, file => file is { State: OriginalState.InSync or OriginalState.Changed, Conflict: null });
     }
 
-    private async Task<List<OriginalFile>?> ResolveAsync(List<OriginalFile> files, Deployment? deployment)
+    private async Task<List<OriginalFile>?> ResolveAsync(List<OriginalFile> files)
     {
         var settings = reloader.Current.Services;
         var digests = files.DistinctBy(file => file.Path).ToDictionary(file => file.Path, file => file.Digest);
@@ -48,15 +48,12 @@ internal sealed class OriginalComparison(Reloader reloader, RevisionFollower fol
         var responses = await Task.WhenAll(peers.Select(async peer => (await network.SendAsync(peer, request)).SameFiles ?? []));
         var roster = await node.GetRosterAsync(settings);
         var areAllAsked = responses.Length > 0 && roster.Stopped.Count == 0 && !roster.Expected.Except(members).Any();
-        if (!files.TrueForAll(file => IsBasedOnCluster(file.Path) || (IsOnAllNodes(file.Path) && !NeedsOperator(file))))
+        if (!files.TrueForAll(file => IsBasedOnCluster(file.Path) || (IsOnAllNodes(file.Path) && file.Conflict?.NeedsOperator != true)))
             return null;
         return files.ConvertAll(file => file.With(IsBasedOnCluster(file.Path) ? MergeConsent.Explicit : MergeConsent.SameOnAllNodes));
 
         bool IsBasedOnCluster(string path) => responses.Any(same => same.GetValueOrDefault(path));
 
         bool IsOnAllNodes(string path) => areAllAsked && responses.All(same => same.ContainsKey(path));
-
-        // Adding a revoked entry again makes a file equal to the outdated ones. The deployment must not succeed without that entry.
-        bool NeedsOperator(OriginalFile file) => deployment is not null && file is { IsChanged: true, Conflict.RestoresRevoked: true };
     }
 }

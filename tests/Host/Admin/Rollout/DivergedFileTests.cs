@@ -141,7 +141,7 @@ public sealed partial class DivergedFileTests : IDisposable
         var result = await DeployAsync(H3, users, isExport);
 
         Assert.Equal((true, after), (result.Ok, InEffect));
-        Assert.Equal(users.Contains("bob"), $"{result.Text}{result.Warning}".Contains("restores bob"));
+        Assert.Equal(users.Contains("bob"), $"{result.Text}{result.Warning}".Contains("not admitted: bob"));
     }
 
     [Theory]

@@ -151,7 +151,7 @@ public sealed class SharedPasswordTests : IAsyncLifetime, IDisposable
 
         var result = await _cluster.ApplyAsync(3, Line, _cluster.Options with { AllowsRemoval = true }, via: 2);
 
-        Assert.Contains("restores bob", result.Warning);
+        Assert.Contains("not admitted: bob", result.Warning);
         Assert.Equal("alice carol", Users);
     }
 
