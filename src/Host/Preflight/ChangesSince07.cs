@@ -11,8 +11,8 @@ internal sealed class ChangesSince07(ConfigResult read) : ReleaseChanges("0.7", 
     protected override Change[] ListChanges() =>
     [
         new(
-            SharedFiles,
-            "if this file admits clients, check it with haactors edit FILE; it is now merged, and config publish FILE replaces it whole"),
+            AdmittingFiles,
+            "this file admits clients, so check it with haactors edit FILE; it is now merged, and config publish FILE replaces it whole"),
         new(
             Backends(ReplacesBlockedWriter),
             "a Galera writer that a backup blocks is replaced; dump with --single-transaction, or set check.on-blocked-writer = keep"),

@@ -1,4 +1,5 @@
 using HaActors.Config;
+using HaActors.Host.Revisions;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
 using HaActors.Net.Model.Vips;
@@ -20,6 +21,8 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
     protected NodeConfiguration Services => read.Settings!.Services;
 
     protected IEnumerable<string> SharedFiles => read.Overlay?.Files.Select(file => file.Original) ?? [];
+
+    protected IEnumerable<string> AdmittingFiles => FileKinds.ListAdmitting(read);
 
     private string Previous => previous;
 

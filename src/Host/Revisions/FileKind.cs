@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using HaActors.Config;
+using HaActors.Config.Syntax;
 
 namespace HaActors.Host.Revisions;
 
@@ -35,10 +36,26 @@ internal static partial class FileKinds
     {
         if (bundle.References.Count == 0)
             return [];
-        var values = WrittenValue.FromTree(bundle.ToOverlay("", _ => "").Written).ToList();
+        return Of(bundle.ToOverlay("", _ => "").Written, key => bundle.References.GetValueOrDefault(key)?.Names ?? []);
+    }
+
+    /// <summary>Returns the original paths of a configuration's shared files that admit clients.</summary>
+    public static IEnumerable<string> ListAdmitting(ConfigResult read)
+    {
+        if (read.Overlay is not { } overlay)
+            return [];
+        var names = read.Files.Join(overlay.Files, file => file.File, copy => copy.Copy, (file, copy) => (file.Key, copy))
+            .ToLookup(each => each.Key, each => KeyValuePair.Create(each.copy.Copy, each.copy.Original));
+        return Of(overlay.Effective, key => names[key]).Where(file => file.Value.GrantsAccess()).Select(file => file.Key);
+    }
+
+    /// <param name="namesOf">Returns the file names in the value of a key, each with its original path.</param>
+    private static Dictionary<string, FileKind> Of(ConfigObject root, Func<string, IEnumerable<KeyValuePair<string, string>>> namesOf)
+    {
+        var values = WrittenValue.FromTree(root).ToList();
         var admitting = AdmittingRules.FindLists(values).ToLookup(list => (list.Key, list.Name), list => list.Kind);
         var uses = from value in values
-                   from name in bundle.References.GetValueOrDefault(value.Path)?.Names ?? []
+                   from name in namesOf(value.Path)
                    from kind in admitting[(value.Path, name.Key)].Append(Classify(value, name.Key))
                    group kind by name.Value;
         return uses.ToDictionary(file => file.Key, file => file.Max());
