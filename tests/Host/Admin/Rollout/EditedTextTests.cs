@@ -89,6 +89,20 @@ public sealed class EditedTextTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task Export_without_its_first_line_restores_a_value_that_an_edit_has_replaced()
+    {
+        Environment.SetEnvironmentVariable(Variable, "5");
+        await EditAsync(text => text + $"{Weight} = ${{{Variable}}}\n");
+        Environment.SetEnvironmentVariable(Variable, "6");
+        await EditAsync(text => text);
+        Environment.SetEnvironmentVariable(Variable, "5");
+
+        await H1.Coordinator.ApplyAsync(() => ConfigLoader.FromText("next", H1.Coordinator.Export().Split('\n', 2)[1]), _cluster.Options);
+
+        Assert.Equal([5, 5], _cluster.Weights);
+    }
+
     private async Task EditAsync(Func<string, string> edit)
     {
         var draft = _cluster.Files.Write(EditDraft.CreateName(), edit(H1.Coordinator.Export()));
