@@ -12,6 +12,9 @@ internal sealed class AppliedFiles(FileVersions versions, Dictionary<string, byt
     /// <summary>The files that are taken from this node, and differ from the cluster's.</summary>
     public List<OriginalFile> Taken { get; } = [];
 
+    /// <summary>See <see cref="PublishedFiles.Describe"/>.</summary>
+    public List<string> Published { get; } = [];
+
     /// <summary>Null unless a file needs the operator's consent.</summary>
     public StaleFile? Refusal => _refused.Count == 0
         ? null
@@ -38,9 +41,20 @@ internal sealed class AppliedFiles(FileVersions versions, Dictionary<string, byt
         _refused.AddRange(conflicts.Where(file => file.Kind.GrantsAccess()));
         foreach (var file in changes.Stale.Where(file => named.ContainsKey(file.Path)))
             ChooseStale(file);
-        foreach (var (path, kind) in FileKinds.Of(bundle).Where(file => file.Value.GrantsAccess() && !current.ContainsKey(file.Key)))
+        TakePublished(bundle, changes);
+        var newlyNamed = FileKinds.Of(bundle).Where(file => file.Value.GrantsAccess() && !current.ContainsKey(file.Key));
+        foreach (var (path, kind) in newlyNamed.Where(file => !deployment.Publishes(file.Key)))
             RefuseRevoked(path, kind, named[path]);
         return bundle.WithFiles(_contents);
+    }
+
+    private void TakePublished(ConfigBundle bundle, FileChanges changes)
+    {
+        var files = PublishedFiles.Read(bundle, deployment, changes);
+        var copies = bundle.FileSets.Values.SelectMany(set => set).ToLookup(file => file.Path, file => file.Content);
+        foreach (var file in files.Where(file => copies[file.Path].Any(copy => !copy.AsSpan().SequenceEqual(file.Merged))))
+            Take(file);
+        Published.AddRange(PublishedFiles.Describe(files, changes, versions));
     }
 
     private void ChooseStale(OriginalFile file)

@@ -25,6 +25,20 @@ internal sealed class EntryReport(EntryFile local, EntryFile cluster)
         _ => "the cluster's password still valid:",
     });
 
+    /// <summary>All differences, for example "restores revoked bob; drops carol; adds dave".</summary>
+    public string DescribeReplacement(FileLog log)
+    {
+        // Long lists are cut, so those entries come first that were last changed outside a deployment.
+        var keys = local.ListDifferences(cluster).OrderByDescending(key => log.Find(key) is { Deployed: null });
+        return Format(keys, key => local.Find(key) switch
+        {
+            null => "drops",
+            _ when !cluster.Has(key) => log.Find(key) is null ? "adds" : "restores revoked",
+            var line when log.Find(line.Entry) is null => "changes",
+            _ => local.Kind == FileKind.Passwords ? "restores a revoked password of" : "restores an earlier value of",
+        });
+    }
+
     private string Format(IEnumerable<string> keys, Func<string, string> labelOf) =>
         string.Join("; ", keys.GroupBy(labelOf).Select(same => $"{same.Key} {FormatKeys([.. same])}"));
 

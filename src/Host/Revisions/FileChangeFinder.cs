@@ -37,7 +37,10 @@ internal sealed class FileChangeFinder(RevisionStore store)
             var inUse = running.Files.Select(file => file.File).ToHashSet();
             var copies = overlay.Files.ToLookup(file => file.Original, file => file.Copy);
             var local = inUse.Select(file => Path.GetFullPath(file)).Where(path => !copies[path].Any(inUse.Contains));
-            foreach (var file in files.Values.ExceptBy(certificates.SelectMany(PathsOf).Concat(local), file => file.Path))
+            var others = files.Values.ExceptBy(certificates.SelectMany(PathsOf), file => file.Path).ToList();
+            changes.Whole.AddRange(others.Where(file => deployment?.Publishes(file.Path) == true && copies.Contains(file.Path))
+                .ExceptBy(services.RevocationFiles.Select(copy => copy.Original), file => file.Path));
+            foreach (var file in others.Except(changes.Whole).ExceptBy(local, file => file.Path))
             {
                 var lists = services.RevocationFiles.Where(copy => copy.Original == file.Path && file.State != OriginalState.InSync);
                 if (lists.Any(copy => RevocationFiles.HasRenewal(copy, DateTime.UtcNow)))

@@ -24,6 +24,9 @@ internal sealed class FileChanges
     /// <summary>The files whose change began from another version than the cluster's, and must not undo that one.</summary>
     public List<OriginalFile> Conflicts { get; } = [];
 
+    /// <summary>The files that <c>--publish</c> takes whatever their state. They are in none of the four lists above.</summary>
+    public List<OriginalFile> Whole { get; } = [];
+
     /// <summary>A sentence for each invalid changed certificate and each file that has become unreadable, by path.</summary>
     public Dictionary<string, string> Refusals { get; } = [];
 

@@ -32,7 +32,8 @@ internal sealed class FileMerger(RevisionStore store)
     }
 
     private static bool IsOffered(OriginalFile file, Deployment? deployment) =>
-        file.Kind.GrantsAccess() && (file.IsChanged || (file.State == OriginalState.Stale && deployment is not null));
+        file.Kind.GrantsAccess() && deployment?.Publishes(file.Path) != true
+        && (file.IsChanged || (file.State == OriginalState.Stale && deployment is not null));
 
     private MergeInput ReadInput(Request request)
     {

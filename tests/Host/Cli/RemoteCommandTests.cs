@@ -33,6 +33,7 @@ public sealed class RemoteCommandTests : CommandTest
     [InlineData("config apply a.conf --comment --dry-run")]
     [InlineData("config apply a.conf --comment --watch=no")]
     [InlineData("config apply --content=a=b:c")]
+    [InlineData("config apply --publish a --publish=b a.conf --publish=")]
     [InlineData("cache purge /h")]
     [InlineData("server drain [::1]")]
     public void Line_sends_what_pbm_sends(string text)

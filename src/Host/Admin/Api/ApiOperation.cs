@@ -33,7 +33,8 @@ internal sealed record ApiOperation(PbmCommand Command)
         {
             var argument = Parameters.FirstOrDefault(known => known.Name == values.Key) ?? throw BadRequest(
                 $"{values.Key}: unknown parameter; known: {string.Join(", ", Parameters.Select(p => p.Name).DefaultIfEmpty("none"))}");
-            switches.Add((argument.Switches[0], ParseArgumentValue(argument, [.. values])));
+            foreach (var each in argument.IsRepeatable ? values.Chunk(1) : [[.. values]])
+                switches.Add((argument.Switches[0], ParseArgumentValue(argument, each)));
         }
 
         return Parameters.FirstOrDefault(known => known.IsRequired && given.All(each => each.Name != known.Name)) is { } missing
@@ -53,7 +54,7 @@ internal sealed record ApiOperation(PbmCommand Command)
         _ => throw BadRequest($"{argument.Name}: must be given only once"),
     };
 
-    private static async Task<List<(string, string)>> ReadBodyAsync(HttpRequest request)
+    private async Task<List<(string, string)>> ReadBodyAsync(HttpRequest request)
     {
         using var body = new MemoryStream();
         await request.Body.CopyToAsync(body, request.HttpContext.RequestAborted);
@@ -63,7 +64,7 @@ internal sealed record ApiOperation(PbmCommand Command)
         {
             body.Position = 0;
             using var json = await JsonDocument.ParseAsync(body);
-            return [.. json.RootElement.EnumerateObject().Select(member => (member.Name, TextOf(member)))];
+            return [.. json.RootElement.EnumerateObject().SelectMany(ListValues, (member, value) => (member.Name, value))];
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
@@ -71,11 +72,16 @@ internal sealed record ApiOperation(PbmCommand Command)
         }
     }
 
-    private static string TextOf(JsonProperty member) => member.Value.ValueKind switch
+    private IEnumerable<string> ListValues(JsonProperty member) =>
+        member.Value.ValueKind == JsonValueKind.Array && Parameters.Any(known => known.Name == member.Name && known.IsRepeatable)
+            ? member.Value.EnumerateArray().Select(item => TextOf(member.Name, item))
+            : [TextOf(member.Name, member.Value)];
+
+    private static string TextOf(string name, JsonElement value) => value.ValueKind switch
     {
-        JsonValueKind.String => member.Value.GetString()!,
-        JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => member.Value.GetRawText(),
-        _ => throw BadRequest($"{member.Name}: must be a string, a number or a boolean"),
+        JsonValueKind.String => value.GetString()!,
+        JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => value.GetRawText(),
+        _ => throw BadRequest($"{name}: must be a string, a number or a boolean"),
     };
 
     private static ApiException BadRequest(string detail) => new(StatusCodes.Status400BadRequest, detail);

@@ -1,5 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 
@@ -9,7 +10,12 @@ namespace HaActors.Host.Admin.Api;
 /// <param name="Changed">False if the requested state was already in effect.</param>
 /// <param name="Progress">The lines that pbm prints before the result.</param>
 /// <param name="Unreached">The nodes that may be serving clients and have not confirmed the change.</param>
-internal sealed record ChangeResponse(bool Changed, string Message, string[] Progress, string[] Unreached);
+internal sealed record ChangeResponse(bool Changed, string Message, string[] Progress, string[] Unreached)
+{
+    /// <inheritdoc cref="Commands.CommandResult.Differs"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Differs { get; init; }
+}
 
 /// <summary>An error in the format of RFC 9457.</summary>
 internal sealed record ProblemResponse(string Type, string Title, int Status, string Detail, string[] Progress)

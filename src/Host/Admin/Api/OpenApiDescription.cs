@@ -126,6 +126,8 @@ internal sealed class OpenApiDescription
 
     private static JsonNode SchemaOf(Argument argument)
     {
+        if (argument.IsRepeatable)
+            return ToJson(new { type = "array", items = new { type = "string" }, description = argument.Description });
         var isFlag = argument.IsFlag;
         var description = isFlag ? argument.Description.Replace("yes:", "true:").Replace("no:", "false:") : argument.Description;
         var schema = ToJson(new { type = isFlag ? "boolean" : "string", description });

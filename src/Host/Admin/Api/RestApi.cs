@@ -121,7 +121,10 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         // repeat a call.
         if (result.Changed != false)
             EnsureSuccess(result, [.. progress]);
-        await context.Response.SendAsync(new ChangeResponse(result.Changed ?? true, result.Text, [.. progress], [.. result.Unreached]));
+        await context.Response.SendAsync(new ChangeResponse(result.Changed ?? true, result.Text, [.. progress], [.. result.Unreached])
+        {
+            Differs = result.Differs,
+        });
 
         void Report(string line)
         {

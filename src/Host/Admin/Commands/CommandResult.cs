@@ -8,13 +8,16 @@ namespace HaActors.Host.Admin.Commands;
 /// <param name="Ok">False if the command was rejected or failed; <paramref name="Text"/> then has the reason.</param>
 public sealed record CommandResult(bool Ok, string Text)
 {
-    internal static readonly CommandResult NoChange = new(true, "Nothing was changed.") { Changed = false };
+    internal static readonly CommandResult NoChange = new(true, "Nothing was changed.") { Changed = false, Differs = false };
 
     /// <summary>
     /// False if there was nothing to do, which some commands report as a failure. Null if the command does not report this, in which case
     /// success is taken to mean that something changed.
     /// </summary>
     public bool? Changed { get; init; }
+
+    /// <summary>Whether a configuration differed from the active one, also in a dry run. Null for other commands.</summary>
+    public bool? Differs { get; init; }
 
     /// <summary>True for a failure that may not recur, because the node was busy or rejoining its cluster.</summary>
     public bool IsTransient { get; init; }

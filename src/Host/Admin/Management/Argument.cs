@@ -15,6 +15,9 @@ internal sealed record Argument(string Name, string Description, params string[]
 
     public bool IsRequired { get; init; }
 
+    /// <summary>True if the switch may be given several times. See <see cref="Invocation.Repeated"/>.</summary>
+    public bool IsRepeatable { get; init; }
+
     /// <summary>True if pbm accepts this optional argument by position, without its switch, like a required argument.</summary>
     public bool IsPositional { get; init; }
 
@@ -40,7 +43,7 @@ internal sealed record Argument(string Name, string Description, params string[]
         "content" or "comment" or "reason" => "TEXT",
         "since" => "TIME",
         "about" => "NAME",
-        "into" => "PATH",
+        "into" or "publish" => "PATH",
         _ => Values.Length > 1 ? string.Join('|', Values) : Name.ToUpperInvariant(),
     };
 
@@ -55,5 +58,5 @@ internal sealed record Argument(string Name, string Description, params string[]
     public static Argument Optional(string name, string description, params string[] values) =>
         new(name, description, $"-{name}") { Values = values };
 
-    public ArgumentHelp ToHelp() => new(Name, Description, Switches, IsRequired, Multiple: false, Values) { Positional = IsPositional };
+    public ArgumentHelp ToHelp() => new(Name, Description, Switches, IsRequired, IsRepeatable, Values) { Positional = IsPositional };
 }

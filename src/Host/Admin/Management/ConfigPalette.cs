@@ -14,6 +14,8 @@ internal static class ConfigPalette
     private static readonly Argument File =
         WithShortSwitch("file", "The configuration, as a file on this node.") with { IsPositional = true };
     private static readonly Argument Content = Optional("content", "The configuration as text without includes, instead of a file.");
+    private static readonly Argument Publish =
+        Optional("publish", "Take this file or folder whole from this node. Can be repeated.") with { IsRepeatable = true };
     private static readonly Argument DryRun = Optional("dry-run", "yes: only validate and show the differences.", "no", "yes");
     private static readonly Argument Watch = Optional("watch", "no: keep the change even if a service goes down.", "yes", "no");
     private static readonly Argument IfRevision = Optional("if-revision", "Fail unless the cluster has this revision.");
@@ -60,8 +62,9 @@ internal static class ConfigPalette
             NeedsAuthentication = true,
         },
         new("config", "diff", PbmLevel.Admin, "Validates a configuration on all nodes, and shows the differences and the address moves.",
-            [File, Content],
-            run => CreateCoordinator(run).ApplyAsync(() => LoadConfigText(run), ReadOptions(run) with { IsDryRun = true }))
+            [File, Content, Publish],
+            run => CreateCoordinator(run).ApplyAsync(
+                () => LoadConfigText(run), ReadOptions(run) with { IsDryRun = true, Published = ReadPublished(run) }))
         {
             NeedsAuthentication = true,
         },
@@ -69,6 +72,7 @@ internal static class ConfigPalette
             [
                 File,
                 Content,
+                Publish,
                 DryRun,
                 Watch,
                 IfRevision,
@@ -78,7 +82,12 @@ internal static class ConfigPalette
             ],
             run => CreateCoordinator(run).ApplyAsync(
                 () => LoadConfigText(run),
-                ReadChangeOptions(run) with { AllowsRemoval = IsYes(run, AllowRemoval.Name), Comment = CommentOf(run) }))
+                ReadChangeOptions(run) with
+                {
+                    AllowsRemoval = IsYes(run, AllowRemoval.Name),
+                    Comment = CommentOf(run),
+                    Published = ReadPublished(run),
+                }))
         {
             ReplacesSettings = true,
             NeedsAuthentication = true,
@@ -172,8 +181,12 @@ internal static class ConfigPalette
         ? CreateCoordinator(run).Copies.FetchAsync(PathOf(run, NamedFile), run.Progress)
         : CreateCoordinator(run).Copies.FetchIntoAsync(PathOf(run, NamedFile), PathOf(run, Into), run.Progress);
 
-    private static string PathOf(Invocation run, Argument file) => run[file.Name].Length > 0
-        ? Path.GetFullPath(Path.Combine(run.Node.Origin.WorkingDirectory, run[file.Name]))
+    private static string[] ReadPublished(Invocation run) => [.. run.Repeated[Publish.Name].Select(path => PathOf(run, Publish, path))];
+
+    private static string PathOf(Invocation run, Argument file) => PathOf(run, file, run[file.Name]);
+
+    private static string PathOf(Invocation run, Argument file, string value) => value.Length > 0
+        ? Path.GetFullPath(Path.Combine(run.Node.Origin.WorkingDirectory, value))
         : throw new RevisionException($"-{file.Name}: must be given");
 
     private static RolloutCoordinator CreateCoordinator(Invocation run) =>

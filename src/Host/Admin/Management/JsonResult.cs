@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using HaActors.Host.Admin.Commands;
 
 namespace HaActors.Host.Admin.Management;
@@ -8,6 +9,10 @@ namespace HaActors.Host.Admin.Management;
 /// </summary>
 internal sealed record JsonResult(bool Ok, string Message, IReadOnlyList<string> Unreached)
 {
+    /// <inheritdoc cref="CommandResult.Differs"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Differs { get; init; }
+
     /// <summary>Adds the <c>-o</c> switch to a command that does not have it yet.</summary>
     public static PbmCommand AddTo(PbmCommand command) => command.Arguments.Any(argument => argument.Switches.Contains("-o"))
         ? command
@@ -24,7 +29,8 @@ internal sealed record JsonResult(bool Ok, string Message, IReadOnlyList<string>
         // waits for the first response.
         var result = await command.InvokeAsync(run with { Progress = _ => run.Progress("") });
         // Send the JSON as a progress line, so that pbm writes it to standard output even if the command failed.
-        run.Progress(Rows.FormatRow(new JsonResult(result.Ok, result.Text, result.Unreached), RowFormat.Json));
+        var json = new JsonResult(result.Ok, result.Text, result.Unreached) { Differs = result.Differs };
+        run.Progress(Rows.FormatRow(json, RowFormat.Json));
         return result.Ok ? result with { Text = "" } : result;
     }
 }

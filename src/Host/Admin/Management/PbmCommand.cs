@@ -59,7 +59,10 @@ internal sealed record PbmCommand(
         var isWide = values.GetValueOrDefault(Argument.Output.Name) == "wide";
         if (isWide)
             values[Argument.Output.Name] = "table";
-        var result = await InvokeAsync(new Invocation(node, values, progress, disconnected));
+        var repeated = Arguments.Where(argument => argument.IsRepeatable).ToDictionary(
+            argument => argument.Name,
+            argument => switches.Where(given => argument.Switches.Contains(given.Switch)).Select(given => given.Value).ToArray());
+        var result = await InvokeAsync(new Invocation(node, values, progress, disconnected) { Repeated = repeated });
 
         // Without the cells, pbm prints the text, which has all columns.
         return isWide ? result with { Table = null } : result;
@@ -122,6 +125,9 @@ internal sealed record CommandOrigin(string Issuer, bool IsAuthenticated = false
 internal sealed record Invocation(
     ManagedNode Node, IReadOnlyDictionary<string, string> Values, Action<string> Progress, CancellationToken Disconnected)
 {
+    /// <summary>All values of each repeatable argument, including empty ones.</summary>
+    public Dictionary<string, string[]> Repeated { get; init; } = [];
+
     /// <summary>A console that attributes changes to the client that sent the command.</summary>
     public NodeConsole Console => Node.Console.WithIssuer(Node.Origin.Issuer);
 

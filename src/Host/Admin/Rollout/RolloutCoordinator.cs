@@ -85,7 +85,7 @@ internal sealed class RolloutCoordinator(
         var comparison = await agent.CatchUpAsync();
         var history = Store.History;
         if (history.Forks.IsEmpty && !comparison.FindRivals(history).Any())
-            return new CommandResult(true, $"There is no conflict. {Unchanged}") { Changed = false };
+            return CommandResult.NoChange with { Text = $"There is no conflict. {Unchanged}" };
 
         var sides = history.Forks.Select(fork => fork.Head).Prepend(history.Head).Where(side => side.Number > 0).ToList();
         var kept = (keep == Current ? history.Head : sides.Find(side => side.Id == keep))
@@ -124,7 +124,7 @@ internal sealed class RolloutCoordinator(
 
             return absent.Count > 0
                 ? new CommandResult(false, $"{outcome} Not reachable: {string.Join(", ", absent)}.") { Unreached = [.. absent] }
-                : new CommandResult(true, outcome) { Changed = differs && !options.IsDryRun };
+                : new CommandResult(true, outcome) { Changed = differs && !options.IsDryRun, Differs = differs };
         }
         catch (RevisionException e)
         {
@@ -151,8 +151,8 @@ internal sealed class RolloutCoordinator(
         if (export is not null)
             text = TextVariables.Choose(text, export, Store, options.Progress);
         var origin = export?.OriginOf(reloader.Current.Services.Node.Name, text.FullPath);
-        var isEdit = EditDraft.Matches(text.FullPath, options.Comment);
-        var deployment = new Deployment(export?.Number);
+        var isEdit = options.Published.Count == 0 && EditDraft.Matches(text.FullPath, options.Comment);
+        var deployment = new Deployment(export?.Number) { Published = options.Published };
         var changes = await agent.Originals.FindChangesAsync(reloader.Loaded, isEdit ? null : deployment);
         var current = ReadHead()?.ListFiles() ?? [];
         if (isEdit)
@@ -189,7 +189,15 @@ internal sealed class RolloutCoordinator(
             Supplied = WithOwnDigests(origin is null ? built.ListDigests() : FindNewFiles(bundle), files.Taken),
             Taken = files.Taken,
             UndoneFiles = DescribeUndone(files.Taken),
+            Published = files.Published,
         });
+        // JSON has no progress lines, and the REST API has no warnings.
+        if (files.Published.Count > 0 && (result.Ok || result.Changed == true))
+        {
+            var published = FormatList(options.IsDryRun ? "Would publish" : "Published", files.Published);
+            result = result with { Text = $"{published}\n{result.Text}" };
+        }
+
         return result.Ok ? AddWarnings(result, files.Warning) : result;
     }
 
@@ -258,7 +266,8 @@ internal sealed class RolloutCoordinator(
     /// <summary>Validates the text with this node's changed files, and returns it with the cluster's versions.</summary>
     private ConfigBundle BuildExportedBundle(ConfigText text, FileChanges changes, Dictionary<string, byte[]> current)
     {
-        var bundle = BuildBundle(text, KeptFiles.Of(Store, changes.Publishable));
+        var whole = changes.Whole.Where(file => file.State != OriginalState.InSync);
+        var bundle = BuildBundle(text, KeptFiles.Of(Store, changes.Publishable.Concat(whole)));
 
         // A new key may name a file that the cluster has already.
         var reread = bundle.FileSets.Values.SelectMany(set => set)
@@ -348,7 +357,7 @@ internal sealed class RolloutCoordinator(
             IsPublication = options.IsPublication,
         });
         if (!differs && bundle == head.Bundle && change.Resolves is [])
-            return new CommandResult(true, $"Cluster revision {head.Number} is identical. {Unchanged}") { Changed = false };
+            return CommandResult.NoChange with { Text = $"Cluster revision {head.Number} is identical. {Unchanged}" };
 
         var (read, errors) = reloader.Validate(agent.Follower.SourceOf(bundle));
         RevisionException.ThrowIfAny(errors);
@@ -363,7 +372,7 @@ internal sealed class RolloutCoordinator(
             options.Progress(FormatList("Removed", removed.All));
         var undone = change.StaleFile?.Description;
         if (options.IsDryRun)
-            return new CommandResult(true, $"The configuration is valid. {Unchanged}") { Changed = false, Warning = undone };
+            return new(true, $"The configuration is valid. {Unchanged}") { Changed = false, Differs = true, Warning = undone };
         if (FindRefusal(removed, change) is { } refusal)
             return WithQuestion(new CommandResult(false, $"{refusal}\n{Unchanged}"), "Apply it anyway?", "-allow-removal", "yes", change);
         if (!options.AllowsMinority && !quorum.IsReachedBy(run.Saved))
@@ -427,12 +436,13 @@ internal sealed class RolloutCoordinator(
         if (await run.CommitAsync(next, self) is { Count: > 0 } behind)
             options.Progress(FormatList("These nodes have not stored the revision and will catch up", behind));
         var undone = change.UndoneFiles is null ? "" : $"; it {change.UndoneFiles}";
-        node.RecordEvent($"applied cluster revision {next.Head.Number}, by {options.Issuer}{undone}");
+        var published = change.Published.Count == 0 ? "" : $"; it publishes {NameList.Format(change.Published)}";
+        node.RecordEvent($"applied cluster revision {next.Head.Number}, by {options.Issuer}{undone}{published}");
         var isSafe = options.AllowsMinority ? run.Saved.Count > 0 : quorum.IsReachedBy(run.Saved);
         var text = isSafe
             ? $"Applied cluster revision {next.Head.Number}."
             : $"Cluster revision {next.Head.Number} is active, but may be lost until it is stored by {quorum.Requirement}; see status.";
-        return new CommandResult(isSafe, text) { Changed = true };
+        return new CommandResult(isSafe, text) { Changed = true, Differs = true };
     }
 
     /// <returns>For a dry run, also why the change would be refused, or null.</returns>
@@ -498,6 +508,9 @@ internal sealed class RolloutCoordinator(
 
         /// <summary>The files of this machine that the change publishes.</summary>
         public IReadOnlyList<OriginalFile> Taken { get; init; } = [];
+
+        /// <inheritdoc cref="AppliedFiles.Published"/>
+        public List<string> Published { get; init; } = [];
 
         public bool IsRollback { get; init; }
 

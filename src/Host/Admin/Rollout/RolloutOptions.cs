@@ -27,5 +27,8 @@ internal sealed record RolloutOptions(string Issuer, Action<string> Progress)
     /// <summary>The change is applied only if this is the cluster's current revision. Null means no such condition.</summary>
     public int? IfRevision { get; init; }
 
+    /// <inheritdoc cref="Revisions.Deployment.Published"/>
+    public IReadOnlyList<string> Published { get; init; } = [];
+
     public string Comment { get; init; } = "";
 }

@@ -52,6 +52,8 @@ internal sealed class RemoteCommand : Command
                 result[^1] += $"={rest.Dequeue()}";
             else if (next is not null)
                 result.Add(rest.Dequeue());
+            else if (_arguments[option].IsRepeatable)
+                result.Add("");
         }
 
         result.AddRange(rest);
@@ -73,7 +75,12 @@ internal sealed class RemoteCommand : Command
         {
             var argument = _arguments[option];
             var value = result.GetResult(option)?.Tokens is [var token, ..] ? token.Value : null;
-            if (value is not null || (HasPosition(argument) && positional.TryDequeue(out value)))
+            if (value is not null && argument.IsRepeatable)
+            {
+                foreach (var each in result.GetResult(option)!.Tokens)
+                    switches.AddRange(argument.Switches[0], each.Value);
+            }
+            else if (value is not null || (HasPosition(argument) && positional.TryDequeue(out value)))
             {
                 switches.Add(argument.Switches[0]);
                 switches.Add(value);
@@ -91,14 +98,12 @@ internal sealed class RemoteCommand : Command
 
     private static bool HasPosition(NodeArgument argument) => argument.IsRequired || argument.IsPositional;
 
-    private static Option<string> CreateOption(NodeArgument argument)
+    private static Option CreateOption(NodeArgument argument)
     {
-        var option = new Option<string>($"--{argument.Name}")
-        {
-            Description = argument.Values is [var first, ..] ? $"{argument.Description} Default: {first}." : argument.Description,
-            HelpName = argument.ValueName,
-            Hidden = argument.IsHidden || HasPosition(argument),
-        };
+        Option option = argument.IsRepeatable ? new Option<string[]>($"--{argument.Name}") : new Option<string>($"--{argument.Name}");
+        option.Description = argument.Values is [var first, ..] ? $"{argument.Description} Default: {first}." : argument.Description;
+        option.HelpName = argument.ValueName;
+        option.Hidden = argument.IsHidden || HasPosition(argument);
         // A flag's description begins with the value that it explains.
         if (argument.IsFlag && argument.Description.Split(": ", 2) is [("yes" or "no") and var value, var effect])
         {

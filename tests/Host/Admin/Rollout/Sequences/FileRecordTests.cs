@@ -57,6 +57,19 @@ public sealed class FileRecordTests : IDisposable
     }
 
     [Fact]
+    public async Task Deployments_with_publish_admit_the_recorded_clients()
+    {
+        for (var seed = 100; seed < 104; seed++)
+        {
+            _lines.Add($"seed {seed}");
+            using var sequence = new PublishSequence(seed, line => _lines.Add($"  {line}"));
+            await sequence.RunAsync();
+        }
+
+        RuleRecord.Check("files-publish", _lines);
+    }
+
+    [Fact]
     public async Task Variables_have_the_recorded_values()
     {
         for (var seed = 0; seed < 3; seed++)

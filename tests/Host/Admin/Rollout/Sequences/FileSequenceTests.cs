@@ -21,5 +21,14 @@ public sealed class FileSequenceTests(ITestOutputHelper output)
         await sequence.RunAsync();
     }
 
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public async Task Published_files_are_exactly_those_of_the_deploying_node(int seed)
+    {
+        using var sequence = new PublishSequence(seed, output.WriteLine);
+
+        await sequence.RunAsync();
+    }
+
     private static int? Read(string variable) => int.TryParse(Environment.GetEnvironmentVariable(variable), out var value) ? value : null;
 }

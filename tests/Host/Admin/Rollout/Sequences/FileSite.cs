@@ -58,7 +58,7 @@ internal sealed class FileSite : IDisposable
 
     public string Certificate => Agree(services => services.Frontends[0].Tls?.Certificates[0].Origin!.Pem!.Chain.TrimEnd() ?? "");
 
-    private string Folder => $"{Cluster.Files.Folder}/etc";
+    public string Folder => $"{Cluster.Files.Folder}/etc";
 
     private string AccessKeys => _use switch
     {
