@@ -25,6 +25,8 @@ internal static class EverydayFigures
         var results = ProxyFigures.Compare(programs, Selection.Select(row => row.Scenario));
         var costs = ProxyFigures.FormatCostTable(Selection.Select(row => row.Label), results);
         var setup = Setup.Read(programs);
-        return new SectionResult($"{costs}\n\n{page}\n\n{setup.Release} on {setup.Hardware}.\nPeers: {setup.Peers}.", []);
+        var manyFiles = ProxyFigures.FormatCosts(results[0]);
+        var summary = new SummaryRow($"the same for {Selection[0].Label}", manyFiles[0], manyFiles[1], manyFiles[2]);
+        return new SectionResult($"{costs}\n\n{page}\n\n{setup.Release} on {setup.Hardware}.\nPeers: {setup.Peers}.", [summary]);
     }
 }

@@ -20,10 +20,7 @@ internal static class FailoverFigures
         var cells = rows.Select(row => new[] { row.Label, Outage(row.Median), Outage(row.Longest) });
         return new SectionResult(
             Markdown.Table(["", "median outage", "longest outage"], cells),
-            [
-                new("gap in pings after the loss of a host, with defaults", Outage(ours.Median), Outage(theirs.Median)),
-                new("the same, with adverts every 10 ms", Outage(oursFast.Median), Outage(theirsFast.Median)),
-            ]);
+            [new("gap in pings after the loss of a host, with defaults", Outage(ours.Median), Outage(theirs.Median))]);
     }
 
     private static Row MeasureRow(FailoverBench bench, string contender, string label)

@@ -28,7 +28,9 @@ internal sealed class FigurePages(string[] sections)
             Replace(Page, section, run.Results.GetValueOrDefault(section)?.Tables ?? "Not measured.");
         var rows = sections.Where(run.Results.ContainsKey).SelectMany(section => run.Results[section].Summary)
             .Select(row => new[] { row.Label, row.Ours, row.KeepalivedAndHaproxy, row.Nginx });
-        Replace(Readme, SummaryBlock, Markdown.Table(["", run.Setup.Release, "keepalived and HAProxy", "nginx"], rows));
+        var table = Markdown.Table(["", run.Setup.Release, "keepalived and HAProxy", "nginx"], rows);
+        var headlines = run.Results.Values.Select(result => result.Headline).OfType<string>();
+        Replace(Readme, SummaryBlock, string.Join("\n\n", headlines.Append(table)));
     }
 
     public static void WriteSection(string section, string text) => Replace(Page, section, text);

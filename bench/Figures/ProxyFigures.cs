@@ -12,14 +12,14 @@ internal static class ProxyFigures
     private static readonly (string Scenario, string Label, string? SummaryLabel)[] Selection =
     [
         ("http 100 B", "HTTP", "CPU time of a small HTTP request"),
-        ("tcp keep-alive", "mode tcp", "the same in mode tcp"),
+        ("tcp keep-alive", "mode tcp", null),
         ("h2 10 streams", "HTTP/2, 10 streams", null),
         ("tls 100 B", "TLS", "the same with TLS"),
         ("tls 1 MB, cubic", "TLS, 1 MB", null),
         ("tls full handshake", "TLS, full handshake", null),
         ("php 100 B, unix socket", "PHP, differing URLs, Unix socket", "the same to PHP over a Unix socket"),
         ("file 1 kB", "file, 1 kB", null),
-        ("file 1 MB", "file, 1 MB", "CPU time of a static file of 1 MB"),
+        ("file 1 MB", "file, 1 MB", null),
     ];
 
     public static SectionResult Measure(string programs)
@@ -48,7 +48,7 @@ internal static class ProxyFigures
         ["CPU time per request", .. Titles, "ratio", "range of the rounds"],
         labels.Zip(results, string[] (label, result) => [label, .. FormatCosts(result), .. FormatRatios(result)]));
 
-    private static string[] FormatCosts(Comparison result) =>
+    public static string[] FormatCosts(Comparison result) =>
         Array.ConvertAll(Columns, name => Markdown.Number(result.Mean(name, run => run.Cost), "µs"));
 
     private static string[] FormatCalls(Comparison result) =>

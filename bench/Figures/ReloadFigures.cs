@@ -16,10 +16,7 @@ internal static class ReloadFigures
             ["in the first 5 s of either reload", .. Cells(waits => waits.During.Max(peak => peak.Milliseconds))],
             ["in the following 25 s", .. Cells(waits => waits.After.Max(peak => peak.Milliseconds))],
         ];
-        var longest = Cells(waits => waits.During.Concat(waits.After).Max(peak => peak.Milliseconds));
-        return new SectionResult(
-            Markdown.Table(["longest wait", "HaActors", "HAProxy"], rows),
-            [new("longest wait of a client after a reload of 300 sites", longest[0], longest[1])]);
+        return new SectionResult(Markdown.Table(["longest wait", "HaActors", "HAProxy"], rows), []);
 
         string[] Cells(Func<ReloadWaits, double> value) => Array.ConvertAll(columns, waits => Markdown.Number(value(waits), "ms"));
     }

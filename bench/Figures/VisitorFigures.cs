@@ -8,19 +8,14 @@ internal static class VisitorFigures
     public static SectionResult Measure(string programs)
     {
         var results = VisitorBench.Measure(programs, VisitorBench.DefaultVisits);
-        SummaryRow[] summary =
-        [
-            Row($"the main photo of a WordPress post in Chromium, at {ShopSite.Megabits} Mbit/s", result => result.Post.MainPhoto),
-            Row("a synthetic page with scripts is usable on that link", result => result.Hinted.Usable),
-            Row("a small request beside a download on that link", result => result.Click),
-        ];
-        return new SectionResult(Format(results, VisitorBench.DefaultVisits), summary);
+        var summary = new SummaryRow(
+            $"the main photo of a WordPress post in Chromium, at {ShopSite.Megabits} Mbit/s",
+            Photo(VisitorBench.Ours),
+            Photo(VisitorBench.Haproxy),
+            $"{Photo(VisitorBench.Nginx)}; tuned: {Photo(VisitorBench.TunedNginx)}");
+        return new SectionResult(Format(results, VisitorBench.DefaultVisits), [summary]);
 
-        SummaryRow Row(string label, Func<VisitorResult, double> time) => new(
-            label,
-            $"{time(results[VisitorBench.Ours]):N0} ms",
-            $"{time(results[VisitorBench.Haproxy]):N0} ms",
-            $"{time(results[VisitorBench.Nginx]):N0} ms; tuned: {time(results[VisitorBench.TunedNginx]):N0} ms");
+        string Photo(VisitedProxy proxy) => $"{results[proxy].Post.MainPhoto:N0} ms";
     }
 
     /// <summary>Prints the table, and changes no page. Returns the exit status: 1 if a target is missed.</summary>

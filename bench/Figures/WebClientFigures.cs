@@ -30,12 +30,12 @@ internal static class WebClientFigures
         var quick = MeasureRow($"HaActors, `{Short}`", new HaActorsSite(lab, programs, $"ha.node.{Short}"));
         var theirs = MeasureRow("keepalived and HAProxy, defaults", new HaproxySite(lab));
         var cells = new[] { ours, imported, quick, theirs }.Select(row => new[] { row.Label, row.NewClient, row.ConnectedClient });
-        return new SectionResult(
-            Markdown.Table(["a pair", "new client", "connected client"], cells),
-            [
-                new("wait after the loss of a host: a new / a connected web client", ours.Both, theirs.Both),
-                new($"the same, with `{Short}`", quick.Both, ""),
-            ]);
+        return new SectionResult(Markdown.Table(["a pair", "new client", "connected client"], cells), [])
+        {
+            Headline = $"When a machine dies, new visitors are served after {ours.NewClient}, against {theirs.NewClient} with keepalived.\n"
+                + $"Connected visitors wait {ours.ConnectedClient}, against {theirs.ConnectedClient}; "
+                + $"with `{Short}`, they wait {quick.ConnectedClient}.",
+        };
     }
 
     private static Row MeasureRow(string label, IdleSite site)
@@ -50,8 +50,5 @@ internal static class WebClientFigures
 
     private static string Median(IEnumerable<TimeSpan> times) => $"{times.Order().ElementAt(Trials / 2).TotalSeconds:0.00} s";
 
-    private sealed record Row(string Label, string NewClient, string ConnectedClient)
-    {
-        public string Both => $"{NewClient} / {ConnectedClient}";
-    }
+    private sealed record Row(string Label, string NewClient, string ConnectedClient);
 }
