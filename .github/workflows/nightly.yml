@@ -30,12 +30,13 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: ./ha test full
       - name: Promises on new seeds
-        run: HA_TEST_SEED=$((GITHUB_RUN_NUMBER * 1000)) ./ha test Host Proxy --filter 'FileSequence|StatusPromise|Starvation|SlowPage'
+        run: HA_TEST_SEED=$((GITHUB_RUN_NUMBER * 1000)) ./ha test Host Proxy --filter 'FileSequence|StatusPromise|Starvation|SlowPage|GeneratedList'
         env:
           HA_FILE_SEEDS: 160
           HA_STATUS_SEEDS: 500
           HA_PRIORITY_SEEDS: 500
           HA_BALANCE_SEEDS: 50
+          HA_LIST_SEEDS: 500
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
