@@ -1,8 +1,6 @@
 using HaActors.Config;
 using HaActors.Host.Revisions;
 using HaActors.Net.Model;
-using HaActors.Net.Model.Checks;
-using HaActors.Net.Model.Vips;
 
 namespace HaActors.Host.Preflight;
 
@@ -11,16 +9,14 @@ namespace HaActors.Host.Preflight;
 internal abstract class ReleaseChanges(string previous, ConfigResult read)
 {
     /// <summary>The oldest release from which a cluster can upgrade to this one.</summary>
-    public const string Oldest = "0.6";
+    public const string Oldest = "0.7";
 
     /// <summary>The values of <c>check --since</c>, including those that earlier releases accepted.</summary>
-    public static readonly string[] Releases = ["0.3", "0.4", "0.5", Oldest, "0.7"];
+    public static readonly string[] Releases = ["0.3", "0.4", "0.5", "0.6", Oldest, "0.8"];
 
     private const int MaxSubjects = 3;
 
     protected NodeConfiguration Services => read.Settings!.Services;
-
-    protected IEnumerable<string> SharedFiles => read.Overlay?.Files.Select(file => file.Original) ?? [];
 
     protected IEnumerable<string> AdmittingFiles => FileKinds.ListAdmitting(read);
 
@@ -30,7 +26,7 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
 
     /// <summary>Returns one line for each later change that applies, with the first sites, backends or VIPs that it affects.</summary>
     public static IEnumerable<string> DescribeSince(string since, ConfigResult read) =>
-        from release in new ReleaseChanges[] { new ChangesSince06(read), new ChangesSince07(read) }
+        from release in new ReleaseChanges[] { new ChangesSince07(read), new ChangesSince08(read) }
         where Version.Parse(release.Previous) >= Version.Parse(since)
         from change in release.ListChanges()
         let subjects = change.Subjects.Distinct().ToList()
@@ -41,17 +37,11 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
     /// <summary>The most urgent come first.</summary>
     protected abstract Change[] ListChanges();
 
-    protected IEnumerable<string> Vips(Func<VipSettings, bool> isAffected) =>
-        Services.Vips.Where(isAffected).Select(vip => $"VIP {vip.Name}");
-
     protected IEnumerable<string> Frontends(Func<FrontendSettings, bool> isAffected) =>
         Services.Frontends.Where(isAffected).Select(frontend => $"frontend {frontend.Name}");
 
     protected IEnumerable<string> Backends(Func<BackendSettings, bool> isAffected) =>
         Services.Backends.Where(isAffected).Select(backend => backend.Site ?? $"backend {backend.Name}");
-
-    protected IEnumerable<string> Checks(Func<CheckSettings, bool> isAffected) =>
-        Backends(backend => backend.Servers.Select(backend.CheckOf).Append(backend.Check).OfType<CheckSettings>().Any(isAffected));
 
     protected sealed record Change(IEnumerable<string> Subjects, string Text);
 }

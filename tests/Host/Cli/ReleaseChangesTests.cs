@@ -5,9 +5,9 @@ namespace HaActors.Host.Tests.Cli;
 
 public sealed class ReleaseChangesTests
 {
-    private const string Vip = "ha.node.interface = elsewhere0, ha.vips.x { addresses = [\"10.9.0.100/24\"], ";
     private const string Service = "ha.services.x { listen = 514, to = [10.9.0.6, 10.9.0.7], ";
     private const string Site = "ha.sites.x { https = off, ";
+    private const string Proxied = Site + "to = \"a:80\", ";
 
     private const string Plain = """
         ha.node.interface = elsewhere0
@@ -18,33 +18,28 @@ public sealed class ReleaseChangesTests
 
     [Fact]
     public void Unaffected_file_gets_only_the_pointer_to_the_changelog() =>
-        Assert.Contains("CHANGELOG.md", Assert.Single(Check(Plain, "--since", "0.6").Split('\n'), line => line.Contains("since 0.6")));
+        Assert.Contains("CHANGELOG.md", Assert.Single(Check(Plain, "--since", "0.7").Split('\n'), line => line.Contains("since 0.")));
 
     [Theory]
     [InlineData("0.3")]
     [InlineData("0.4")]
     [InlineData("0.5")]
+    [InlineData("0.6")]
     public void Older_release_is_sent_to_the_oldest_supported_one(string release) =>
-        Assert.Contains("to 0.6 first", Check(Plain, "--since", release));
+        Assert.Contains("to 0.7 first", Check(Plain, "--since", release));
 
     [Theory]
-    [InlineData(Vip, "drain-timeout = 5m", "drain-timeout = 0s", "VIP x: .*set drain-timeout = 0s")]
-    [InlineData(Vip, "home = lb1", "preempt = true", "VIP x: .*return-home")]
-    [InlineData(Service, "protocol = mysql, role = single-writer", "protocol = mysql", "backend x: Galera")]
-    [InlineData(Service, "protocol = udp", "protocol = udp, check.type = icmp", "backend x: .*empty datagram")]
-    [InlineData(Service, "protocol = udp", "protocol = tcp", "frontend x: .*UDP flows")]
-    [InlineData(Site, "to = [\"a:80\", \"b:80\"]", "to = \"a:80\"", "x: least-busy")]
-    [InlineData(Site, "to = \"a:80\"", "respond = 410", "x: .*health URL")]
-    [InlineData(Site, "root = /srv, php = \"127.0.0.1:9000\"", "root = /srv", "x: SERVER_SOFTWARE")]
-    [InlineData(
-        Site + "to = \"a:80\", ",
-        "paths { \"*.png\".allow = [], \"/*/admin\".allow = 10.0.0.1 }",
-        "paths { \"/*/admin\".allow = 10.0.0.1, \"*.png\".allow = [] }",
-        "x: an empty guard")]
+    [InlineData(Service, "protocol = mysql, role = single-writer", "protocol = mysql", "backend x: an idle Galera")]
+    [InlineData(Proxied, "paths.\"/api\".timeout = 5s", "paths.\"/api\".to = \"b:80\"", "x: a failing path")]
+    [InlineData(Proxied + "paths.\"/api\".timeout = 5s, ", "sticky = off", "monitor = /", "x: a failing path")]
+    [InlineData(Proxied + "buffer-requests = on, ", "sticky = off", "backend.request-buffer-size = 32MiB", "x: uploads")]
+    [InlineData(Proxied + "buffer-responses = on, ", "sticky = off", "x-accel-buffering = off", "x: .*X-Accel-Buffering")]
+    [InlineData(Site + "root = /srv, compress = on, ", "index = a.html", "backend.compression.algo = [gzip]", "x: .*Brotli")]
+    [InlineData(Site + "respond = ok }, ha.frontend-defaults { ", "log-format = combined", "log-format = json", "frontend .*access log")]
     public void Change_is_named_only_for_what_it_affects(string entry, string affected, string unaffected, string change)
     {
-        Assert.Matches($"since 0.6: {change}", Check($"{entry}{affected} }}", "--since", "0.6"));
-        Assert.DoesNotMatch($"since 0.6: {change}", Check($"{entry}{unaffected} }}", "--since", "0.6"));
+        Assert.Matches($"since 0.8: {change}", Check($"{entry}{affected} }}", "--since", "0.8"));
+        Assert.DoesNotMatch($"since 0.8: {change}", Check($"{entry}{unaffected} }}", "--since", "0.8"));
     }
 
     [Theory]
@@ -63,14 +58,14 @@ public sealed class ReleaseChangesTests
     }
 
     [Theory]
-    [InlineData("0.6", true)]
-    [InlineData("0.7", false)]
+    [InlineData("0.7", true)]
+    [InlineData("0.8", false)]
     public void Steps_of_every_later_release_are_listed_without_a_warning(string since, bool skipsRelease)
     {
-        var output = Check(Site + "to = [\"a:80\", \"b:80\"] }", "--since", since);
+        var output = Check(Site + "to = [\"a:80\", \"b:80\"], buffer-requests = on }", "--since", since);
 
-        Assert.Contains("changed since 0.7: x", output);
-        Assert.Equal(skipsRelease, output.Contains("changed since 0.6: x"));
+        Assert.Contains("changed since 0.8: x", output);
+        Assert.Equal(skipsRelease, output.Contains("changed since 0.7: x"));
         Assert.DoesNotContain("upgrade all nodes", output);
     }
 
