@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
 using HaActors.Host.Preflight;
+using HaActors.Host.Common;
 using HaActors.Host.Revisions;
 using HaActors.Net.Status;
 using static HaActors.Host.Admin.Rollout.RolloutRequest;
@@ -74,7 +75,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         }
         catch (Exception e)
         {
-            return RevisionJson.Encode(new RolloutResponse { Error = e.Message, Retry = RetryAfter(e) });
+            return RevisionJson.Encode(new RolloutResponse { Error = e.Message, Retry = RetryAfter(e), Release = VersionInfo.Product });
         }
     }
 

@@ -102,6 +102,10 @@ internal sealed record RolloutResponse
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Retry? Retry { get; init; }
 
+    /// <summary>The node's version. Set with <see cref="Error"/> from release 0.9 on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Release { get; init; }
+
     public string Text { get; init => field = Truncate(value); } = "";
 
     public RevisionHistory? History { get; init; }

@@ -1,3 +1,4 @@
+using HaActors.Host.Common;
 using HaActors.Host.Revisions;
 using static HaActors.Host.Admin.Rollout.RolloutRequest;
 
@@ -126,12 +127,21 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
     private async Task<(string Node, RolloutResponse Response)[]> RequireAsync(IEnumerable<ClusterNode> peers, RolloutRequest request)
     {
         var results = await SendAsync(peers, request);
-        RevisionException.ThrowIfAny(ErrorsOf(results), results.Select(each => each.Response.ReadRetry()).DefaultIfEmpty().Max());
+        var errors = ErrorsOf(results).Concat(request is Prepare ? DescribeOtherReleases(results) : []);
+        RevisionException.ThrowIfAny(errors, results.Select(each => each.Response.ReadRetry()).DefaultIfEmpty().Max());
         return results;
     }
 
     private Task<(string Node, RolloutResponse Response)[]> SendAsync(IEnumerable<ClusterNode> peers, RolloutRequest request) =>
         Task.WhenAll(peers.Select(async peer => (peer.Name, await network.SendAsync(peer, request))));
+
+    // An older node reports a new key like a typo. A timeout has no Retry, and says nothing about the release.
+    private static IEnumerable<string> DescribeOtherReleases((string Node, RolloutResponse Response)[] results) =>
+        from result in results
+        where result.Response is { Error: not null, Retry: Retry.Never } && result.Response.Release != VersionInfo.Product
+        where results.Any(other => other.Response.Error is null)
+        select $"{result.Node} runs release {result.Response.Release ?? "0.8 or earlier"}, and this node {VersionInfo.Product}. "
+            + "Upgrade all nodes before you use new settings.";
 
     private static IEnumerable<string> ErrorsOf(IEnumerable<(string Node, RolloutResponse Response)> results) =>
         from result in results
