@@ -93,7 +93,7 @@ public sealed class GeneratedListTests
         {
             var random = new Random(seed);
             var ignoreCase = seed % 2 == 0;
-            string[] words = seed % 3 == 0 ? [.. Words, .. WideWords] : Words;
+            var words = seed % 3 == 0 ? [.. Words, .. WideWords] : Words;
             var regexes = Enumerable.Range(0, 8).Select(_ => TryLoad(CreatePattern(random, words, 2), ignoreCase)).OfType<Regex>().ToList();
             var texts = Enumerable.Range(0, TextsPerList).Select(_ => CreateText(random)).ToArray();
             // Each also runs without the others, which would hide its misses. The repetition makes the list long enough for an index.
