@@ -6,7 +6,7 @@ namespace HaActors.Net.Folders;
 /// Runs lookups in one folder, which share the walk to its root and the change of identity. It must begin after all their requests, and
 /// leaves nothing open. May block. Used by one thread; see <see cref="ThreadRights"/>.
 /// </summary>
-/// <param name="recent">Null to check the whole path in any case.</param>
+/// <param name="recent">Null to check the whole path step by step.</param>
 internal sealed class FolderVisit(StaticFolder folder, bool maySwitch = true, RecentRoot? recent = null) : IDisposable
 {
     private PathWalk? _walk;
@@ -20,8 +20,9 @@ internal sealed class FolderVisit(StaticFolder folder, bool maySwitch = true, Re
             _walk!.ReturnToRoot();
         else if (!TryBegin(recent?.Find()))
             return new FoundFile(FileMatch.Unreadable);
-        var found = lookup.Open(_walk!, _root);
-        if (_walk!.Confirm())
+        _walk!.DefersOwners = recent is not null;
+        var found = lookup.Open(_walk, _root);
+        if (_walk.Confirm())
             return found;
         found.File?.Dispose();
         return TryBegin(known: null) ? lookup.Open(_walk, _root) : new FoundFile(FileMatch.Unreadable);

@@ -30,6 +30,9 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
     private string _lastFolderPath = "";
     private PathEntry? _root, _lastFolder;
 
+    /// <summary>True to leave the checks of the owners to <see cref="Confirm"/>. That spares two changes of identity per name.</summary>
+    public bool DefersOwners { get; set; }
+
     /// <summary>The errno of the last call that returned null.</summary>
     public int Error { get; private set; }
 
@@ -117,8 +120,8 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         : null;
 
     /// <summary>
-    /// Runs the checks of the owners that a resumed walk has deferred, which spares two changes of identity for each name. Returns false
-    /// if one fails, or the walk has met a link. Its results are then not valid, and the caller needs a walk of the whole path.
+    /// Runs the deferred checks. Returns false if one fails, or a resumed walk has met a link. The results are then not valid, and the
+    /// caller needs a new walk without either shortcut.
     /// </summary>
     public bool Confirm()
     {
@@ -142,9 +145,9 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
     {
         if (entry.Owners.Length == 0 || ReferenceEquals(entry, _root) || _deferred.Exists(each => ReferenceEquals(each, entry)))
             return true;
-        if (_isResumed)
+        if (DefersOwners)
             _deferred.Add(entry);
-        if (_isResumed || FindDeniedOwner(entry) is not { } denied)
+        if (DefersOwners || FindDeniedOwner(entry) is not { } denied)
             return true;
         Fail<PathEntry>(denied, entry.Status.IsFolder ? "enter" : "read", entry);
         return false;
@@ -171,8 +174,9 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
 
     private PathEntry? Follow(PathEntry link)
     {
-        _isInvalid = _isResumed;
-        if (_isInvalid)
+        // A link is followed only after all checks on the way to it.
+        _isInvalid |= _isResumed;
+        if (!Confirm())
             return Fail(Errno.Again);
         if (PathCalls.ReadLink(link.Handle) is not { } target)
             return Fail(Marshal.GetLastPInvokeError());

@@ -56,13 +56,13 @@ public sealed class FolderVisitTests : IDisposable
     [InlineData("a", "a/b/f")]
     [InlineData("a", "a/missing")]
     [InlineData("a/b/f", "a/b/f")]
-    public void Resumed_walk_needs_the_rights_of_an_owner_above_the_root(string closed, string path)
+    public void Shared_walk_needs_the_rights_of_an_owner_above_the_root(string closed, string path)
     {
         Skip.IfNot(Environment.IsPrivilegedProcess, "needs root, for files of other accounts");
         Run($"chown 4321 home; chgrp www-data home/v1/{closed}; chmod 750 home/v1/{closed}");
-        Assert.StartsWith("File", Visit("f")[0]);
 
-        Assert.Matches("^Forbidden .*user 4321", Visit(path)[0]);
+        // The second visit resumes at the root that the first has found.
+        Assert.All([.. Visit(path), .. Visit(path)], (string result) => Assert.Matches("^Forbidden .*user 4321", result));
     }
 
     [SkippableTheory]
