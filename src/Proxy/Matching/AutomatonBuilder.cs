@@ -20,6 +20,7 @@ internal sealed class AutomatonBuilder
     private readonly Stack<int> _pending = [];
     private readonly bool[] _reached;
     private readonly char[] _nextState;
+    private readonly int[] _exits;
 
     private AutomatonBuilder(PatternStep[] steps, CharacterClasses classes)
     {
@@ -28,6 +29,7 @@ internal sealed class AutomatonBuilder
         _wordCharacters = Array.Find(steps, step => step.Kind is PatternStepKind.Boundary or PatternStepKind.NoBoundary).Set;
         _reached = new bool[steps.Length];
         _nextState = new char[steps.Length + 1];
+        _exits = FindExits(steps);
     }
 
     /// <summary>What is on one side of a position.</summary>
@@ -46,6 +48,24 @@ internal sealed class AutomatonBuilder
         CharacterClasses.TryCreate([.. steps.Select(step => step.Set).OfType<CharacterSet>().Distinct()]) is { } classes
             ? new AutomatonBuilder(steps, classes).TryBuild()
             : null;
+
+    /// <summary>
+    /// Returns the step that follows each one. For all characters of a gap such as <c>.{0,40}</c>, it is the step after the gap.
+    /// </summary>
+    private static int[] FindExits(PatternStep[] steps)
+    {
+        var exits = new int[steps.Length];
+        for (var i = steps.Length - 1; i >= 0; i--)
+        {
+            var continuesGap = steps.AsSpan(i + 1) is [{ Kind: PatternStepKind.Fork } fork, { Kind: PatternStepKind.Consume } next, ..]
+                && next.Set == steps[i].Set
+                && Math.Min(fork.First, fork.Second) == 1
+                && i + 1 + Math.Max(fork.First, fork.Second) == exits[i + 2];
+            exits[i] = continuesGap ? exits[i + 2] : i + 1;
+        }
+
+        return exits;
+    }
 
     private Automaton? TryBuild()
     {
@@ -83,10 +103,13 @@ internal sealed class AutomatonBuilder
             return Automaton.MatchedRow;
         var length = 0;
         _nextState[length++] = (char)(IsWord(character) ? Neighbour.Word : Neighbour.Other);
+        var previousExit = 0;
         foreach (var step in consumers)
         {
-            if (_steps[step].Set!.Contains(character))
+            // The earliest step in a gap accepts all that the later ones do. Keeping them too would multiply the states.
+            if (_exits[step] != previousExit && _steps[step].Set!.Contains(character))
                 _nextState[length++] = (char)(step + 1);
+            previousExit = _exits[step];
         }
 
         return (ushort)(AddState(_nextState.AsSpan(0, length)) * Width);

@@ -25,7 +25,7 @@ public sealed class GeneratedListTests
     private static readonly string[] Tokens =
     [
         ".", @"\.", "^", "$", @"\b", @"\B", @"\A", @"\z", @"\Z", @"\d", @"\w", @"\W", @"\s", @"\n", "[ab]", "[^a]", "[bB]", "[]a]", "[a-k]",
-        @"[a\u0436]", @"\x41", @"\u212A", @"\p{Lu}", "(?i)", "(?-i)", @"\<", "[[:alpha:]]",
+        @"[a\u0436]", @"\x41", @"\u212A", @"\p{Lu}", "(?i)", "(?-i)", @"\<", "[[:alpha:]]", ".{0,4}", "[^b]{1,5}?",
     ];
 
     private static readonly string[] RareTokens =

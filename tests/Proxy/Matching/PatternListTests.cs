@@ -8,6 +8,7 @@ public sealed class PatternListTests
 {
     [Theory]
     [InlineData("spider#[-/ ]v?[0-9]+", "a Spider7/2")]
+    [InlineData("select#.{0,40}from", "select7 select7 a from")]
     [InlineData(@"(?i)\b[cC]rawler#\b", "(crawler7)")]
     [InlineData(@"(?:^|\s)(wget#|curl#)/\d{1,3}", "curl7/8")]
     [InlineData(@"^/(shop|blog)/.*old#/[0-9]+$", "/blog/a/old7/1")]
