@@ -28,7 +28,7 @@ internal static partial class HttpCheckReader
         var host = section.GetMatchingText("host", HostPattern(), "must be a host name or address");
         return new HttpProbeSettings(method, uri, host.Length == 0 ? null : host, ReadStatuses(section, "expect-status"))
         {
-            Form = form,
+            RequestForm = form,
             Headers = [.. section.GetList("headers").Select(text => ParseHeader(section, text))],
             Body = section.GetText("body"),
             ExpectedText = section.GetText("expect-string"),

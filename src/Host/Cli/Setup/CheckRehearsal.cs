@@ -38,7 +38,7 @@ internal sealed class CheckRehearsal(OriginalServer original, string path, Func<
         (TlsProbeSettings tls, OriginalCheck.Hello) => tls with { IsHelloOnly = true },
         (HttpProbeSettings http, OriginalCheck.Http sent) => http with
         {
-            Form = HttpCheckReader.Forms[sent.Form],
+            RequestForm = HttpCheckReader.Forms[sent.Form],
             Method = sent.Method,
             Host = sent.Host.Length > 0 ? sent.Host : null,
             ParsesLikeHaproxy = true,
@@ -54,7 +54,7 @@ internal sealed class CheckRehearsal(OriginalServer original, string path, Func<
     {
         if ((own, theirs, original.Check) is (HttpProbeSettings http, HttpProbeSettings form, OriginalCheck.Http sent))
         {
-            var advised = http with { Form = form.Form, Method = form.Method, Host = form.Host };
+            var advised = http with { RequestForm = form.RequestForm, Method = form.Method, Host = form.Host };
             if (advised != http && Passes(await run(advised)))
                 return AddKeys($"request-form = \"{sent.Form}\"", $"method = {sent.Method}", $"host = \"{sent.Host}\"");
             if (Passes(await run(http with { AcceptsInvalidResponse = true })))

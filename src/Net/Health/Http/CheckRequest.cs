@@ -13,14 +13,14 @@ internal static class CheckRequest
         string[] headers = [.. ListHeaders(http, authority, body.Length)];
         if (!http.PhpVariables.IsEmpty)
             return FastCgiCheck.CreateRequest(http, http.Host ?? authority, headers, body);
-        var version = http.Form == CheckRequestForm.Bare10 ? "1.0" : "1.1";
+        var version = http.RequestForm == CheckRequestForm.Bare10 ? "1.0" : "1.1";
         string[] lines = [$"{http.Method} {http.Uri} HTTP/{version}", .. headers, "", ""];
         return [.. Encoding.UTF8.GetBytes(string.Join("\r\n", lines)), .. body];
     }
 
     private static IEnumerable<string> ListHeaders(HttpProbeSettings http, string authority, int bodyLength)
     {
-        var isStandard = http.Form == CheckRequestForm.Standard;
+        var isStandard = http.RequestForm == CheckRequestForm.Standard;
         if (isStandard || http.Host is not null)
             yield return $"Host: {http.Host ?? authority}";
         if (isStandard && !Has("User-Agent:"))
@@ -36,7 +36,7 @@ internal static class CheckRequest
             yield return $"Sec-WebSocket-Key: {Convert.ToBase64String(Guid.NewGuid().ToByteArray())}";
         if (!isStandard && Has("Upgrade:"))
             yield return "Connection: Upgrade";
-        else if (http.Form != CheckRequestForm.Bare10)
+        else if (http.RequestForm != CheckRequestForm.Bare10)
             yield return "Connection: close";
 
         bool Has(string start) => http.Headers.Any(own => own.StartsWith(start, StringComparison.OrdinalIgnoreCase));

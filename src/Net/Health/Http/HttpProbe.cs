@@ -103,7 +103,7 @@ internal sealed class HttpProbe : Probe
         || (_http.ParsesLikeHaproxy && error is HeadError.BadFieldValue or HeadError.BadTransferEncoding);
 
     /// <summary>Like HAProxy's, a bare check does not wait for the rest of a body that has matched.</summary>
-    private bool HasMatchedEarly(HttpBody body) => _http is { Form: not CheckRequestForm.Standard, StandbyText: "" }
+    private bool HasMatchedEarly(HttpBody body) => _http is { RequestForm: not CheckRequestForm.Standard, StandbyText: "" }
         && !_http.BodyTests.Any(test => test.IsNegated) && FindMismatch(body.Text, "") is null;
 
     private bool IsStandby(HttpBody body) =>

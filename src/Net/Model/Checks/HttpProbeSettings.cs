@@ -12,10 +12,10 @@ namespace HaActors.Net.Model.Checks;
 public sealed record HttpProbeSettings(
     string Method, string Uri, string? Host, ImmutableArray<StatusRange> Statuses, TlsSettings? Tls = null) : ProbeSettings
 {
-    public CheckRequestForm Form { get; init; }
+    public CheckRequestForm RequestForm { get; init; }
 
     /// <summary>For the rehearsal of a migration: tolerates the faults of a response head that HAProxy's checks tolerate.</summary>
-    public bool ParsesLikeHaproxy { get; init; }
+    internal bool ParsesLikeHaproxy { get; init; }
 
     /// <summary>Additional request headers, as "Name: value" (HAProxy <c>http-check send hdr</c>).</summary>
     public ImmutableArray<string> Headers { get; init; } = [];
