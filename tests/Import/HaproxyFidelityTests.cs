@@ -123,7 +123,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("http-response set-header X-A 1 if { hdr_beg(location) a }", "reads the request")]
     [InlineData("http-response set-header X-A 1 unless { cook(a) -m found }", "reads the request")]
     [InlineData("http-request set-path /a if { res.hdr(x-a) 1 }", "reads the response")]
-    [InlineData("backend b\noption httpchk\nserver b 10.0.10.5:80 check proto h2", "the check uses HTTP/1.1")]
+    [InlineData("backend b\noption httpchk\nserver b 10.0.10.5:80 check proto h2", "the check uses HTTP/1. Use type = tcp")]
     [InlineData("stick-table type ip size 1k\nstick on src\nuse-server a if { path /a }", "persistence by cookie or stick")]
     [InlineData("http-request redirect location /a if { nbsrv(misspelt) lt 1 }", "the backend is not defined")]
     [InlineData("timeout tunnel 7d", "imported as 24h")]

@@ -1,5 +1,8 @@
 using HaActors.Net.Model;
 using HaActors.Net.Passwords;
+using HaActors.Proxy.Cache;
+using HaActors.Proxy.Core;
+using HaActors.Proxy.Folders;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Stages;
@@ -124,7 +127,7 @@ public sealed class RequestPipelineTests
     {
         using var proxy = new HttpProxyFixture();
         proxy.Plane.RunOnEveryLoop((loop, _) =>
-            loop.Layers.Add(new RequestPipeline(loop, [.. StageList.Create(loop, new(), null!), new FooterStage(), new FooterStage()])));
+            loop.Layers.Add(new RequestPipeline(loop, [.. CreateStages(loop), new FooterStage(), new FooterStage()])));
         var client = proxy.Connect();
         client.SendText($"GET /p HTTP/{version}\r\nHost: a\r\nConnection: close\r\n\r\n");
         var server = proxy.Accept();
@@ -140,13 +143,16 @@ public sealed class RequestPipelineTests
     {
         using var proxy = new HttpProxyFixture(new() { ResponseRules = [new(null, new HttpAction.SetHeader("X", "1"))] });
         proxy.Plane.RunOnEveryLoop((loop, _) =>
-            loop.Layers.Add(new RequestPipeline(loop, [.. StageList.Create(loop, new(), null!), new FooterStage(), new ContentStage()])));
+            loop.Layers.Add(new RequestPipeline(loop, [.. CreateStages(loop), new FooterStage(), new ContentStage()])));
         var client = new Http2TestPeer(proxy.Connect());
 
         client.SendRequest(1, isEnd: true, ":method=GET", ":scheme=http", ":authority=a", ":path=/p");
 
         client.Expect("HEADERS 1 :status=200 x=1", "DATA 1 end ok/p");
     }
+
+    private static IEnumerable<RequestStage> CreateStages(EventLoop loop) =>
+        StageList.Create(loop, new(), new FileLoader(new FileCache(loop.Layers.Get<CacheRegistry>()), broker: null));
 
     private sealed class ContentStage() : RequestStage("content")
     {
