@@ -18,19 +18,12 @@ internal static class ThreeNodes
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RejoinTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>Every node must have its share of the addresses within this time after the last node starts.</summary>
-    private static readonly TimeSpan MaxBalanceTimeAfterStart = TimeSpan.FromSeconds(5);
-
-    /// <summary>
-    /// The time within which a restarted node must have its share of the addresses, even though the other nodes still list its previous
-    /// process as a member.
-    /// </summary>
-    private static readonly TimeSpan MaxBalanceTimeAfterRestart = TimeSpan.FromSeconds(6);
-
     public static void Run(ScenarioReporter reporter, LabSite site)
     {
-        var even = Start(reporter, site);
-        reporter.CheckDuration(even, MaxBalanceTimeAfterStart, "balanced after the last node started");
+        reporter.Step(DescribeStart(site));
+        var start = new TimedStart();
+        start.Run(site.Nodes);
+        start.Check(reporter, AwaitFirstBalance(reporter, site), TimedStart.Join);
         CheckRequests(reporter, site);
         CutLink(reporter, site, site.GetNode("h2"));
         KillProcess(reporter, site, site.GetNode("h3"));
@@ -40,13 +33,19 @@ internal static class ThreeNodes
         FrozenServer.Run(reporter, site, site.GetNode("h3"));
     }
 
-    /// <returns>The time from the last node's start until the addresses were evenly distributed.</returns>
-    public static TimeSpan Start(ScenarioReporter reporter, LabSite site)
+    public static void Start(ScenarioReporter reporter, LabSite site)
     {
-        reporter.Step($"{site.Nodes.Count} nodes start, {site.Addresses.Count} addresses");
+        reporter.Step(DescribeStart(site));
         foreach (var node in site.Nodes)
             node.Start();
+        AwaitFirstBalance(reporter, site);
+    }
 
+    private static string DescribeStart(LabSite site) => $"{site.Nodes.Count} nodes start, {site.Addresses.Count} addresses";
+
+    /// <returns>The time until the addresses were evenly distributed.</returns>
+    private static TimeSpan AwaitFirstBalance(ScenarioReporter reporter, LabSite site)
+    {
         var even =
             reporter.Require(StartTimeout, "every address has one owner and the distribution is even", () => site.IsBalanced(site.Nodes));
         reporter.Await(StartTimeout, "every node names the same owners", () => OwnersAgree(site));
@@ -190,8 +189,9 @@ internal static class ThreeNodes
 
     private static void Restart(ScenarioReporter reporter, LabSite site, LabNode node)
     {
-        var even = CheckRejoin(reporter, site, () => node.Start());
-        reporter.CheckDuration(even, MaxBalanceTimeAfterRestart, "balanced after the restart");
+        var start = new TimedStart();
+        var even = CheckRejoin(reporter, site, () => start.Run([node]));
+        start.Check(reporter, even, TimedStart.Rejoin);
     }
 
     /// <returns>The time from the node's return until the addresses were evenly distributed.</returns>
