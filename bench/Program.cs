@@ -73,7 +73,7 @@ try
                 usage: bench NAME [OPTION...]
                   figures [SECTION...]               writes the tables of docs/figures.md and README.md, and docs/failover.svg; needs
                                                      HAProxy 3; SECTION repeats a part: failover, idle, reloads, proxy, servers, visitors,
-                                                     web-clients; everyday alone leaves the other parts as they are
+                                                     web-clients, everyday
                   proxy [--from COMMIT] [SCENARIO...] [--rounds N] [--seconds N] [--latency]
                                                      a VIP of two nodes vs. HAProxy, nginx and a bare relay: CPU time, packets, system
                                                      calls, memory; SCENARIO filters by a part of the name (tcp, http, h2, tls, bbr, site,

@@ -3,11 +3,9 @@ using HaActors.Bench.Visitors;
 
 namespace HaActors.Bench.Figures;
 
-/// <summary>Many files, a long list and compression. The section names its own versions and machine, so it can be measured alone.</summary>
+/// <summary>Many files, a long list and compression.</summary>
 internal static class EverydayFigures
 {
-    public const string Name = "everyday";
-
     private static readonly (string Scenario, string Label)[] Selection =
     [
         ("many files", $"one of {EverydayContent.FileCount:N0} files of 12 kB"),
@@ -24,9 +22,8 @@ internal static class EverydayFigures
                 [each.Key.Name, $"{each.Value["text"] / 1000:0.0} kB", $"{each.Value["paint"]:N0} ms", $"{each.Value["photo"]:N0} ms"]));
         var results = ProxyFigures.Compare(programs, Selection.Select(row => row.Scenario));
         var costs = ProxyFigures.FormatCostTable(Selection.Select(row => row.Label), results);
-        var setup = Setup.Read(programs);
         var manyFiles = ProxyFigures.FormatCosts(results[0]);
         var summary = new SummaryRow($"the same for {Selection[0].Label}", manyFiles[0], manyFiles[1], manyFiles[2]);
-        return new SectionResult($"{costs}\n\n{page}\n\n{setup.Release} on {setup.Hardware}.\nPeers: {setup.Peers}.", [summary]);
+        return new SectionResult($"{costs}\n\n{page}", [summary]);
     }
 }

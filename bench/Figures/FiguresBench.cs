@@ -13,7 +13,7 @@ internal static class FiguresBench
         new("servers", 3, ServerFigures.Measure),
         new("visitors", 12, VisitorFigures.Measure),
         new("proxy", 3, ProxyFigures.Measure),
-        new(EverydayFigures.Name, 3, EverydayFigures.Measure),
+        new("everyday", 3, EverydayFigures.Measure),
         new("reloads", 2, ReloadFigures.Measure),
         new("idle", 2, IdleFigures.Measure),
     ];
@@ -25,8 +25,6 @@ internal static class FiguresBench
         var names = Array.ConvertAll(Sections, section => section.Name);
         if (only.Except(names).FirstOrDefault() is { } unknown)
             throw new BenchException($"figures: unknown section {unknown}; available: {string.Join(", ", names)}");
-        if (only is [EverydayFigures.Name])
-            return RunAlone(Sections.Single(section => section.Name == only[0]), programs);
         Prerequisites.Check();
         var pages = new FigurePages(names);
         pages.CheckMarkers();
@@ -50,17 +48,6 @@ internal static class FiguresBench
         var missing = string.Join(' ', names.Except(run.Results.Keys));
         Console.Error.WriteLine($"bench: at {watch.Elapsed:m\\:ss}, {run.Results.Count} of {names.Length} sections have results");
         return missing == "" ? 0 : throw new BenchException($"to complete the pages, run ./ha bench figures {missing}");
-    }
-
-    /// <summary>Leaves the other sections as they are.</summary>
-    private static int RunAlone(Section section, string programs)
-    {
-        var load = Machine.WaitUntilIdle();
-        if (TryMeasure(section, programs) is not { } result)
-            return 1;
-        FigurePages.WriteSection(section.Name, $"{result.Tables}\nLoad before the run: {load:0%} of the CPU time.");
-        Console.WriteLine(result.Tables);
-        return 0;
     }
 
     private static SectionResult? TryMeasure(Section section, string programs)
