@@ -13,6 +13,9 @@ internal readonly record struct VisitEvidence(long Now, VisitCounts Visits, int 
 
     public required StreakEvidence Streak { get; init; }
 
+    /// <summary>True if the streak would be a confirmed outage without the pages of the site's other paths.</summary>
+    public bool LosesEveryVisit { get; init; }
+
     /// <summary>Null unless the quota is exceeded.</summary>
     public required QuotaEvidence? Quota { get; init; }
 

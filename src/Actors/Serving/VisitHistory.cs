@@ -15,6 +15,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
     private const int ShortIdleSeconds = 10;
 
     private readonly LossStreak _streak = new();
+    private readonly LossStreak _ownStreak = new();     // ignores the pages of other paths
     private readonly FailureQuota _quota = new();
     private readonly LastingErrors _errors = new();
     private ExchangeCounters _previous = first;
@@ -67,6 +68,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
         var wasFailing = _quota.IsExceeded || _streak.IsOutage;
         _quota.Add(visits.Good + visits.Stale, outages, now);
         _streak.Add(visits, servesOtherPages, now);
+        _ownStreak.Add(visits, servesOtherPages: false, now);
         _errors.Add(visits, probe, now);
         var hasRecovered = wasFailing && !_quota.IsExceeded && !_streak.IsOutage;
         if (probe.Event == ProbeEvent.Recovered || now - _lastFailureAt > _idleLimit)
@@ -79,6 +81,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
             Outages = outages,
             HasRecovered = hasRecovered,
             Streak = new(_streak.IsLong, _streak.HasBrokenPath, _streak.IsConfirmed(delay)),
+            LosesEveryVisit = _ownStreak.IsConfirmed(delay),
             Quota = _quota.IsExceeded ? new(_quota.Percent, _quota.FirstFailureAt, _quota.LastFailureAt) : null,
             ErrorPercent = _errors.IsFound ? _errors.Percent : null,
         };
@@ -102,6 +105,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
     {
         _quota.Clear();
         _streak.Clear();
+        _ownStreak.Clear();
         _errors.Clear();
     }
 }

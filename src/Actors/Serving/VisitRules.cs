@@ -32,7 +32,7 @@ internal static class VisitRules
             { Probe: { Wait: >= StalledProbeSeconds, Trouble: { HasRegressed: true, Abandoned: > 0, IsStalled: true } } } => Outage(100),
             { Streak: { IsLong: true, HasBrokenPath: true } } when IsCurrent(clock.LastFailureAt) => Outage(100),
             { Quota: { } quota } when IsCurrent(quota.LastFailureAt) => Outage(quota.Percent),
-            { Streak: { IsLong: true, HasBrokenPath: false } } => Warning(100),
+            { Streak: { IsLong: true, HasBrokenPath: false } } or { LosesEveryVisit: true } => Warning(100),
             { ErrorPercent: { } percent } => Warning(seen.Streak.IsLong ? 100 : percent),
             _ => null,
         };

@@ -16,6 +16,20 @@ public sealed class FailingPathTests
     [InlineData("timeout = 5s", "/logo.png", true)]
     public Task Failing_path_is_an_outage_unless_its_servers_serve_other_pages(string key, string other, bool isOutage) => Task.Run(() =>
     {
+        var node = Run(key, other, status: 500);
+
+        Assert.Equal(isOutage, node.Messages.Exists(message => message.Label == "CRITICAL"));
+        Assert.Equal(isOutage, node.ListIncidents("shop.test").Exists(row => row.Kind == "outage"));
+    });
+
+    [Theory]
+    [InlineData(500)]
+    [InlineData(VirtualApplication.Hangs)]
+    public Task Path_that_loses_every_visitor_warns_while_other_pages_work(int status) => Task.Run(() =>
+        Assert.Equal("WARNING", Assert.Single(Run("timeout = 90s", "/", status).Messages).Label));
+
+    private static StatusPipeline Run(string key, string other, int status)
+    {
         var clock = new ManualClock { Start = DateTimeOffset.UnixEpoch.AddYears(56) };
         var settings = TestConfig.ReadValid($$"""
             ha.node { name = h1, interface = eth0 }
@@ -27,12 +41,11 @@ public sealed class FailingPathTests
 
         for (var second = 0; second < 90; second++, clock.AdvanceSeconds(1))
         {
-            parts[0].Visits.Count("/weather", second < 10 ? 200 : 500, 0);
+            parts[0].Visits.Count("/weather", second < 10 ? 200 : status, 0);
             parts[1].Visits.Count(other, 200, 0);
             node.Add(new([], [.. parts.Select(part => new BackendCounters(part.Name, 0) { Exchanges = part.Visits.Read(0) })]), [server]);
         }
 
-        Assert.Equal(isOutage, node.Messages.Exists(message => message.Label == "CRITICAL"));
-        Assert.Equal(isOutage, node.ListIncidents("shop.test").Exists(row => row.Kind == "outage"));
-    });
+        return node;
+    }
 }
