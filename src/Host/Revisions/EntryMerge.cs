@@ -26,7 +26,9 @@ internal static class EntryMerge
             Apply(input, differences, MergeConsent.SameOnAllNodes),
             Apply(input, differences, MergeConsent.Explicit),
             conflicts.Exists(each => NeedsOperator(input, each)));
-        return file with { Conflict = conflict, Undone = DescribeUndone(input, conflicts), LeftOut = DescribeLeftOut(input, conflicts) };
+        // The whole file waits, and so do its changes that need no consent.
+        var waiting = differences.Where(each => each.Needs == MergeConsent.None).Concat(conflicts);
+        return file with { Conflict = conflict, Undone = DescribeUndone(input, conflicts), LeftOut = DescribeLeftOut(input, waiting) };
     }
 
     /// <summary>True if the file has nothing to apply. With an export, an unchanged file never brings a revoked entry back.</summary>

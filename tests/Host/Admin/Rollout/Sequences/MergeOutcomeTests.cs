@@ -31,6 +31,18 @@ public sealed class MergeOutcomeTests : IDisposable
         Assert.Equal("h1 reload 1 5: ok, admits [1 5]", await _walk.ObserveAsync("h1 reload 1 5"));
     }
 
+    [Fact]
+    public async Task Refusal_also_names_the_new_changes_that_it_holds_back()
+    {
+        await RunAsync(AccessUse.Allowed, "h1 reload 1 2 3, h1 reload 1 2, h1 rollback");
+
+        var result = await _walk.RunAsync("h1 reload 1 4");
+
+        Assert.Equal((false, "[1 2 3]"), (result.Ok, Admitted));
+        Assert.Matches("still admitted: 10.1.0.2/32[^;]*10.1.0.3/32", result.Text);
+        Assert.Contains("not admitted: 10.1.0.4/32", result.Text);
+    }
+
     [Theory]
     [InlineData("h1 reload 3, h1 rollback, h1 fetch, h1 reload 1", "[1]")]
     [InlineData("h1 reload 3, h1 rollback, h1 reload 1 2 4", "[1 2 4]")]
