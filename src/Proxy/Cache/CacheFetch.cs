@@ -174,7 +174,11 @@ internal sealed class CacheFetch(EventLoop loop, ResponseCache cache, CacheReque
         var body = Confirmed?.Body ?? new StoredBody(cache.Registry, head.Body == BodyKind.Length ? (int)head.ContentLength : 0);
         var response = new StoredResponse(stored, policy, body, loop.Now) { Url = Url, Vary = vary, Selector = selector.Written.ToArray() };
         if (Confirmed is null)
+        {
             _incoming = response;
+            body.ExpectLifetime(policy.GetFreshTime(cache.Settings));
+        }
+
         if (!IsUsable(response))
             cache.Unshared.Add(request, NotStoredReason.None);
         if (head.Body == BodyKind.None)

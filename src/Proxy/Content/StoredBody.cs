@@ -15,9 +15,13 @@ internal sealed class StoredBody(IMemoryRoom room, int expectedLength) : IStored
     private const int SegmentSize = 128 * 1024;
     private const int MinGrowth = 4 * 1024;
 
+    // A compressed copy costs as much as several responses, so a body that expires soon must first prove popular.
+    private const int ShortLifetimeMilliseconds = 10_000, HitsOfShortLifetime = 8;
+
     private readonly List<byte[]> _segments = [];       // all but the last have the full size
     private int _holders = 1;
     private int _capacity;
+    private int _missingHits;
     private SendableCopy _copy;
 
     public int Length { get; private set; }
@@ -30,6 +34,11 @@ internal sealed class StoredBody(IMemoryRoom room, int expectedLength) : IStored
     public Action<StoredBody>? OnReleased { get; set; }
 
     long IStoredContent.Length => Length;
+
+    public void ExpectLifetime(long milliseconds) => _missingHits = milliseconds < ShortLifetimeMilliseconds ? HitsOfShortLifetime : 0;
+
+    /// <summary>Counts a hit, and returns true if the body is worth a compressed copy. A lost update is harmless.</summary>
+    public bool CountHit() => _missingHits <= 0 || --_missingHits <= 0;
 
     /// <summary>Returns false if there is no room in the budget.</summary>
     public bool TryAppend(ReadOnlySpan<byte> data)

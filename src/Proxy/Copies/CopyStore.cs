@@ -53,7 +53,8 @@ internal sealed class CopyStore(ResourceBudget budget) : IMemoryRoom
         if (!_copies.TryGetValue(key, out var copy))
         {
             // The first hit of a cached response is already its second request.
-            if ((file is null || (IsRepeated(key) && CanRead(file) && file.Status.IsSettled)) && HasRoom((int)content.Length))
+            var isWanted = file is null ? key.Cached!.CountHit() : IsRepeated(key) && CanRead(file) && file.Status.IsSettled;
+            if (isWanted && HasRoom((int)content.Length))
                 Add(new CompressedCopy(key, now), content);
             return null;
         }

@@ -62,6 +62,20 @@ public sealed class CopyStoreTests
         Assert.Equal((0, 0), (Store.Size, Store.Budget.UsedMemory));
     }
 
+    [Theory]
+    [InlineData(1000, 8)]
+    [InlineData(Minute, 1)]
+    public void Response_that_expires_soon_needs_more_hits_for_a_copy(long lifetime, int hits)
+    {
+        var body = CreateBody(new byte[1000]);
+        body.ExpectLifetime(lifetime);
+
+        for (var hit = 0; hit < hits; hit++)
+            Assert.Null(Request(body, 0));
+
+        Assert.NotNull(Request(body, 0));
+    }
+
     [Fact]
     public void Copy_yields_to_traffic_and_returns_afterwards()
     {
