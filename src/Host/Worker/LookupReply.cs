@@ -62,6 +62,10 @@ internal sealed class LookupReply : IDisposable
         Buffers.Return(_buffer);
     }
 
+    // A read from a network or FUSE mount would delay the whole batch. The worker reads such files side by side.
+    private static bool TryReadQuickly(SafeFileHandle file, Span<byte> content) => PathCalls.ReadCached(file, content, 0) == content.Length
+        || (PathCalls.HasStatusInMemory(file) && PathCalls.ReadStart(file, content) == content.Length);
+
     private bool TryAddText(byte code, ReadOnlySpan<byte> text)
     {
         if (text.Length > Room)
@@ -96,7 +100,7 @@ internal sealed class LookupReply : IDisposable
         var start = _stream.Position;
         var length = (int)status.Length;
         LookupMessages.WriteResult(_writer, code, LookupPayload.Content, status, length);
-        var isRead = PathCalls.ReadStart(file, _buffer.AsSpan((int)_stream.Position, length)) == length;
+        var isRead = TryReadQuickly(file, _buffer.AsSpan((int)_stream.Position, length));
         _stream.Position = isRead ? _stream.Position + length : start;
         return isRead;
     }
