@@ -12,7 +12,7 @@ namespace HaActors.Proxy.Matching;
 internal sealed class PatternList
 {
     // Testing fewer expressions costs about as much as the search.
-    private const int MinIndexed = 4;
+    public const int MinIndexed = 10;
 
     private readonly PatternOptions _options;
     private readonly SharedPattern[] _patterns;

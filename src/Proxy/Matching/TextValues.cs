@@ -10,6 +10,9 @@ internal sealed class TextValues
     // The minimum number of values for which a table is used. Comparing fewer costs about as much as a lookup.
     private const int MinIndexedValues = 8;
 
+    // The vectorized search for one case-sensitive substring reads a text about this many times faster than the table does.
+    private const int MinIndexedSubstrings = 48;
+
     /// <param name="values">The literal values; unused for regular expressions and addresses.</param>
     public TextValues(HttpCondition.Text test, IEnumerable<byte[]> values)
     {
@@ -30,7 +33,7 @@ internal sealed class TextValues
             ByHash = Literals.GroupBy(value => CaselessHash.Compute(value)).ToDictionary(group => group.Key, group => group.ToArray());
         else if (test.Match is HttpMatch.Begin or HttpMatch.End)
             Affixes = new AffixTable(Literals, test.IgnoreCase, isSuffix: test.Match == HttpMatch.End);
-        else if (test.Match == HttpMatch.Contains)
+        else if (test.Match == HttpMatch.Contains && (test.IgnoreCase || Literals.Length >= MinIndexedSubstrings))
             Substrings = new SubstringTable(Literals, test.IgnoreCase);
     }
 

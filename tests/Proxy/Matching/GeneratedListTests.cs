@@ -46,7 +46,7 @@ public sealed class GeneratedListTests
         {
             var random = new Random(seed);
             var ignoreCase = seed % 2 == 0;
-            var values = Enumerable.Range(0, random.Next(1, 60)).Select(_ => CreateLiteral(random, Letters, seed % 5, 8)).ToArray();
+            var values = Enumerable.Range(0, random.Next(1, 120)).Select(_ => CreateLiteral(random, Letters, seed % 5, 8)).ToArray();
             var test = new HttpCondition.Text(HttpSubject.Header, "a", match, [.. values], ignoreCase);
             var matcher = new TextMatcher(test, new TextValues(test, values.Select(Encoding.Latin1.GetBytes)), []);
             var folded = Array.ConvertAll(values, Fold);
@@ -96,9 +96,9 @@ public sealed class GeneratedListTests
             var words = seed % 3 == 0 ? [.. Words, .. WideWords] : Words;
             var regexes = Enumerable.Range(0, 8).Select(_ => TryLoad(CreatePattern(random, words, 2), ignoreCase)).OfType<Regex>().ToList();
             var texts = Enumerable.Range(0, TextsPerList).Select(_ => CreateText(random)).ToArray();
-            // Each also runs without the others, which would hide its misses. The repetition makes the list long enough for an index.
+            // Each also runs without the others, which would hide its misses.
             foreach (var regex in regexes)
-                AssertSame([regex, regex, regex, regex], texts, ignoreCase);
+                AssertSame([regex], texts, ignoreCase);
             AssertSame(regexes.FindAll(regex => !regex.IsMatch("")), texts, ignoreCase);
         }
     }
@@ -106,13 +106,14 @@ public sealed class GeneratedListTests
     private static void AssertSame(List<Regex> regexes, byte[][] texts, bool ignoreCase)
     {
         var list = new PatternList([.. regexes.Select(regex => $"{regex}")], ignoreCase);
+        var indexed = new PatternList([.. regexes.SelectMany(regex => Enumerable.Repeat($"{regex}", PatternList.MinIndexed))], ignoreCase);
         var readsUtf8 = regexes.Exists(regex => !Ascii.IsValid($"{regex}"));
         foreach (var text in texts)
         {
-            var expected = regexes.Distinct().Any(regex => regex.IsMatch(Encoding.Latin1.GetString(text))
+            var expected = regexes.Any(regex => regex.IsMatch(Encoding.Latin1.GetString(text))
                 || (readsUtf8 && Utf8.IsValid(text) && regex.IsMatch(Encoding.UTF8.GetString(text))));
-            if (expected != list.Matches(text))
-                Assert.Fail($"{string.Join('\n', regexes.Distinct())}\n-i: {ignoreCase}; {Convert.ToHexString(text)}: expected {expected}");
+            if (expected != list.Matches(text) || expected != indexed.Matches(text))
+                Assert.Fail($"{string.Join('\n', regexes)}\n-i: {ignoreCase}; {Convert.ToHexString(text)}: expected {expected}");
         }
     }
 
