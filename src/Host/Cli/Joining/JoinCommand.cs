@@ -81,7 +81,7 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
                 advice = "The token is used up. Correct this, and run haactors invite again.";
             (settings, var old, var blockers) = Stage(staged, offer, key, own, requirements);
             if (OnlyChecks)
-                return ReportCheck(blockers, MachineReview.Rehearse(settings, old?.Translation));
+                return ReportCheck(blockers, MachineReview.Rehearse(settings, old?.Translation, errors));
             foreach (var line in blockers.SelectMany(blocker => blocker.Format()))
                 output.WriteLine(line);
             RequireStoppedDaemons(requirements);

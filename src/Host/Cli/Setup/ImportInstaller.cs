@@ -48,7 +48,7 @@ internal sealed class ImportInstaller(string file, string stateFolder, TextWrite
         }
 
         Write(translation.Text, hasVips: translation.Options.Keepalived is not null);
-        var machine = MachineReview.Run(file, translation, checkKernel);
+        var machine = MachineReview.Run(file, translation, checkKernel, errors);
         var verdict = new ImportVerdict(translation, review, machine);
         File.AppendAllText(file, verdict.FormatDetails());
         var start = file == CommonOptions.DefaultConfig

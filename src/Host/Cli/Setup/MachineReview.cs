@@ -18,7 +18,8 @@ internal sealed record MachineReview(List<Blocker> Blockers, List<string> Findin
     public List<string> Notes { get; private init; } = [];
 
     /// <param name="checkKernel">Null to leave this machine's kernel, firewall, libraries and ports out.</param>
-    public static MachineReview Run(string file, Translation translation, Func<NodeConfiguration, KernelCheck>? checkKernel)
+    public static MachineReview Run(
+        string file, Translation translation, Func<NodeConfiguration, KernelCheck>? checkKernel, TextWriter progress)
     {
         var interfaces = translation.Interfaces;
         var rehearsal = new MachineReview([], []);
@@ -31,7 +32,7 @@ internal sealed record MachineReview(List<Blocker> Blockers, List<string> Findin
             failures.AddRange(MissingPrograms.FindWarnings(settings.Services).Select(text => $"{text}. Correct that, or remove its use."));
             failures.AddRange(settings.Services.Vips.Where(vip => !interfaces.Has(vip.Interface))
                 .Select(vip => $"ha.vips.{vip.Name}.interface = {vip.Interface}: write one of {interfaces.NameList}."));
-            rehearsal = Rehearse(settings, translation);
+            rehearsal = Rehearse(settings, translation, progress);
             if (checkKernel is not null)
                 failures.AddRange(JoinRequirements.Of(settings, members: []).FindBindErrors(new ReplacedDaemons().FindHaproxyPorts()));
         }
@@ -43,10 +44,11 @@ internal sealed record MachineReview(List<Blocker> Blockers, List<string> Findin
 
     /// <summary>Tries the servers, and compares the files of the running HAProxy with those that were read.</summary>
     /// <param name="old">Null if the machine has no old files.</param>
-    public static MachineReview Rehearse(HostSettings settings, Translation? old)
+    public static MachineReview Rehearse(HostSettings settings, Translation? old, TextWriter progress)
     {
         var source = old?.Haproxy ?? new([], []);
-        var review = new ServerRehearsal(source.Servers, new HostNames()).RunAsync(settings.Services.Backends).GetAwaiter().GetResult();
+        var rehearsal = new ServerRehearsal(source.Servers, new HostNames()) { Progress = progress };
+        var review = rehearsal.RunAsync(settings.Services.Backends).GetAwaiter().GetResult();
         foreach (var path in JoinRequirements.Of(settings, members: []).FindHaproxyPaths())
             review.CompareFiles(path, source);
         return review;

@@ -34,6 +34,9 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
     /// <summary>For each attempt. The system's resolver waits 5 s for a silent name server before it tries the next.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(7);
 
+    /// <summary>Gets a line after each <see cref="Timeout"/> that the rehearsal lasts.</summary>
+    public TextWriter Progress { get; init; } = TextWriter.Null;
+
     public async Task<MachineReview> RunAsync(IReadOnlyList<BackendSettings> backends)
     {
         List<(string Backend, Func<Task<RehearsalFinding?>> RunAsync)> trials = [];
@@ -45,9 +48,7 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
                 trials.Add((backend.Name, () => TryDiscoveryAsync(backend, srv)));
         }
 
-        var results = new RehearsalFinding?[trials.Count];
-        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentServers };
-        await Parallel.ForAsync(0, trials.Count, options, async (i, _) => results[i] = await trials[i].RunAsync());
+        var results = await RunTrialsAsync(trials.ConvertAll(trial => trial.RunAsync));
         var review = new MachineReview([], []);
         foreach (var backend in trials.Zip(results).GroupBy(each => each.First.Backend, each => each.Second))
         {
@@ -63,6 +64,22 @@ internal sealed class ServerRehearsal(IEnumerable<OriginalServer> originals, Hos
         }
 
         return review;
+    }
+
+    private async Task<RehearsalFinding?[]> RunTrialsAsync(List<Func<Task<RehearsalFinding?>>> trials)
+    {
+        var results = new RehearsalFinding?[trials.Count];
+        var remaining = trials.Count;
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentServers };
+        var all = Parallel.ForAsync(0, trials.Count, options, async (i, _) =>
+        {
+            results[i] = await trials[i]();
+            Interlocked.Decrement(ref remaining);
+        });
+        while (await Task.WhenAny(all, Task.Delay(Timeout)) != all)
+            Progress.WriteLine($"Waiting for {Volatile.Read(ref remaining)} of {trials.Count} servers to respond.");
+        await all;
+        return results;
     }
 
     private async Task<RehearsalFinding?> TryDiscoveryAsync(BackendSettings backend, SrvDiscovery srv)
