@@ -106,6 +106,7 @@ public sealed class HaproxyImportTests
         "http-request deny deny_status 429 if { sc_http_err_rate(0) gt 10 }",
         "http-err-rate { over = \"src/32/128 http-err-rate 10/30s\", then = \"deny 429\" }")]
     [InlineData("http-request tarpit if many", "http-req-rate { over = \"src/32/128 http-req-rate 99/10s\", then = \"tarpit 20s\" }")]
+    [InlineData("http-request allow if { src 10.0.0.0/8 }\nhttp-request tarpit if many", "20s\", if = \"not src-10-0-0-0-8\"")]
     [InlineData(
         "http-request reject if { sc0_bytes_out_rate gt 5000000 }",
         "bytes-out-rate { over = \"src/32/128 bytes-out-rate 5000000/1m\", then = reject }")]

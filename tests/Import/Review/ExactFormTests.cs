@@ -40,6 +40,7 @@ public sealed class ExactFormTests
     [InlineData("http-request set-query %[query,url_dec]", "another URL")]
     [InlineData("http-request set-query price=$1", "another URL")]
     [InlineData("http-request set-uri /a?next=%[url]", "another URL")]
+    [InlineData("http-request set-path %[path,regsub(^/a/,/s?q=)]", "another URL")]
     public void Other_form_blocks(string lines, string text)
     {
         var blockers = FindBlockers(lines);

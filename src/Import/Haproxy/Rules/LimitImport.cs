@@ -66,7 +66,7 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates, Sect
         }
 
         // Rules can read the other counters, but cannot delay a response.
-        if (counter is not ("http_err_rate" or "bytes_out_rate") && (action[0] != "tarpit" || when != Formula.True))
+        if (counter is not ("http_err_rate" or "bytes_out_rate") && action[0] != "tarpit")
             return null;
 
         var countsRequests = rates.IsTrackedPerRequest(sample.Fetch, section.Name);

@@ -17,6 +17,7 @@ internal static partial class PathActionImport
 
     public static ImportedAction? Read(ImmutableArray<string> words, FormatImport format) => words switch
     {
+        [_, .., var path] when QuerySubstitutionPattern().IsMatch(path) => null,
         ["set-path", ['/' or '%', ..] path]
             when format.TranslateFormat(path) is { } text && !TextFormat.TryParse(text)!.Literal.Contains('?') =>
                 CreatePathAction(null, text),
@@ -38,6 +39,10 @@ internal static partial class PathActionImport
             && IsSupportedRegex(expression) => CreatePathAction(expression, text),
         _ => null,
     };
+
+    // A rule refuses a path in which a variable begins the query.
+    [GeneratedRegex(@"regsub\([^,]*,[^,)]*\?")]
+    private static partial Regex QuerySubstitutionPattern();
 
     // Replacing a literal prefix of the URI, as in %[url,regsub(^/api/,/)], cannot change the query.
     [GeneratedRegex(@"^%\[(?:url|pathq),regsub\((?<prefix>\^/[\w/-]*),(?<replacement>[\w/-]*),?\)\]$")]
