@@ -51,7 +51,8 @@ internal sealed class BrowserSession : IAsyncDisposable
 
     /// <summary>Opens the details of an address, node or server.</summary>
     /// <param name="kind">vip, node or server.</param>
-    public Task OpenAsync(string kind, string name) => Page.Locator($".subject[data-kind={kind}][data-name='{name}']").First.ClickAsync();
+    public Task OpenAsync(string kind, string name) =>
+        Page.Locator($".subject[data-kind={kind}][data-name='{name}']:visible").First.ClickAsync();
 
     public Task ClickButtonAsync(string button) => Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
 
