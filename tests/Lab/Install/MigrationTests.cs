@@ -93,7 +93,8 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
     {
         var machine = _machines[host] = DebianMachine.Boot(PackageBuild.Tree, host);
         machine.Copy(deb, "/root");
-        machine.Run("apt-get install --no-install-recommends keepalived haproxy; apt install ./haactors_*.deb; mkdir /etc/haproxy/certs");
+        machine.Run("apt-get install --no-install-recommends keepalived haproxy; mkdir /etc/haproxy/certs");
+        machine.Run("apt install ./haactors_*.deb");
         var issued = _ca.Issue(Shop);
         machine.Write("/etc/haproxy/certs/shop.pem", $"{File.ReadAllText(issued.Certificate)}\n{File.ReadAllText(issued.Key)}");
         machine.Write("/root/proxies", Proxies);
