@@ -21,6 +21,10 @@ public sealed class BuiltInDifferenceTests
     [InlineData("previous match",
         Checked + "option tcp-check\ntcp-check expect string a\ntcp-check expect string b",
         Checked + "option tcp-check\ntcp-check expect string a")]
+    [InlineData(
+        "as a limit",
+        Tracked + "tarpit if { sc0_conn_cur gt 9 }",
+        Tracked + "allow if { src 10.0.0.0/8 }\nhttp-request tarpit if { sc0_conn_cur gt 9 }")]
     [InlineData("as a limit", Tracked + "tarpit if { sc0_conn_cur gt 9 }", Tracked + "deny if { sc0_conn_cur gt 9 }")]
     [InlineData("forward proxies", "use_backend a if { method CONNECT }", "use_backend a if { method PUT }")]
     [InlineData("forward proxies", "server b 10.0.10.5:3128", "server b 10.0.10.5:3128\nmode tcp")]

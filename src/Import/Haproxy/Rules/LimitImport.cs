@@ -70,6 +70,9 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates, Sect
             return null;
 
         var countsRequests = rates.IsTrackedPerRequest(sample.Fetch, section.Name);
+        // A limit would also count idle connections, which a rule does not.
+        if (countsRequests && counter == "conn_cur" && when != Formula.True)
+            return null;
         if (countsRequests && counter == "conn_rate")
             counter = "http_req_rate";
         threshold -= test[1] == "ge" ? 1 : 0;
