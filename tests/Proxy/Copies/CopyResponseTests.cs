@@ -33,6 +33,20 @@ public sealed class CopyResponseTests
     }
 
     [Fact]
+    public void Response_that_is_revalidated_each_time_gets_a_copy_only_after_eight_hits()
+    {
+        using var site = new CacheFixture(http: new() { Compression = On });
+        site.Forward(CacheFixture.Request(), CacheFixture.Response(CacheFixture.Expired, Text));
+
+        for (var hit = 0; hit < 8; hit++)
+            Assert.Null(Revalidate()["Content-Length"]);
+
+        Assert.Equal(Text, Decode(AwaitCopy(Revalidate)));
+
+        Message Revalidate() => site.Forward(CacheFixture.Request("/", Accepts), CacheFixture.Response(CacheFixture.Expired, "", 304));
+    }
+
+    [Fact]
     public void Copy_does_not_affect_validators_ranges_rules_or_invalidation()
     {
         var isMarked = new HttpCondition.Text(HttpSubject.Header, "x-deny", HttpMatch.Present, [], false);

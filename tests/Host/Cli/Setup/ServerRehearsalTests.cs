@@ -8,6 +8,7 @@ using HaActors.Config;
 using HaActors.Config.Values;
 using HaActors.Host.Cli.Setup;
 using HaActors.Import;
+using HaActors.Net.Model;
 using HaActors.Net.Names;
 using HaActors.Tests.Shared;
 
@@ -52,6 +53,20 @@ public sealed class ServerRehearsalTests : IDisposable
         var review = await RehearseAsync($"{StartTlsServer()} check ssl ca-file {_ca.CaFile} {options}");
 
         Assert.Equal((0, findings), (review.Blockers.Count, review.Findings.Count));
+    }
+
+    [Fact]
+    public async Task Rehearsal_of_hung_servers_shows_progress_and_ends()
+    {
+        _server.Start();
+        using var progress = new StringWriter();
+        var servers = Enumerable.Range(0, 100).Select(number => $"\nserver s{number} {_server.LocalEndpoint} check");
+        var (rehearsal, backends) = Prepare($"option httpchk{string.Concat(servers)}", TimeSpan.FromMilliseconds(50), progress);
+
+        var review = await rehearsal.RunAsync(backends);
+
+        Assert.Equal((0, 100), (review.Blockers.Count, review.Findings.Count));
+        Assert.Matches(@"^Waiting for \d+ of 100 servers", $"{progress}");
     }
 
     [Fact]
@@ -178,12 +193,18 @@ public sealed class ServerRehearsalTests : IDisposable
 
     private Task<MachineReview> RehearseAsync(string server, string? systemAddress = null, string added = "")
     {
-        var file = _files.Write("haproxy.cfg", $"listen web\nbind *:80\nserver a {server}");
+        var (rehearsal, backends) = Prepare($"server a {server}", TimeSpan.FromMinutes(1), TextWriter.Null, systemAddress, added);
+        return rehearsal.RunAsync(backends);
+    }
+
+    private (ServerRehearsal Rehearsal, IReadOnlyList<BackendSettings> Backends) Prepare(
+        string lines, TimeSpan timeout, TextWriter progress, string? systemAddress = null, string added = "")
+    {
+        var file = _files.Write("haproxy.cfg", $"listen web\nbind *:80\n{lines}");
         var translation = Translation.TryCreate(new(null, [file], null), Interfaces.None, TextWriter.Null)!;
         var read = new HaConfigReader(Interfaces.None, "import").ReadText(translation.Text + added + ImportSanitizer.PlaceholderNode);
         Assert.Empty(read.Errors);
         var names = new HostNames(_ => systemAddress is null ? [] : [IPAddress.Parse(systemAddress)]);
-        return new ServerRehearsal(translation.Haproxy.Servers, names) { Timeout = TimeSpan.FromMinutes(1) }
-            .RunAsync(read.Settings!.Services.Backends);
+        return (new(translation.Haproxy.Servers, names) { Timeout = timeout, Progress = progress }, read.Settings!.Services.Backends);
     }
 }
