@@ -92,13 +92,13 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
     private void Install(string host, string address, string state, int priority, string deb)
     {
         var machine = _machines[host] = DebianMachine.Boot(PackageBuild.Tree, host);
-        machine.Copy(deb, "/root");
+        machine.Copy(deb, "/srv");
         machine.Run("apt-get install --no-install-recommends keepalived haproxy; mkdir /etc/haproxy/certs");
-        machine.Run("apt install ./haactors_*.deb");
+        machine.Run("apt install /srv/haactors_*.deb");
         var issued = _ca.Issue(Shop);
         machine.Write("/etc/haproxy/certs/shop.pem", $"{File.ReadAllText(issued.Certificate)}\n{File.ReadAllText(issued.Key)}");
-        machine.Write("/root/proxies", Proxies);
-        machine.Write("/root/mail.pl", MailServer);
+        machine.Write("/srv/proxies", Proxies);
+        machine.Write("/srv/mail.pl", MailServer);
         machine.Write("/etc/keepalived/keepalived.conf", $$"""
             global_defs {
                 router_id LVS_DEVEL
@@ -130,17 +130,17 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
         machine.Run($"""
             echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind
             chmod 600 /etc/haproxy/certs/shop.pem
-            cat proxies >>/etc/haproxy/haproxy.cfg
-            systemd-run perl /root/mail.pl {address}
+            cat /srv/proxies >>/etc/haproxy/haproxy.cfg
+            systemd-run perl /srv/mail.pl {address}
             systemctl restart haproxy keepalived
             """);
     }
 
     private void Migrate()
     {
-        Run(Lb2, "mkdir /root/lb1");
-        _machines[Lb2].Write("/root/lb1/keepalived.conf", Run(Lb1, "cat /etc/keepalived/keepalived.conf"));
-        _machines[Lb2].Write("/root/lb1/haproxy.cfg", Run(Lb1, "cat /etc/haproxy/haproxy.cfg"));
+        Run(Lb2, "mkdir /srv/lb1");
+        _machines[Lb2].Write("/srv/lb1/keepalived.conf", Run(Lb1, "cat /etc/keepalived/keepalived.conf"));
+        _machines[Lb2].Write("/srv/lb1/haproxy.cfg", Run(Lb1, "cat /etc/haproxy/haproxy.cfg"));
         var advice = WithoutFailures(() => Run(Lb2, Step("Import")));
         Assert.All(Lines(Step("Switch the standby")), line => Assert.Contains($"  {line}\n", advice));
 
@@ -166,8 +166,8 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
 
     private void UseCluster()
     {
-        _machines[Lb2].Write("/root/line", "ha.backend-defaults.server-failover = on\n");
-        WithoutFailures(() => Run(Lb2, $"export EDITOR='cat /root/line >>'; exec </dev/null\n{Step("Use the cluster")}"));
+        _machines[Lb2].Write("/srv/line", "ha.backend-defaults.server-failover = on\n");
+        WithoutFailures(() => Run(Lb2, $"export EDITOR='cat /srv/line >>'; exec </dev/null\n{Step("Use the cluster")}"));
         Assert.Contains("server-failover = on", Run(Lb1, "haactors config export"));
 
         AwaitGoodStatus();
