@@ -19,7 +19,11 @@ public static class Shell
     }
 
     /// <summary>Like <see cref="Run"/>, but returns a non-zero exit status instead of throwing.</summary>
-    public static (int Status, string Output, string Error) Try(string program, params string[] arguments)
+    public static (int Status, string Output, string Error) Try(string program, params string[] arguments) =>
+        TryWithin(TimeSpan.FromMinutes(1), program, arguments);
+
+    /// <summary>Like <see cref="Try"/>, for a program that may take more than a minute.</summary>
+    public static (int Status, string Output, string Error) TryWithin(TimeSpan limit, string program, params string[] arguments)
     {
         using var process = Process.Start(new ProcessStartInfo(program, arguments)
         {
@@ -30,11 +34,11 @@ public static class Shell
         process.StandardInput.Close();
         var error = process.StandardError.ReadToEndAsync();
         var output = process.StandardOutput.ReadToEndAsync();
-        if (!process.WaitForExit(TimeSpan.FromMinutes(1)))
+        if (!process.WaitForExit(limit))
         {
             process.Kill(entireProcessTree: true);
             throw new LabException(
-                $"{program} {string.Join(' ', arguments)}: still running after a minute{DescribeOutput(output)}{DescribeOutput(error)}");
+                $"{program} {string.Join(' ', arguments)}: still running after {limit}{DescribeOutput(output)}{DescribeOutput(error)}");
         }
 
         return (process.ExitCode, output.Result, error.Result);

@@ -12,6 +12,9 @@ internal sealed class DebianMachine : IDisposable
 {
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
+    // A drain can wait for a client's timeout, and apt and upgrades are as slow as the machine.
+    private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(3);
+
     private readonly string _name;
     private readonly string _init;
 
@@ -57,7 +60,7 @@ internal sealed class DebianMachine : IDisposable
 
     public (int Status, string Output) Try(string commands)
     {
-        var (status, output, error) = Shell.Try("nsenter", Enter(commands));
+        var (status, output, error) = Shell.TryWithin(CommandTimeout, "nsenter", Enter(commands));
         return (status, output + error);
     }
 

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using HaActors.Lab.Https;
 using HaActors.Lab.Network;
@@ -181,7 +183,9 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
     {
         WithoutFailures(() => Run(Lb1, Step("Go back")));
         AwaitService(Lb2);
-        AcrossPrograms(Lb1, () => Run(Lb2, Step("Go back", block: 1)));
+        // The move strands this connection, so the drain must outlast its timeout.
+        using var stranded = ConnectToVip();
+        Assert.Contains("lb2 is empty", AcrossPrograms(Lb1, () => Run(Lb2, Step("Go back", block: 1))));
         Run(Lb1, "systemctl stop haproxy");
         AwaitService(Lb2);
     }
@@ -193,6 +197,14 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
 
     private static bool Owns(string host) =>
         Regex.IsMatch(Shell.Try("ip", "-n", LabNetwork.NamespaceOf(host), "address", "show", "eth0").Output, $" {Vip}/");
+
+    private static TcpClient ConnectToVip()
+    {
+        TcpClient? client = null;
+        NamespaceThread.Start("client", () => client = new TcpClient(AddressFamily.InterNetwork)).Join();
+        client!.Connect(Vip, 443);
+        return client;
+    }
 
     private static string GreetingAtVip() =>
         Programs.RunIn("client", "timeout", "10", "bash", "-c", $"head -1 </dev/tcp/{Vip}/25").Output;
@@ -245,8 +257,9 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
 
     private string Run(string host, string commands)
     {
+        var watch = Stopwatch.StartNew();
         var printed = _machines[host].Run(commands);
-        output.WriteLine($"{host}$ {commands.Trim()}\n{printed}");
+        output.WriteLine($"{host}$ {commands.Trim()}\n{printed}({watch.Elapsed.TotalSeconds:F0} s)");
         return printed;
     }
 }
