@@ -87,6 +87,9 @@ public sealed record AlertEntry(string Key, AlertState State, string Node, bool 
     /// <summary>Those of <see cref="Targets"/> that have had their recovery, because their sites have left the alert.</summary>
     public ImmutableArray<string> Released { get => field.IsDefault ? [] : field; init; }
 
+    /// <summary>Those of <see cref="Targets"/> that only await the end of the previous alert with this key.</summary>
+    public ImmutableArray<string> Behind { get => field.IsDefault ? [] : field; init; }
+
     /// <summary>The targets that have accepted the message.</summary>
     public ImmutableArray<string> Accepted { get => field.IsDefault ? [] : field; init; }
 

@@ -12,14 +12,23 @@ namespace HaActors.Host.Admin.Alerts;
 internal sealed class AlertAudience(IReadOnlyList<AlertTarget> targets, IReadOnlyList<Finding> causes)
 {
     /// <summary>Returns a new entry with its targets.</summary>
-    /// <param name="open">The open entry that it replaces, or null.</param>
-    public AlertEntry Address(AlertEntry entry, AlertEntry? open)
+    /// <param name="previous">The entry that it replaces, or null.</param>
+    public AlertEntry Address(AlertEntry entry, AlertEntry? previous)
     {
+        var open = previous is { State: AlertState.Open } ? previous : null;
         if (open is not null && entry.State == AlertState.Closed)
-            return entry with { Targets = open.Targets, Released = open.Released };
+            return entry with { Targets = open.Targets, Released = open.Released, Behind = open.Behind };
         var wanted = Select(entry);
-        return entry with { Targets = wanted, Released = [.. (open?.Released ?? []).Except(wanted)] };
+        return entry with
+        {
+            Targets = wanted,
+            Released = [.. (open?.Released ?? []).Except(wanted)],
+            Behind = [.. ListBehind(previous).Except(wanted)],
+        };
     }
+
+    /// <summary>True if an entry is for a target that has no alert about its cause.</summary>
+    public bool AddsTarget(AlertEntry entry, AlertEntry open) => Select(entry).Except(Select(open)).Any();
 
     /// <summary>Adds the targets that were configured, or have changed, after an open entry was written.</summary>
     public void Extend(AlertTable table) => table.Merge(
@@ -28,6 +37,13 @@ internal sealed class AlertAudience(IReadOnlyList<AlertTarget> targets, IReadOnl
             let wanted = Select(entry)
             where wanted.Except(entry.Targets).Any()
             select entry with { Targets = wanted }]);
+
+    private static IEnumerable<string> ListBehind(AlertEntry? previous) => previous switch
+    {
+        null or { Reason: AlertReason.Notice } => [],
+        { State: AlertState.Open } => previous.Behind,
+        _ => previous.Targets.Except(previous.Accepted).Except(previous.Released),
+    };
 
     private ImmutableArray<string> Select(AlertEntry entry)
     {

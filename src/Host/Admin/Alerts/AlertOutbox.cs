@@ -46,7 +46,7 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
         _firstSeen = owed.Select(VersionOf).ToDictionary(each => each, each => _firstSeen.GetValueOrDefault(each, time.GetTimestamp()));
         var due = owed.FindAll(entry => IsOwn(entry) || WaitedFor(entry) >= TakeoverWait + (Math.Clamp(rank, 0, 5) * TakeoverStagger));
         if (due.Count > 0 && IsRetryDue)
-            _attempt = SendAsync(target, SelectMessage(due));
+            _attempt = SendAsync(target, SelectMessage(target, due));
     }
 
     private static (string Key, long Stamp) VersionOf(AlertEntry entry) => (entry.Key, entry.Stamp);
@@ -55,12 +55,13 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
 
     private TimeSpan WaitedFor(AlertEntry entry) => time.GetElapsedTime(_firstSeen[VersionOf(entry)]);
 
-    private List<AlertEntry> SelectMessage(List<AlertEntry> due)
+    private List<AlertEntry> SelectMessage(AlertTarget target, List<AlertEntry> due)
     {
         // An entry that the target rejects for its content must not hold back the later ones for ever.
         if (_failures >= FailuresUntilSplit && _failures % 2 == 0)
             due = due.FindAll(entry => entry.Stamp == due[^1].Stamp);
-        return due.FindAll(entry => Alert.EventOf(entry) == Alert.EventOf(due[0]));
+        var first = Alert.EventOf(target.Adapt(due[0]));
+        return due.FindAll(entry => Alert.EventOf(target.Adapt(entry)) == first);
     }
 
     private async Task<string?> SendAsync(AlertTarget target, List<AlertEntry> entries)
@@ -78,7 +79,7 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
                 return error;
 
             table.Accept(message, target.Name);
-            table.Release(ended.OfType<AlertEntry>().Distinct(), target.Name);
+            table.Release(ended.OfType<AlertEntry>().Union(message.Where(target.IsBehind)), target.Name);
             LogSent(logger, target.Name, alert.Title);
         }
 

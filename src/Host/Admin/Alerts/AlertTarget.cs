@@ -22,16 +22,12 @@ internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, T
     /// <summary>True if a message may have only one cause.</summary>
     public bool IsPerCause { get; init; }
 
-    /// <summary>True if it wants only outages, while another target also wants warnings.</summary>
-    public bool SkipsWarnings { get; init; }
-
     /// <summary>The keys in <c>ha.alerts</c> give plain names such as "webhook", which stored alerts and older peers also use.</summary>
     public static IEnumerable<AlertTarget> ListAll(AlertSettings settings) =>
         from target in settings.Targets
         from channel in ListChannels(settings, target)
         let name = target.Name.Length == 0 ? channel.Name : $"{channel.Name} ({target.Name})"
-        let skipsWarnings = target.MinLevel == AlertLevel.Bad && settings.MinLevel == AlertLevel.Warning
-        select channel with { Name = name, Filter = new(target.MinLevel, target.Sites), SkipsWarnings = skipsWarnings };
+        select channel with { Name = name, Filter = new(target.MinLevel, target.Sites) };
 
     /// <inheritdoc cref="TrySendAsync"/>
     public static Task<string?> TryPingAsync(string url) =>
@@ -68,11 +64,14 @@ internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, T
         // The filter admits an end that lists no site, but a released target has had its own.
         if (entry.Released.Contains(Name))
             return entry.Sites.Length > 0 && Filter.Admits(entry);
-        return Filter.Admits(entry) || entry.State == AlertState.Closed || IsEased(entry);
+        return Filter.Admits(entry) || entry.State == AlertState.Closed || entry.Reason == AlertReason.Eased || IsBehind(entry);
     }
 
     /// <summary>Returns an entry as this target gets it.</summary>
-    public AlertEntry Adapt(AlertEntry entry) => Filter.Narrow(IsEased(entry) ? entry with { Reason = AlertReason.Eased } : entry);
+    public AlertEntry Adapt(AlertEntry entry) => IsBehind(entry) ? DescribeEarlierEnd(entry) : Filter.Narrow(entry);
+
+    /// <summary>True if an alert for other targets has replaced a recovery that this one has not accepted.</summary>
+    public bool IsBehind(AlertEntry entry) => entry.Behind.Contains(Name) && !Filter.Admits(entry);
 
     /// <summary>Returns the open alert that the last of this target's sites have left with a recovery, or null.</summary>
     public AlertEntry? FindEndedBy(AlertEntry recovery, IEnumerable<AlertEntry> entries) =>
@@ -80,9 +79,12 @@ internal sealed record AlertTarget(string Name, Func<Alert, CancellationToken, T
             open is { State: AlertState.Open, IsBad: true } && open.Since == recovery.Since && !Filter.Admits(open)
             && SiteAlertKey.CauseOf(open.Key) == SiteAlertKey.CauseOf(recovery.Key));
 
-    // A warning that has replaced an undelivered recovery must tell its targets that the outage has ended.
-    private bool IsEased(AlertEntry entry) =>
-        entry.Reason == AlertReason.Eased || (SkipsWarnings && entry is { State: AlertState.Open, IsBad: false, ConcernsAll: false });
+    // Only the key of the earlier alert is left.
+    private static AlertEntry DescribeEarlierEnd(AlertEntry entry) =>
+        new(entry.Key, AlertState.Closed, entry.Node, IsBad: false, $"the earlier alert about {entry.Key}", "")
+        {
+            Reason = AlertReason.Recovered,
+        };
 
     private static IEnumerable<AlertTarget> ListChannels(AlertSettings settings, AlertTargetSettings target)
     {

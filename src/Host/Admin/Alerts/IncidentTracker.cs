@@ -32,6 +32,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
     private Dictionary<string, AlertEntry> _entries = [];
     private AlertSettings _settings = AlertSettings.None;
     private AlertView _view = null!;
+    private AlertAudience _audience = null!;
     private TimeSpan _now;
     private TimeSpan _stagger;
     private TimeSpan? _lastCutOff;
@@ -53,6 +54,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         _now = time.GetElapsedTime(_started);
         _entries = table.Read();
         (_view, _settings) = (view, settings);
+        _audience = audience;
         _stagger = Math.Clamp(view.Senders.IndexOf(node), 0, 5) * Delay / 5;
 
         // A node that is cut off reports only that, unless it knows that the others had failed before. The outage may be total.
@@ -78,7 +80,8 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         var messages = FindAlerts([.. _view.Causes.Where(cause => !silences.Covers(cause))], [.. notices.Except(muted)]);
         messages.AddRange(FindEnds());
         messages.AddRange(FindSiteRecoveries(messages));
-        var addressed = messages.Select(entry => audience.Address(entry with { ConcernsAll = isCutOff }, OpenEntryOf(entry.Key)));
+        var addressed = messages
+            .Select(entry => audience.Address(entry with { ConcernsAll = isCutOff }, _entries.GetValueOrDefault(entry.Key)));
         List<AlertEntry> entries = [.. addressed, .. muted.Select(Close)];
         if (entries.Count > 0)
             table.Write(entries.Select(entry => entry with { Node = node }));
@@ -186,12 +189,13 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
             return new(Describe(cause, StartOf(history.Since)), levelAge, wait);
 
         // The sites of one server notice its failure one after the other, which must not cause a message each.
-        // Only a site with a monitor does not wait, because its message is promised.
-        var addsMonitored = cause.Unavailable.Except(open.ListSites()).Any(_view.Monitored.ContainsKey);
-        if (history.SpreadSince is { } spread && (addsMonitored || AgeOf(open.Stamp) >= CauseHistory.SlowDelays * Delay + _stagger))
+        // Only the promised message of a monitored site, and a target's first message, do not wait.
+        if (history.SpreadSince is { } spread)
         {
-            var sites = history.Unavailable.Union(cause.Unavailable).Union(open.ListSites());
-            return new(Describe(cause, open.Since).WithSites(sites), _now - spread, Delay);
+            var wider = Describe(cause, open.Since).WithSites(history.Unavailable.Union(cause.Unavailable).Union(open.ListSites()));
+            var addsMonitored = cause.Unavailable.Except(open.ListSites()).Any(_view.Monitored.ContainsKey);
+            if (addsMonitored || _audience.AddsTarget(wider, open) || AgeOf(open.Stamp) >= CauseHistory.SlowDelays * Delay + _stagger)
+                return new(wider, _now - spread, Delay);
         }
 
         if (_settings.Reminder > TimeSpan.Zero && AgeOf(open.Stamp) >= _settings.Reminder + _stagger)

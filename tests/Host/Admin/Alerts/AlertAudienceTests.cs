@@ -176,6 +176,49 @@ public sealed class AlertAudienceTests : AlertScenario
     }
 
     [Fact]
+    public void Undelivered_recovery_arrives_during_the_next_outage_of_other_sites()
+    {
+        Run(60, Outage);
+        Cluster.Accepts = (target, _) => target != "customer";
+        Run(60);
+        Run(60, Failing("blog"));
+        Run(360, Failing("blog", "wiki"));
+        Cluster.Accepts = (_, _) => true;
+        Run(120, Failing("blog", "wiki"));
+        Assert.Equal(["CRITICAL", "RESOLVED"], LabelsOf("customer"));
+        Run(120);
+
+        Assert.Equal([Outage.Key, Outage.Key], MessagesOf("customer").Select(alert => alert.Entries[0].Key));
+        Assert.DoesNotContain("blog", MessagesOf("customer").Last().Message);
+    }
+
+    [Fact]
+    public void Target_that_has_caught_up_gets_the_alert_when_its_site_joins_the_outage()
+    {
+        Run(60, Outage);
+        Cluster.Accepts = (target, _) => target != "customer";
+        Run(60);
+        Run(60, Failing("blog"));
+        Cluster.Accepts = (_, _) => true;
+        Run(120, Failing("blog"));
+        Run(60, Failing("blog", "shop"));
+        Run(60);
+
+        Assert.Equal(["CRITICAL", "RESOLVED", "CRITICAL", "RESOLVED"], LabelsOf("customer"));
+    }
+
+    [Theory]
+    [InlineData("shop", 1, 2)]
+    [InlineData("wiki", 0, 1)]
+    public void Site_that_joins_an_outage_is_sent_after_the_delay_only_if_it_has_its_own_target(string site, int own, int all)
+    {
+        Run(60, Failing("blog"));
+        Run(45, Failing("blog", site));
+
+        Assert.Equal((own, all), (LabelsOf("customer").Count(), LabelsOf("webhook").Count()));
+    }
+
+    [Fact]
     public void Recovery_from_a_node_that_knows_only_the_webhook_reaches_all_targets_once()
     {
         Run(60, Outage);
