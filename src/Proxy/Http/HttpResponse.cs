@@ -355,7 +355,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     {
         // The cache learns that it has nothing to store, and releases the requests that wait for this one.
         Context.Interceptor?.TryReplaceResponse(head, bytes);
-        Context.Redirect = InternalRedirect.Read(Context, head, bytes);
+        Context.Redirect = InternalRedirect.Read(Context, server.Server, head, bytes);
         if (Context.Redirect is null)
             return RefuseRedirect(server, head.Status);
         accounting.OnResponse(head, bytes);
@@ -527,6 +527,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     {
         ref var writer = ref response.Writer;
         var head = response.Head;
+        server ??= Context.Redirect?.Server;
         var cookie = head.IsInterim ? null : server?.Backend.Cookie;
         cookie?.DropFromResponse(response.Bytes, head);
         if (Context.Site is not null)

@@ -1,6 +1,7 @@
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
+using HaActors.Proxy.Backends;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Matching;
 
@@ -9,7 +10,8 @@ namespace HaActors.Proxy.Pipeline;
 /// <summary>An application's response with <c>X-Accel-Redirect</c>, which names a file in an internal path of its site.</summary>
 /// <param name="Relative">The file's decoded path below the root.</param>
 /// <param name="Lines">The application's header lines that the client gets.</param>
-internal sealed record InternalRedirect(StaticFolder Folder, string Relative, byte[] Lines)
+/// <param name="Server">The server that has named the file. A persistence cookie binds the client to it.</param>
+internal sealed record InternalRedirect(StaticFolder Folder, string Relative, byte[] Lines, LoopServer Server)
 {
     // These describe the application's own body, or are meant for the proxy.
     private static readonly string[] DroppedHeaders =
@@ -32,7 +34,7 @@ internal sealed record InternalRedirect(StaticFolder Folder, string Relative, by
     }
 
     /// <summary>Returns null unless there is one target, in an internal path. The headers of that path then apply to the request.</summary>
-    public static InternalRedirect? Read(RequestContext request, ResponseHead head, ReadOnlySpan<byte> bytes)
+    public static InternalRedirect? Read(RequestContext request, LoopServer server, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
         var targets = new List<string?>();
         var lines = new HeadWriter(request.Memory.HeadBuffer);
@@ -53,7 +55,7 @@ internal sealed record InternalRedirect(StaticFolder Folder, string Relative, by
         if (entry.Backend.Settings.Http is not { Folder: { IsInternal: true } folder, Route: { } route })
             return null;
         AddHeadersOf(entry, request, url);
-        return new InternalRedirect(folder, path[route.StrippedPrefix.Length..].TrimStart('/'), lines.Written.ToArray());
+        return new InternalRedirect(folder, path[route.StrippedPrefix.Length..].TrimStart('/'), lines.Written.ToArray(), server);
     }
 
     /// <summary>Decodes once, up to a query, as nginx does. Returns null for a path that is relative or has the segment "..".</summary>

@@ -53,6 +53,25 @@ public sealed class InternalPathTests : DownloadTest
     }
 
     [Theory]
+    [InlineData("sticky = on", "a.txt", "^S=1,ha-[^,]+$")]
+    [InlineData("sticky = on", "missing", "^S=1,ha-[^,]+$")]
+    [InlineData("backend.cookie { name = S, prefix = on }", "a.txt", "^S=[^,]+~1$")]
+    [InlineData("backend.cookie { name = S, prefix = on }", "missing", "^S=[^,]+~1$")]
+    public async Task Download_binds_its_client_to_the_server_that_has_named_the_file(string keys, string name, string expected)
+    {
+        Start($"to = [@A, @B]\n{Internal}{keys}");
+        var redirect = $"X-Accel-Redirect:/in/{name}";
+
+        var cookies = (await GetAsync(Url(redirect, "Set-Cookie:S=1")))["Set-Cookie"];
+
+        Assert.Matches(expected, cookies);
+        var cookie = cookies.Split(',')[^1].Split(';')[0];
+        for (var i = 0; i < 4; i++)
+            Assert.Empty((await GetAsync(Url(redirect), $"Cookie: {cookie}"))["Set-Cookie"]);
+        Assert.Equal(5, Math.Max(A.Requests.Count, B.Requests.Count));
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("ha.clients.trusted-proxies = [127.0.0.1]")]
     public async Task Every_request_reaches_the_application_and_gets_the_current_file(string more)
