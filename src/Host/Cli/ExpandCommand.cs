@@ -18,7 +18,18 @@ internal static class ExpandCommand
             return ExitStatus.BadConfiguration;
         Write("ha.frontends", result.Expanded!.Value.Find(["ha", "frontends"]), "", output);
         Write("ha.backends", result.Expanded.Value.Find(["ha", "backends"]), "", output);
-        return ExitStatus.Success;
+
+        // Without this refusal, the output would pass for a replacement of these sites, although it can publish their private files.
+        var sites = result.Settings.Services.Backends
+            .Where(backend => backend.Http.Folder is { IsInternal: true }).Select(backend => backend.Site).Distinct().ToList();
+        foreach (var site in sites)
+        {
+            errors.WriteLine(
+                $"The output is incomplete: frontends and backends cannot express the internal paths of {site}. They do not follow "
+                + "X-Accel-Redirect, and a wider root would publish the files. Keep this site in ha.sites.");
+        }
+
+        return sites.Count == 0 ? ExitStatus.Success : ExitStatus.BadConfiguration;
     }
 
     private static void Write(string key, ConfigValue? value, string indent, TextWriter output)
