@@ -95,10 +95,12 @@ internal static unsafe partial class PathCalls
     /// <summary>Returns the bytes that an unprivileged account could still write to a file's file system; 0 after an error.</summary>
     public static long ReadFreeSpace(SafeFileHandle file)
     {
-        // f_frsize and f_bavail of struct statfs. On virtiofs, f_bsize is not the unit of the counts.
         var system = stackalloc long[15];
-        return fstatfs(NumberOf(file), system) == 0 ? system[9] * system[4] : 0;
+        return fstatfs(NumberOf(file), system) == 0 ? FreeSpaceOf(new ReadOnlySpan<long>(system, 15)) : 0;
     }
+
+    /// <summary>Multiplies f_frsize and f_bavail of a struct statfs. On virtiofs, f_bsize is not the unit of the counts.</summary>
+    public static long FreeSpaceOf(ReadOnlySpan<long> system) => system[9] * system[4];
 
     /// <param name="name">Empty, or the name of a link in the folder that <paramref name="link"/> locates.</param>
     public static string? ReadLink(int link, string name = "")
