@@ -93,6 +93,9 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
         _isChanged = true;
         IsCurrent = false;
         CurrentFailures = null;
+
+        // A request that hangs for the previous settings says nothing about the new ones, and must not keep them from being tried.
+        Run?.AbandonAfter(Timeout);
     }
 
     /// <param name="run">The request for <see cref="Next"/>.</param>
@@ -115,7 +118,10 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
             return false;
         if (Run!.Outcome is not { } outcome)
         {
-            Wait(now);
+            if (Run.IsAbandoned(now))
+                _failsAt = null;
+            else
+                Wait(now);
             return false;
         }
 

@@ -76,6 +76,7 @@ internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
     private ProbeRun? RunOf(ServerSettings server) => _latest.GetValueOrDefault(server.Address)?.Run;
 
     private bool IsFree(ServerSettings server, bool isUrgent, long now) => !_latest.TryGetValue(server.Address, out var last)
+        || last.Run.IsAbandoned(now)
         || (last.Run.Outcome is not null && (isUrgent || now - last.Run.StartedAt >= GetInterval(last.Run.Cost, last.PreviousCost)));
 
     private ProbeRun Send(string backend, CheckSettings check, ServerSettings server, long now, bool isRedirected)

@@ -10,6 +10,7 @@ internal sealed class ProbeRun
 
     private readonly Task _running;
     private ProbeResult _outcome;
+    private long? _abandonedAt;
 
     public ProbeRun(IProbe probe, long now, TimeProvider time)
     {
@@ -28,6 +29,12 @@ internal sealed class ProbeRun
         : 0;
 
     public bool IsOverdue(long now) => Outcome is null && now - StartedAt >= TimeoutSeconds;
+
+    /// <summary>True if it is outstanding, but no longer blocks its server's address.</summary>
+    public bool IsAbandoned(long now) => Outcome is null && now >= _abandonedAt;
+
+    /// <param name="seconds">From its start.</param>
+    public void AbandonAfter(long seconds) => _abandonedAt ??= StartedAt + seconds;
 
     private async Task RunAsync(IProbe probe, TimeProvider time)
     {

@@ -14,6 +14,8 @@ namespace HaActors.Host.Tests.Admin.Situations;
 /// <summary>Which requests a monitor sends after a redirect or a change, and what it makes of their results.</summary>
 public sealed class MonitorRequestTests : IProbeFactory
 {
+    private const int Hangs = 0;
+
     private const string Paths = """
         aliases = ["www.shop.test"]
         paths."/api".to = "10.0.0.22:80"
@@ -106,6 +108,48 @@ public sealed class MonitorRequestTests : IProbeFactory
         Assert.Equal((new MonitorReading(MonitorProgress.Failed, "status 500", true), false), (Shop.Read(), Shop.IsDown));
     }
 
+    [Fact]
+    public void Rollback_ends_the_outage_of_a_hanging_release()
+    {
+        Run(3, "");
+        _respond = _ => (Hangs, null);
+        Run(25, "request-headers.X-Release = 2");
+        Assert.True(Shop.IsDown);
+        _respond = _ => (200, null);
+
+        Run(3, "");
+
+        Assert.Equal((MonitorProgress.Passed, false), (Shop.Read().Progress, Shop.IsDown));
+    }
+
+    [Fact]
+    public void Repeated_move_to_a_hanging_server_fails_again()
+    {
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            _respond = _ => (200, null);
+            Run(3, "");
+            _respond = _ => (Hangs, null);
+
+            Run(25, "", address: "10.0.0.22:80");
+
+            Assert.Equal(MonitorProgress.Failed, Shop.Read().Progress);
+        }
+    }
+
+    [Fact]
+    public void Changed_site_waits_for_an_outstanding_request_until_its_timeout()
+    {
+        _respond = _ => (Hangs, null);
+        Run(3, "");
+
+        Run(5, "request-headers.X-Release = 2");
+        Assert.Single(_requests);
+
+        Run(60, "request-headers.X-Release = 2");
+        Assert.Equal((2, true), (_requests.Count, Shop.IsDown));
+    }
+
     [Theory]
     [InlineData("route=%[path]", "route=/a%26b&page=2")]
     [InlineData("q=%[path,regsub(^/,)]&h=%[host]?", "q=a%26b&h=shop.test")]
@@ -118,6 +162,8 @@ public sealed class MonitorRequestTests : IProbeFactory
         var request = ((PageProbeSettings)check.Probe).Request;
         _requests.Add(request.Host + request.Uri);
         var (status, location) = _respond(_requests[^1]);
+        if (status == Hangs)
+            return new HangingProbe();
         var page = new PageResponse(status) { Location = location };
         if (!request.Statuses.Any(range => status >= range.Min && status <= range.Max))
             return new FixedProbe(new(ProbeCode.L7STS, $"status {status}", default) { Page = page });
@@ -128,7 +174,7 @@ public sealed class MonitorRequestTests : IProbeFactory
 
     IProbe IProbeFactory.CreateAgent(CheckSettings check, AgentSettings agent, ServerSettings server) => throw new NotSupportedException();
 
-    private void Run(int seconds, string keys, string others = "")
+    private void Run(int seconds, string keys, string others = "", string address = "10.0.0.21:80")
     {
         var previous = _settings;
         _settings = TestConfig.ReadValid($$"""
@@ -136,7 +182,7 @@ public sealed class MonitorRequestTests : IProbeFactory
             ha.site-defaults { https = off, monitor = "/" }
             ha.sites {
               "shop.test" {
-                to = "10.0.0.21:80"
+                to = "{{address}}"
                 {{keys}}
               }
               {{others}}
@@ -153,5 +199,10 @@ public sealed class MonitorRequestTests : IProbeFactory
     private sealed class FixedProbe(ProbeResult result) : IProbe
     {
         public Task<ProbeResult> RunAsync(CancellationToken cancel) => Task.FromResult(result);
+    }
+
+    private sealed class HangingProbe : IProbe
+    {
+        public Task<ProbeResult> RunAsync(CancellationToken cancel) => new TaskCompletionSource<ProbeResult>().Task;
     }
 }
