@@ -9,14 +9,16 @@ namespace HaActors.Proxy.Http;
 /// <summary>Writes the response that makes a browser wait, and request the same URL again.</summary>
 internal static class WaitingPage
 {
-    // The empty icon saves the servers a request.
+    // The empty icon saves the servers a request. At a URL with a fragment, Chromium's refresh only scrolls, so the page cancels it and
+    // reloads. A URL in the Refresh header would load, but lose the fragment.
     private static readonly ImmutableArray<byte> BuiltIn =
     [
         .. """
         <!doctype html><html lang="en"><meta name="viewport" content="width=device-width,initial-scale=1"><link rel="icon" href="data:,">
         <meta name="color-scheme" content="light dark"><title>Please wait</title>
-        <body style="font:1.1em/1.5 system-ui,sans-serif;max-width:32em;margin:20vh auto;padding:0 1em"><h1>Please wait</h1>
-        <p>This site is very busy. Keep this page open, and it will load when it is your turn.
+        <body style="font:1.1em/1.5 system-ui,sans-serif;max-width:32em;margin:20vh auto;padding:0 1em"
+         onload="if(location.href.includes('#')){setTimeout(()=>stop(),500);setTimeout(()=>location.reload(),3000)}"><h1>Please wait</h1>
+        <p>This site is very busy. Keep this page open, and it will load when it is your turn. You can reload it without losing your place.
         <p>A cookie keeps your place in the queue. If your browser blocks cookies, you may have to wait until the site is less busy.
 
         """u8,

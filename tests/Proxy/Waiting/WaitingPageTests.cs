@@ -84,6 +84,9 @@ public sealed class WaitingPageTests : IDisposable
     }
 
     [Fact]
+    public void Page_reloads_a_url_with_a_fragment_by_script() => Assert.Matches("onload=.*'#'.*location.reload", Overload().Body);
+
+    [Fact]
     public void Browser_without_cookies_backs_off()
     {
         Overload();
