@@ -157,7 +157,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var response = SessionRecord.Elapsed(exchange.Search.Connected, _responseAt);
         var total = Loop.Now - StartedAt;
         var isDenied = outcome == SessionOutcome.BadRequest && _headAt >= 0;
-        session.Frontend.CountRequest(ExchangeCounter.StatusClassOf(_record.Status), outcome, _record.IsLocal, isDenied);
+        // Among the 5xx responses, a waiting page would show as an error of the frontend.
+        var countedStatus = IsWaitingPage ? 0 : _record.Status;
+        session.Frontend.CountRequest(ExchangeCounter.StatusClassOf(countedStatus), outcome, _record.IsLocal, isDenied);
         session.Frontend.Counters.Add(_versionCounter, 1);
         var backendStatus = _replacedStatus == 0 ? _record.Status : _replacedStatus;
         var backendOutcome = _replacedStatus == 0 ? outcome : _replacedOutcome;

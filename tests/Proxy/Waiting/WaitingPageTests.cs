@@ -105,6 +105,7 @@ public sealed class WaitingPageTests : IDisposable
         Assert.InRange(counters.WaitingRoom.Clients, 3, 30);
         Assert.Equal((counters.WaitingRoom.Pages, 1), (counters.WaitingRoom.Passes, counters.WaitingRoom.WaitSeconds));
         Assert.Equal((0, 0, 0), (counters.Exchanges.FailedVisits, counters.Exchanges.QueueTimeouts, counters.Exchanges.Answers[4]));
+        Assert.Equal((0, counters.WaitingRoom.Pages), (_site.Proxy.Www.Answers[4], _site.Proxy.Www.Answers[5]));
         Assert.Equal(0, _site.Proxy.Www.Regressions);
         Assert.True(_site.Proxy.Plane.Loops[0].Frontends.Failures.IsEmpty);
     }
