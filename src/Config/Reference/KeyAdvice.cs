@@ -65,9 +65,11 @@ internal static class KeyAdvice
     }
 
     // A key that merely begins with a valid one is not a typo. Neither is one that has another first word, as connect-timeout has beside
-    // monitor-timeout.
+    // monitor-timeout, or another first syllable, which often means the opposite, as in external and internal.
     private static bool MayBeTypo(string key, string valid) =>
-        key.Length <= valid.Length + 2 && (!key.Contains('-') || key[0] == valid[0]);
+        key.Length <= valid.Length + 2 && (key[0] == valid[0] || (!key.Contains('-') && DiffersInFirstLetter(key, valid)));
+
+    private static bool DiffersInFirstLetter(string key, string valid) => key == valid[1..] || key[1..] == valid || key[1..] == valid[1..];
 
     private static string Describe(string key, KeyEntry? entry) => entry is null ? key : $"{key} ({entry.Summary})";
 }

@@ -34,6 +34,14 @@ internal static class WishAdvice
             + "{ names = [admin.example.com], client-ca = \"/etc/haactors/ca.pem\" }. See docs/web/tls.md"),
         ("buffering", "buffer-responses",
             "buffer-requests and buffer-responses each turn one direction on or off. Both are off by default, except for PHP"),
+        ("hide", "respond",
+            "a folder already hides names that start with a dot. To hide another path, give the site paths.\"/private\".respond = 404"),
+        ("alias", "respond",
+            "a site serves a folder under another path with paths.\"/images\".root = \"/srv/pictures\". "
+            + "Its other host names belong in aliases"),
+        ("http2 h2", "https",
+            "clients get HTTP/2 over HTTPS by default. "
+            + "To turn that off for all sites, set ha.frontends.sites-https.tls.alpn = [\"http/1.1\"]"),
     ];
 
     /// <summary>Returns null if the word names no known wish in a block with these keys.</summary>

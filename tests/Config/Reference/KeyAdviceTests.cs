@@ -67,6 +67,20 @@ public sealed class KeyAdviceTests
         Assert.InRange(rule.Split("); ").Length, 1, 3);
     }
 
+    [Theory]
+    [InlineData(Folder, "external")]
+    [InlineData(Site, "uncompress")]
+    [InlineData(Backend, "hide")]
+    public void Key_with_another_first_syllable_is_no_typo(string place, string word) =>
+        Assert.StartsWith("unknown key; similar keys, which may mean something else: ", Read(place, $"{word} = on"));
+
+    [Theory]
+    [InlineData("ompress")]
+    [InlineData("ccompress")]
+    [InlineData("Compress")]
+    public void Wrong_first_letter_is_a_typo(string word) =>
+        Assert.Equal("unknown key; did you mean compress?", Read(Site, $"{word} = on"));
+
     [Fact]
     public void Every_name_of_the_reference_in_a_site_is_advised_only_with_the_written_value()
     {

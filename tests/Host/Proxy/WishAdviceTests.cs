@@ -34,6 +34,41 @@ public sealed class WishAdviceTests : SiteProxyTest
         Assert.Equal(403, await StatusAsync("a.test/"));
     }
 
+    [Fact]
+    public async Task Hide_gets_a_path_that_is_not_found()
+    {
+        const string Setting = "paths.\"/private\".respond = 404";
+        AssertAdvised(Site, "hide = [private]", Setting);
+
+        Configure($"\"a.test\" {{ to = @A, {Setting} }}");
+
+        Assert.Equal(404, await StatusAsync("a.test/private/a"));
+    }
+
+    [Fact]
+    public async Task Alias_gets_a_folder_under_another_path()
+    {
+        const string Setting = "paths.\"/images\".root = \"/srv/pictures\"";
+        AssertAdvised(Site, "alias = \"/srv/pictures\"", Setting);
+        var root = Path.GetDirectoryName(Files.Write("www/a.txt", "file"))!;
+        File.SetUnixFileMode(Files.Folder, File.GetUnixFileMode(root));
+
+        Configure($"\"a.test\" {{ to = @A, {Setting.Replace("/srv/pictures", root)} }}");
+
+        Assert.Equal("file", (await GetAsync("a.test/images/a.txt")).Summary);
+    }
+
+    [Fact]
+    public void Http2_gets_the_protocols_of_the_frontend()
+    {
+        const string Setting = "ha.frontends.sites-https.tls.alpn = [\"http/1.1\"]";
+        AssertAdvised(Site, "http2 = off", Setting);
+
+        var frontends = TestConfig.ReadValid($"{Site.Replace("#", "")}\n{Setting}").Services.Frontends;
+
+        Assert.Equal("http/1.1", Assert.Single(frontends.Single(each => each.Name == "sites-https").Tls!.Protocols));
+    }
+
     [Theory]
     [InlineData(Ha, "acme.staging = on", "site-defaults.acme." + Staging)]
     [InlineData(Site, "staging = on", "acme." + Staging)]
