@@ -84,27 +84,28 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         try
         {
             if (IsMariadb)
-                return replica with { Source = await IsMariadbStreamingAsync(cancel).ConfigureAwait(false) ? "" : null };
+                return replica with { Source = await IsMariadbStreamingAsync(role, cancel).ConfigureAwait(false) ? "" : null };
+            if (role.IsSourceDenied)
+                return replica;
 
             var channels = await QueryChannelsAsync("SHOW REPLICA STATUS", cancel).ConfigureAwait(false);
             return replica with { Source = channels is [{ LagSeconds: not null } only] ? only.Find("Source_UUID") : null };
         }
         catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS)
         {
-            // MariaDB's default connection needs no privilege.
-            if (!IsMariadb)
-                role.QueriesSource = false;
+            role.IsSourceDenied = true;
             return replica;
         }
     }
 
     // Slave_running describes the default connection. Slaves_running counts the SQL threads of all, even of those without a link.
-    private async Task<bool> IsMariadbStreamingAsync(CancellationToken cancel)
+    private async Task<bool> IsMariadbStreamingAsync(RoleCheck role, CancellationToken cancel)
     {
         var status = await session.ShowGlobalAsync("STATUS", "'Slave_running', 'Slaves_running'", cancel).ConfigureAwait(false);
         if (status("Slave_running") == "ON")
             return true;
-        return ReplicationState.ParseNumber(status("Slaves_running")) > 0
+        return !role.IsSourceDenied
+            && ReplicationState.ParseNumber(status("Slaves_running")) > 0
             && (await QueryReplicaAsync(cancel).ConfigureAwait(false)).LagSeconds is not null;
     }
 

@@ -18,8 +18,11 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
 
     public bool MeasuresLag => _settings.MaxLag > TimeSpan.Zero;
 
-    /// <summary>Whether a replica's source is worth an extra query. A probe clears it if the account lacks the privilege.</summary>
-    public bool QueriesSource { get; set; } = check.Probe.Role is { Required: DatabaseRole.Primary };
+    /// <summary>Whether a replica's source is worth an extra query.</summary>
+    public bool QueriesSource => _settings.Required == DatabaseRole.Primary;
+
+    /// <summary>Set by a probe whose account may not read the source, because the server counts each further attempt as an error.</summary>
+    public bool IsSourceDenied { get; set; }
 
     /// <summary>The detail omits the measured lag, because every change of that text is sent to all nodes.</summary>
     public (ProbeCode Code, string Detail) Evaluate(ReplicationState state, ProbeProgress progress)

@@ -1,4 +1,5 @@
 using HaActors.Net.Health;
+using HaActors.Net.Health.Factory;
 using HaActors.Net.Model.Checks;
 
 namespace HaActors.Net.Tests.Health.Databases;
@@ -34,6 +35,23 @@ public sealed class MariadbConnectionTests : IDisposable
         SetConnections([], [named]);
 
         Assert.Equal(source, (await ProbeAsync(DatabaseRole.Primary, TimeSpan.Zero)).ReplicationSource);
+    }
+
+    [Fact]
+    public async Task Denied_status_is_not_queried_again_but_the_default_connection_still_counts()
+    {
+        var timeout = TimeSpan.FromSeconds(30);
+        var settings = new MysqlProbeSettings("monitor") { Role = new RoleSettings(DatabaseRole.Primary, TimeSpan.Zero) };
+        var check = new CheckSettings(settings, timeout, timeout, timeout, timeout, 1, 1);
+        var probe = new ProbeFactory().Create("db", check, _server.Settings);
+        _server.Results["GLOBAL STATUS"] = [["Name", "Value"], ["Slave_running", "OFF"], ["Slaves_running", "1"]];
+        Assert.Null((await probe.RunAsync(default)).ReplicationSource);
+
+        SetConnections([], ["Yes Yes 0"]);
+        Assert.Null((await probe.RunAsync(default)).ReplicationSource);
+
+        _server.Results["GLOBAL STATUS"] = [["Name", "Value"], ["Slave_running", "ON"], ["Slaves_running", "1"]];
+        Assert.Equal("", (await probe.RunAsync(default)).ReplicationSource);
     }
 
     [Fact]
