@@ -1,3 +1,4 @@
+using HaActors.Host.Admin.Commands;
 using HaActors.Host.Common;
 using HaActors.Host.Upgrade;
 using HaActors.PbmProtocol;
@@ -38,7 +39,7 @@ internal sealed class LibraryUpgrade(ILibraryNode node, TimeProvider time, Rando
             // An upgrade also counts if only the return of the VIPs has failed.
             if (failure is null || state is { IsOutdated: false })
                 return Finish(state, failure);
-            if (state is { IsBlocked: true })
+            if (state?.IsBlocked ?? NamesLastingFault(failure))
                 return Fail(failure, ExitStatus.BadConfiguration);
             if (failure.Contains(NodePause.RivalSuffix) || failure.Contains(UpgradeAgent.Busy))
                 lastRival = time.GetTimestamp();
@@ -54,6 +55,13 @@ internal sealed class LibraryUpgrade(ILibraryNode node, TimeProvider time, Rando
         output.WriteLine("The node and its current worker use no replaced library.");
         return Finish(state, failure: null);
     }
+
+    /// <summary>A node of 0.8 or 0.9 has no review, so only its message shows that the configuration or installation is at fault.</summary>
+    private static bool NamesLastingFault(string failure) =>
+        !failure.Contains(UpgradeTrial.OtherFormatPrefix, StringComparison.Ordinal)
+        && !failure.Contains(RejoiningException.Unavailable, StringComparison.Ordinal)
+        && (failure.Contains("which failed: nothing was changed:", StringComparison.Ordinal)
+            || failure.Contains(" cannot take over (exit status ", StringComparison.Ordinal));
 
     private int Finish(LibraryState? state, string? failure)
     {
