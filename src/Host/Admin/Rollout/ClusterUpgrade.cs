@@ -1,4 +1,5 @@
 using HaActors.Host.Revisions;
+using HaActors.Net.Model;
 
 namespace HaActors.Host.Admin.Rollout;
 
@@ -16,6 +17,9 @@ internal sealed class ClusterUpgrade(
     private static readonly TimeSpan MaxSilence = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan MaxAttemptTime = TimeSpan.FromMinutes(9);
     private static readonly TimeSpan MinWatch = TimeSpan.FromSeconds(2);
+
+    // These have no servers, so every release lists them as not served. They can be new, because an upgrade reloads the configuration.
+    private static readonly string[] BuiltIn = [$"backend {SiteSettings.RedirectBackend}", $"backend {SiteSettings.UnknownBackend}"];
 
     /// <summary>Tests the program on all peers, then upgrades them one at a time, beginning with those that have the fewest VIPs.</summary>
     public async Task UpgradePeersAsync(string self)
@@ -76,7 +80,7 @@ internal sealed class ClusterUpgrade(
         List<string> FindLosses(Dictionary<ClusterNode, UpgradeState> now) =>
         [
             .. from node in members
-               let lost = string.Join(", ", now[node].Unserved.Except(before[node].Unserved))
+               let lost = string.Join(", ", now[node].Unserved.Except(before[node].Unserved).Except(BuiltIn))
                where lost.Length > 0
                select $"{node.Name}: no longer served: {lost}",
         ];
