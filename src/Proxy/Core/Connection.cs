@@ -122,6 +122,9 @@ internal class Connection(EventLoop loop)
         return true;
     }
 
+    /// <summary>The milliseconds for which the proxy has delayed the handshake. They count towards no timeout of the client.</summary>
+    public long HandshakeWait => _tls?.HandshakeWait ?? 0;
+
     /// <summary>The reason for the handshake failure that has just occurred.</summary>
     public string HandshakeError => OpenSsl.DescribeHandshakeError(Tls);
 

@@ -20,6 +20,8 @@ internal sealed class TlsLayer(Connection owner) : IResumable
     private bool _isShutDown;
     private bool _awaitsTurn;           // outlasts the socket, so that the next one takes over the position in the queue
     private bool _hasTurn;
+    private long? _waitingSince;
+    private long _waited;
 
     /// <summary>OpenSSL's connection.</summary>
     public nint Handle { get; private set; }
@@ -28,6 +30,9 @@ internal sealed class TlsLayer(Connection owner) : IResumable
 
     /// <summary>True during the handshake, and while a record is partly received or sent.</summary>
     public bool HoldsBuffers => _memory.Held != TlsBuffers.None;
+
+    /// <summary>The milliseconds for which the handshake has waited for its turns.</summary>
+    public long HandshakeWait => _waited + (owner.Loop.Now - _waitingSince ?? 0);
 
     private LoopMemory Memory => owner.Loop.Memory;
 
@@ -45,6 +50,8 @@ internal sealed class TlsLayer(Connection owner) : IResumable
         _deferredEnd = TlsResult.Done;
         _awaitsFirstData = context.IsServer;
         _isShutDown = false;
+        _waitingSince = null;
+        _waited = 0;
         return true;
     }
 
@@ -65,6 +72,8 @@ internal sealed class TlsLayer(Connection owner) : IResumable
     public void Resume()
     {
         _awaitsTurn = false;
+        _waited = HandshakeWait;
+        _waitingSince = null;
         if (!IsGreetingClient)
             return;
         _hasTurn = true;
@@ -188,6 +197,7 @@ internal sealed class TlsLayer(Connection owner) : IResumable
         if (!_awaitsTurn)
             turns.Enqueue(this, hasBegun: _socket.State.HasSent);
         _awaitsTurn = true;
+        _waitingSince ??= owner.Loop.Now;
         return false;
     }
 

@@ -121,6 +121,7 @@ internal class HttpSession : Session, IPipelineClient
         Phase.Streams => _streams!.Deadline,
         Phase.Lingering when _streams is null =>
             Math.Min(_deadline, Client.LastActive + Math.Min(MaxUploadPauseMilliseconds, Frontend.ClientTimeout)),
+        Phase.Idle when _requests == 0 => _deadline + Client.HandshakeWait,
         _ => _deadline,
     };
 

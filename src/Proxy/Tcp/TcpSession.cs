@@ -137,6 +137,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
         if (_phase == Phase.Free)
             return;
         var deadline = _phase == Phase.Relaying ? _tunnel.Deadline : _deadline;
+        if (_phase == Phase.Greeting)
+            deadline += Client.HandshakeWait;
         if (Loop.Now < deadline)
             Loop.Wheel.Set(this, deadline);
         else if (_phase == Phase.Inspecting && Endpoints.IsResolved)

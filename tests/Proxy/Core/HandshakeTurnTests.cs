@@ -31,7 +31,10 @@ public sealed class HandshakeTurnTests : IDisposable
     public void Connected_client_does_not_wait_for_the_handshakes_of_a_crowd(bool isHttp)
     {
         using var proxy = CreateProxy(isHttp, out var listener);
-        using var connected = proxy.ConnectTls(_authority);
+        // Nagle's algorithm would hold the rest of the request back for a real time, until the first byte is acknowledged.
+        var client = proxy.Connect();
+        client.NoDelay = true;
+        using var connected = client.StartTls(_authority);
         connected.SendText(Request[..1]);
         var hello = CaptureHello(proxy);
         _crowd.AddRange(Enumerable.Range(0, 100).Select(_ => proxy.Connect()));
@@ -70,6 +73,36 @@ public sealed class HandshakeTurnTests : IDisposable
 
         using var server = Accept(listener);
         server.Expect("GET / HTTP/1.1");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Wait_for_a_turn_counts_towards_no_timeout(bool isHttp)
+    {
+        const int timeout = 1000;
+        var limit = TimeSpan.FromMilliseconds(timeout);
+        var http = isHttp ? new HttpSettings { RequestTimeout = limit } : null;
+        var tls = TlsTestSite.Settings(_authority.ForBind("localhost"));
+        using var proxy = new ProxyFixture(loops: 1, timeouts: new(limit, limit, limit), http: http, tls: tls);
+        proxy.UseServers(proxy.Listen());
+        var hello = CaptureHello(proxy);
+        var clock = new LoopClock(proxy);
+        // At the end of time, a turn ends before its first handshake.
+        proxy.Plane.RunOnEveryLoop((loop, _) => loop.Handshakes.Clock = () => long.MaxValue);
+        proxy.Plane.RunOnEveryLoop((loop, _) => new EndlessHandshake(loop, hasBegun: true).Resume());
+        using var client = proxy.Connect();
+        client.Send(hello);
+
+        clock.Advance(5 * timeout);
+        Assert.Equal(0, client.Available);
+        proxy.Plane.RunOnEveryLoop((loop, _) => UseSteppingClock(loop));
+        clock.Advance(timeout / 2);
+
+        Assert.NotEqual(0, client.Available);
+        Assert.Equal(1, proxy.Www.Sessions);
+        clock.Advance(timeout);
+        Assert.Equal(0, proxy.Www.Sessions);
     }
 
     [Fact]
