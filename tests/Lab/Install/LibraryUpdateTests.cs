@@ -66,7 +66,7 @@ public sealed class LibraryUpdateTests(ITestOutputHelper output)
         using var lb1 = Install(12, "lb1");
         using var lb2 = Install(13, "lb2");
         Start(lb1);
-        Run(lb2, Run(lb1, $"haactors invite --vip {Vip}/24").Trim().Split('\n')[^1]);
+        Run(lb2, Run(lb1, $"haactors invite --vip {Vip}/24").Split('\n')[0]);
         Poll.Until(() => ConnectProbe.Fetch("client", Vip, 80) is not null, WaitTimeout, "the VIP is served");
         DebianMachine[] nodes = [lb1, lb2];
         var pids = nodes.Select(node => node.Run(MainPid)).ToList();

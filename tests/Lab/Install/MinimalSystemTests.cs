@@ -26,7 +26,7 @@ public sealed class MinimalSystemTests(ITestOutputHelper output)
         Type(lb1, Settings("Serve a site"));
         Assert.Contains("\nhello\n", Run(lb1, Step("Serve a site")));
 
-        var token = Run(lb1, Step("Add a second node")).Trim().Split(' ')[^1];
+        var token = Run(lb1, Step("Add a second node")).Split('\n')[0].Split(' ')[^1];
         lb2.Copy(deb, "/root");
         lb2.Run("mkdir -p /srv/docs; echo second >/srv/docs/index.html");
         Assert.Contains("lb2 has joined", lb2.Run(Step("Add a second node", block: 1).Replace("TOKEN", token)));

@@ -32,7 +32,10 @@ public sealed class RpmTests
         var inArchive = Shell.Run("tar", "-tf", tarball);
 
         Assert.Equal(
-            ["/lib/systemd/system/haactors.service", "/usr/share/doc/haactors/changelog.gz", "/usr/share/lintian/overrides/haactors"],
+            [
+                "/etc/needrestart/restart.d/haactors.service", "/lib/systemd/system/haactors.service",
+                "/usr/share/doc/haactors/changelog.gz", "/usr/share/lintian/overrides/haactors",
+            ],
             inDeb.Select(file => file.Replace("/usr/lib/haactors/", "/usr/libexec/haactors/")).Except(inRpm));
         Assert.All(["LICENSE", "copyright", "docs/README.md", "logrotate"], file => Assert.Contains($"/{file}\n", inArchive));
     }

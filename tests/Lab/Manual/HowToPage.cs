@@ -17,6 +17,7 @@ internal sealed partial class HowToPage(string file, string text)
 
     public static IEnumerable<HowToPage> All =>
         Directory.GetFiles(Path.Combine(Repository, "docs"), "*.md", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+            .Where(path => Path.GetFileName(Path.GetDirectoryName(path)) != "contributing")
             .Select(path => new HowToPage(path, File.ReadAllText(path)));
 
     public string Name => Path.GetFileNameWithoutExtension(file);
