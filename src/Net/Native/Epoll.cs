@@ -59,7 +59,10 @@ internal sealed unsafe partial class Epoll : IDisposable
     /// </summary>
     public bool UsesPwait2 { get; init; } = HasPwait2;
 
-    /// <summary>Registers a descriptor. Closing the descriptor unregisters it.</summary>
+    /// <summary>
+    /// Registers a descriptor. Closing its last copy unregisters it. A child process has a copy until its exec, so an event may still
+    /// follow a close.
+    /// </summary>
     /// <exception cref="LinuxException">Already added, or the system is out of memory or watches.</exception>
     public void Add(int fd, EpollEvents events, ulong token) => Control(ControlAdd, fd, events, token);
 

@@ -11,7 +11,8 @@ namespace HaActors.Proxy.Tests.Waiting;
 
 /// <summary>
 /// The real proxy with a waiting room, between modelled clients and a server with a fixed number of workers, in virtual time. Times are in
-/// milliseconds. The model runs only during <see cref="Run"/>.
+/// milliseconds. The model runs only during <see cref="Run"/>. Its tests are <see cref="Exclusive"/>: another test's child process
+/// would keep closed sockets open until its exec, which takes seconds of virtual time.
 /// </summary>
 internal sealed class SimulatedSite : IDisposable
 {
@@ -131,16 +132,21 @@ internal sealed class SimulatedSite : IDisposable
         _epoll.Add((int)socket.Handle, EpollEvents.In, (ulong)socket.Handle);
     }
 
-    private void Keep(Socket socket)
+    private void StopReading(Socket socket)
     {
         _readers.Remove((ulong)socket.Handle);
         _epoll.Remove((int)socket.Handle);
+    }
+
+    private void Keep(Socket socket)
+    {
+        StopReading(socket);
         _idle.Push(socket);
     }
 
     private void Close(Socket socket)
     {
-        _readers.Remove((ulong)socket.Handle);
+        StopReading(socket);
         socket.Abort();
     }
 
