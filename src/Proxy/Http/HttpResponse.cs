@@ -219,6 +219,22 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         Body.Deliver(default, "HTTP/1.1 100 Continue\r\n\r\n"u8);
     }
 
+    /// <summary>Adds the persistence cookie to the headers of an error page that replaces the file which a server has named.</summary>
+    public void BindToRedirectingServer()
+    {
+        if (request.Context?.Redirect?.Server is not { Backend.Cookie: { } cookie } server)
+            return;
+        var writer = new HeadWriter(Loop.Memory.HeadBuffer);
+        // The search for the application's cookie skips a status line.
+        writer.Add((byte)'\n');
+        writer.Add(Context.ResponseHeaders.All);
+        cookie.WriteSetCookie(ref writer, request.CookieServer, server, ref accounting.Record);
+        if (writer.Overflowed || writer.Length > Loop.Memory.BufferSize)
+            return;
+        Context.ResponseHeaders.Truncate(0);
+        Context.ResponseHeaders.TryAppend(writer.Written[1..]);
+    }
+
     /// <summary>Sends a complete response after which the client connection closes.</summary>
     public void SendErrorPage(ReadOnlySpan<byte> page)
     {

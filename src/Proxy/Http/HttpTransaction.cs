@@ -249,6 +249,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         ref var id = ref Request.Context is null ? ref Accounting.Record.Id : ref Context.Id;
         if (Http.RequestIdHeader.Length > 0)
             page = ErrorResponses.WithRequestId(page, status, Http.RequestIdHeader, ref id, memory.InputWithMargin);
+        Response.BindToRedirectingServer();
         Request.Context?.AddSiteHeaders(page);
         var added = Request.Context is null ? default : Context.ResponseHeaders.All;
         var date = status < 500 ? Client.Loop.Messages.Date.GetIfMissing(page, added, Client.Loop.Now) : default;

@@ -73,6 +73,20 @@ public sealed class InternalPathTests : DownloadTest
     }
 
     [Theory]
+    [InlineData("sticky = on", "^S=1,ha-[^,]+$")]
+    [InlineData("backend.cookie { name = S, prefix = on }", "^S=[^,]+~1$")]
+    public async Task Unreadable_folder_binds_its_client_too(string keys, string expected)
+    {
+        Start($"to = [@A, @B]\n{Internal}{keys}");
+        Directory.Delete($"{Root}/data", recursive: true);
+
+        var reply = await GetAsync(Url("X-Accel-Redirect:/in/a.txt", "Set-Cookie:S=1"));
+
+        Assert.Equal(503, reply.Status);
+        Assert.Matches(expected, reply["Set-Cookie"]);
+    }
+
+    [Theory]
     [InlineData("")]
     [InlineData("ha.clients.trusted-proxies = [127.0.0.1]")]
     public async Task Every_request_reaches_the_application_and_gets_the_current_file(string more)
