@@ -5,7 +5,7 @@ namespace HaActors.Actors.Placement.Solver;
 
 /// <summary>
 /// Keeps <see cref="PlannerInput.NewVips"/> from displacing the VIPs in service. Nodes get a revision one after another, so a new VIP
-/// starts on the first of them, whatever the balance. It then moves to the node that the preview has named. Pure.
+/// starts on the first of them, whatever the balance. It then moves if that spares a VIP in service. Pure.
 /// </summary>
 internal static class NewVipPlanning
 {

@@ -38,7 +38,12 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
         var moves = await guardian.AskAsync<AdminMessages.WhatIfTable>(new AdminMessages.WhatIf("", "") { Settings = next }, Timeout);
         return moves.Failure is { } failure
             ? [$"unknown: {failure}"]
-            : moves.Rows.Select(move => $"{move.Vip}: {(move.From.Length == 0 ? "(new)" : move.From)} -> {move.To} ({move.Reason})");
+            : moves.Rows.Select(Describe);
+
+        // A new VIP starts on the first node that has it, and stays there if that is as good.
+        static string Describe(AdminMessages.WhatIfRow move) => move.From.Length == 0
+            ? $"{move.Vip}: (new) -> {move.To} ({move.Reason}), or another eligible node"
+            : $"{move.Vip}: {move.From} -> {move.To} ({move.Reason})";
     }
 
     public IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next) =>
