@@ -57,6 +57,33 @@ internal sealed class TextConverter
     /// <summary>True if neither this converter nor a later one applies to a missing value.</summary>
     public bool NeedsValue => _name == "if_found";
 
+    /// <summary>Applies converters in order. After <c>if_found</c>, a missing value, field or map entry ends the chain.</summary>
+    /// <param name="exists">True if the value exists, even if it is empty.</param>
+    /// <returns>False if a map had no entry.</returns>
+    public static bool ApplyAll(TextConverter[] converters, scoped ref HeadWriter writer, int start, bool exists)
+    {
+        exists |= writer.Length > start;
+        var isFound = true;
+        var needsValue = false;
+        foreach (var converter in converters)
+        {
+            needsValue |= converter.NeedsValue;
+            if (needsValue && !exists)
+                break;
+            if (needsValue && converter.LacksField(writer.WrittenFrom(start)))
+                exists = false;
+            if (converter.Apply(ref writer, start))
+                continue;
+            isFound = false;
+            exists &= writer.Length > start;
+        }
+
+        return isFound;
+    }
+
+    /// <summary>True if this converter selects a field that the text does not have. A missing word is empty, as in HAProxy 2.6.</summary>
+    public bool LacksField(ReadOnlySpan<byte> text) => _name == "field" && FindField(text) is null;
+
     /// <summary>Transforms the writer's content from offset <c>start</c> to the end.</summary>
     /// <param name="isOnlyCompared">True if the result is never sent, so it may contain control characters.</param>
     /// <returns>False if this is a map without an entry for the text.</returns>
@@ -93,7 +120,7 @@ internal sealed class TextConverter
                 writer.Add(holds ? _first : _second);
                 break;
             default:
-                var (at, length) = FindField(text);
+                var (at, length) = FindField(text) ?? (0, 0);
                 writer.KeepRange(start, at, length);
                 break;
         }
@@ -111,7 +138,7 @@ internal sealed class TextConverter
     /// <summary>
     /// Finds the field with the configured index between delimiters. A negative index counts from the end. <c>word</c> skips empty fields.
     /// </summary>
-    private (int At, int Length) FindField(ReadOnlySpan<byte> text)
+    private (int At, int Length)? FindField(ReadOnlySpan<byte> text)
     {
         var skipsEmpty = _name == "word";
         var left = Math.Abs(_index);
@@ -127,6 +154,6 @@ internal sealed class TextConverter
             (from, to) = _index > 0 ? (from + cut + 1, to) : (from, from + cut);
         }
 
-        return (0, 0);
+        return null;
     }
 }

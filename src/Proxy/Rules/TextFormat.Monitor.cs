@@ -19,8 +19,7 @@ public sealed partial class TextFormat
         {
             var start = writer.Length;
             writer.Add(part == Part.Literal ? text : ReadSample(part, text, page));
-            foreach (var converter in converters)
-                converter.Apply(ref writer, start);
+            TextConverter.ApplyAll(converters, ref writer, start, exists: false);
             if (part != Part.Literal)
                 EscapeInQuery(ref writer, start, part, converters);
         }

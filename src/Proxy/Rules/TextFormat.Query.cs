@@ -40,8 +40,7 @@ public sealed partial class TextFormat
             return;
         var start = writer.Length;
         writer.Add(query[1..]);
-        foreach (var converter in converters)
-            converter.Apply(ref writer, start);
+        TextConverter.ApplyAll(converters, ref writer, start, exists: true);
     }
 
     private static void EscapeInQuery(scoped ref HeadWriter writer, int start, Part part, TextConverter[] converters)

@@ -154,8 +154,7 @@ public sealed partial class TextFormat
         var start = writer.Length;
         if (!ClientSubject.TryWrite(ref writer, message.Client, name))
             return;
-        foreach (var converter in converters)
-            converter.Apply(ref writer, start);
+        TextConverter.ApplyAll(converters, ref writer, start, exists: true);
         if (IsVariable)
             ValueEscaping.ForVariable(ref writer, start);
         else
@@ -194,7 +193,7 @@ public sealed partial class TextFormat
         else if (part is Part.RequestId or Part.Uuid or Part.Frontend or Part.Backend or Part.Server)
             WriteIdentifier(ref writer, part, message);
         else if (part is Part.Cookie or Part.Parameter)
-            exists = WriteNamedValue(ref writer, part, message, name);
+            exists = WriteNamedValue(ref writer, part, message, name, needsValue: converters is [{ NeedsValue: true }, ..]);
         else if (part < Part.Variable)
             WriteConnectionSample(ref writer, part, message);
         else if (message.Request is not null)
@@ -206,16 +205,7 @@ public sealed partial class TextFormat
             writer.Add(form == UriForm.Normalized ? host[..nameLength] : host);
         }
 
-        exists |= writer.Length > start;
-        var isFound = true;
-        foreach (var converter in converters)
-        {
-            if (converter.NeedsValue && !exists)
-                break;
-            isFound &= converter.Apply(ref writer, start);
-        }
-
-        return isFound;
+        return TextConverter.ApplyAll(converters, ref writer, start, exists);
     }
 
     private static bool IsHost(Part part, ReadOnlySpan<byte> name) =>
@@ -228,14 +218,15 @@ public sealed partial class TextFormat
     }
 
     /// <returns>False if the request lacks the cookie or parameter.</returns>
-    private static bool WriteNamedValue(scoped ref HeadWriter writer, Part part, scoped in MessageView message, ReadOnlySpan<byte> name)
+    private static bool WriteNamedValue(
+        scoped ref HeadWriter writer, Part part, scoped in MessageView message, ReadOnlySpan<byte> name, bool needsValue)
     {
         if (message.Request is not { } request)
             return false;
         var query = message.Query;
         if (part == Part.Cookie && Cookies.TryFind(message.Bytes, request, name, out var cookie))
             writer.Add(cookie);
-        else if (part == Part.Parameter && QueryString.TryFindNext(ref query, name, out var parameter))
+        else if (part == Part.Parameter && QueryString.TryFindNext(ref query, name, out var parameter, needsValue))
             writer.Add(parameter);
         else
             return false;

@@ -42,8 +42,12 @@ internal sealed class TextMatcher
         {
             var converted = new HeadWriter(_buffer);
             converted.Add(text);
+            var needsValue = false;
             foreach (var converter in _converters)
             {
+                needsValue |= converter.NeedsValue;
+                if (needsValue && converter.LacksField(converted.Written))
+                    return false;
                 // As in HAProxy, the condition does not match if a map has neither an entry for the text nor a default value.
                 if (!converter.Apply(ref converted, 0, isOnlyCompared: true) && converted.Length == 0)
                     return false;

@@ -18,6 +18,7 @@ public sealed class ConditionTests : ConfiguredProxyTest
     [InlineData("if { hdr_cnt(X-A) gt 1 }", "X-A: 1, 2", "X-A: 1")]
     [InlineData("if { fhdr_cnt(X-A) eq 1 }", "X-A: 1, 2", "")]
     [InlineData("if { hdr(X-A),lower a }", "X-A: A, b", "X-A: b")]
+    [InlineData("if { hdr(X-A),if_found,field(2,-),iif(y,n) n }", "X-A: a-", "X-A: a")]
     public async Task Header_condition_gives_the_expected_result_over_http1_and_http2(string condition, string matching, string other)
     {
         Configure(Rules($"deny {condition}"));

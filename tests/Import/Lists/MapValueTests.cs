@@ -36,6 +36,14 @@ public sealed class MapValueTests : IDisposable
     [InlineData("hdr(x),iif(yes,no)", "/", "", "/x")]
     [InlineData("url_param(p),map(FILE,other)", "/", "", "/x")]
     [InlineData("url_param(p),map(FILE,other)", "/?p=", "", "/xother?p=")]
+    [InlineData("url_param(p),map(FILE,other)", "/?p", "", "/x?p")]
+    [InlineData("url_param(p),map(FILE,other)", "/?p&p=key", "", "/xvalue?p&p=key")]
+    [InlineData("hdr(x),field(2,-),map(FILE,other)", "/", "X: a\r\n", "/x")]
+    [InlineData("hdr(x),field(2,-),map(FILE,other)", "/", "X: a-\r\n", "/xother")]
+    [InlineData("path,field(3,/),map(FILE,other)", "/a", "", "/x")]
+    [InlineData("path,field(3,/),map(FILE,other)", "/a/key", "", "/xvalue")]
+    [InlineData("path,map(FILE),map(FILE,other)", "/a", "", "/x")]
+    [InlineData("path,map(FILE),map(FILE,other)", "/plain", "", "/xother")]
     public void Missing_value_gets_no_default(string sample, string target, string headers, string expected)
     {
         using var proxy = new ImportedProxy(Import($"http-request set-path /x%[{sample}]").AssertValid());

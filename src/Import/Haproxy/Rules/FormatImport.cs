@@ -130,6 +130,9 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
     private static bool FillsEmptyValue(SampleCall converter) =>
         converter.Name == "iif" || (ListImport.IsMap(converter) && converter[1].Length > 0);
 
+    private static bool MayFindNothing(SampleCall converter) =>
+        (converter.Name == "field" && converter[0] is not ("1" or "-1")) || (ListImport.IsMap(converter) && converter[1].Length == 0);
+
     private string? TryTranslateSample(string expression)
     {
         if (expression == "query-with-mark")
@@ -173,7 +176,7 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
             "regsub" => TranslateSubstitution(converter),
             _ => converter.ToString(),
         }).ToList();
-        if (MayBeMissing(fetch) && sample.Converters.Any(FillsEmptyValue))
+        if (sample.Converters.SkipWhile(converter => !MayBeMissing(fetch) && !MayFindNothing(converter)).Any(FillsEmptyValue))
             converters.Insert(0, "if_found");
         var text = $"%[{string.Join(',', [placeholder, .. converters])}]";
         try

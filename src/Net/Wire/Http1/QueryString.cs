@@ -11,7 +11,9 @@ internal static class QueryString
     /// <summary>Finds the next parameter whose decoded name is the given one.</summary>
     /// <param name="query">Starts with a separator, which is the question mark at first. Advanced past the parameter.</param>
     /// <param name="value">Not decoded. Empty if the parameter has no equals sign.</param>
-    public static bool TryFindNext(scoped ref ReadOnlySpan<byte> query, scoped ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
+    /// <param name="needsValue">True to skip a parameter without an equals sign, as HAProxy does.</param>
+    public static bool TryFindNext(
+        scoped ref ReadOnlySpan<byte> query, scoped ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value, bool needsValue = false)
     {
         Span<byte> decoded = stackalloc byte[3 * MaxNameLength];
         while (!query.IsEmpty)
@@ -19,6 +21,8 @@ internal static class QueryString
             var pair = query[1..].IndexOf((byte)'&') is >= 0 and var end ? query.Slice(1, end) : query[1..];
             query = query[(pair.Length + 1)..];
             var key = pair.IndexOf((byte)'=') is >= 0 and var equals ? pair[..equals] : pair;
+            if (needsValue && key.Length == pair.Length)
+                continue;
             if (key.TryCopyTo(decoded) && decoded[..Decode(decoded[..key.Length], isForm: true, decodesControls: true)].SequenceEqual(name))
             {
                 value = pair[Math.Min(key.Length + 1, pair.Length)..];
