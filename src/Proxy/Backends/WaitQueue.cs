@@ -20,6 +20,9 @@ internal sealed class QueueTicket(Exchange exchange)
     /// <summary>When the client got its pass from a waiting room, in Unix milliseconds; 0 without a pass.</summary>
     public long PassTime { get; set; }
 
+    /// <summary>True while it is queued for a request that may get the waiting page.</summary>
+    public bool IsNavigation { get; set; }
+
     public bool HasPass => PassTime != 0;
 
     /// <summary>The lowest is served first: the passes by age, and then the others by arrival.</summary>
@@ -60,6 +63,7 @@ internal sealed class WaitQueue(SharedQueueState shared, int loop)
     public void Remove(QueueTicket ticket)
     {
         ticket.Queue = null;
+        ticket.IsNavigation = false;
         Unlink(ticket);
         shared.RemoveWaiter(loop, Heads);
     }

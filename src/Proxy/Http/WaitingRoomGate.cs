@@ -62,6 +62,40 @@ internal sealed class WaitingRoomGate(EventLoop loop)
         visit.ReviewAt = loop.Now + Math.Min(ReviewMilliseconds, burst);
         var ticket = exchange.Ticket!;
         var room = backend.WaitingRoom!;
+        ticket.IsNavigation = true;
+        var mustLeave = IsFarBack(request, exchange, burst, hasArrived);
+        // While browsers wait outside, none may overtake them through the turns that are reserved for requests without a pass.
+        if (!mustLeave && room.HasSentPageAfter(loop.Now - (MaxRefreshSeconds * 1000)))
+            RankByArrival(ticket);
+        else if (mustLeave && !hasArrived && !ticket.HasPass)
+            RankAllByArrival(ticket.Queue!);
+        return mustLeave;
+    }
+
+    /// <summary>Sets the response of a request that has left the queue.</summary>
+    public void Respond(RequestContext request, Exchange exchange)
+    {
+        var ticket = exchange.Ticket!;
+        var room = exchange.Backend!.WaitingRoom!;
+        var pass = request.Waiting.Pass;
+        if (request.Waiting.UsesPass)
+            room.Usage.Refund(pass.Id);
+        var refresh = exchange.Failure is SessionOutcome.QueueTimeout ? GetRefreshAtTimeout(request, ticket) : GetRefresh(request, ticket);
+        var waited = GetWait(ticket);
+        var needsPass = pass.IssuedAt == 0;
+        room.CountPage(loop.Index, loop.Now, loop.Now + (refresh * 1000), waited + (refresh * 1000), needsPass);
+        WaitingPage.Respond(request, refresh, needsPass ? loop.UnixNow - waited : null, Keys.Current);
+    }
+
+    // Slow servers may respond too seldom for a review to notice. A stale response from the cache is better than the page.
+    private static bool MustLeaveAtTimeout(RequestContext request, Exchange exchange) =>
+        exchange.Backend!.WaitingRoom!.HasRespondedAfter(exchange.Ticket!.Since) && request.Interceptor is not { CanReplaceFailure: true };
+
+    private bool IsFarBack(RequestContext request, Exchange exchange, long burst, bool hasArrived)
+    {
+        var backend = exchange.Backend!;
+        var ticket = exchange.Ticket!;
+        var room = backend.WaitingRoom!;
         if (!room.IsOpen(loop.Now) && loop.Now - ticket.Since < burst)
             return false;
         // Without responses, this is an outage. The request must then fail, so that status and the cache notice it.
@@ -69,8 +103,11 @@ internal sealed class WaitingRoomGate(EventLoop loop)
             return false;
 
         var queued = backend.CountQueued(out var slots);
-        var seconds = visit.UsesPass ? GetRefresh(request, ticket) : MinRefreshSeconds;
+        var seconds = request.Waiting.UsesPass ? GetRefresh(request, ticket) : MinRefreshSeconds;
         var maxAhead = Math.Max(slots, Math.Min((long)(seconds * room.Rate), MaxAhead));
+        // The rate is a mean, but all slots can become free at once.
+        if (request.Waiting.UsesPass)
+            maxAhead += Math.Min(slots, MaxAhead);
         var isLast = hasArrived && !ticket.HasPass;
         if (isLast ? queued > maxAhead : ticket.Queue!.HasAhead(ticket, maxAhead, queued))
         {
@@ -82,32 +119,34 @@ internal sealed class WaitingRoomGate(EventLoop loop)
         if (isLast)
             return queued > slots;
         // It has arrived before the room opened, so the passes of later browsers must not overtake it.
-        if (!ticket.HasPass)
-            ticket.Queue!.GivePass(ticket, loop.UnixNow - GetWait(ticket));
+        RankByArrival(ticket);
         return false;
     }
 
-    /// <summary>Sets the response of a request that has left the queue.</summary>
-    public void Respond(RequestContext request, Exchange exchange)
+    /// <summary>For the browsers that were queued when the room opened.</summary>
+    private void RankAllByArrival(WaitQueue queue)
     {
-        var ticket = exchange.Ticket!;
-        var room = exchange.Backend!.WaitingRoom!;
-        var pass = request.Waiting.Pass;
-        if (request.Waiting.UsesPass)
-            room.Usage.Refund(pass.Id);
-        // A browser that has stayed until the timeout is near the front.
-        var refresh = exchange.Failure is SessionOutcome.QueueTimeout ? MinRefreshSeconds : GetRefresh(request, ticket);
-        var waited = GetWait(ticket);
-        var needsPass = pass.IssuedAt == 0;
-        room.CountPage(loop.Index, loop.Now + (refresh * 1000), waited + (refresh * 1000), needsPass);
-        WaitingPage.Respond(request, refresh, needsPass ? loop.UnixNow - waited : null, Keys.Current);
+        var unixOffset = loop.UnixNow - loop.Now;
+        var next = queue.GetFirst(isReserved: true);
+        while (next is { } ticket)
+        {
+            next = ticket.Next;
+            if (ticket.IsNavigation)
+                queue.GivePass(ticket, ticket.Since + unixOffset);
+        }
     }
 
-    // Slow servers may respond too seldom for a review to notice. A stale response from the cache is better than the page.
-    private static bool MustLeaveAtTimeout(RequestContext request, Exchange exchange) =>
-        exchange.Backend!.WaitingRoom!.HasRespondedAfter(exchange.Ticket!.Since) && request.Interceptor is not { CanReplaceFailure: true };
+    private void RankByArrival(QueueTicket ticket)
+    {
+        if (!ticket.HasPass)
+            ticket.Queue!.GivePass(ticket, loop.UnixNow - GetWait(ticket));
+    }
 
     private long GetWait(QueueTicket ticket) => ticket.HasPass ? Math.Max(0, loop.UnixNow - ticket.PassTime) : loop.Now - ticket.Since;
+
+    // This browser is near the front, and could miss its turn during a pause. Its time in the queue already limits its request rate.
+    private int GetRefreshAtTimeout(RequestContext request, QueueTicket ticket) =>
+        request.Waiting.UsesPass && loop.Now - ticket.Since >= BurstMilliseconds ? 0 : MinRefreshSeconds;
 
     private int GetRefresh(RequestContext request, QueueTicket ticket)
     {

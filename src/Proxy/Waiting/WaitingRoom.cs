@@ -22,6 +22,7 @@ internal sealed class WaitingRoom(int loops)
     private long _passes;
     private long _lastResponseAt;
     private long _openUntil;
+    private long _lastPageAt;
     private long _sampledAt;
     private (long Responses, long Pages) _sample;
     private double _rate;
@@ -39,6 +40,8 @@ internal sealed class WaitingRoom(int loops)
 
     public bool HasRespondedAfter(long time) => Volatile.Read(ref _lastResponseAt) > time;
 
+    public bool HasSentPageAfter(long time) => Volatile.Read(ref _lastPageAt) > time;
+
     /// <summary>Opens the room, or keeps it open.</summary>
     public void Open(long now) => Volatile.Write(ref _openUntil, now + OpenMilliseconds);
 
@@ -52,9 +55,10 @@ internal sealed class WaitingRoom(int loops)
     }
 
     /// <inheritdoc cref="RefreshTally.Add"/>
-    public void CountPage(int loop, long dueAt, long wait, bool hasNewPass)
+    public void CountPage(int loop, long now, long dueAt, long wait, bool hasNewPass)
     {
         Interlocked.Increment(ref _pages);
+        Volatile.Write(ref _lastPageAt, now);
         if (hasNewPass)
             Interlocked.Increment(ref _passes);
         _tallies[loop].Add(dueAt, wait);

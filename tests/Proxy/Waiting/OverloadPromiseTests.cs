@@ -6,6 +6,7 @@ namespace HaActors.Proxy.Tests.Waiting;
 
 /// <summary>What clients get from sites of generated sizes at three times their capacity. HA_OVERLOAD_SEEDS runs more seeds.</summary>
 [Trait("Tier", "Full")]
+[Collection(Exclusive.Name)]
 public sealed class OverloadPromiseTests(ITestOutputHelper log)
 {
     private const long Prompt = 4000, MaxRefresh = 5000, CrawlerTimeout = 10_000;
@@ -108,6 +109,31 @@ public sealed class OverloadPromiseTests(ITestOutputHelper log)
         Assert.InRange(latest, 0, (1.05 * needed) + MaxRefresh);
         Assert.InRange(crowd.SelectMany(visit => visit.Refreshes).Max(), 3, MaxRefresh / 1000);
         AssertPrompt("form", forms);
+    }
+
+    [Fact]
+    public void Last_browser_before_the_room_opens_takes_no_reserved_turn() => Crowd_is_admitted_in_order_and_keeps_the_servers_busy(16);
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Crowd_keeps_its_order_if_pages_take_seconds(int seed)
+    {
+        using var site = new SimulatedSite(workers: 2 + (seed % 3), pageTime: 3000, seed);
+        var crowd = new List<Visit>();
+        site.Repeat(3 * site.Capacity, 60_000, () => crowd.Add(new SimulatedClient(site) { Timeout = 300_000 }.Visit()));
+
+        site.Run(300_000);
+
+        Assert.All(crowd, visit => Assert.InRange(visit.Took, 0, 300_000));
+        long latest = 0, lead = 0;
+        foreach (var servedAt in crowd.Select(visit => visit.Began + visit.Took))
+        {
+            lead = Math.Max(lead, latest - servedAt);
+            latest = Math.Max(latest, servedAt);
+        }
+
+        log.WriteLine($"a visitor was served up to {lead} ms before an earlier one");
+        Assert.InRange(lead, 0, MaxRefresh + (2 * site.PageTime));
     }
 
     [Theory]

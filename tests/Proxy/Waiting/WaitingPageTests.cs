@@ -2,12 +2,14 @@ using System.Net;
 using HaActors.Net.Model;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Tests.Cache;
+using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.Cache.CacheFixture;
 using static HaActors.Proxy.Tests.Waiting.SimulatedClient;
 
 namespace HaActors.Proxy.Tests.Waiting;
 
 /// <summary>Who gets the waiting page, and how it is counted. Crawlers that accept anything keep the queue full.</summary>
+[Collection(Exclusive.Name)]
 public sealed class WaitingPageTests : IDisposable
 {
     private readonly SimulatedSite _site = new(workers: 1, pageTime: 200, cache: new CacheSettings());
@@ -122,6 +124,7 @@ public sealed class WaitingPageTests : IDisposable
         var before = _site.Counters;
 
         AssertNoPage(Navigate());
+        _site.Run((long)_site.Pool.Balancing.QueueTimeout.TotalMilliseconds);
 
         Assert.Equal(before.WaitingRoom!.Pages, _site.Counters.WaitingRoom!.Pages);
         Assert.True(_site.Counters.Exchanges.FailedVisits > before.Exchanges.FailedVisits);
