@@ -22,8 +22,9 @@ public sealed class JoinWithDnsProgramTests
             ha.frontend-defaults.tls.acme.directory = "https://10.77.0.11:14000/dir"
             ha.sites."*.example.test" { respond = 200, acme.dns-program = ["{{program}}", "{{folder}}/dns.key"] }
             """);
-        using var node = Shell.Start($"{folder}/a.log", "ip", ["netns", "exec", LabNetwork.NamespaceOf("a"), .. CommandOn("a", "node")]);
-        Poll.Until(() => Programs.RunIn("a", CommandOn("a", "status")).Output != "", TimeSpan.FromMinutes(1), "the node responds");
+        var log = $"{folder}/a.log";
+        using var node = Shell.Start(log, "ip", ["netns", "exec", LabNetwork.NamespaceOf("a"), .. CommandOn("a", "node")]);
+        Poll.Until(() => File.Exists(log) && File.ReadAllText(log).Contains("node a serves"), TimeSpan.FromMinutes(1), "the node serves");
         var invitation = Programs.RunIn("a", CommandOn("a", "invite", "--vip", "10.77.0.101/24")).Output.Trim().Split(' ');
 
         var (status, _, error) = Programs.RunIn("b", CommandOn("b", [.. invitation[1..], "--name", "b", "--no-start"]));
