@@ -152,7 +152,8 @@ public sealed class MonitorRolloutTests : IDisposable
     private static string Site(string keys)
     {
         var server = keys.StartsWith(Moved, StringComparison.Ordinal) ? "" : "to = \"10.0.0.21:80\"";
-        return $"ha.site-defaults {{ https = off, monitor = \"/\" }}\nha.sites.\"shop.test\" {{\n{server}\n{keys}\n}}\n";
+        return "ha.frontends.sites-http.bind = \"127.0.0.1:18081\"\n"
+            + $"ha.site-defaults {{ https = off, monitor = \"/\" }}\nha.sites.\"shop.test\" {{\n{server}\n{keys}\n}}\n";
     }
 
     private async Task<CommandResult> ChangeAsync(string keys, WatchedMonitor after)
