@@ -37,7 +37,7 @@ elif [ $kind = rpm ]; then
     need_debian "the package" rpmbuild=rpm || exit 1
 else
     units=lib/systemd/system
-    need_debian "the package" dpkg-deb=dpkg xz=xz-utils || exit 1
+    need_debian "the package" dpkg-deb=dpkg || exit 1
 fi
 
 # A version that grows with every commit, so that apt sees each one as newer.
