@@ -11,8 +11,8 @@ build_options=(-c Release -v minimal -tl:off -p:RunAnalyzers=false -p:HaReportSt
 # numbers are hexadecimal.
 short_run=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableWriteXorExecute=0)
 # A rolling upgrade must work from these commits.
-previous_release=05b7b42a
-oldest_release=a25c3c8b
+previous_release=95ec91fd
+oldest_release=05b7b42a
 
 usage() {
     cat <<'TEXT'
