@@ -1,5 +1,4 @@
 using HaActors.Config;
-using HaActors.Host.Revisions;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Preflight;
@@ -9,16 +8,14 @@ namespace HaActors.Host.Preflight;
 internal abstract class ReleaseChanges(string previous, ConfigResult read)
 {
     /// <summary>The oldest release from which a cluster can upgrade to this one.</summary>
-    public const string Oldest = "0.8";
+    public const string Oldest = "0.9";
 
     /// <summary>The values of <c>check --since</c>, including those that earlier releases accepted.</summary>
-    public static readonly string[] Releases = ["0.3", "0.4", "0.5", "0.6", "0.7", Oldest, "0.9"];
+    public static readonly string[] Releases = ["0.3", "0.4", "0.5", "0.6", "0.7", "0.8", Oldest, "0.10"];
 
     private const int MaxSubjects = 3;
 
     protected NodeConfiguration Services => read.Settings!.Services;
-
-    protected IEnumerable<string> AdmittingFiles => FileKinds.ListAdmitting(read);
 
     private string Previous => previous;
 
@@ -26,7 +23,7 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
 
     /// <summary>Returns one line for each later change that applies, with the first sites, backends or VIPs that it affects.</summary>
     public static IEnumerable<string> DescribeSince(string since, ConfigResult read) =>
-        from release in new ReleaseChanges[] { new ChangesSince08(read), new ChangesSince09(read) }
+        from release in new ReleaseChanges[] { new ChangesSince09(read), new ChangesSince010(read) }
         where Version.Parse(release.Previous) >= Version.Parse(since)
         from change in release.ListChanges()
         let subjects = change.Subjects.Distinct().ToList()

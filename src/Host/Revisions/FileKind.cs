@@ -39,16 +39,6 @@ internal static partial class FileKinds
         return Of(bundle.ToOverlay("", _ => "").Written, key => bundle.References.GetValueOrDefault(key)?.Names ?? []);
     }
 
-    /// <summary>Returns the original paths of a configuration's shared files that admit clients.</summary>
-    public static IEnumerable<string> ListAdmitting(ConfigResult read)
-    {
-        if (read.Overlay is not { } overlay)
-            return [];
-        var names = read.Files.Join(overlay.Files, file => file.File, copy => copy.Copy, (file, copy) => (file.Key, copy))
-            .ToLookup(each => each.Key, each => KeyValuePair.Create(each.copy.Copy, each.copy.Original));
-        return Of(overlay.Effective, key => names[key]).Where(file => file.Value.GrantsAccess()).Select(file => file.Key);
-    }
-
     /// <param name="namesOf">Returns the file names in the value of a key, each with its original path.</param>
     private static Dictionary<string, FileKind> Of(ConfigObject root, Func<string, IEnumerable<KeyValuePair<string, string>>> namesOf)
     {

@@ -18,7 +18,7 @@ public sealed class ReleaseChangesTests
 
     [Fact]
     public void Unaffected_file_gets_only_the_pointer_to_the_changelog() =>
-        Assert.Contains("CHANGELOG.md", Assert.Single(Check(Plain, "--since", "0.8").Split('\n'), line => line.Contains("since 0.")));
+        Assert.Contains("CHANGELOG.md", Assert.Single(Check(Plain, "--since", "0.9").Split('\n'), line => line.Contains("since 0.")));
 
     [Theory]
     [InlineData("0.3")]
@@ -26,22 +26,9 @@ public sealed class ReleaseChangesTests
     [InlineData("0.5")]
     [InlineData("0.6")]
     [InlineData("0.7")]
+    [InlineData("0.8")]
     public void Older_release_is_sent_to_the_oldest_supported_one(string release) =>
-        Assert.Contains("to 0.8 first", Check(Plain, "--since", release));
-
-    [Theory]
-    [InlineData(Service, "protocol = mysql, role = single-writer", "protocol = mysql", "backend x: an idle Galera")]
-    [InlineData(Proxied, "paths.\"/api\".timeout = 5s", "paths.\"/api\".to = \"b:80\"", "x: a failing path")]
-    [InlineData(Proxied + "paths.\"/api\".timeout = 5s, ", "sticky = off", "monitor = /", "x: a failing path")]
-    [InlineData(Proxied + "buffer-requests = on, ", "sticky = off", "backend.request-buffer-size = 32MiB", "x: uploads")]
-    [InlineData(Proxied + "buffer-responses = on, ", "sticky = off", "x-accel-buffering = off", "x: .*X-Accel-Buffering")]
-    [InlineData(Site + "root = /srv, compress = on, ", "index = a.html", "backend.compression.algo = [gzip]", "x: .*Brotli")]
-    [InlineData(Site + "respond = ok }, ha.frontend-defaults { ", "log-format = combined", "log-format = json", "frontend .*access log")]
-    public void Change_is_named_only_for_what_it_affects(string entry, string affected, string unaffected, string change)
-    {
-        Assert.Matches($"since 0.8: {change}", Check($"{entry}{affected} }}", "--since", "0.8"));
-        Assert.DoesNotMatch($"since 0.8: {change}", Check($"{entry}{unaffected} }}", "--since", "0.8"));
-    }
+        Assert.Contains("to 0.9 first", Check(Plain, "--since", release));
 
     [Theory]
     [InlineData(Site + "root = /srv, ", "clean-urls = on", "clean-urls = off", "x: a page")]
@@ -57,14 +44,13 @@ public sealed class ReleaseChangesTests
     }
 
     [Theory]
-    [InlineData("0.8", true)]
-    [InlineData("0.9", false)]
+    [InlineData("0.9", true)]
+    [InlineData("0.10", false)]
     public void Steps_of_every_later_release_are_listed_without_a_warning(string since, bool skipsRelease)
     {
-        var output = Check(Site + "root = /srv, compress = on, clean-urls = on }", "--since", since);
+        var output = Check(Site + "root = /srv, clean-urls = on }", "--since", since);
 
-        Assert.Contains("changed since 0.9: x", output);
-        Assert.Equal(skipsRelease, output.Contains("changed since 0.8: x"));
+        Assert.Equal(skipsRelease, output.Contains("changed since 0.9: x"));
         Assert.DoesNotContain("upgrade all nodes", output);
     }
 

@@ -1,5 +1,4 @@
 using HaActors.Host.Admin.Commands;
-using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using static HaActors.Host.Tests.Admin.Rollout.RolloutCluster;
 
@@ -192,19 +191,6 @@ public sealed class FileExampleTests : IDisposable
         await _site.ReloadAsync(H2);
 
         Assert.Equal("[2 3 4]", Admitted);
-    }
-
-    [Theory]
-    [InlineData(AccessUse.Passwords)]
-    [InlineData(AccessUse.Allowed)]
-    [InlineData(AccessUse.KeyAcl)]
-    public async Task Upgrade_note_about_the_merge_names_only_the_file_that_admits_clients(AccessUse use)
-    {
-        await StartAsync(use);
-
-        var note = Assert.Single(ReleaseChanges.DescribeSince("0.8", H1.Reloader.Loaded), line => line.Contains("a reload refuses"));
-
-        Assert.StartsWith($"changed since 0.8: {_site.AccessFile}: ", note);
     }
 
     private async Task StartAsync(AccessUse use)
