@@ -39,6 +39,11 @@ internal static class WishAdvice
         ("alias", "respond",
             "a site serves a folder under another path with paths.\"/images\".root = \"/srv/pictures\". "
             + "Its other host names belong in aliases"),
+        ("weights weight", "to", "each server has its own weight, as in to = [\"10.0.0.21:8080 weight=3\", \"10.0.0.22:8080 weight=1\"]"),
+        ("weights", "servers",
+            "each server has its own weight, as in servers = [\"10.0.0.21:8080 weight=3\", \"10.0.0.22:8080 weight=1\"]"),
+        ("methods allowed-methods limit-except", "rules",
+            "a rule refuses the other request methods: rules = [\"deny 405 unless { method GET HEAD }\"]"),
         ("http2 h2", "https",
             "clients get HTTP/2 over HTTPS by default. "
             + "To turn that off for all sites, set ha.frontends.sites-https.tls.alpn = [\"http/1.1\"]"),

@@ -97,6 +97,15 @@ public sealed class CommandCatalogTests : CommandTest
     }
 
     [Fact]
+    public void Doctor_leads_to_the_status_and_not_to_a_key_with_a_similar_name()
+    {
+        var mistake = Parse("doctor").FindMistake();
+
+        Assert.Contains("Run haactors status", mistake);
+        Assert.DoesNotContain("haactors edit", mistake);
+    }
+
+    [Fact]
     public void Word_that_no_description_has_shows_no_command() => Assert.Equal("Unknown command 'xyzzy'.", Parse("xyzzy").FindMistake());
 
     [Theory]

@@ -59,6 +59,31 @@ public sealed class WishAdviceTests : SiteProxyTest
     }
 
     [Fact]
+    public async Task Methods_get_a_rule_that_refuses_the_others()
+    {
+        const string Rule = "rules = [\"deny 405 unless { method GET HEAD }\"]";
+        AssertAdvised(Site, "methods = [GET, HEAD]", Rule);
+
+        Configure($"\"a.test\" {{ to = @A, {Rule} }}");
+
+        Assert.Equal(200, await StatusAsync("a.test/"));
+        Assert.Equal(405, (await SendAsync("DELETE / HTTP/1.0\r\nHost: a.test\r\n\r\n")).Status);
+    }
+
+    [Theory]
+    [InlineData("ha.sites.\"a.test\" { https = off, # }", "to")]
+    [InlineData("ha.services.app { listen = 8000, # }", "to")]
+    [InlineData("ha.backends.app { # }", "servers")]
+    public void Weights_get_a_weight_for_each_server(string place, string key)
+    {
+        var setting = $"{key} = [\"10.0.0.21:8080 weight=3\", \"10.0.0.22:8080 weight=1\"]";
+
+        var servers = Follow(place, "weights = [3, 1]", setting).Backends.SelectMany(backend => backend.Servers);
+
+        Assert.Equal([3, 1], servers.Select(server => server.Weight));
+    }
+
+    [Fact]
     public void Http2_gets_the_protocols_of_the_frontend()
     {
         const string Setting = "ha.frontends.sites-https.tls.alpn = [\"http/1.1\"]";

@@ -38,7 +38,9 @@ internal static partial class CommandSearch
         }
 
         bool NamesSetting(string phrase) => root.FindSubcommand(phrase) is null
-            && KeySearch.FindAnywhere(phrase).Exists(match => match.IsCertain || best.Count < MaxMatches);
+            && KeySearch.FindAnywhere(phrase).Exists(match => match.IsCertain || AllowsSimilarKey(phrase));
+
+        bool AllowsSimilarKey(string phrase) => best.Count < MaxMatches && ForeignCommands.FindHint([phrase]) is null;
     }
 
     private static bool IsAdvanced(Command command) => command.Hidden || command.Parents.Any(group => group.Hidden);

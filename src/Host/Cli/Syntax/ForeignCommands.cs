@@ -15,6 +15,8 @@ internal static class ForeignCommands
         ("file-server --root", "To serve a folder, configure ha.sites { \"www.example.com\" { root = \"/srv/www\" } }"),
         ("hash-password", "Run htpasswd -B -c /etc/haactors/htpasswd USER, and set password-file in the site"),
         ("reopen", "To reopen the log files, run systemctl kill --signal=USR1 --kill-whom=main haactors"),
+        ("doctor diagnose troubleshoot",
+            "Run haactors status for the cluster's problems, haactors errors for failed requests, or haactors check for the configuration"),
         ("certs", "Run haactors certificate show"),
         ("log logs", "Run journalctl -u haactors, or haactors events tail"),
         ("drain undrain", "Run haactors server drain ADDRESS or haactors node drain NODE, and undrain likewise"),
