@@ -1,5 +1,6 @@
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
+using HaActors.Net.Common;
 using HaActors.Net.Status;
 
 namespace HaActors.Actors.Monitoring;
@@ -10,16 +11,14 @@ namespace HaActors.Actors.Monitoring;
 /// </summary>
 internal static class SkippedRelease
 {
-    private static readonly Version Oldest = new(0, 4);
-
     public static IEnumerable<StatusMessages.ProblemRow> Find(ClusterSnapshot snapshot) =>
         from node in snapshot.View.Nodes.Keys
         let report = snapshot.Reports.GetValueOrDefault(node)
         where report is not null && IsTooOld(report.Release)
-        let text = $"{node} runs a release before {Oldest}, which this release does not support: operator commands, certificates "
-            + "and connections may be lost. Stop that node and upgrade it now, or upgrade all nodes one release at a time."
+        let text = $"{node} runs {UnsupportedReleases.Name}, which this release does not support: operator commands, certificates "
+            + $"and connections may be lost. Stop that node and upgrade it now, or {UnsupportedReleases.Remedy}."
         select new StatusMessages.ProblemRow(ProblemKind.SkippedRelease, ProblemSeverity.Warning, text, "") { Nodes = [node] };
 
     // The first releases report no version.
-    private static bool IsTooOld(string? release) => release is null || (Version.TryParse(release, out var known) && known < Oldest);
+    private static bool IsTooOld(string? release) => release is null || UnsupportedReleases.Contains(release);
 }

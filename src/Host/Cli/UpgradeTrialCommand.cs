@@ -9,6 +9,7 @@ using HaActors.Host.Revisions;
 using HaActors.Host.State;
 using HaActors.Host.Upgrade;
 using HaActors.Host.Worker;
+using HaActors.Net.Common;
 using HaActors.Proxy.Tls;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -50,6 +51,8 @@ internal static class UpgradeTrialCommand
         var result = loader.Load(new HaConfigReader(Interfaces.ReadLocal(), Environment.MachineName));
         if (result.Settings is not { } settings)
             return [.. result.Errors.Select(error => $"{error}")];
+        if (UnsupportedReleases.Contains(RunningRelease.Find(settings.Admin.Pbm.Socket)))
+            return [NodeHandoff.DescribeTooOld("the running node")];
 
         List<string> problems =
         [

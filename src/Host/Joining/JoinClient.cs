@@ -16,9 +16,6 @@ internal sealed class JoinClient(Socket socket) : IDisposable
     private readonly SslStream _stream = new(new NetworkStream(socket, ownsSocket: true));
     private readonly CancellationTokenSource _timeout = new(JoinProtocol.Timeout);
 
-    // Set if the inviting node runs release 0.4.
-    private JoinOffer? _earlyOffer;
-
     /// <summary>The address from which this machine reaches the cluster.</summary>
     public IPAddress OwnAddress => ((IPEndPoint)socket.LocalEndPoint!).Address;
 
@@ -46,9 +43,12 @@ internal sealed class JoinClient(Socket socket) : IDisposable
         }
 
         var reply = await ExchangeAsync(_stream.WriteAsync(token.Secret, _timeout.Token).AsTask());
-        _earlyOffer = reply.Offer;
-        if (_earlyOffer is not null)
-            return new JoinRequirements([.. _earlyOffer.Members.Select(member => new KnownMember(member.Name, member.Endpoint))]);
+        if (reply is { Offer: not null } or { Requirements.KeepsToken: false })
+        {
+            throw new RevisionException(
+                $"{inviter} runs {UnsupportedReleases.Name}, which this release cannot join; first {UnsupportedReleases.Remedy}");
+        }
+
         return reply.Requirements ?? throw new RevisionException($"{reply.Error}");
     }
 
@@ -59,16 +59,12 @@ internal sealed class JoinClient(Socket socket) : IDisposable
         listener.Start();
         var request = new JoinRequest(name, ((IPEndPoint)listener.LocalEndpoint).Port);
         var reply = await ExchangeAsync(JoinProtocol.WriteAsync(_stream, request, _timeout.Token));
-        return (reply.Offer ?? _earlyOffer, reply.Key) is ({ } offer, { } key)
-            ? (offer, key)
-            : throw new RevisionException($"{reply.Error}");
+        return reply is { Offer: { } offer, Key: { } key } ? (offer, key) : throw new RevisionException($"{reply.Error}");
     }
 
     /// <summary>Uses up the token, and returns the offer with the committed history.</summary>
     public async Task<JoinOffer> ConfirmAsync()
     {
-        if (_earlyOffer is not null)
-            return _earlyOffer;
         var reply = await ExchangeAsync(JoinProtocol.WriteAsync(_stream, new JoinConfirmation(), _timeout.Token));
         return reply.Offer ?? throw new RevisionException($"{reply.Error}");
     }

@@ -36,7 +36,7 @@ internal sealed record JoinReply(string? Error = null, JoinOffer? Offer = null, 
 /// <item>A <see cref="JoinConfirmation"/> commits a first revision if needed, uses up the token, and yields the final offer.</item>
 /// </list>
 /// The secret is sent as it is, so nothing is parsed before it is verified. The others are JSON after a 4-byte big-endian length, and their
-/// property names are part of the format. A node of release 0.4 sends the final offer in the first round, and has no third.
+/// property names are part of the format.
 /// </summary>
 internal static class JoinProtocol
 {

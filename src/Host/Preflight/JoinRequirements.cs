@@ -24,7 +24,7 @@ internal sealed record JoinRequirements(ImmutableArray<KnownMember> Members)
     /// <summary>The addresses of the VIPs.</summary>
     public ImmutableArray<string> Vips { get; init; } = [];
 
-    /// <summary>False if the inviting node runs release 0.6, which uses up the token when it sends the configuration.</summary>
+    /// <summary>False if the inviting node runs a release before 0.7, which <c>join</c> refuses.</summary>
     public bool KeepsToken { get; init; }
 
     public static JoinRequirements Of(HostSettings settings, ImmutableArray<KnownMember> members) => new(members)
@@ -66,7 +66,7 @@ internal sealed record JoinRequirements(ImmutableArray<KnownMember> Members)
         var ports = daemons.FindHaproxyPorts();
         var hasConflict = Listeners.Select(listener => IPEndPoint.Parse(listener.Endpoint))
             .Any(endpoint => ports.Contains(endpoint.Port) && ListenSockets.FindBindError(endpoint) is not null);
-        return daemons.FindError(Vips.IsDefault ? [] : Vips, hasConflict);
+        return daemons.FindError(Vips, hasConflict);
     }
 
     private static IEnumerable<RequiredListener> ListListeners(HostSettings settings)

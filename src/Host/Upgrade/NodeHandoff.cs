@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using HaActors.Host.Worker;
+using HaActors.Net.Common;
 using HaActors.Net.Forwarding;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy.Runtime;
@@ -85,9 +86,9 @@ internal sealed record NodeHandoff
     public static NodeHandoff Parse(byte[] json) => JsonSerializer.Deserialize(json, HandoffJson.Default.NodeHandoff)!;
 
     public static string DescribeTooOld(string program) =>
-        $"{program} is of a release before 0.4, with which this release cannot switch in place; go one release at a time, or restart";
+        $"{program} is of {UnsupportedReleases.Name}, with which this release cannot switch in place; {UnsupportedReleases.Remedy}";
 
-    /// <summary>Returns why this program cannot take over, or null. The trial cannot tell, because the formats are the same.</summary>
+    /// <summary>Returns why this program cannot take over, or null. The trial misses it if the node's program is deleted.</summary>
     public string? FindObstacle() => Retained is null ? DescribeTooOld("the running node") : null;
 
     /// <summary>Executes a program and passes this handoff to it. Returns only if it is cancelled.</summary>

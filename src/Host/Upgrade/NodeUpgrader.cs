@@ -30,9 +30,6 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
 
     private ClusterFounding? _founding;
 
-    // Release 0.6 opens listeners as root, so it could not add one to a port whose listeners belong to another account.
-    private bool _needsRootListeners;
-
     public string[] StartCommand => startCommand;
 
     public LibraryReview Libraries { get; } = new(parts.Proxy, parts.Services.Problems);
@@ -48,7 +45,6 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
             var trial = await TryAsync(call.Program, call.Release);
             if (trial.IsRejected)
                 Libraries.OnUpgradeBlocked();
-            _needsRootListeners = trial.Program?.StartsWith("haactors 0.6.", StringComparison.Ordinal) == true;
             failure = trial.Failure ?? await ReloadAsync(call) ?? await parts.Reloader.WithoutReloadsAsync(() => SwitchAsync(call));
         }
         catch (Exception e) when (e is LinuxException or IOException or TimeoutException)
@@ -123,8 +119,6 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
     {
         try
         {
-            if (_needsRootListeners)
-                parts.Proxy.SetListenerOwner(_ => 0);
             var handoff = parts.Detach(call.Client, paused) with
             {
                 StartCommand = startCommand,
@@ -136,8 +130,6 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
         finally
         {
             parts.Reattach();
-            if (_needsRootListeners)
-                parts.Proxy.SetListenerOwner(ListenerAccount.For);
         }
     }
 

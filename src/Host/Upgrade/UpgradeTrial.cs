@@ -1,4 +1,5 @@
 using HaActors.Host.Common;
+using HaActors.Net.Common;
 using HaActors.Net.Native;
 using HaActors.Net.Upgrade;
 
@@ -39,7 +40,7 @@ internal static class UpgradeTrial
             var lines = output.Split('\n');
             var described = lines.FirstOrDefault(line => line.StartsWith(ProgramPrefix, StringComparison.Ordinal));
             if (status == ExitStatus.Success && lines.Contains(Success))
-                return described is null ? new(NodeHandoff.DescribeTooOld(program[^1])) : new(null, described[ProgramPrefix.Length..]);
+                return Accept(program[^1], described?[ProgramPrefix.Length..]);
             return new($"{program[^1]} cannot take over (exit status {status}):\n{output.Trim()}")
             {
                 IsRejected = !output.Contains(OtherFormatPrefix, StringComparison.Ordinal),
@@ -54,4 +55,10 @@ internal static class UpgradeTrial
             return new($"{program[^1]} did not finish its trial within {Timeout.TotalSeconds:0} s");
         }
     }
+
+    /// <param name="description">Null from a release that is too old to describe itself.</param>
+    private static TrialResult Accept(string path, string? description) =>
+        description is null || UnsupportedReleases.Contains(description.Split(' ').ElementAtOrDefault(1))
+            ? new(NodeHandoff.DescribeTooOld(path))
+            : new(null, description);
 }

@@ -59,14 +59,10 @@ internal sealed partial class ListenerState(int loops, ImmutableArray<HeldListen
     public void CloseInherited()
     {
         if (_inherited.Count > 0)
-            SetOwner(ListenerAccount.For);
+            ListenSockets.SetOwner([.. Binds.All, .. _inherited.Select(each => new Bind("", each.Key, each.Value))], ListenerAccount.For);
         FileDescriptor.CloseAll(_inherited.Values.SelectMany(sockets => sockets));
         _inherited.Clear();
     }
-
-    /// <inheritdoc cref="ListenSockets.SetOwner"/>
-    public void SetOwner(Func<IPEndPoint, uint> ownerOf) =>
-        ListenSockets.SetOwner([.. Binds.All, .. _inherited.Select(each => new Bind("", each.Key, each.Value))], ownerOf);
 
     public ImmutableArray<HeldListener> Hold() =>
     [

@@ -166,10 +166,10 @@ internal sealed class ResourceBroker : IDisposable
                 return true;
             case BrokerRequest.StaticFiles:
                 return TryServeFiles(argument, reply);
-            case BrokerRequest.StaticFile when FileLookup.Parse(argument, out var knowsCodings) is { } file && Grants.Allows(file.Folder):
-                QueueOnDisk(file.Folder.Root, reply, () => OpenFile(file, knowsCodings, reply));
+            case BrokerRequest.StaticFile when FileLookup.Parse(argument) is { } file && Grants.Allows(file.Folder):
+                QueueOnDisk(file.Folder.Root, reply, () => OpenFile(file, reply));
                 return true;
-            case BrokerRequest.Listing when FileLookup.Parse(argument, out _) is { } listed && Grants.Allows(listed.Folder):
+            case BrokerRequest.Listing when FileLookup.Parse(argument) is { } listed && Grants.Allows(listed.Folder):
                 return _listings.TryRun(listed.Folder.Root, () => ListFolder(listed, reply));
             case BrokerRequest.TemporaryFile when Grants.AllowsTemporaryFiles:
                 QueueOnDisk("", reply, () => CreateTemporaryFile(reply));
@@ -189,7 +189,7 @@ internal sealed class ResourceBroker : IDisposable
     {
         var description = LookupMessages.SplitFolder(request, out var rest);
         var text = Encoding.UTF8.GetString(description);
-        if (!_recent.TryGetValue(text, out var folder) && FileLookup.Parse(description, out _) is { } parsed)
+        if (!_recent.TryGetValue(text, out var folder) && FileLookup.Parse(description) is { } parsed)
         {
             if (_recent.Count == MaxRecentFolders)
                 _recent.Clear();
@@ -222,11 +222,11 @@ internal sealed class ResourceBroker : IDisposable
         return false;
     }
 
-    private void OpenFile(FileLookup lookup, bool knowsCodings, int reply)
+    private void OpenFile(FileLookup lookup, int reply)
     {
         var found = lookup.Open();
         using (found.File)
-            Reply(reply, knowsCodings ? found.Code : (byte)found.Match, found.File, lookup.WantsReason ? found.ToText() : found.ScriptRoot);
+            Reply(reply, found.Code, found.File, found.ToText());
         Interlocked.Decrement(ref _openFiles);
     }
 

@@ -223,9 +223,6 @@ public sealed class WorkerProxy : IDataPlane
     /// </summary>
     public ProxyHandoff Detach() => _proxy.Detach();
 
-    /// <summary>Queues a change of the listeners' user ID, which takes effect before any later call.</summary>
-    public void SetListenerOwner(Func<IPEndPoint, uint> ownerOf) => _control.Post(() => _proxy.Listeners.SetOwner(ownerOf));
-
     /// <summary>Continues after <see cref="Detach"/>.</summary>
     public void Reattach() => _proxy.Reattach();
 

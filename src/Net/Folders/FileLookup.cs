@@ -16,11 +16,8 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     /// <summary>Stands for a <see cref="Relative"/> of null in a request.</summary>
     public const string Hidden = ".";
 
-    // Marks the coding in the request of a worker that reads a reason. A broker of release 0.5 takes it for the sign of the number.
-    private const char ReasonMark = '+';
-
-    /// <summary>False for a worker of release 0.5, which takes any text in a reply for the root of a script.</summary>
-    public bool WantsReason { get; init; } = true;
+    // Precedes the coding in a request. A worker that omits it is too old to read the reply.
+    private const char CodingMark = '+';
 
     /// <summary>See <see cref="ThreadRights"/>.</summary>
     public bool MaySwitch { get; init; } = true;
@@ -52,15 +49,9 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     }
 
     /// <summary>Reads a request to the broker; null if it is not valid.</summary>
-    /// <param name="knowsCodings">False for a worker of release 0.3, which sends only the first five fields.</param>
-    public static FileLookup? Parse(ReadOnlySpan<byte> request, out bool knowsCodings)
+    public static FileLookup? Parse(ReadOnlySpan<byte> request)
     {
-        var fields = Encoding.UTF8.GetString(request).Split('\0');
-        knowsCodings = fields.Length > 5;
-        var all = knowsCodings ? fields : [.. fields, "", "on", "0"];
-        // A worker of release 0.4 sends eight.
-        if (all.Length == 8)
-            all = [.. all, "", ""];
+        var all = Encoding.UTF8.GetString(request).Split('\0');
         if (all.Length == 10)
             all = [.. all, "", ""];
         if (all.Length == 12)
@@ -77,12 +68,9 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         var folder = new StaticFolder(
             root, index, fallback, user, siblings == "on", php == "on", links, extension, notFound, listings == "on", unhidden,
             isInternal == "on", internalRoots);
-        if (!byte.TryParse(coding, out var wanted) || !IsValid(folder, relative))
+        if (coding is not [CodingMark, ..] || !byte.TryParse(coding, out var wanted) || !IsValid(folder, relative))
             return null;
-        return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted)
-        {
-            WantsReason = coding[0] == ReasonMark,
-        };
+        return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted);
     }
 
     /// <summary>True for a path that a request to the broker may have.</summary>
@@ -93,7 +81,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         '\0',
         [
             Folder.Root, Folder.Index, Folder.Fallback, Relative ?? Hidden, IsFolder ? "/" : "", Folder.User,
-            Folder.Precompressed ? "on" : "", $"{ReasonMark}{(int)Coding}", Folder.RunsPhp ? "on" : "", Folder.LinkTargets,
+            Folder.Precompressed ? "on" : "", $"{CodingMark}{(int)Coding}", Folder.RunsPhp ? "on" : "", Folder.LinkTargets,
             .. ListLaterFields(),
         ]));
 

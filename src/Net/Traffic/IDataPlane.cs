@@ -149,7 +149,7 @@ public sealed record DataPlaneCounters(
 
     public ResourceUsage Resources { get; init; }
 
-    /// <summary>Up to 5 s old. Null from release 0.4 and earlier.</summary>
+    /// <summary>Up to 5 s old. Null if no worker has reported it.</summary>
     public ProcessUsage? Process { get; init; }
 
     /// <summary>The HTTP/2 connections that the proxy has closed for protocol violations since startup, grouped by reason.</summary>

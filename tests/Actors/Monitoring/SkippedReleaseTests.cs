@@ -7,9 +7,11 @@ public sealed class SkippedReleaseTests
     [Theory]
     [InlineData(null, true)]
     [InlineData("0.3.0", true)]
-    [InlineData("0.4.0", false)]
+    [InlineData("0.6.0", true)]
+    [InlineData("0.7.0", false)]
     [InlineData("0.10.0", false)]
-    public void Only_a_member_before_release_0_4_is_reported(string? release, bool isReported)
+    [InlineData("1.2.0", false)]
+    public void Only_a_member_before_release_0_7_is_reported(string? release, bool isReported)
     {
         var snapshot = Snapshots.Of(3).Reporting("h2", report => report with { Release = release });
 

@@ -64,9 +64,9 @@ public sealed class SuspectServersTests
     public void Server_table_has_the_fault_and_the_counts()
     {
         AdminMessages.ServerRow row = new("shop", "s1", "10.0.0.21:80", "up", "ready", "L4OK", 1, 0, 0);
-        var table = ClusterTables.AddSuspects(new([row, row with { Server = "s2" }]), Read(ServerFault.Slow, saved: 5).Servers);
+        var table = ClusterTables.AddSuspects(new([row, row with { Server = "s2" }]), Read(ServerFault.Errors, saved: 5).Servers);
 
-        Assert.Equal([("slow", 1, 5), ("", 0, 0)], table.Rows.Select(each => (each.Suspect, each.Suspicions, each.Saved)));
+        Assert.Equal([("errors", 1, 5), ("", 0, 0)], table.Rows.Select(each => (each.Suspect, each.Suspicions, each.Saved)));
     }
 
     private List<EventMessages.SuspicionChanged> Update(DataPlaneCounters counters) =>

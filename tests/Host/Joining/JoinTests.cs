@@ -164,6 +164,28 @@ public sealed class JoinTests : IInvitingNode, IDisposable
         Assert.Contains("Run this command again", (await Assert.ThrowsAsync<RevisionException>(() => fetching)).Message);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Inviting_node_before_release_0_7_is_refused_with_the_reason(bool offersAtOnce)
+    {
+        var reply = offersAtOnce
+            ? new JoinReply(Offer: new JoinOffer("ha", "", RevisionHistory.Empty, [], []))
+            : new JoinReply(Requirements: new JoinRequirements([]));
+        using var client = await JoinClient.ConnectAsync(Endpoint);
+        var fetching = client.FetchRequirementsAsync(_token);
+        using var socket = await _listener.AcceptSocketAsync();
+
+        await Key.CreateIdentity().AuthenticateAsServerAsync(
+            socket, IPAddress.Loopback, async (stream, _, cancel) =>
+            {
+                await stream.ReadExactlyAsync(new byte[JoinToken.SecretBytes], cancel);
+                await JoinProtocol.WriteAsync(stream, reply, cancel);
+            }, default);
+
+        Assert.Contains("runs a release before 0.7", (await Assert.ThrowsAsync<RevisionException>(() => fetching)).Message);
+    }
+
     [Fact]
     public async Task Node_with_another_key_does_not_receive_the_token()
     {
@@ -231,7 +253,7 @@ public sealed class JoinTests : IInvitingNode, IDisposable
     JoinRequirements IInvitingNode.ListRequirements()
     {
         Interlocked.Increment(ref _presentations);
-        return new JoinRequirements([]);
+        return new JoinRequirements([]) { KeepsToken = true };
     }
 
     JoinOffer IInvitingNode.CreateOffer(IPAddress newcomer) => new("ha", "", RevisionHistory.Empty, [], []);

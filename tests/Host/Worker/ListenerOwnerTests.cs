@@ -47,20 +47,6 @@ public sealed class ListenerOwnerTests
     public void Listener_belongs_to_the_worker_unless_other_programs_could_share_it(string account, int port, uint expected) =>
         Assert.Equal(expected, ListenerAccount.Choose(account, Worker, port));
 
-    [SkippableFact]
-    public void Listener_that_is_returned_to_root_lets_an_old_release_change_its_bind()
-    {
-        Needs.NetworkNamespaces();
-        var endpoint = new IPEndPoint(IPAddress.Loopback, TestPorts.Next());
-        var sockets = ListenSockets.Open(Frontend, endpoint, loops: 2, isOwn: false, Worker);
-
-        ListenSockets.SetOwner([new Bind("www", endpoint, sockets)], _ => 0);
-
-        using var added = ListenShared(endpoint);
-        Assert.True(added.IsBound);
-        FileDescriptor.CloseAll(sockets);
-    }
-
     // On Linux, .NET's ReuseAddress also sets SO_REUSEPORT.
     private static Socket ListenShared(IPEndPoint endpoint)
     {

@@ -47,23 +47,24 @@ public sealed class ResourceBrokerTests : IDisposable
     [InlineData("link", null)]
     public void Only_public_files_inside_the_folder_are_opened(string path, string? content) => Assert.Equal(content, Read(_site, path));
 
-    [Fact]
-    public void Worker_of_release_0_3_gets_its_file_without_a_list_of_siblings()
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("||on|0", false)]
+    [InlineData("||on|0||", false)]
+    [InlineData("||on|+0||", true)]
+    public void Request_of_a_worker_before_release_0_6_is_refused(string laterFields, bool isServed)
     {
-        _files.Write("site/index.html.gz", "compressed");
+        var request = Encoding.UTF8.GetBytes($"{_site.Root}|index.html|||/{laterFields}".Replace('|', '\0'));
 
-        var reply = _client.Call(BrokerRequest.StaticFile, Encoding.UTF8.GetBytes($"{_site.Root}\0index.html\0\0\0/"), out var file);
+        var reply = _client.Call(BrokerRequest.StaticFile, request, out var file);
 
-        Assert.Equal((byte)FileMatch.Index, reply);
-        Assert.Equal(0, FileDescriptor.Close(file));
+        Assert.Equal(isServed ? (byte)FileMatch.Index : null, reply);
+        _ = FileDescriptor.Close(file);
     }
 
     [Fact]
-    public void Reason_of_a_refusal_is_not_sent_to_a_worker_of_release_0_5()
+    public void Refusal_has_its_reason()
     {
-        var request = Encoding.UTF8.GetBytes($"{_site.Root}\0index.html\0\0link\0\0\0on\00\0\0");
-
-        Assert.Equal([(byte)FileMatch.Forbidden], _client.CallForBytes(BrokerRequest.StaticFile, request, out _)!);
         var found = FileLoader.OpenThrough(_client, new FileLookup(_site, "link", IsFolder: false));
         Assert.True(found.IsOutside);
         Assert.StartsWith("The link", found.Reason);

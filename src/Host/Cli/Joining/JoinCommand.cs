@@ -70,15 +70,12 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
         using var client = await JoinClient.ConnectAsync(IPEndPoint.Parse($"{inviter}"));
         var requirements = await client.FetchRequirementsAsync(token);
         var own = new IPEndPoint(client.OwnAddress, inviter.Port);
-        var advice = "Correct this, and run the same command again.";
         HostSettings settings;
         JoinOffer offer;
         try
         {
             await CheckAsync(requirements, own);
             (offer, var key) = await client.FetchOfferAsync(NodeName, own.Port);
-            if (!requirements.KeepsToken)
-                advice = "The token is used up. Correct this, and run haactors invite again.";
             (settings, var old, var blockers) = Stage(staged, offer, key, own, requirements);
             if (OnlyChecks)
                 return ReportCheck(blockers, MachineReview.Rehearse(settings, old?.Translation, errors));
@@ -89,7 +86,7 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
         }
         catch (Exception e) when (RevisionException.IsExpected(e))
         {
-            errors.WriteLine($"{e.Message}\nhaactors: nothing was changed. {advice}");
+            errors.WriteLine($"{e.Message}\nhaactors: nothing was changed. Correct this, and run the same command again.");
             return ExitStatus.BadConfiguration;
         }
 
@@ -107,10 +104,6 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
     {
         var portError = StartCheck.FindBindError(own, "ha.cluster.port");
         RevisionException.ThrowIfAny(requirements.FindErrors(NodeName).Append(portError).OfType<string>());
-        if (!requirements.KeepsToken && OnlyChecks)
-            throw new RevisionException("--check would use up the token, because the inviting node runs an earlier release");
-        if (!requirements.KeepsToken)
-            RequireStoppedDaemons(requirements);
         foreach (var member in requirements.Members)
             (await JoinProtocol.ConnectAsync(IPEndPoint.Parse(member.Endpoint), "this machine")).Dispose();
     }

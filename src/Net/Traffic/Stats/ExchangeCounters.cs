@@ -114,12 +114,9 @@ public sealed record ExchangeCounters
     [Counter(CounterKind.Setting)]
     public long LastAt { get; init; }
 
-    /// <summary>The time since the last session or request, or null if there was none. Release 0.4 reports only this value.</summary>
-    public TimeSpan? SinceLast
-    {
-        get => LastAt == 0 ? field : TimeSpan.FromMilliseconds(Math.Max(0, Environment.TickCount64 - Math.Max(LastAt, 0)));
-        init;
-    }
+    /// <summary>The time since the last session or request, or null if there was none.</summary>
+    public TimeSpan? SinceLast =>
+        LastAt == 0 ? null : TimeSpan.FromMilliseconds(Math.Max(0, Environment.TickCount64 - Math.Max(LastAt, 0)));
 
     /// <summary>The recent average and the maximum, in milliseconds, of the queue, connect, response head and total time.</summary>
     public ImmutableArray<(long Average, long Longest)> Times { get; init; } = [default, default, default, default];

@@ -13,9 +13,6 @@ public enum ServerFault : byte
 
     /// <summary>It failed requests that other servers handle.</summary>
     Errors,
-
-    /// <summary>It was late with requests. Only a worker of release 0.4 reports this, after an upgrade in place.</summary>
-    Slow,
 }
 
 /// <summary>The texts of <see cref="ServerFault"/>.</summary>
@@ -27,7 +24,6 @@ public static class ServerFaults
         ServerFault.Unreachable => "unreachable",
         ServerFault.Unresponsive => "unresponsive",
         ServerFault.Errors => "errors",
-        ServerFault.Slow => "slow",
         _ => "",
     };
 }
