@@ -46,6 +46,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7")]
     [InlineData("0.8")]
     [InlineData("0.9")]
+    [InlineData("0.10")]
     public void Bans_are_kept(string release)
     {
         using var state = Open(release);
@@ -66,6 +67,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     [InlineData("0.8", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     [InlineData("0.9", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
+    [InlineData("0.10", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     public void Operator_commands_and_servers_are_kept(string release, params string[] commands)
     {
         using var state = Open(release);
@@ -88,6 +90,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7")]
     [InlineData("0.8")]
     [InlineData("0.9")]
+    [InlineData("0.10")]
     public void Acme_account_and_certificate_are_found_for_the_same_configuration(string release)
     {
         using var state = Open(release);
@@ -102,7 +105,7 @@ public sealed class ReleasedStateTests : IDisposable
 
         var certificate = table.Find<AcmeCertificate>(acme.Id)!;
         Assert.Equal(new(_certificate.ExportCertificatePem(), Key), certificate.Pem);
-        // The nodes of 0.4 to 0.9 were stopped before they had replaced the entry of their first order.
+        // The nodes of 0.4 to 0.10 were stopped before they had replaced the entry of their first order.
         Assert.Equal(release is "0.2" or "0.3" ? certificate.Stamp : 0, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
         Assert.Equal(Key, table.Find<AcmeAccount>(acme.AccountId)!.Key);
         Assert.Contains("/my-account/", table.Find<AcmeAccount>(acme.AccountId)!.Url);
@@ -117,6 +120,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7", "f39079d0e2a2", "f3713842451d")]
     [InlineData("0.8", "e3049f1da514", "5d3b9c8c366e")]
     [InlineData("0.9", "f7b1dffa0085", "6373f3958a88")]
+    [InlineData("0.10", "a1723b7c8f8d", "470198366d97")]
     public void Revisions_have_an_ancestry_and_load_with_their_files(string release, string first, string second)
     {
         using var state = Open(release);
@@ -143,6 +147,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7")]
     [InlineData("0.8")]
     [InlineData("0.9")]
+    [InlineData("0.10")]
     public void Members_are_kept(string release)
     {
         using var state = Open(release);
@@ -159,6 +164,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7")]
     [InlineData("0.8")]
     [InlineData("0.9")]
+    [InlineData("0.10")]
     public void Stale_primaries_are_kept(string release)
     {
         using var state = Open(release);
@@ -173,6 +179,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7")]
     [InlineData("0.8")]
     [InlineData("0.9")]
+    [InlineData("0.10")]
     public void Served_VIPs_are_kept(string release)
     {
         using var state = Open(release);
@@ -187,6 +194,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7", 6)]
     [InlineData("0.8", 6)]
     [InlineData("0.9", 7)]
+    [InlineData("0.10", 6)]
     public void Alerts_are_kept_with_their_deliveries_and_silences(string release, int delivered)
     {
         using var state = Open(release);
@@ -204,6 +212,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7", "5624e14a2391")]
     [InlineData("0.8", "5624e14a2391")]
     [InlineData("0.9", "5624e14a2391")]
+    [InlineData("0.10", "5624e14a2391")]
     public void Root_fingerprint_is_kept(string release, string fingerprint)
     {
         using var state = Open(release);
@@ -217,6 +226,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7")]
     [InlineData("0.8")]
     [InlineData("0.9")]
+    [InlineData("0.10")]
     public void Node_keeps_its_name_and_the_versions_of_its_files(string release)
     {
         using var state = Open(release);
@@ -235,6 +245,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7", 1_798_847_979_778, "2 Catalog", "2 Run", "3 Warning", "4 Outage", "4 Edit")]
     [InlineData("0.8", 1_798_911_099_885, "2 Catalog", "2 Run", "2 Warning", "4 Outage", "4 Edit", "1 Silence")]
     [InlineData("0.9", 1_798_965_135_735, "2 Catalog", "2 Run", "4 Edit", "6 Outage", "2 Warning", "1 Silence")]
+    [InlineData("0.10", 1_799_036_804_884, "2 Catalog", "2 Run", "2 Warning", "5 Outage", "4 Edit", "1 Silence")]
     public void Incidents_are_kept_with_their_kinds_and_sites(string release, long start, params string[] kinds)
     {
         using var state = Open(release);
@@ -250,6 +261,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.7")]
     [InlineData("0.8")]
     [InlineData("0.9")]
+    [InlineData("0.10")]
     public void Original_content_of_an_allow_list_is_kept(string release)
     {
         using var state = Open(release);
@@ -261,6 +273,7 @@ public sealed class ReleasedStateTests : IDisposable
     [Theory]
     [InlineData("0.8")]
     [InlineData("0.9")]
+    [InlineData("0.10")]
     public void Revision_at_which_an_allow_list_was_seen_is_kept(string release)
     {
         using var state = Open(release);
@@ -280,6 +293,18 @@ public sealed class ReleasedStateTests : IDisposable
         var outage = Assert.Single(incidents, entry => entry is { Key: "server 10.93.0.24:8080", Node: "h1" });
         Assert.Equal((32, 20), (outage.Layout?.Subject, outage.Layout?.Effects));
         Assert.True(Assert.Single(outage.Spans).AwaitsSuccess);
+    }
+
+    [Theory]
+    [InlineData("0.10")]
+    public void Delivery_to_a_named_target_is_kept(string release)
+    {
+        using var state = Open(release);
+
+        var entries = new AlertFormat().Decode(File.ReadAllBytes($"{_files.Folder}/alerts.json"));
+
+        var alert = Assert.Single(entries, entry => entry.Key == "server 10.93.0.24:8080");
+        Assert.Equal("webhook, webhook (team)", string.Join(", ", alert.Accepted));
     }
 
     private StoredState Open(string release)
