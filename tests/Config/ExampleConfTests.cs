@@ -9,6 +9,9 @@ namespace HaActors.Config.Tests;
 
 public sealed class ExampleConfTests
 {
+    // CARP needs a password, and an example must not contain one.
+    static ExampleConfTests() => Environment.SetEnvironmentVariable("CARP_PASSWORD", "secret");
+
     public static TheoryData<string> Examples =>
     [
         .. Directory.GetFiles(Folder(), "*.conf")
