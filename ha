@@ -26,7 +26,7 @@ usage: ./ha COMMAND
   test release              packages, the previous release, other kernels, heavy counterparts, the explorer and time limits
   test [TIER] NAME... [--filter EXPRESSION]
                             only these projects, named like the folders in tests; the filter is that of dotnet test
-  test counterparts         the part of the release tier that runs real MySQL, Sentinel, Consul and oauth2-proxy
+  test counterparts         the part of the release tier that runs the examples and recipes with real programs
   test records              rewrites tests/Records, the results of the frozen rules
   test install              only installs the Debian packages of the full tier
   test coverage [NAME...]   writes a coverage report to artifacts/coverage

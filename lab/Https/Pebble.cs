@@ -17,7 +17,9 @@ internal sealed class Pebble
 
     /// <param name="target">The address that every name resolves to.</param>
     /// <param name="dnsPort">Another port makes the CA query a name server that the caller runs on its host.</param>
-    public Pebble(string host, string address, string target, TimeSpan lifetime, bool requiresEab = false, int dnsPort = 8053)
+    /// <param name="badNonces">The percentage of good nonces that the CA rejects.</param>
+    public Pebble(
+        string host, string address, string target, TimeSpan lifetime, bool requiresEab = false, int dnsPort = 8053, int badNonces = 10)
     {
         (_host, _address) = (host, address);
         WriteServerCertificate();
@@ -40,7 +42,7 @@ internal sealed class Pebble
             "pebble-challtestsrv", "-dns01=127.0.0.1:8053", $"-management={address}:8055", "-http01=", "-https01=", "-tlsalpn01=",
             $"-defaultIPv4={target}", "-defaultIPv6=")).Dispose();
         Shell.Start(Log, "ip", BuildNetnsArguments(
-            "env", "PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=10", "PEBBLE_AUTHZREUSE=0",
+            "env", "PEBBLE_VA_NOSLEEP=1", $"PEBBLE_WFE_NONCEREJECT={badNonces}", "PEBBLE_AUTHZREUSE=0",
             "pebble", "-config", PathOf("json"), "-dnsserver", $"127.0.0.1:{dnsPort}")).Dispose();
         foreach (var url in new[] { DnsUrl, DirectoryUrl, $"https://{address}:15000/roots/0" })
         {

@@ -23,3 +23,4 @@ done
 [ -d "$artifacts/applications/node_modules/node-red" ] \
     || npm install --prefix "$artifacts/applications" --no-audit --no-fund --ignore-scripts --omit=optional node-red@4.1.0 \
     || die "npm could not install Node-RED"
+. "$root/tests/Lab/Counterparts/install-recipes.sh"
