@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using HaActors.Actors.Model;
 using HaActors.Config.Credentials;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
