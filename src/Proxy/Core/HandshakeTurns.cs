@@ -11,7 +11,8 @@ internal sealed class HandshakeTurns(EventLoop loop) : IResumable
     // Beyond this, new clients wait in the listen queue, where they hold no memory and no timeout runs.
     private const int MaxBacklog = 64;
 
-    // Beside busy connections, handshakes get this multiple of the time of the other work, within these bounds.
+    // Beside busy connections, handshakes get this multiple of the time of the other work, within these bounds. Work that takes longer
+    // than the upper bound, such as compression, already delays connected clients. Handshakes then get as much time as that work.
     private const int TimeShare = 3;
     private static readonly long MinTurn = Stopwatch.Frequency * 4 / 1000, MaxTurn = Stopwatch.Frequency * 40 / 1000;
 
@@ -21,6 +22,7 @@ internal sealed class HandshakeTurns(EventLoop loop) : IResumable
     private bool _prefersNew;
     private bool _isScheduled;
     private long _iteration = -1;
+    private long _previousWork;
     private long _since;    // the first handshake of the iteration, or the end of the previous turn
 
     /// <summary>Timestamps in the unit of <see cref="Stopwatch"/>.</summary>
@@ -59,7 +61,11 @@ internal sealed class HandshakeTurns(EventLoop loop) : IResumable
     public void Resume()
     {
         var now = Clock();
-        var deadline = now + Math.Clamp(TimeShare * (now - _since), MinTurn, MaxTurn);
+        var work = now - _since;
+        // A single long iteration may be a pause of the process.
+        var lastingWork = Math.Min(work, _previousWork);
+        _previousWork = work;
+        var deadline = now + Math.Clamp(TimeShare * work, MinTurn, Math.Max(MaxTurn, lastingWork));
         while (now < deadline && TakeNext() is { } waiter)
         {
             try

@@ -105,6 +105,32 @@ public sealed class HandshakeTurnTests : IDisposable
         Assert.Equal(0, proxy.Www.Sessions);
     }
 
+    [Theory]
+    [InlineData(5, 5, 15)]
+    [InlineData(30, 30, 40)]
+    [InlineData(200, 200, 200)]
+    [InlineData(5, 2000, 40)]
+    public void Turn_grows_with_lasting_work_but_not_with_one_pause(int previousWork, int work, int expected)
+    {
+        using var proxy = new ProxyFixture(loops: 1);
+        long turn = 0;
+        proxy.Plane.RunOnEveryLoop((loop, _) =>
+        {
+            long now = 0;
+            var turns = new HandshakeTurns(loop) { Clock = () => now * Stopwatch.Frequency / 1000 };
+            for (var i = 0; i < 1000; i++)
+                turns.Enqueue(new Step(() => now++), hasBegun: false);
+            now += previousWork;
+            turns.Resume();
+            now += work;
+            var start = now;
+            turns.Resume();
+            turn = now - start;
+        });
+
+        Assert.Equal(expected, turn);
+    }
+
     [Fact]
     public void Clients_that_leave_while_they_wait_do_not_disturb_the_next_ones()
     {
@@ -176,6 +202,15 @@ public sealed class HandshakeTurnTests : IDisposable
         var proxy = new ProxyFixture(loops: 1, http: isHttp ? http : null, tls: TlsTestSite.Settings(_authority.ForBind("localhost")));
         proxy.UseServers(listener = proxy.Listen());
         return proxy;
+    }
+
+    private sealed class Step(Action action) : IResumable
+    {
+        public void Resume() => action();
+
+        public void OnFault()
+        {
+        }
     }
 
     private sealed class EndlessHandshake(EventLoop loop, bool hasBegun) : IResumable
