@@ -13,9 +13,14 @@ internal sealed partial class AclReader
     private readonly Dictionary<string, HttpCondition> _acls = [];
 
     public AclReader(Section section)
+        : this(section, section.GetBlock("acls"))
+    {
+    }
+
+    private AclReader(Section section, ConfigObject? acls)
     {
         _section = section;
-        foreach (var (name, value) in section.GetBlock("acls")?.Fields ?? [])
+        foreach (var (name, value) in acls?.Fields ?? [])
         {
             if (!Names.IsEntryName(name) || name is "and" or "or" or "not" or "if")
                 section.Reading.Fail(value.Path, name, Names.EntryRule + "; and, or, not and if are reserved", value.Source);
@@ -31,6 +36,9 @@ internal sealed partial class AclReader
             _acls[name] = parts.Length == 1 ? parts[0] : new HttpCondition.Any(parts);
         }
     }
+
+    /// <summary>Returns a reader for a section that has no <c>acls</c>.</summary>
+    public static AclReader WithoutNames(Section section) => new(section, acls: null);
 
     /// <summary>Parses a <see cref="ConditionExpression"/>.</summary>
     /// <param name="at">The value that errors are reported against.</param>

@@ -31,6 +31,7 @@ internal static class EntryKeys
         "cache", "timeout", "buffer-requests", "compress", "backend.cache", "backend.compression", "backend.timeout-server",
         "backend.timeout-tunnel", "backend.buffer-requests", "backend.request-buffer-size", "buffer-responses", "backend.buffer-responses",
         "backend.status-probe", "x-accel-buffering", "backend.x-accel-buffering", "waiting-room", "waiting-room-page",
+        "waiting-room-admit",
     ];
 
     public static ImmutableArray<EntryKey> List(ConfigObject block) =>

@@ -35,7 +35,7 @@ internal sealed partial class RouteReader(
         ("fallback", "root"), ("buffer-requests", "to"), ("link-targets", "root"), ("php-root", "php"), ("php-env", "php"),
         ("php-scripts", "php"), ("buffer-responses", "to"), ("x-accel-buffering", "to"), ("fastcgi-env", "fastcgi"),
         ("listing", "root"), ("unhide", "root"),
-        ("maxconn", "to"), ("waiting-room", "to"), ("waiting-room-page", "to"),
+        ("maxconn", "to"), ("waiting-room", "to"), ("waiting-room-page", "to"), ("waiting-room-admit", "to"),
     ];
 
     public static readonly (string[] Key, GuardKinds Kind)[] GuardKeys =

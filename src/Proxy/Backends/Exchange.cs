@@ -209,7 +209,7 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     {
         try
         {
-            // The slots of a frozen server become free as its clients give up. A sticky client must take the slot: it could select the
+            // The slots of a frozen server become free as its requests time out. A sticky client must take the slot: it could select the
             // same server again, and two such clients would pass the slot to each other for ever.
             if (Failover is { IsSticky: false }
                 && server.Record.Fault == ServerFault.Unresponsive

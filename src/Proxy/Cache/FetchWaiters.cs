@@ -2,6 +2,7 @@ using HaActors.Net.Common;
 using HaActors.Net.Traffic;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Waiting;
 
 namespace HaActors.Proxy.Cache;
 
@@ -23,10 +24,12 @@ internal sealed class FetchWaiters(EventLoop loop)
     {
         var pass = request.Waiting.Pass;
         var backend = request.Backend!;
-        if (pass.IssuedAt == 0 || backend.WaitingRoom is not { } room || backend.CountQueued(out _) == 0)
+        if (backend.WaitingRoom is not { } room || backend.CountQueued(out _) == 0)
             return long.MaxValue;
-        var isValid = request.BackendRules!.PassCookie!.IsValid(pass, loop.Layers.Get<TicketKeyRing>(), loop.UnixNow);
-        return isValid && !room.Usage.IsOverused(pass.Id, room.Responses) ? pass.IssuedAt : long.MaxValue;
+        var now = loop.UnixNow;
+        var isValid = pass.IssuedAt != 0 && request.BackendRules!.PassCookie!.IsValid(pass, loop.Layers.Get<TicketKeyRing>(), now);
+        long? passTime = isValid && !room.Usage.IsOverused(pass.Id, room.Responses) ? pass.IssuedAt : null;
+        return request.IsAdmittedByCondition ? WaitingPass.GetAdmittedRank(passTime, now) : passTime ?? long.MaxValue;
     }
 
     public StageResult Wait(RequestContext request, CacheFetch fetch)

@@ -133,9 +133,15 @@ internal sealed class ClientLimits
         else if (!LimitSource.TryRead(request.Request!, request.Bytes, limit.Table.Key, out source))
             return;
         if (limit.Settings.Count == LimitCount.Requests && session.Trace is { } trace)
+        {
             trace.Count(limit);
+        }
         else if (limit.Settings.Count == LimitCount.Requests)
+        {
             limit.Table.Count(source, now, 1);
+            request.State?.OnCounted(limit.Table, source);
+        }
+
         if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !Guard.IsAllowed(client.AddressBytes))
             decision = limit.Refuse(source, now, session.Trace);
     }

@@ -19,9 +19,7 @@ internal static class BrowserContent
         var accept = Find(head, bytes, "accept"u8);
         if (head.Method != RequestMethod.Get || head.Body != BodyKind.None || head.RequestsUpgrade || !IsHtml(accept))
             return false;
-        // Browsers send the Sec-Fetch headers only with HTTPS.
-        return IsAbsentOr(Find(head, bytes, "sec-fetch-mode"u8), "navigate"u8)
-            && IsAbsentOr(Find(head, bytes, "sec-fetch-dest"u8), "document"u8)
+        return IsForWindow(Find(head, bytes, "sec-fetch-mode"u8), Find(head, bytes, "sec-fetch-dest"u8), accept)
             && !StartsWith(Find(head, bytes, "x-requested-with"u8), "XMLHttpRequest"u8)
             && !head.TryGetValue(bytes, "authorization"u8, out _)
             && !IsOfProgram(accept);
@@ -57,6 +55,17 @@ internal static class BrowserContent
         var isScript = StartsWith(type, "text/javascript"u8) || StartsWith(type, "application/javascript"u8)
             || StartsWith(type, "application/x-javascript"u8) || StartsWith(type, "text/css"u8);
         return isScript ? ResponseUse.Script : ResponseUse.Other;
+    }
+
+    private static bool IsForWindow(ReadOnlySpan<byte> mode, ReadOnlySpan<byte> destination, ReadOnlySpan<byte> accept)
+    {
+        // Browsers send the Sec-Fetch headers only with HTTPS.
+        if (!destination.SequenceEqual("empty"u8))
+            return IsAbsentOr(mode, "navigate"u8) && IsAbsentOr(destination, "document"u8);
+        // A service worker forwards a navigation without its destination. Firefox also changes the mode to one that scripts can use, so
+        // only the browser's own Accept tells the two apart.
+        return mode.SequenceEqual("navigate"u8)
+            || (mode.SequenceEqual("same-origin"u8) && accept.StartsWith("text/html,application/xhtml+xml,application/xml;q=0.9,"u8));
     }
 
     private static bool IsAbsentOr(ReadOnlySpan<byte> value, ReadOnlySpan<byte> expected) => value.IsEmpty || value.SequenceEqual(expected);

@@ -176,19 +176,20 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         if (exchange.Connection?.Codec is FastCgiProtocol { HasEnded: false } && Body.IsAllRead && request.Upstream.IsDone
             && Loop.Layers.Get<ScriptFinishers>().HasRoom(isUpload: false))
         {
-            StartFinisher(upload: null);
+            StartFinisher(upload: null, isAbandoned: false);
         }
 
         exchange.Release();
     }
 
     /// <summary>Call it before a request is given up, so that its script still receives the whole body.</summary>
-    public void FinishUpload()
+    /// <param name="isAbandoned">True if the client has left before the response.</param>
+    public void FinishUpload(bool isAbandoned = false)
     {
         if (request.Context is { NeedsWholeBody: true } && exchange is { State: ExchangeState.Open, Connection: { } server }
             && !ScriptFinisher.IsDelivered(request.Body, server) && Loop.Layers.Get<ScriptFinishers>().HasRoom(isUpload: true))
         {
-            StartFinisher(request.DetachBody());
+            StartFinisher(request.DetachBody(), isAbandoned);
         }
     }
 
@@ -492,10 +493,11 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         stream.Describe(new ResponseTraits(use, length, hasServer && !isSmall ? Spool.ReadAhead : null));
     }
 
-    private void StartFinisher(Pump? upload) =>
+    private void StartFinisher(Pump? upload, bool isAbandoned) =>
         new ScriptFinisher(Loop, upload, accounting.DescribeOrigin(Context.Id.GetOrCreate()))
         {
             Timeouts = Context.Frontend.Settings.Timeouts,
+            AwaitsResponse = isAbandoned,
         }.TakeOver(exchange);
 
     /// <param name="server">Null if a stage responds in place of a server.</param>
@@ -556,6 +558,8 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         if (!head.IsInterim)
             writer.Add(Context.ResponseHeaders.All);
         cookie?.WriteSetCookie(ref writer, request.CookieServer, server!, ref accounting.Record);
+        if (Context.Waiting.Room is not null && head.Status >= 200)
+            PassIssuer.AddPasses(Context, exchange, head.Status, ref writer);
         if (AdvertisesUpgrade(head))
             writer.Add("Connection: upgrade\r\n"u8);
         if (head.Status != 101 && !head.IsInterim)

@@ -120,6 +120,8 @@ internal sealed class HttpTransaction : IExchangeOwner
     /// <summary>Null if the proxy generates the response, or holds all the rest of it.</summary>
     private ServerConnection? Server => Exchange.Connection;
 
+    private bool HasServerWholeRequest => Request.Upstream.State == PumpState.Finished;
+
     private bool WasHeld => Exchange.Failover is { WasHeld: true };
 
     private TransactionDeadlines Deadlines => new(this, _session);
@@ -229,6 +231,8 @@ internal sealed class HttpTransaction : IExchangeOwner
         {
             if (outcome == SessionOutcome.ServerTimeout)
                 Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(Request, Response, Exchange);
+            if (outcome == SessionOutcome.ServerTimeout && HasServerWholeRequest)
+                Client.Loop.Layers.Get<AbandonedRequests>().TakeOver(Exchange);
             Exchange.Release();
             SendReplacement(status, outcome);
             return;
@@ -250,6 +254,8 @@ internal sealed class HttpTransaction : IExchangeOwner
         if (Http.RequestIdHeader.Length > 0)
             page = ErrorResponses.WithRequestId(page, status, Http.RequestIdHeader, ref id, memory.InputWithMargin);
         Response.BindToRedirectingServer();
+        if (status == 503 && Request.Context is { Waiting.MayGetPage: true })
+            Client.Loop.Messages.WaitingRoom.AddRefresh(Context, Exchange, page);
         Request.Context?.AddSiteHeaders(page);
         var added = Request.Context is null ? default : Context.ResponseHeaders.All;
         var date = status < 500 ? Client.Loop.Messages.Date.GetIfMissing(page, added, Client.Loop.Now) : default;
@@ -264,11 +270,15 @@ internal sealed class HttpTransaction : IExchangeOwner
         Request.Unread.Clear();
         if (outcome == SessionOutcome.ClientReset && Request.Context?.Interceptor is not null)
             Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(Request, Response, Exchange);
-        Response.FinishUpload();
+        var isAbandoned = outcome == SessionOutcome.ClientReset && phase == SessionPhase.Response && !Response.HasPartialHead;
+        var keepsSlot = isAbandoned && HasServerWholeRequest;
+        Response.FinishUpload(isAbandoned);
         Response.Release();
         ReleaseRequest();
         _session.UntrackRequest();
         Exchange.CountBytes(Request.Body.TakeByteCount(), Response.Body.TakeByteCount());
+        if (keepsSlot)
+            Client.Loop.Layers.Get<AbandonedRequests>().TakeOver(Exchange);
         Exchange.Release();
         // As in HAProxy, an abort during an upload is logged in the data phase.
         if (outcome == SessionOutcome.ClientReset && phase == SessionPhase.Response && !Request.Body.IsAllRead)

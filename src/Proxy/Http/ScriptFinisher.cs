@@ -53,6 +53,9 @@ internal sealed class ScriptFinisher(EventLoop loop, Pump? upload, RequestOrigin
 
     public required TrafficTimeouts Timeouts { get; init; }
 
+    /// <summary>True while the script has not responded. After the upload, it then becomes an <see cref="AbandonedRequest"/>.</summary>
+    public bool AwaitsResponse { get; set; }
+
     /// <summary>False while closing the connection would cut the body short. A Unix socket keeps what was sent to it.</summary>
     public static bool IsDelivered(Pump upload, ServerConnection server) =>
         upload.IsDone && (server.Server.UnixPath is not null || Sockets.UnacknowledgedBytes(server.Fd) <= 0);
@@ -80,7 +83,11 @@ internal sealed class ScriptFinisher(EventLoop loop, Pump? upload, RequestOrigin
         if (result == ReceiveResult.Bytes)
             ScheduleResume();
         var hasEnded = result is not (ReceiveResult.Bytes or ReceiveResult.Nothing);
-        if (hasEnded || loop.Now >= _deadline || (upload is not null && IsDelivered(upload, server)))
+        var isDelivered = upload is not null && IsDelivered(upload, server);
+        AwaitsResponse &= result == ReceiveResult.Nothing;
+        if (isDelivered && AwaitsResponse)
+            loop.Layers.Get<AbandonedRequests>().TakeOver(_exchange);
+        if (hasEnded || loop.Now >= _deadline || isDelivered)
             End();
     }
 

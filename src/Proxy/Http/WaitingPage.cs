@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using HaActors.Net.Traffic;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Waiting;
 
 namespace HaActors.Proxy.Http;
 
@@ -25,8 +26,8 @@ internal static class WaitingPage
     ];
 
     /// <param name="refresh">In seconds.</param>
-    /// <param name="arrival">The time for a new pass, in Unix milliseconds; null if the browser has one.</param>
-    public static void Respond(RequestContext request, int refresh, long? arrival, TicketKey key)
+    /// <param name="newPass">Null if the browser keeps its pass.</param>
+    public static void Respond(RequestContext request, int refresh, WaitingPass? newPass, TicketKey key)
     {
         var rules = request.BackendRules!;
         var page = rules.WaitingRoom!.Page.IsEmpty ? BuiltIn : rules.WaitingRoom.Page;
@@ -39,8 +40,8 @@ internal static class WaitingPage
         writer.Add("\r\nRetry-After: "u8);
         writer.Add(refresh);
         writer.Add("\r\n"u8);
-        if (arrival is { } time)
-            rules.PassCookie!.WriteSetCookie(ref writer, key, time, request.Client.IsTls);
+        if (newPass is { } pass)
+            rules.PassCookie!.WriteSetCookie(ref writer, key, pass, request.Client.IsTls);
         writer.Add("\r\n"u8);
         request.Respond(writer.Written, ImmutableCollectionsMarshal.AsArray(page));
     }

@@ -1,30 +1,21 @@
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
+using HaActors.Proxy.Content;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Pipeline;
+using HaActors.Proxy.Waiting;
 
 namespace HaActors.Proxy.Http;
 
 /// <summary>
-/// Applies <c>waiting-room</c> to the requests of one loop. A pass sets a request's position in the queue. A navigation leaves the queue
-/// for the waiting page if the requests ahead of it outlast its refresh, so the servers stay busy and no later browser overtakes it. A
-/// request that finds a free slot, or whose servers have stopped responding, is left alone. Used only on the loop's thread.
+/// Applies <c>waiting-room</c> to the requests of one loop. It sets a request's position in the queue, and performs what
+/// <see cref="WaitingRoomRule"/> decides. A request that finds a free slot is left alone. Used only on the loop's thread.
 /// </summary>
 internal sealed class WaitingRoomGate(EventLoop loop)
 {
-    // A queue that is gone within this time is a burst, and opens no room.
-    private const long BurstMilliseconds = 2000;
     private const long ReviewMilliseconds = 1000;
-
-    // The refresh grows by a second for each step that a browser has waited. Its maximum limits the wait after the overload has ended.
-    private const int MinRefreshSeconds = 1, MaxRefreshSeconds = 5, BackOffStepMilliseconds = 3000;
-
-    // For a browser that has followed a refresh, and has still no pass.
-    private const int CookielessRefreshSeconds = 3;
-
-    // Limits the cost of finding a position in the queue.
-    private const int MaxAhead = 1024;
 
     private TicketKeyRing Keys => loop.Layers.Get<TicketKeyRing>();
 
@@ -38,92 +29,108 @@ internal sealed class WaitingRoomGate(EventLoop loop)
             return;
         ref var visit = ref request.Waiting;
         var isNavigation = BrowserContent.IsNavigation(request);
+        visit.Room = room;
+        visit.ArrivedAt = loop.Now;
         visit.MayGetPage = isNavigation && rules.WaitingRoom is not null
             && !request.Frontend.Limits.Guard.IsAllowed(request.Client.Source.AddressBytes);
         if (visit.Pass.IssuedAt == 0 || !rules.PassCookie!.IsValid(visit.Pass, Keys, loop.UnixNow))
             visit.Pass = default;
         else
             visit.UsesPass = room.Usage.TryCharge(visit.Pass.Id, isNavigation, room.Responses);
-        if (visit.UsesPass)
-            (exchange.Ticket ??= new QueueTicket(exchange)).PassTime = visit.Pass.IssuedAt;
+        if (visit.RedirectPass.IssuedAt != 0 && !TryUseRedirectPass(request))
+            visit.RedirectPass = default;
+        if (GetRank(request) is not { } rank)
+            return;
+        visit.HasPriority = true;
+        (exchange.Ticket ??= new QueueTicket(exchange)).PassTime = rank;
     }
 
     /// <summary>Call it after each event of a queued request that may get the page. Returns true if it must get it now.</summary>
     public bool MustLeave(RequestContext request, Exchange exchange)
     {
+        var ticket = exchange.Ticket!;
         if (exchange.Failure is SessionOutcome.QueueTimeout)
-            return MustLeaveAtTimeout(request, exchange);
+            return WaitingRoomRule.LeavesAtTimeout(request, ticket);
         ref var visit = ref request.Waiting;
         if (loop.Now < visit.ReviewAt)
             return false;
-        var backend = exchange.Backend!;
-        var burst = Math.Min(BurstMilliseconds, (long)backend.Settings.Balancing.QueueTimeout.TotalMilliseconds / 2);
-        var hasArrived = visit.ReviewAt == 0;
-        visit.ReviewAt = loop.Now + Math.Min(ReviewMilliseconds, burst);
-        var ticket = exchange.Ticket!;
-        var room = backend.WaitingRoom!;
+
+        var decision = WaitingRoomRule.Decide(visit, ticket, loop);
         ticket.IsNavigation = true;
-        var mustLeave = IsFarBack(request, exchange, burst, hasArrived);
-        // While browsers wait outside, none may overtake them through the turns that are reserved for requests without a pass.
-        if (!mustLeave && room.HasSentPageAfter(loop.Now - (MaxRefreshSeconds * 1000)))
+        if (decision == RoomDecision.StayRanked && !ticket.HasPass)
             RankByArrival(ticket);
-        else if (mustLeave && !hasArrived && !ticket.HasPass)
+        if (decision == RoomDecision.LeaveAndOpen)
+            visit.Room!.Open(loop.Now);
+        // This request was queued before the room opened, and so were those ahead of it.
+        if (decision == RoomDecision.LeaveAndOpen && visit.ReviewAt != 0 && !ticket.HasPass)
             RankAllByArrival(ticket.Queue!);
-        return mustLeave;
+        visit.ReviewAt = loop.Now + Math.Min(ReviewMilliseconds, WaitingRoomRule.GetBurstTime(ticket.Backend));
+        return decision is RoomDecision.Leave or RoomDecision.LeaveAndOpen;
     }
 
     /// <summary>Sets the response of a request that has left the queue.</summary>
     public void Respond(RequestContext request, Exchange exchange)
     {
-        var ticket = exchange.Ticket!;
-        var room = exchange.Backend!.WaitingRoom!;
-        var pass = request.Waiting.Pass;
-        if (request.Waiting.UsesPass)
-            room.Usage.Refund(pass.Id);
-        var refresh = exchange.Failure is SessionOutcome.QueueTimeout ? GetRefreshAtTimeout(request, ticket) : GetRefresh(request, ticket);
-        var waited = GetWait(ticket);
-        var needsPass = pass.IssuedAt == 0;
-        room.CountPage(loop.Index, loop.Now, loop.Now + (refresh * 1000), waited + (refresh * 1000), needsPass);
-        WaitingPage.Respond(request, refresh, needsPass ? loop.UnixNow - waited : null, Keys.Current);
+        ref var visit = ref request.Waiting;
+        Refund(request);
+        var refresh = WaitingRoomRule.GetRefresh(request, exchange, loop);
+        var waited = visit.UsesPass ? Math.Max(0, loop.UnixNow - visit.Pass.IssuedAt) : loop.Now - visit.ArrivedAt;
+        var needsPass = visit.Pass.IssuedAt == 0;
+        visit.Room!.CountPage(loop.Index, loop.Now, loop.Now + (refresh * 1000), waited + (refresh * 1000));
+        if (needsPass)
+            visit.Room.CountPass();
+        var key = Keys.Current;
+        var pass = needsPass ? WaitingPass.Create(loop.UnixNow - waited) : visit.Pass.Renew(WaitingPass.WaitingAge, key, loop.UnixNow);
+        WaitingPage.Respond(request, refresh, pass, key);
     }
 
-    // Slow servers may respond too seldom for a review to notice. A stale response from the cache is better than the page.
-    private static bool MustLeaveAtTimeout(RequestContext request, Exchange exchange) =>
-        exchange.Backend!.WaitingRoom!.HasRespondedAfter(exchange.Ticket!.Since) && request.Interceptor is not { CanReplaceFailure: true };
-
-    private bool IsFarBack(RequestContext request, Exchange exchange, long burst, bool hasArrived)
+    /// <summary>Call it when a request that may get the page fails with 503. A browser with a pass then tries again.</summary>
+    /// <param name="page">The error response.</param>
+    public void AddRefresh(RequestContext request, Exchange exchange, ReadOnlySpan<byte> page)
     {
-        var backend = exchange.Backend!;
-        var ticket = exchange.Ticket!;
-        var room = backend.WaitingRoom!;
-        if (!room.IsOpen(loop.Now) && loop.Now - ticket.Since < burst)
-            return false;
-        // Without responses, this is an outage. The request must then fail, so that status and the cache notice it.
-        if (!room.HasRespondedAfter(hasArrived ? loop.Now - BurstMilliseconds : Math.Max(ticket.Since, loop.Now - BurstMilliseconds)))
-            return false;
-
-        var queued = backend.CountQueued(out var slots);
-        var seconds = request.Waiting.UsesPass ? GetRefresh(request, ticket) : MinRefreshSeconds;
-        var maxAhead = Math.Max(slots, Math.Min((long)(seconds * room.Rate), MaxAhead));
-        // The rate is a mean, but all slots can become free at once.
-        if (request.Waiting.UsesPass)
-            maxAhead += Math.Min(slots, MaxAhead);
-        var isLast = hasArrived && !ticket.HasPass;
-        if (isLast ? queued > maxAhead : ticket.Queue!.HasAhead(ticket, maxAhead, queued))
-        {
-            room.Open(loop.Now);
-            return true;
-        }
-
-        // A few clients without a pass keep the servers busy, in case none of the others returns.
-        if (isLast)
-            return queued > slots;
-        // It has arrived before the room opened, so the passes of later browsers must not overtake it.
-        RankByArrival(ticket);
-        return false;
+        var since = request.Waiting.Pass.IssuedAt;
+        if (since == 0)
+            return;
+        if (exchange.Search.Connected < 0)
+            Refund(request);
+        if (HeaderLines.TryFind(page[..(page.IndexOf("\r\n\r\n"u8) + 2)], "refresh"u8, out _))
+            return;
+        var line = new HeadWriter(stackalloc byte[32]);
+        line.Add("Refresh: "u8);
+        line.Add(WaitingRoomRule.GetBackOff(since, loop));
+        line.Add("\r\n"u8);
+        request.ResponseHeaders.TryAppend(line.Written);
     }
 
-    /// <summary>For the browsers that were queued when the room opened.</summary>
+    private bool TryUseRedirectPass(RequestContext request)
+    {
+        var pass = request.Waiting.RedirectPass;
+        return RedirectTarget.Hash(request.Head.Path(request.Bytes), request.Head.Query(request.Bytes)) is { } target
+            && request.BackendRules!.PassCookie!.IsValidFor(target, pass, Keys, loop.UnixNow)
+            && request.Waiting.Room!.Usage.Redirects.TryCharge(pass.Id, loop.Now);
+    }
+
+    /// <summary>Returns the <see cref="QueueTicket.PassTime"/>, or null for a request without priority.</summary>
+    private long? GetRank(RequestContext request)
+    {
+        ref var visit = ref request.Waiting;
+        if (visit.RedirectPass.IssuedAt != 0)
+            return loop.UnixNow - WaitingPass.Lifetime;
+        long? passTime = visit.UsesPass ? visit.Pass.IssuedAt : null;
+        return request.IsAdmittedByCondition ? WaitingPass.GetAdmittedRank(passTime, loop.UnixNow) : passTime;
+    }
+
+    /// <summary>Takes back what a navigation that has reached no server has cost its pass and its client.</summary>
+    private void Refund(RequestContext request)
+    {
+        ref var visit = ref request.Waiting;
+        var usage = visit.Room!.Usage;
+        if (visit.UsesPass)
+            usage.Refund(visit.Pass.Id);
+        if (visit.Pass.IssuedAt != 0 && usage.FreeRefreshes.TryCharge(visit.Pass.Id, loop.Now))
+            request.RefundLimits();
+    }
+
     private void RankAllByArrival(WaitQueue queue)
     {
         var unixOffset = loop.UnixNow - loop.Now;
@@ -136,22 +143,5 @@ internal sealed class WaitingRoomGate(EventLoop loop)
         }
     }
 
-    private void RankByArrival(QueueTicket ticket)
-    {
-        if (!ticket.HasPass)
-            ticket.Queue!.GivePass(ticket, loop.UnixNow - GetWait(ticket));
-    }
-
-    private long GetWait(QueueTicket ticket) => ticket.HasPass ? Math.Max(0, loop.UnixNow - ticket.PassTime) : loop.Now - ticket.Since;
-
-    // This browser is near the front, and could miss its turn during a pause. Its time in the queue already limits its request rate.
-    private int GetRefreshAtTimeout(RequestContext request, QueueTicket ticket) =>
-        request.Waiting.UsesPass && loop.Now - ticket.Since >= BurstMilliseconds ? 0 : MinRefreshSeconds;
-
-    private int GetRefresh(RequestContext request, QueueTicket ticket)
-    {
-        if (request.Waiting.UsesPass)
-            return (int)Math.Min(MinRefreshSeconds + (GetWait(ticket) / BackOffStepMilliseconds), MaxRefreshSeconds);
-        return BrowserContent.RefersToItself(request) ? CookielessRefreshSeconds : MinRefreshSeconds;
-    }
+    private void RankByArrival(QueueTicket ticket) => ticket.Queue!.GivePass(ticket, ticket.Since + loop.UnixNow - loop.Now);
 }

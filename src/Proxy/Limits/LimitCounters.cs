@@ -70,6 +70,9 @@ internal sealed class LimitCounters
 
     public void Add(UInt128 source, long now, long amount) => _changed.Mark(_rates!.Add(KeyOf(source), now, amount), source);
 
+    /// <summary>Takes back one request. Peers keep the highest count that they have received, until later requests exceed it.</summary>
+    public void Refund(UInt128 source, long countedAt) => _rates!.Decrement(KeyOf(source), countedAt);
+
     /// <summary>Forgets what all nodes have counted for a client. Open connections still count.</summary>
     public void ClearRate(UInt128 source, long now)
     {

@@ -71,6 +71,9 @@ internal sealed class LimitTable
     /// <param name="now">Loop time in milliseconds.</param>
     public void Count(in LimitSource source, long now, long amount) => Counters.Add(source.Number ^ _site, now, amount);
 
+    /// <summary>Takes back one request that was counted at this loop time.</summary>
+    public void Refund(in LimitSource source, long countedAt) => Counters.Refund(source.Number ^ _site, countedAt);
+
     public void ClearRate(in LimitSource source, long now) => Counters.ClearRate(source.Number ^ _site, now);
 
     /// <summary>True if the source exceeds the limit, summed over all nodes.</summary>

@@ -59,6 +59,22 @@ internal sealed class SourceRates
         }
     }
 
+    /// <summary>Subtracts 1 from what was added at an earlier time, unless that has expired or was evicted.</summary>
+    public void Decrement(ulong key, long addedAt)
+    {
+        var slot = Find(key);
+        if (slot < 0)
+            return;
+        var window = addedAt / _period;
+        ref var counter = ref _counters[(2 * slot) + (int)(window & 1)];
+        while (true)
+        {
+            var value = Volatile.Read(ref counter.Value);
+            if (UnpackAmount(value, window) == 0 || Interlocked.CompareExchange(ref counter.Value, value - 1, value) == value)
+                return;
+        }
+    }
+
     /// <summary>A source's count within the last period.</summary>
     public long Get(ulong key, long now) => Find(key) is >= 0 and var slot ? Sum(slot, now) : 0;
 

@@ -5,6 +5,7 @@ using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Limits;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Rules;
@@ -35,6 +36,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     private uint? _draw;
     private IAwaitedWork? _awaited;
     private MessageChanges? _responseChanges;
+    private RequestCounts? _counts;
 
     public LoopMemory Memory => loop.Memory;
 
@@ -78,6 +80,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     /// <summary>The backend's rules when it was selected, or null if it has none.</summary>
     public HttpRules? BackendRules { get; private set; }
+
+    /// <summary>True if the request matches the <c>waiting-room-admit</c> of its backend.</summary>
+    public bool IsAdmittedByCondition => BackendRules?.Admitted?.Evaluate(View(ChangesIfAny)) == true;
 
     /// <summary>Null unless the request is for a FastCGI server.</summary>
     public PhpScript? Script { get; set; }
@@ -217,8 +222,13 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         UseSettings(Http);
     }
 
-    /// <summary>Moves the pass of a waiting room from the head to <see cref="Waiting"/>.</summary>
-    public void TakePass(PassCookie cookie) => Waiting.Pass = cookie.Take(head, _received.Span);
+    /// <summary>Moves the passes of a waiting room from the head to <see cref="Waiting"/>.</summary>
+    public void TakePass(PassCookie cookie) => Waiting = cookie.Take(head, _received.Span);
+
+    public void OnCounted(LimitTable limit, in LimitSource source) => (_counts ??= new RequestCounts()).Add(limit, source, loop.Now);
+
+    /// <summary>Makes the request count against no limit on requests.</summary>
+    public void RefundLimits() => _counts?.Refund();
 
     /// <summary>Gives the request to another frontend, before any limit or rule has seen it.</summary>
     public void MoveTo(LoopFrontend frontend)
@@ -388,6 +398,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
         SkipsLog = false;
         Rules = default;
         Waiting = default;
+        _counts?.Clear();
         StageIndex = 0;
         Paths.Clear();
         MaxBodySize = 0;

@@ -58,6 +58,10 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// <summary>Null unless the site or path has <c>waiting-room</c>.</summary>
     public WaitingRoomSettings? WaitingRoom { get; } = (settings as HttpPoolSettings)?.Route?.WaitingRoom;
 
+    /// <summary>See <see cref="WaitingRoomSettings.Admitted"/>.</summary>
+    public CompiledCondition? Admitted { get; } =
+        settings is HttpPoolSettings { Route.WaitingRoom.Admitted: { } when } ? CompiledCondition.Compile(when, environment) : null;
+
     /// <summary>Null unless the site or any of its paths has <c>waiting-room</c>.</summary>
     public PassCookie? PassCookie { get; } = settings is HttpPoolSettings { Route.PassScope: { } site } ? new PassCookie(site) : null;
 

@@ -20,7 +20,7 @@ internal static class KeySources
     private static readonly string[] ServerKeys =
     [
         "health", "sticky", "cache", "timeout", "request-headers", "buffer-requests", "buffer-responses", "x-accel-buffering",
-        "maxconn", "waiting-room", "waiting-room-page",
+        "maxconn", "waiting-room", "waiting-room-page", "waiting-room-admit",
     ];
 
     /// <summary>Adds a step for each entry that supplies a key, in the order in which the entries apply.</summary>

@@ -15,18 +15,22 @@ namespace HaActors.Proxy.Waiting;
 /// </summary>
 internal sealed class PassCookie
 {
-    public const int LifetimeSeconds = 3600;
+    /// <summary>The lifetime of a redirect pass, which is valid for only one URL.</summary>
+    public const int RedirectSeconds = 10;
 
+    private const int LifetimeSeconds = (int)(WaitingPass.Lifetime / 1000);
     private const int TextLength = 43;
 
     private readonly byte[] _site;
     private readonly byte[] _name;
+    private readonly byte[] _redirectName;
 
     public PassCookie(string site)
     {
         _site = SHA256.HashData(Encoding.UTF8.GetBytes(site));
         // A browser sends a cookie to all ports of a host, and each port may be another site.
         _name = [.. Prefix, .. Encoding.ASCII.GetBytes(Convert.ToHexStringLower(_site, 0, 4))];
+        _redirectName = [.. _name, .. "-next"u8];
     }
 
     /// <summary>The start of the cookie's name at every site.</summary>
@@ -35,10 +39,10 @@ internal sealed class PassCookie
     // Contains the version of the format. No session ticket begins with it, so a signature is valid for only one of the two uses.
     private static ReadOnlySpan<byte> Label => "waiting room pass 1"u8;
 
-    /// <summary>Removes all passes from a request. Returns the one for this site without verifying it, or the default.</summary>
-    public WaitingPass Take(RequestHead head, Span<byte> bytes)
+    /// <summary>Removes all passes from a request. Returns a visit with those of this site, without verifying them.</summary>
+    public WaitingVisit Take(RequestHead head, Span<byte> bytes)
     {
-        var pass = default(WaitingPass);
+        var visit = default(WaitingVisit);
         var fields = head.Fields;
         for (var i = 0; i < fields.Length; i++)
         {
@@ -46,33 +50,41 @@ internal sealed class PassCookie
             if (field.Name != FieldName.Cookie || head.GetValue(bytes, field).IndexOf(Prefix) < 0)
                 continue;
             var formerEnd = field.End;
-            TakeFromField(ref field, bytes, ref pass);
+            TakeFromField(ref field, bytes, ref visit);
             CloseGap(fields[(i + 1)..], bytes[..head.Length], field.End, formerEnd);
         }
 
-        return pass;
+        return visit;
     }
 
     /// <param name="now">Unix milliseconds. The clock of the issuing node may be ahead.</param>
     public bool IsValid(in WaitingPass pass, TicketKeyRing keys, long now) =>
-        pass.IssuedAt > now - (LifetimeSeconds * 1000) && pass.IssuedAt < now + (LifetimeSeconds * 1000)
-        && keys.Find(AsBytes(pass.KeyName)) is { } key
-        && CryptographicOperations.FixedTimeEquals(AsBytes(pass.Signature), AsBytes(Sign(pass, key)));
+        pass.IssuedAt > now - WaitingPass.Lifetime && pass.IssuedAt < now + WaitingPass.Lifetime && IsSigned(pass, keys, target: default);
 
-    /// <summary>Writes the header that gives a browser a new pass.</summary>
-    /// <param name="arrival">Unix milliseconds.</param>
-    public void WriteSetCookie(scoped ref HeadWriter writer, TicketKey key, long arrival, bool isSecure)
+    /// <summary>Like <see cref="IsValid"/>, for a redirect pass.</summary>
+    /// <param name="target">See <see cref="RedirectTarget"/>.</param>
+    public bool IsValidFor(ulong target, in WaitingPass pass, TicketKeyRing keys, long now) =>
+        pass.IssuedAt > now - (RedirectSeconds * 1000) && pass.IssuedAt < now + (RedirectSeconds * 1000)
+        && IsSigned(pass, keys, AsBytes(target));
+
+    /// <summary>Signs a pass, and writes the header that gives it to a browser.</summary>
+    public void WriteSetCookie(scoped ref HeadWriter writer, TicketKey key, WaitingPass pass, bool isSecure) =>
+        Write(ref writer, _name, Sign(pass, key, target: default), LifetimeSeconds, isSecure);
+
+    /// <summary>Like <see cref="WriteSetCookie"/>, for a redirect pass.</summary>
+    public void WriteSetCookieFor(ulong target, scoped ref HeadWriter writer, TicketKey key, WaitingPass pass, bool isSecure) =>
+        Write(ref writer, _redirectName, Sign(pass, key, AsBytes(target)), RedirectSeconds, isSecure);
+
+    private static void Write(scoped ref HeadWriter writer, byte[] name, WaitingPass pass, int seconds, bool isSecure)
     {
-        var pass = new WaitingPass { KeyName = MemoryMarshal.Read<uint>(key.Name), Id = (uint)Random.Shared.Next(), IssuedAt = arrival };
-        pass.Signature = Sign(pass, key);
         Span<byte> text = stackalloc byte[TextLength];
         Base64Url.EncodeToUtf8(AsBytes(pass), text);
         writer.Add("Set-Cookie: "u8);
-        writer.Add(_name);
+        writer.Add(name);
         writer.Add((byte)'=');
         writer.Add(text);
         writer.Add("; Max-Age="u8);
-        writer.Add(LifetimeSeconds);
+        writer.Add(seconds);
         writer.Add(isSecure ? "; Path=/; HttpOnly; SameSite=Lax; Secure\r\n"u8 : "; Path=/; HttpOnly; SameSite=Lax\r\n"u8);
     }
 
@@ -100,7 +112,7 @@ internal sealed class PassCookie
     }
 
     /// <summary>Shortens the field in place. The other cookies keep their bytes.</summary>
-    private void TakeFromField(ref HeadField field, Span<byte> bytes, ref WaitingPass pass)
+    private void TakeFromField(ref HeadField field, Span<byte> bytes, ref WaitingVisit visit)
     {
         var value = bytes.Slice(field.ValueStart, field.ValueLength);
         var kept = 0;
@@ -111,7 +123,9 @@ internal sealed class PassCookie
             start += item.Length;
             var pair = HeadSyntax.Trim(item).TrimEnd((byte)';');
             if (Cookies.IsNamed(pair, _name))
-                pass = Parse(pair[(_name.Length + 1)..]);
+                visit.Pass = Parse(pair[(_name.Length + 1)..]);
+            else if (Cookies.IsNamed(pair, _redirectName))
+                visit.RedirectPass = Parse(pair[(_redirectName.Length + 1)..]);
             if (pair.StartsWith(Prefix))
                 continue;
             item.CopyTo(value[kept..]);
@@ -129,15 +143,27 @@ internal sealed class PassCookie
         field.Dropped = field.Removed = true;
     }
 
-    private UInt128 Sign(in WaitingPass pass, TicketKey key)
+    private bool IsSigned(in WaitingPass pass, TicketKeyRing keys, ReadOnlySpan<byte> target)
     {
-        Span<byte> message = stackalloc byte[Label.Length + SHA256.HashSizeInBytes + WaitingPass.SignedLength];
+        if (keys.Find(AsBytes(pass.KeyName)) is not { } key)
+            return false;
+        var expected = Sign(pass, key, target);
+        return CryptographicOperations.FixedTimeEquals(AsBytes(pass), AsBytes(expected));
+    }
+
+    /// <param name="target">Empty except for a redirect pass, so that neither kind is valid as the other.</param>
+    private WaitingPass Sign(WaitingPass pass, TicketKey key, ReadOnlySpan<byte> target)
+    {
+        pass.KeyName = MemoryMarshal.Read<uint>(key.Name);
+        Span<byte> message = stackalloc byte[Label.Length + SHA256.HashSizeInBytes + WaitingPass.SignedLength + target.Length];
         var writer = new HeadWriter(message);
         writer.Add(Label);
         writer.Add(_site);
         writer.Add(AsBytes(pass)[..WaitingPass.SignedLength]);
+        writer.Add(target);
         Span<byte> signature = stackalloc byte[HMACSHA256.HashSizeInBytes];
         HMACSHA256.HashData(key.MacKey, message, signature);
-        return MemoryMarshal.Read<UInt128>(signature);
+        pass.Signature = MemoryMarshal.Read<UInt128>(signature);
+        return pass;
     }
 }

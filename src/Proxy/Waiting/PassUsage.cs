@@ -1,49 +1,26 @@
 namespace HaActors.Proxy.Waiting;
 
-/// <summary>
-/// Keeps one pass from taking more than a quarter of the servers' responses, as it would if all crawlers shared it. Each pass has two leaky
-/// buckets, whose clock is the number of responses. The table has a fixed size: a pass displaces another, which then starts afresh. All
-/// loops share it without a lock, and a lost update only gives a pass one more request.
-/// </summary>
+/// <summary>Limits what one pass can get, because crawlers could share it. All loops use one instance.</summary>
 internal sealed class PassUsage
 {
-    private const int Size = 4096;
-    private const int ResponsesPerRequest = 4;
+    // The clock of these two is the number of the servers' responses, so a pass gets a quarter of them, however fast the servers are. A
+    // visitor opens some tabs, and a page has many parts.
+    private readonly PassBuckets _navigations = new(interval: 4, burst: 20);
+    private readonly PassBuckets _others = new(interval: 4, burst: 150);
 
-    // A visitor opens some tabs, and a page has many parts.
-    private const int NavigationBurst = 20, OtherBurst = 150;
+    /// <summary>The waiting pages that count against no rate limit. It allows about ten tabs. Its clock is the loop time.</summary>
+    public PassBuckets FreeRefreshes { get; } = new(interval: 300, burst: 30);
 
-    private readonly (uint Id, long EmptyAt)[] _buckets = new (uint, long)[Size];
+    /// <summary>The requests with one redirect pass. Its clock is the loop time.</summary>
+    public PassBuckets Redirects { get; } = new(interval: PassCookie.RedirectSeconds * 1000, burst: 5);
 
     /// <summary>Counts a request. Returns false, and counts nothing, if the pass is overused.</summary>
     /// <param name="responses">The servers' responses so far.</param>
-    public bool TryCharge(uint id, bool isNavigation, long responses)
-    {
-        if (IsFull(id, isNavigation, responses))
-            return false;
-        ref var bucket = ref Find(id, isNavigation);
-        bucket = (id, Math.Max(bucket.Id == id ? bucket.EmptyAt : 0, responses) + ResponsesPerRequest);
-        return true;
-    }
+    public bool TryCharge(uint id, bool isNavigation, long responses) => (isNavigation ? _navigations : _others).TryCharge(id, responses);
 
     /// <summary>True if <see cref="TryCharge"/> would refuse either kind of request.</summary>
-    public bool IsOverused(uint id, long responses) =>
-        IsFull(id, isNavigation: true, responses) || IsFull(id, isNavigation: false, responses);
+    public bool IsOverused(uint id, long responses) => _navigations.IsFull(id, responses) || _others.IsFull(id, responses);
 
     /// <summary>Takes back the charge of a navigation that has reached no server.</summary>
-    public void Refund(uint id)
-    {
-        ref var bucket = ref Find(id, isNavigation: true);
-        if (bucket.Id == id)
-            bucket.EmptyAt -= ResponsesPerRequest;
-    }
-
-    private bool IsFull(uint id, bool isNavigation, long responses)
-    {
-        var bucket = Find(id, isNavigation);
-        var burst = isNavigation ? NavigationBurst : OtherBurst;
-        return bucket.Id == id && bucket.EmptyAt - responses > ResponsesPerRequest * (burst - 1);
-    }
-
-    private ref (uint Id, long EmptyAt) Find(uint id, bool isNavigation) => ref _buckets[((2 * id) + (isNavigation ? 1u : 0u)) % Size];
+    public void Refund(uint id) => _navigations.Refund(id);
 }

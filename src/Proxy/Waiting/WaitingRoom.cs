@@ -55,14 +55,14 @@ internal sealed class WaitingRoom(int loops)
     }
 
     /// <inheritdoc cref="RefreshTally.Add"/>
-    public void CountPage(int loop, long now, long dueAt, long wait, bool hasNewPass)
+    public void CountPage(int loop, long now, long dueAt, long wait)
     {
         Interlocked.Increment(ref _pages);
         Volatile.Write(ref _lastPageAt, now);
-        if (hasNewPass)
-            Interlocked.Increment(ref _passes);
         _tallies[loop].Add(dueAt, wait);
     }
+
+    public void CountPass() => Interlocked.Increment(ref _passes);
 
     /// <param name="queued">The requests in the queues of the backend and its servers.</param>
     public WaitingRoomCounters Read(long now, long queued)

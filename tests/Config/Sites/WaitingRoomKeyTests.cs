@@ -50,6 +50,20 @@ public sealed class WaitingRoomKeyTests : IDisposable
     }
 
     [Theory]
+    [InlineData("\"cookie(sessionid)\"", 1)]
+    [InlineData("[\"hdr-sub(cookie) wordpress_logged_in_\", \"src 10.0.0.0/8\"]", 2)]
+    public void Paths_inherit_the_conditions_that_admit(string value, int count)
+    {
+        var backends = Read($"maxconn = 4, waiting-room-admit = {value}, paths.\"/wiki\".waiting-room = on");
+        var room = Assert.Single(backends.Select(backend => backend.Http.Route!.WaitingRoom).OfType<WaitingRoomSettings>());
+        Assert.Equal(count, room.Admitted!.Leaves.Count());
+    }
+
+    [Theory]
+    [InlineData("maxconn = 4, waiting-room-admit = \"cookie(a)\"", "waiting-room-admit", "needs waiting-room = on")]
+    [InlineData("maxconn = 4, waiting-room = on, waiting-room-admit = \"coookie(a)\"", "waiting-room-admit", "did you mean cookie")]
+    [InlineData("maxconn = 4, waiting-room = on, waiting-room-admit = \"{ cookie(a) }\"", "waiting-room-admit", "without braces")]
+    [InlineData("maxconn = 4, waiting-room = on, waiting-room-admit = stopping", "waiting-room-admit", "must test the request")]
     [InlineData("waiting-room = on", "waiting-room", "needs maxconn for all servers of a.test")]
     [InlineData("maxconn = 4, waiting-room = on, paths.\"/chat\".maxconn = 0", "waiting-room", "all servers of a.test/chat")]
     [InlineData("maxconn = -1", "maxconn", "0-1000000")]

@@ -61,6 +61,9 @@ internal sealed record KeyGuide(string Page, string Example)
         ["waiting-room-page"] = Site(
             "web/crawlers-and-crowds.md#use-your-own-page", To, "maxconn = 8", "waiting-room = on",
             "waiting-room-page = \"/etc/haactors/waiting.html\""),
+        ["waiting-room-admit"] = Site(
+            "web/crawlers-and-crowds.md#admit-visitors-who-are-logged-in", To, "maxconn = 8", "waiting-room = on",
+            "waiting-room-admit = [\"cookie(sessionid)\"]"),
         ["buffer-requests"] = Site("web/http.md#request-buffering", To, "buffer-requests = on"),
         ["buffer-responses"] = Site("web/http.md#response-buffering", To, "buffer-responses = on"),
         ["x-accel-buffering"] = Site("web/http.md#response-buffering", To, "buffer-responses = on", "x-accel-buffering = off"),

@@ -154,6 +154,48 @@ public sealed class OverloadPromiseTests(ITestOutputHelper log)
         Assert.All(real.New.Where(visit => visit.Began > 20_000), visit => Assert.InRange(visit.Took, 0, 4 * site.PageTime));
     }
 
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Visitors_are_served_beside_crawlers_that_leave_before_their_page_is_made(int seed)
+    {
+        var random = new Random(seed);
+        var workers = random.Next(4, 9);
+        var slowPageTime = random.Next(2000, 5000);
+        var patience = slowPageTime + random.Next(-500, 1500);
+        log.WriteLine($"{workers} workers, {slowPageTime} ms per page, crawlers leave after {patience} ms");
+        using var site = new SimulatedSite(workers, pageTime: 100, seed) { SlowPageTime = slowPageTime };
+        site.Repeat(
+            4000.0 * workers / slowPageTime,
+            80_000,
+            () => new SimulatedClient(site) { Path = "/slow", KeepsCookies = false, Timeout = patience }.Visit());
+        var visits = new List<Visit>();
+        site.After(20_000, () => site.Repeat(1, 30_000, () => visits.Add(new SimulatedClient(site) { Timeout = 30_000 }.Visit())));
+
+        site.Run(80_000);
+
+        Assert.InRange(visits.Count(visit => visit.Took <= 30_000), 0.9 * visits.Count, visits.Count);
+        Assert.Equal(workers, site.MaxOpenRequests);
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
+    public void Crowd_keeps_waiting_through_a_stall(int seed)
+    {
+        using var site = Generate(seed);
+        var crowd = new List<Visit>();
+        site.Repeat(3 * site.Capacity, 10_000, () => crowd.Add(new SimulatedClient(site) { Timeout = 90_000 }.Visit()));
+        var stall = site.Random.Next(8000, 20_000);
+        site.After(11_000, () => site.Hangs = true);
+        site.After(11_000 + stall, () => site.Hangs = false);
+
+        site.Run(45_000 + stall);
+
+        var waiting = crowd.FindAll(visit => visit.Refreshes.Count > 0);
+        Assert.InRange(waiting.Count, crowd.Count / 2, crowd.Count);
+        Assert.All(waiting, visit => Assert.InRange(visit.Took, 0, 90_000));
+        Assert.NotEqual(0, site.Counters.Exchanges.FailedVisits);
+    }
+
     private static void Crawl(SimulatedSite site, long duration, Func<SimulatedClient> create) =>
         site.Repeat(3 * site.Capacity, duration, () => create().Visit());
 

@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
@@ -33,6 +35,52 @@ public sealed class PassTests
         peer.Replace(peer.Current, _keys.All);
         Assert.True(Site.IsValid(pass, peer, Now));
         Assert.False(new PassCookie("b.test").IsValid(pass, peer, Now));
+    }
+
+    [Fact]
+    public void Pass_has_the_format_that_earlier_releases_read()
+    {
+        var cookie = Issue(_keys, Now).Split('=');
+        var bytes = Base64Url.DecodeFromChars(cookie[1]);
+        var site = SHA256.HashData("a.test"u8);
+        byte[] message = [.. "waiting room pass 1"u8, .. site, .. bytes[..16]];
+
+        Assert.Equal($"ha-pass-{Convert.ToHexStringLower(site, 0, 4)}", cookie[0]);
+        Assert.Equal(Now, BitConverter.ToInt64(bytes, 8));
+        Assert.Equal(HMACSHA256.HashData(_keys.Current.MacKey, message)[..16], bytes[16..]);
+    }
+
+    [Fact]
+    public void Pass_of_an_earlier_key_is_renewed_with_its_rank()
+    {
+        var pass = Take(Issue(_keys, Now), out _);
+        var renewed = pass.Renew(WaitingPass.AdmittedAge, new TicketKeyRing().Current, Now + 1000);
+
+        Assert.Null(pass.Renew(WaitingPass.AdmittedAge, _keys.Current, Now + 1000));
+        Assert.Equal((pass.Id, Now), (renewed?.Id, renewed?.IssuedAt));
+    }
+
+    [Theory]
+    [InlineData("/done?a=1#top", "/done?a=1")]
+    [InlineData("https://A.test/done", "/done")]
+    [InlineData("//a.test:8443", "/")]
+    [InlineData("done", "/shop/done")]
+    [InlineData("../done?next=http://b.test/", "/done?next=http://b.test/")]
+    [InlineData("?sent", "/shop/order?sent")]
+    [InlineData("#top", "/shop/order?step=2")]
+    [InlineData("/größe 1?q='", "/gr%C3%B6%C3%9Fe%201?q=%27")]
+    [InlineData("https://b.test/done", null)]
+    public void Redirect_has_the_hash_of_the_request_that_follows_it(string location, string? target)
+    {
+        var query = target is not null && target.Contains('?') ? target[target.IndexOf('?')..] : "";
+        var expected = target is null
+            ? null
+            : RedirectTarget.Hash(Encoding.ASCII.GetBytes(target[..^query.Length]), Encoding.ASCII.GetBytes(query));
+
+        var hash = RedirectTarget.Resolve(Encoding.UTF8.GetBytes(location), "a.test"u8, "/shop/order"u8, "?step=2"u8);
+
+        Assert.Equal(expected, hash);
+        Assert.NotEqual(RedirectTarget.Hash("/shop/order"u8, []), hash);
     }
 
     [Fact]
@@ -87,7 +135,7 @@ public sealed class PassTests
         Allocations.AssertNone(() =>
         {
             var writer = new HeadWriter(buffer);
-            Site.WriteSetCookie(ref writer, _keys.Current, Now, isSecure: true);
+            Site.WriteSetCookie(ref writer, _keys.Current, pass, isSecure: true);
             Site.IsValid(pass, _keys, Now);
         });
     }
@@ -141,7 +189,7 @@ public sealed class PassTests
     private static string Issue(TicketKeyRing keys, long time)
     {
         var writer = new HeadWriter(new byte[256]);
-        Site.WriteSetCookie(ref writer, keys.Current, time, isSecure: false);
+        Site.WriteSetCookie(ref writer, keys.Current, WaitingPass.Create(time), isSecure: false);
         return Encoding.ASCII.GetString(writer.Written)["Set-Cookie: ".Length..].Split(';')[0];
     }
 
@@ -150,7 +198,7 @@ public sealed class PassTests
         var bytes = Encoding.ASCII.GetBytes(CacheFixture.Request("/", $"Cookie: {cookies}|Last: 1"));
         var head = new RequestHead(new byte[256]);
         Assert.Equal(HeadError.None, head.Parse(bytes));
-        var pass = Site.Take(head, bytes);
+        var pass = Site.Take(head, bytes).Pass;
         var writer = new HeadWriter(new byte[512]);
         writer.AddFields(bytes, head);
         forwarded = Encoding.ASCII.GetString(writer.Written).Replace("\r\n", "|");

@@ -27,6 +27,8 @@ internal sealed class SimulatedClient(SimulatedSite site)
 
     public string Method { get; init; } = "GET";
 
+    public string Path { get; init; } = "/";
+
     public string Headers { get; init; } = Html;
 
     /// <summary>Also whether it follows a refresh.</summary>
@@ -46,7 +48,7 @@ internal sealed class SimulatedClient(SimulatedSite site)
         return visit;
     }
 
-    private string Request(string headers) => CacheFixture.Request("/", Cookie is null ? headers : $"{headers}|Cookie: {Cookie}", Method);
+    private string Request(string headers) => CacheFixture.Request(Path, Cookie is null ? headers : $"{headers}|Cookie: {Cookie}", Method);
 
     private void Navigate(Visit visit)
     {

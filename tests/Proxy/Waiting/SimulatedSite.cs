@@ -10,9 +10,10 @@ using HaActors.Tests.Shared;
 namespace HaActors.Proxy.Tests.Waiting;
 
 /// <summary>
-/// The real proxy with a waiting room, between modelled clients and a server with a fixed number of workers, in virtual time. Times are in
-/// milliseconds. The model runs only during <see cref="Run"/>. Its tests are <see cref="Exclusive"/>: another test's child process
-/// would keep closed sockets open until its exec, which takes seconds of virtual time.
+/// The real proxy with a waiting room, between modelled clients and a server with a fixed number of workers, in virtual time. Like
+/// PHP-FPM, the server queues further requests, and finishes those whose connection has closed. Times are in milliseconds. The model runs
+/// only during <see cref="Run"/>. Its tests are <see cref="Exclusive"/>: another test's child process would keep closed sockets open until
+/// its exec, which takes seconds of virtual time.
 /// </summary>
 internal sealed class SimulatedSite : IDisposable
 {
@@ -23,15 +24,19 @@ internal sealed class SimulatedSite : IDisposable
     private readonly Dictionary<ulong, (Socket Socket, Action<string> Receive)> _readers = [];
     private readonly PriorityQueue<Action, (long Time, long Order)> _events = new();
     private readonly Stack<Socket> _idle = new();
+    private readonly HashSet<Socket> _unanswered = [];
+    private readonly Queue<(Socket Connection, string Head)> _backlog = new();
     private readonly Socket _listener;
     private readonly byte[] _buffer = new byte[4096];
     private long _order;
+    private int _idleWorkers;
 
     /// <param name="pageTime">The mean time for which a request occupies a worker.</param>
     public SimulatedSite(int workers = 4, int pageTime = 100, int seed = 0, CacheSettings? cache = null)
     {
         Random = new Random(seed);
         PageTime = pageTime;
+        _idleWorkers = workers;
         Capacity = workers * 1000.0 / pageTime;
         Proxy = new ProxyFixture(loops: 1, timeouts: new(Hour, Hour, Hour), http: new HttpSettings { KeepAliveTimeout = Hour });
         _listener = Proxy.Listen();
@@ -54,7 +59,20 @@ internal sealed class SimulatedSite : IDisposable
 
     public long Now => _clock.Now;
 
+    /// <summary>Like <see cref="PageTime"/>, for the path <c>/slow</c>.</summary>
+    public int SlowPageTime { get; init; }
+
+    /// <summary>While it is true, no worker finishes its page.</summary>
     public bool Hangs { get; set; }
+
+    /// <summary>Returns the server's response to a head, or null for the usual page.</summary>
+    public Func<string, string?>? Respond { get; set; }
+
+    /// <summary>The most requests that the server has had at once, including those in its own queue.</summary>
+    public int MaxOpenRequests { get; private set; }
+
+    /// <summary>The responses to clients that have set a cookie.</summary>
+    public int CookiesSet { get; private set; }
 
     public int ServerStatus { get; set; } = 200;
 
@@ -85,6 +103,7 @@ internal sealed class SimulatedSite : IDisposable
             isDone = true;
             var parts = text.Split("\r\n\r\n", 2);
             var response = new Message(parts[0], parts[1]);
+            CookiesSet += response["Set-Cookie"] is null ? 0 : 1;
             if (response["Connection"] == "close")
                 Close(socket);
             else
@@ -113,7 +132,7 @@ internal sealed class SimulatedSite : IDisposable
 
     public void Dispose()
     {
-        foreach (var socket in _readers.Values.Select(reader => reader.Socket).Concat(_idle))
+        foreach (var socket in _readers.Values.Select(reader => reader.Socket).Concat(_idle).Concat(_unanswered))
             socket.Dispose();
         _epoll.Dispose();
         Proxy.Dispose();
@@ -168,23 +187,50 @@ internal sealed class SimulatedSite : IDisposable
 
     private void Serve(Socket connection, string head)
     {
-        if (head.Length == 0)
+        if (head.Length == 0 && _unanswered.Contains(connection))
+        {
+            StopReading(connection);
+        }
+        else if (head.Length == 0)
         {
             Close(connection);
+        }
+        else
+        {
+            Received.Add(head);
+            _unanswered.Add(connection);
+            _backlog.Enqueue((connection, head));
+            MaxOpenRequests = Math.Max(MaxOpenRequests, _unanswered.Count);
+            StartWork();
+        }
+    }
+
+    private void StartWork()
+    {
+        if (_idleWorkers == 0 || !_backlog.TryDequeue(out var request))
+            return;
+        _idleWorkers--;
+        var mean = request.Head.StartsWith("GET /slow", StringComparison.Ordinal) ? SlowPageTime : PageTime;
+        // The request has taken a tick to arrive, and the response is sent at a tick.
+        var duration = (mean * (0.7 + (0.6 * Random.NextDouble()))) - (1.5 * LoopClock.TickMilliseconds);
+        After((long)duration, () => FinishWork(request.Connection, request.Head));
+    }
+
+    private void FinishWork(Socket connection, string head)
+    {
+        if (Hangs)
+        {
+            After(LoopClock.TickMilliseconds, () => FinishWork(connection, head));
             return;
         }
 
-        Received.Add(head);
         var lifetime = head.StartsWith("GET /cached", StringComparison.Ordinal) ? "max-age=30" : "private";
-        // The request has taken a tick to arrive, and the response is sent at a tick.
-        var duration = (PageTime * (0.7 + (0.6 * Random.NextDouble()))) - (1.5 * LoopClock.TickMilliseconds);
-        After((long)duration, () =>
-        {
-            if (!Hangs && !connection.SafeHandle.IsClosed)
-            {
-                var response = CacheFixture.Response($"Cache-Control: {lifetime}", "the page", ServerStatus);
-                connection.Send(Encoding.Latin1.GetBytes(response), SocketFlags.None, out _);
-            }
-        });
+        var response = Respond?.Invoke(head) ?? CacheFixture.Response($"Cache-Control: {lifetime}", "the page", ServerStatus);
+        connection.Send(Encoding.Latin1.GetBytes(response), SocketFlags.None, out _);
+        _unanswered.Remove(connection);
+        if (!_readers.ContainsKey((ulong)connection.Handle))
+            connection.Dispose();
+        _idleWorkers++;
+        StartWork();
     }
 }

@@ -12,6 +12,8 @@ namespace HaActors.Proxy.Tests.Waiting;
 [Collection(Exclusive.Name)]
 public sealed class WaitingPageTests : IDisposable
 {
+    private const string BrowserAccept = "Accept: text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8";
+
     private readonly SimulatedSite _site = new(workers: 1, pageTime: 200, cache: new CacheSettings());
 
     public void Dispose() => _site.Dispose();
@@ -42,11 +44,41 @@ public sealed class WaitingPageTests : IDisposable
     [InlineData("GET", $"{Html}|Connection: upgrade|Upgrade: websocket")]
     [InlineData("GET", $"{Html}|Sec-Fetch-Mode: cors")]
     [InlineData("GET", $"{Html}|Sec-Fetch-Mode: navigate|Sec-Fetch-Dest: iframe")]
+    [InlineData("GET", $"{Html}|Sec-Fetch-Mode: same-origin|Sec-Fetch-Dest: empty")]
+    [InlineData("GET", $"{BrowserAccept}|Sec-Fetch-Mode: cors|Sec-Fetch-Dest: empty")]
     [InlineData("GET", $"{Html}|X-Requested-With: XMLHttpRequest")]
     public void Only_a_navigation_gets_the_page(string method, string headers)
     {
         Overload();
-        AssertNoPage(_site.Fetch(Request("/other", headers, method)));
+        var response = _site.Fetch(Request("/other", headers, method));
+
+        AssertNoPage(response);
+        Assert.True(response.Status is 200 or 503, response.Head);
+    }
+
+    [Theory]
+    [InlineData("navigate")]
+    [InlineData("same-origin")]
+    public void Navigation_through_a_service_worker_gets_the_page(string mode)
+    {
+        Overload();
+        Assert.Contains("Please wait", _site.Fetch(Request("/", $"{BrowserAccept}|Sec-Fetch-Mode: {mode}|Sec-Fetch-Dest: empty")).Body);
+    }
+
+    [Fact]
+    public void Error_of_a_stall_has_a_refresh_only_for_a_navigation_with_a_pass()
+    {
+        var pass = Overload()["Set-Cookie"]!.Split(';')[0];
+        _site.Hangs = true;
+        _site.Run(20_000);
+        var before = _site.Counters.Exchanges.FailedVisits;
+
+        var response = _site.Fetch(Request("/", $"{Html}|Cookie: {pass}"));
+
+        Assert.Equal((503, "5"), (response.Status, response["Refresh"]));
+        Assert.DoesNotContain("Please wait", response.Body);
+        AssertNoPage(_site.Fetch(Request("/", $"{Any}|Cookie: {pass}")));
+        Assert.InRange(_site.Counters.Exchanges.FailedVisits - before, 2, long.MaxValue);
     }
 
     [Fact]
@@ -105,11 +137,13 @@ public sealed class WaitingPageTests : IDisposable
         var counters = _site.Counters;
         Assert.InRange(counters.WaitingRoom!.Pages, 50, 150);
         Assert.InRange(counters.WaitingRoom.Clients, 3, 30);
-        Assert.Equal((counters.WaitingRoom.Pages, 1), (counters.WaitingRoom.Passes, counters.WaitingRoom.WaitSeconds));
+        Assert.Equal(1, counters.WaitingRoom.WaitSeconds);
         Assert.Equal((0, 0, 0), (counters.Exchanges.FailedVisits, counters.Exchanges.QueueTimeouts, counters.Exchanges.Answers[4]));
         Assert.Equal((0, counters.WaitingRoom.Pages), (_site.Proxy.Www.Answers[4], _site.Proxy.Www.Answers[5]));
         Assert.Equal(0, _site.Proxy.Www.Regressions);
         Assert.True(_site.Proxy.Plane.Loops[0].Frontends.Failures.IsEmpty);
+        _site.Run(3000);
+        Assert.Equal(_site.CookiesSet, _site.Counters.WaitingRoom!.Passes);
     }
 
     [Theory]

@@ -146,8 +146,12 @@ public sealed class SilentServerTests
         clock.Advance(11_000);
         Assert.True(site.Counters is { Suspicion: ServerFault.Unresponsive, Waiting: 2 });
 
+        // An abandoned request keeps its slot until the server timeout.
         first.Abort();
+        Assert.NotEmpty(site.Proxy.NextLogLine());
+        clock.Advance(9000);
         site.S1.Await("POST /next");
+        Assert.Equal(ServerFault.Unresponsive, site.Counters.Suspicion);
         site.S1.Release();
         Assert.Equal(("200 s1", "200 s1"), (FailoverSite.Read(second), FailoverSite.Read(third)));
     }
