@@ -10,8 +10,12 @@ using static HaActors.Config.Syntax.BlockBuilder;
 namespace HaActors.Config.Sites;
 
 /// <summary>Reads the route of a site or of one of its paths. A path inherits from the path or site that encloses it.</summary>
+/// <param name="needsTls">
+/// False if the site is also served over HTTP. Its sticky cookie is then never Secure, because a browser would neither send nor replace
+/// such a cookie there.
+/// </param>
 internal sealed partial class RouteReader(
-    string host, PathKey path, ConfigObject block, Section section, bool usesTls, RouteReader? parent)
+    string host, PathKey path, ConfigObject block, Section section, bool needsTls, RouteReader? parent)
 {
     private const string EmptyScriptsRule = "must not be empty in a path, because that lets every script run. "
         + "To run none, give the path only a root; to run all, write [\"/*.php\", \"/*\"]";
@@ -110,12 +114,12 @@ internal sealed partial class RouteReader(
 
     public static bool HasTarget(ConfigObject block) => Targets.Keys.Any(key => block.Find(key) is not null);
 
-    public RouteReader CreateChild(PathKey key, ConfigObject keys) => new(host, key, keys, section.DefaultsFor(keys), usesTls, this);
+    public RouteReader CreateChild(PathKey key, ConfigObject keys) => new(host, key, keys, section.DefaultsFor(keys), needsTls, this);
 
     /// <param name="before">This route, or the result of the entries that apply before this one.</param>
     /// <param name="keys">Those of all these entries.</param>
     public RouteReader MergeWith(RouteReader before, RouteReader entry, ConfigObject keys) =>
-        new(host, new PathKey($"{before.Path.Text} {entry.Path.Text}"), keys, section.DefaultsFor(keys), usesTls, this)
+        new(host, new PathKey($"{before.Path.Text} {entry.Path.Text}"), keys, section.DefaultsFor(keys), needsTls, this)
         {
             Role = PathRole.Merged,
             Sources = before == this || before.Role == PathRole.Merged ? [.. before.Sources, entry] : [before, entry],
@@ -144,7 +148,7 @@ internal sealed partial class RouteReader(
         if (HasFolder)
             backend.Set("root", section.Find("root")).Set("index", section.Find("index")).Set("link-targets", section.Find("link-targets"));
         if (Target == "root")
-            backend.Set("fallback", section.Find("fallback"));
+            backend.Set("fallback", FindFallback(defaults));
         if (HasFolder)
             backend.Set("clean-urls", section.Find("clean-urls")).Set("unhide", section.Find("unhide"));
         if (Accepts("listing"))
@@ -152,7 +156,7 @@ internal sealed partial class RouteReader(
         if (Accepts("not-found-page"))
             backend.Set("not-found-page", section.Find("not-found-page"));
         if (RunsPhp)
-            AddPhp(backend);
+            AddPhp(backend, defaults);
         if (RunsProgram)
             AddProgram(backend);
         if (section.GetBool("compress"))
@@ -326,22 +330,25 @@ internal sealed partial class RouteReader(
         if (!section.GetBool("sticky"))
             return;
         backend.Set("cookie", new BlockBuilder(block).Set("name", $"ha-{Names.ShortHash(Owner.Name)}")
-            .Set("indirect", "on").Set("nocache", "on").Set("httponly", "on").Set("secure", usesTls ? "on" : "off"));
+            .Set("indirect", "on").Set("nocache", "on").Set("httponly", "on").Set("secure", needsTls ? "on" : "off"));
     }
 
     // PHP-FPM has few processes, so by default a slow upload occupies none.
-    private void AddPhp(BlockBuilder backend) => backend.Set("proto", "fastcgi")
+    private void AddPhp(BlockBuilder backend, Section defaults) => backend.Set("proto", "fastcgi")
         .Set("index", section.Find("index") ?? Derive(block, "index.php"))
-        .Set("fallback", section.Find("fallback") ?? Derive(block, "index.php"))
+        .Set("fallback", FindFallback(defaults) ?? Derive(block, "index.php"))
         .Set("buffer-requests", backend.Find("buffer-requests") ?? Derive(block, "on"))
         .Set("php-root", Levels.Except(FolderOwner.Levels.Skip(1)).Select(level => level.Block.Find("php-root")).Reverse().Aggregate(Merge))
-        .Set("php-scripts", Levels.TakeWhile(SharesRoot).Select(level => level.Block.Find("php-scripts")).Reverse().Aggregate(Merge))
+        .Set("php-scripts", FindScripts())
         .Set("php-env", Levels.Select(level => level.Block.Find("php-env")).Reverse().Aggregate(Merge));
 
     private void AddProgram(BlockBuilder backend) => backend.Set("proto", "fastcgi").Set("root", "")
         .Set("buffer-requests", backend.Find("buffer-requests") ?? Derive(block, "on"))
         .Set("fastcgi-env", Levels.Select(level => level.Block.Find("fastcgi-env")).Reverse().Aggregate(Merge)
             ?? new BlockBuilder(Owner.Block.Find("fastcgi")!).Build());
+
+    private ConfigValue? FindScripts() =>
+        Levels.TakeWhile(SharesRoot).Select(level => level.Block.Find("php-scripts")).Reverse().Aggregate(Merge);
 
     private bool SharesRoot(RouteReader level) => level.Block.Find("root") is not ConfigScalar root
         || root.Text.TrimEnd('/') == (FolderOwner.Block.Find("root") as ConfigScalar)?.Text.TrimEnd('/');

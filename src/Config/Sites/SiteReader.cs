@@ -74,11 +74,11 @@ internal static class SiteReader
             section.Reading.Fail(unusedAcme, "needs https = on, without certificate");
         if (acme?.Find("names") is { } ownNames)
             section.Reading.Fail(ownNames, "is set by the site; add names with aliases = [\"www.example.com\"]");
-        var whole = new RouteReader(hosts[0].Text, PathKey.WholeSite, block, section, usesTls, parent: null);
         var frontend = TargetReader.ReadName(section, "frontend-name");
+        var plainHttp = PlainHttpCheck.ReadKey(section, canRedirect: usesTls && frontend is null && !hosts[0].Text.Contains(':'));
+        var whole = new RouteReader(hosts[0].Text, PathKey.WholeSite, block, section, usesTls && plainHttp is null, parent: null);
         // A wildcard may exist only for its certificate.
         var routes = ReadPaths(section, whole, needsTarget: !usesTls || address.Host.Text is not ['*', '.', ..]);
-        var plainHttp = PlainHttpCheck.ReadKey(section, canRedirect: usesTls && frontend is null && !hosts[0].Text.Contains(':'));
         var site = new Site([.. hosts], usesTls, [.. routes.Select(route => route.Read(defaults, access))], frontend, plainHttp)
         {
             Certificates = certificates,

@@ -64,6 +64,14 @@ internal static partial class PhpReader
         PhpVariable[] SelectScript(string uri) => PhpCheckScript.Select(uri, php, folder, backend.Http.Route?.StrippedPrefix ?? "");
     }
 
+    /// <summary>False if the fallback is a script that the entries of <c>php-scripts</c> do not let run.</summary>
+    public static bool Permits(IEnumerable<ConfigScalar> scripts, string fallback)
+    {
+        var pattern = ToPattern(scripts);
+        var path = PathOf(fallback);
+        return pattern.Length == 0 || !IsScript(path) || Regex.IsMatch(path, pattern);
+    }
+
     private static ConfigValue? FindOwnPhpKey(Section backend) =>
         backend.FindOwn("php-root") ?? backend.FindOwn("php-env") ?? backend.FindOwn("php-scripts");
 
@@ -110,17 +118,18 @@ internal static partial class PhpReader
         var entries = backend.GetList("php-scripts");
         foreach (var invalid in entries.Where(entry => !ScriptPattern().IsMatch(entry.Text)))
             backend.Reading.Fail(invalid, "must be a script or a folder below the root, such as \"/index.php\", \"/*.php\" or \"/admin\"");
-        var pattern = string.Join('|', entries.Select(entry => ToPattern(entry.Text.Trim('/'))));
-        var fallback = backend.GetText("fallback").Split('?')[0].TrimStart('/');
-        if (pattern.Length > 0 && IsScript(fallback) && !Regex.IsMatch($"/{fallback}", pattern))
-            backend.Reading.Fail(backend.Find("php-scripts")!, $"must include the fallback /{fallback}; or write fallback = \"\"");
-        return pattern;
-
-        static bool IsScript(string path) => path.EndsWith(".php", StringComparison.Ordinal);
-
-        static string ToPattern(string path) =>
-            $"^/{string.Join("[^/]*", path.Split('*').Select(Regex.Escape))}{(IsScript(path) ? @"\z" : "/")}";
+        var fallback = backend.GetText("fallback");
+        if (!Permits(entries, fallback))
+            backend.Reading.Fail(backend.Find("php-scripts")!, $"must include the fallback {PathOf(fallback)}; or write fallback = \"\"");
+        return ToPattern(entries);
     }
+
+    private static string PathOf(string fallback) => $"/{fallback.Split('?')[0].TrimStart('/')}";
+
+    private static bool IsScript(string path) => path.EndsWith(".php", StringComparison.Ordinal);
+
+    private static string ToPattern(IEnumerable<ConfigScalar> scripts) => string.Join('|', scripts.Select(script => script.Text.Trim('/'))
+        .Select(path => $"^/{string.Join("[^/]*", path.Split('*').Select(Regex.Escape))}{(IsScript(path) ? @"\z" : "/")}"));
 
     [GeneratedRegex(@"^(/\P{Cc}{0,4095})?\z")]
     private static partial Regex RootPattern();

@@ -42,6 +42,19 @@ public sealed class PlainHttpTests : SiteProxyTest, IDisposable
         Assert.Equal(["http", "https"], A.Requests.Select(request => request.Headers["X-Forwarded-Proto"]));
     }
 
+    [Theory]
+    [InlineData("https-redirect = off", false)]
+    [InlineData("https-redirect = off, backend.cookie.secure = on", true)]
+    [InlineData("https-redirect = on", true)]
+    public async Task Sticky_cookie_is_secure_only_if_the_site_needs_tls(string keys, bool isSecure)
+    {
+        Configure($"\"a.test\" {{ to = @A, sticky = on, {keys}, paths.\"/api\".to = @B }}", UseTls());
+
+        string[] responses = [await GetSecureAsync("/"), await GetSecureAsync("/api")];
+
+        Assert.All(responses, response => Assert.Contains($"; HttpOnly{(isSecure ? "; Secure" : "")}\r\n", response));
+    }
+
     [Fact]
     public async Task Client_of_a_trusted_proxy_is_not_redirected()
     {
