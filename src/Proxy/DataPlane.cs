@@ -365,6 +365,7 @@ public sealed partial class DataPlane : IDisposable
                 Memory = MemoryLoad.Read(),
                 Resources = ReadResources(),
                 Http2Violations = _violations.Read(),
+                OverdueListings = _listings.FindOverdue(),
                 Pipes = Loops.Sum(loop => loop.Memory.HeldPipes),
             };
         }

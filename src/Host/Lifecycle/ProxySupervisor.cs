@@ -61,10 +61,12 @@ internal sealed partial class ProxySupervisor(ILogger logger) : IDisposable
         proxy.SilenceChanged += monitor.OnSilence;
         var slots = new SlotMonitor(problems);
         var rooms = new WaitingRoomMonitor(problems);
+        var listings = new ListingMonitor(problems);
         var check = () =>
         {
             monitor.Check();
             slots.Check(proxy.Counters);
+            listings.Check(proxy.Counters);
             rooms.Check(proxy.Counters, proxy.Configuration);
         };
         jobs.Start(_stop.Task, new BackgroundJob("proxy", ProxyMonitor.Interval, check) { WaitsFirst = true });

@@ -32,7 +32,7 @@ internal sealed class ResourceBroker : IDisposable
     private readonly Dictionary<string, DiskQueue> _folders = [];
     private readonly ImmutableArray<int> _passedOn = CreateQueue();     // the requests that the standby cannot serve
     private readonly Dictionary<string, RecentFolder> _recent = [];     // by their text in a request
-    private readonly ListingQueues _listings = new(MaxFolderBacklog);
+    private readonly ListingQueues _listings;
     private readonly TimeProvider _time;
     private Thread? _thread;
     private int _openFiles;
@@ -42,6 +42,7 @@ internal sealed class ResourceBroker : IDisposable
     {
         Queue = queue ?? CreateQueue();
         _time = time;
+        _listings = new ListingQueues(MaxFolderBacklog, time);
         Grants = new GrantTable(time);
     }
 
@@ -170,7 +171,7 @@ internal sealed class ResourceBroker : IDisposable
                 QueueOnDisk(file.Folder.Root, reply, () => OpenFile(file, reply));
                 return true;
             case BrokerRequest.Listing when FileLookup.Parse(argument) is { } listed && Grants.Allows(listed.Folder):
-                return _listings.TryRun(listed.Folder.Root, () => ListFolder(listed, reply));
+                return _listings.TryRun(listed.Folder.Root, listed.Relative ?? "", () => ListFolder(listed, reply));
             case BrokerRequest.TemporaryFile when Grants.AllowsTemporaryFiles:
                 QueueOnDisk("", reply, () => CreateTemporaryFile(reply));
                 return true;

@@ -18,6 +18,8 @@ internal sealed class FolderLister
 
     private const int BufferSize = 64 * 1024;
 
+    private static readonly DeviceTurns Turns = new(TimeProvider.System);
+
     private readonly FileLookup _lookup;
     private readonly PathWalk _walk;
     private readonly PathEntry _root, _folder;
@@ -93,6 +95,9 @@ internal sealed class FolderLister
 
     private FoundFile ReadAll()
     {
+        using var turn = Turns.Take(_folder.Status);
+        if (turn is null)
+            return Unreadable;
         using var opened = _walk.OpenFolder(_folder);
         if (opened is null)
             return FileLookup.DescribeFailure(_walk);

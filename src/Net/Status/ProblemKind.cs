@@ -26,6 +26,9 @@ public enum ProblemKind
 
     /// <summary>Subject: the backend's name.</summary>
     Folder,
+
+    /// <summary>The listing of a folder is overdue. Subject: the folder's path. The node still serves.</summary>
+    Listing,
     DiscoveryEmpty,
     Discovery,
     CheckLogin,

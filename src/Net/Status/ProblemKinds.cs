@@ -68,6 +68,7 @@ public static class ProblemKinds
         new(ProblemKind.SuspectServer, "lb show", SubjectKind.Server),
         new(ProblemKind.WaitingRoom, "site show", SubjectKind.Backend) { Timing = AlertTiming.Slow },
         new(ProblemKind.Folder, "check", SubjectKind.Backend) { BlocksClients = true },
+        new(ProblemKind.Listing, "errors") { Timing = AlertTiming.Slow },
         new(ProblemKind.DiscoveryEmpty, "discovery show", SubjectKind.Backend) { BlocksClients = true },
         new(ProblemKind.Discovery, "discovery show", SubjectKind.Backend),
         new(ProblemKind.CheckLogin, "health show", SubjectKind.Backend),

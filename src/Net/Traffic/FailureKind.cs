@@ -21,6 +21,9 @@ public enum RefusalKind
 
     /// <summary>To forward a response that names a file instead of containing it.</summary>
     InternalRedirect,
+
+    /// <summary>To list a folder that hangs or cannot be read.</summary>
+    Listing,
 }
 
 /// <summary>The key by which failed requests or connections are grouped.</summary>
@@ -48,7 +51,7 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
 
     /// <summary>Whether the reason of a cause is a message that differs from one failure to the next.</summary>
     public static bool HasOwnMessage(string cause) =>
-        cause is "php-error" or "file-refused" or "script-refused" or "no-space" or "internal-redirect";
+        cause is "php-error" or "file-refused" or "script-refused" or "no-space" or "internal-redirect" or "listing-failed";
 
     /// <summary>Returns a stable keyword for scripts and an explanation for operators.</summary>
     public (string Cause, string Reason) Explain() => Outcome switch
@@ -61,6 +64,7 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
         _ when Refusal == RefusalKind.Script => ("script-refused", ""),
         _ when Refusal == RefusalKind.NoSpace => ("no-space", ""),
         _ when Refusal == RefusalKind.InternalRedirect => ("internal-redirect", ""),
+        _ when Refusal == RefusalKind.Listing => ("listing-failed", ""),
         _ when IsDenied => ("denied", "A rule or limit rejected the request."),
         _ when IsLogin => ("login-service", $"The login service failed. {(this with { IsLogin = false, Server = "-" }).Explain().Reason}"),
         SessionOutcome.NoServer when Backend.Length == 0 =>

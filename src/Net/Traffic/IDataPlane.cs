@@ -154,5 +154,8 @@ public sealed record DataPlaneCounters(
 
     /// <summary>The HTTP/2 connections that the proxy has closed for protocol violations since startup, grouped by reason.</summary>
     public ImmutableArray<ViolationReport> Http2Violations { get; init; } = [];
+
+    /// <summary>The paths of the folders whose listing is overdue. Null if there are none, and from release 0.10 and earlier.</summary>
+    public ImmutableArray<string>? OverdueListings { get; init; }
 }
 

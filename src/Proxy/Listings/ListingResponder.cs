@@ -5,7 +5,6 @@ using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Content;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Folders;
-using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 
 namespace HaActors.Proxy.Listings;
@@ -13,7 +12,8 @@ namespace HaActors.Proxy.Listings;
 /// <summary>Responds with the listing of a folder whose guards the request has passed. Used only on the loop's thread.</summary>
 internal sealed class ListingResponder(EventLoop loop)
 {
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+    // The wait's own timer resumes the request first.
+    private static readonly TimeSpan Timeout = 2 * ListingWait.Timeout;
 
     private readonly ContentResponder _content = new(loop);
     private readonly FileResponder _files = new(loop);
@@ -32,7 +32,7 @@ internal sealed class ListingResponder(EventLoop loop)
         var key = new ListingKey(request.Site?.Settings, folder.Lookup.Folder, folder.Lookup.Relative!, url, own);
         var wait = new ListingWait(loop, request, Store, key);
         if (wait.Begin() is { } listing)
-            return Respond(request, listing);
+            return Respond(request, key, listing);
         request.ContentSource = wait;
         return request.Suspend(wait, Timeout);
     }
@@ -40,7 +40,7 @@ internal sealed class ListingResponder(EventLoop loop)
     public StageResult Complete(RequestContext request, ListingWait wait)
     {
         request.ContentSource = null;
-        return Respond(request, wait.Result!);
+        return Respond(request, wait.Key, wait.Result);
     }
 
     /// <summary>True if a rewrite has led to a folder whose own entry has <c>listing = off</c>.</summary>
@@ -48,12 +48,19 @@ internal sealed class ListingResponder(EventLoop loop)
         request.Paths.Additions.Find(entry => entry.Settings.Keys.Any(key => key.Name is "listing" or "backend.listing")) is { } entry
         && !request.Paths.Entries.Contains(entry) && entry.Backend.Http?.Folder is not { HasListings: true };
 
-    private StageResult Respond(RequestContext request, Listing listing)
+    private static Refusal DescribeFailure(ListingKey key) => new(
+        RefusalKind.Listing,
+        $"The folder {Path.Join(key.Folder.Root, key.Relative)} hangs or cannot be read, or too many other listings wait. "
+        + "Check its disk or mount. The status names the folders that hang.");
+
+    private StageResult Respond(RequestContext request, ListingKey key, Listing listing)
     {
         if (listing.Page is not { } page)
         {
             if (listing.Found.Reason is { } reason)
                 request.Refusal = new Refusal(listing.Found.IsOutside ? RefusalKind.Link : RefusalKind.File, reason);
+            else if (listing.Found.Match == FileMatch.Unreadable)
+                request.Refusal = DescribeFailure(key);
             return listing.Found.Match switch
             {
                 FileMatch.None => _files.SendErrorPage(request, 404),
@@ -70,37 +77,4 @@ internal sealed class ListingResponder(EventLoop loop)
         writer.Add("\r\n"u8);
         return _content.Respond(request, writer.Written, page, part);
     }
-}
-
-/// <summary>A request that waits for a listing. It stands in for the request's content until the stage responds.</summary>
-internal sealed class ListingWait(EventLoop loop, RequestContext request, ListingStore store, ListingKey key) : IContentSource, IAwaitedWork
-{
-    private bool _isCancelled;
-
-    public Listing? Result { get; private set; }
-
-    bool IContentSource.IsComplete => true;
-
-    bool IContentSource.HasFailed => false;
-
-    /// <summary>Returns null if the request will be resumed.</summary>
-    public Listing? Begin() => store.FindOrBegin(key, request.Site, Post);
-
-    public void Release()
-    {
-        _isCancelled = true;
-        store.Cancel(key, Post);
-    }
-
-    ReadOnlyMemory<byte> IContentSource.TakeNext() => default;
-
-    void IAwaitedWork.Cancel(RequestContext waiting) => Release();
-
-    private void Post(Listing listing) => loop.PostUnlessStopped(_ =>
-    {
-        if (_isCancelled)
-            return;
-        Result = listing;
-        request.Resume();
-    });
 }

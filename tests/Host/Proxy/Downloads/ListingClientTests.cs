@@ -1,4 +1,6 @@
+using System.Text.RegularExpressions;
 using HaActors.Host.Tests.Manual;
+using HaActors.Proxy.Listings;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy.Downloads;
@@ -7,6 +9,22 @@ namespace HaActors.Host.Tests.Proxy.Downloads;
 [Trait("Tier", "Full")]
 public sealed class ListingClientTests : DownloadTest
 {
+    [SkippableFact]
+    public async Task Lftp_reads_each_size_and_date_of_a_large_folder()
+    {
+        Needs.Program("lftp", "lftp");
+        string[] names = [.. Enumerable.Range(0, ListingPage.MaxTableRows).Select(number => $"a {number}"), new string('x', 100)];
+        Write("1234567", names);
+        foreach (var name in names)
+            File.SetLastWriteTimeUtc($"{Root}/{name}", new DateTime(2001, 9, 9, 12, 0, 0, DateTimeKind.Utc));
+        Configure(Expand("\"127.0.0.1\" { root = \"@DIR/www\", listing = on }"));
+
+        var output = await RunAsync("lftp", "-c", $"set http:proxy ''; open http://{Endpoint}/; ls");
+
+        var listed = Regex.Matches(output, @" 7 +2001-09-09 12:00 +(.+)").Select(match => match.Groups[1].Value);
+        Assert.Equal(names.Order(StringComparer.Ordinal), listed);
+    }
+
     [SkippableTheory]
     [InlineData("wget", "--no-proxy", "-q", "-r", "-np", "-nH", "-R", "index.html*", "-P", "@DIR/copy", "@URL/releases/")]
     [InlineData("lftp", "-c", "set http:proxy ''; open @URL/; mirror releases @DIR/copy/releases")]

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using HaActors.Proxy.Listings;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy.Downloads;
@@ -38,6 +39,22 @@ public sealed partial class ListingTests : DownloadTest
         foreach (var (name, link) in names.Zip(LinksOf(page)[1..]))
             Assert.Equal($"<b>/{name}", (await GetAsync($"a.test/%3Cb%3E/{link}")).Summary);
         Assert.Equal(names.Length + 1, LinksOf(page).Length);
+    }
+
+    [Theory]
+    [InlineData("", "<pre>", "<a href=\"%3Cb%3E\">&lt;b&gt;</a> {62}2001-09-09 01:46 {14}3\n")]
+    [InlineData("paths.\"/d/1\".respond = 404", "<table>", "&lt;b&gt;</a></td><td> 2001-09-09 01:46 </td><td>3</td>")]
+    public async Task Page_that_shows_more_than_a_thousand_entries_is_text(string keys, string element, string line)
+    {
+        Write("abc", [.. Enumerable.Range(1, ListingPage.MaxTableRows).Select(number => $"d/{number}"), "d/<b>"]);
+        File.SetLastWriteTimeUtc($"{Root}/d/<b>", new DateTime(2001, 9, 9, 1, 46, 0, DateTimeKind.Utc));
+        Start(Listed + keys);
+
+        var page = await GetAsync("a.test/d/");
+
+        Assert.Contains(element, page.Body);
+        Assert.Matches(line, page.Body);
+        Assert.Equal(ListingPage.MaxTableRows + (keys.Length == 0 ? 2 : 1), LinksOf(page).Distinct().Count());
     }
 
     [Fact]
