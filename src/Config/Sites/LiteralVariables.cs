@@ -25,7 +25,10 @@ internal static partial class LiteralVariables
     /// <param name="root">The configuration with its sites as they were written.</param>
     public static IEnumerable<string> FindWarnings(ConfigObject root) =>
         ConfigSchema.Sites.FindEntries(root).Concat(ConfigSchema.Paths.FindEntries(root)).Prepend(["ha", "site-defaults"])
-            .Select(path => root.Find(path)).OfType<ConfigObject>().SelectMany(Examine).OfType<string>().Distinct();
+            .Select(path => root.Find(path)).OfType<ConfigObject>().SelectMany(Examine)
+            .Concat(ConfigSchema.Backends.FindEntries(root).Prepend(["ha", "backend-defaults"])
+                .SelectMany(path => ExamineProgram(root.Find([.. path, "fastcgi-env"]))))
+            .OfType<string>().Distinct();
 
     /// <summary>Returns what to write instead of a redirect with variables, or null if it has none.</summary>
     public static string? ExplainRedirect(string url) => Explain(url, ForeignVariable.FindAll(url), AdviseRedirect);
@@ -38,6 +41,8 @@ internal static partial class LiteralVariables
             yield return Warn(value, template => AdviseResponseHeader(name, template));
         foreach (var (_, value) in FieldsOf("php-env"))
             yield return Warn(value, _ => "Write the value itself, or remove it if it is a standard variable, which PHP gets anyway");
+        foreach (var warning in ExamineProgram(level.Find("fastcgi-env")).Concat(ExamineProgram(level.Find(["backend", "fastcgi-env"]))))
+            yield return warning;
         yield return Warn(level.Find("redirect"), AdviseRedirect);
 
         var status = (level.Find(["respond", "status"]) as ConfigScalar)?.Text ?? "200";
@@ -52,6 +57,12 @@ internal static partial class LiteralVariables
 
         IEnumerable<KeyValuePair<string, ConfigValue>> FieldsOf(string key) => (level.Find(key) as ConfigObject)?.Fields ?? [];
     }
+
+    private static IEnumerable<string?> ExamineProgram(ConfigValue? variables) =>
+        from variable in (variables as ConfigObject)?.Fields ?? []
+        select Warn(variable.Value, _ => variable.Key == "REMOTE_USER"
+            ? "Remove it, because every client now counts as logged in. The program gets REMOTE_USER from password-file"
+            : "Write the value itself, or remove it if it is a standard variable, which the program gets anyway");
 
     private static string? Warn(ConfigValue? value, Func<string, string> advise) =>
         value is ConfigScalar { Text: var text } ? Locate(value, Explain(text, ForeignVariable.FindAll(text), advise)) : null;

@@ -116,6 +116,8 @@ internal sealed class PhpRequestWriter(EventLoop loop)
         // A CGI program may take the mere presence of this variable for a login.
         if (request.User is not null || !_php!.RunsOneProgram)
             Add(ref writer, "REMOTE_USER"u8, request.User);
+        if (request.User is not null && _php!.RunsOneProgram)
+            Add(ref writer, "AUTH_TYPE"u8, "Basic"u8);
         Add(ref writer, "REQUEST_SCHEME"u8, client.IsTls ? "https"u8 : "http"u8);
         if (client.IsTls)
             Add(ref writer, "HTTPS"u8, "on"u8);

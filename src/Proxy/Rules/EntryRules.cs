@@ -12,7 +12,7 @@ internal sealed class EntryRules
     {
         var route = settings.Route!;
         var own = Keys = route.Own!;
-        var rules = RouteRules.List(route, settings.Rules);
+        var rules = RouteRules.List(settings);
         _deny = Select((phase, _) => phase == RoutePhase.Deny);
         _allow = Select((phase, _) => phase == RoutePhase.Allow);
         _password = Select((phase, _) => phase == RoutePhase.Password);

@@ -24,7 +24,7 @@ internal enum RoutePhase
 }
 
 /// <summary>Puts the phases of a <see cref="RouteSettings"/> and the rules of its backend into the order in which they run.</summary>
-internal static class RouteRules
+internal static partial class RouteRules
 {
     public const string PrefixHeader = "X-Forwarded-Prefix";
 
@@ -52,11 +52,15 @@ internal static class RouteRules
     ]);
 
     public static ImmutableArray<HttpRule> ForRequests(HttpRuleSettings settings) =>
-        settings is HttpPoolSettings { Route: { } route } ? [.. List(route, settings.Rules).Select(each => each.Rule)] : settings.Rules;
+        settings is HttpPoolSettings { Route: not null } pool ? [.. List(pool).Select(each => each.Rule)] : settings.Rules;
 
     /// <summary>Returns the rules of <see cref="ForRequests"/>, each with its phase.</summary>
-    public static List<(RoutePhase Phase, HttpRule Rule)> List(RouteSettings route, ImmutableArray<HttpRule> rules)
+    /// <param name="settings">Must have a route.</param>
+    public static List<(RoutePhase Phase, HttpRule Rule)> List(HttpPoolSettings settings)
     {
+        var route = settings.Route!;
+        var rules = settings.Rules;
+        var namesProgram = settings is { Php: not null, Folder: null } && FileExtension().IsMatch(route.StrippedPrefix);
         var forwards = route.Target == RouteTarget.Servers;
         var inheritedCount = route.Own?.InheritedRuleCount ?? 0;
         return
@@ -66,7 +70,7 @@ internal static class RouteRules
             .. In(RoutePhase.RequestHeaders, forwards ? route.RequestHeaders.Select(ToRule) : []),
             .. In(RoutePhase.InheritedRules, rules.Take(inheritedCount)),
             .. In(RoutePhase.OwnRules, rules.Take(route.SiteRuleCount).Skip(inheritedCount)),
-            .. In(RoutePhase.Target, Rewrite(route).Concat(Target(route))),
+            .. In(RoutePhase.Target, Rewrite(route, namesProgram).Concat(Target(route))),
             .. In(RoutePhase.BackendRules, rules.Skip(route.SiteRuleCount)),
         ];
 
@@ -82,6 +86,10 @@ internal static class RouteRules
         HttpAction.Deny or HttpAction.Return or HttpAction.ReturnFile or HttpAction.Redirect => !rule.IsMandatory,
         _ => false,
     };
+
+    // Neither /.hidden nor /v1.2 has one.
+    [GeneratedRegex(@"[^/]\.[A-Za-z][^/.]*\z")]
+    private static partial Regex FileExtension();
 
     private static HttpRule Phase(string description, HttpAction action, HttpCondition? when = null) =>
         new(when, action) { Description = description, IsMandatory = true };
@@ -122,7 +130,8 @@ internal static class RouteRules
             yield return (RoutePhase.Login, Phase("forward-auth", login));
     }
 
-    private static IEnumerable<HttpRule> Rewrite(RouteSettings route)
+    /// <param name="namesProgram">True for a path such as /app/view.cgi, whose relative links are meant for the folder around it.</param>
+    private static IEnumerable<HttpRule> Rewrite(RouteSettings route, bool namesProgram)
     {
         if (route.StrippedPrefix.Length == 0 || route.IsInternal)
             yield break;
@@ -132,7 +141,7 @@ internal static class RouteRules
         {
             yield return Phase($"redirect {route.Location}", new HttpAction.Redirect(308, $"{Literal(route.Location)}%[query]"), isBare);
         }
-        else
+        else if (!namesProgram)
         {
             // Without the slash, a browser resolves the relative links of the page outside the path. Other clients may not follow.
             var addSlash = new HttpAction.Redirect(307, $"{Literal(prefix)}/%[query]");
