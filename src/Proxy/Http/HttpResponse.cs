@@ -350,7 +350,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         }
 
         if (!request.IsSubrequest && IsInternalRedirect(head, bytes))
-            return RefuseRedirect(server, status);
+            return RefuseRedirect(server, head, bytes);
         if (Context.Interceptor is { } interceptor && !request.IsSubrequest)
             return Intercept(interceptor, server, head, bytes);
         if (!request.IsSubrequest)
@@ -361,10 +361,10 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         return ForwardFinal(server, head, bytes);
     }
 
-    private ResponseState RefuseRedirect(ServerConnection server, int status)
+    private ResponseState RefuseRedirect(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
-        server.Server.RecordResponse(status);
-        Context.Refusal = Refusal.InternalRedirect;
+        server.Server.RecordResponse(head.Status);
+        Context.Refusal = RedirectRefusal.Describe(head, bytes, Context.Site is { HasInternalPaths: true });
         return ResponseState.InternalRedirect;
     }
 
@@ -374,7 +374,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         Context.Interceptor?.TryReplaceResponse(head, bytes);
         Context.Redirect = InternalRedirect.Read(Context, server.Server, head, bytes);
         if (Context.Redirect is null)
-            return RefuseRedirect(server, head.Status);
+            return RefuseRedirect(server, head, bytes);
         accounting.OnResponse(head, bytes);
         Discard(server, head, bytes);
         return ResponseState.Redirected;

@@ -10,10 +10,4 @@ internal sealed record Refusal(RefusalKind Kind, string Message)
         RefusalKind.NoSpace,
         "The request's body fits neither into memory nor into a temporary file. Free space in the node's state folder, "
         + "or stream uploads with buffer-requests = off.");
-
-    public static readonly Refusal InternalRedirect = new(
-        RefusalKind.InternalRedirect,
-        "The response has X-Sendfile, or an X-Accel-Redirect that names no file in an internal path of the site. Add a path with root "
-        + "and internal = on, let the application send the file itself, or list the web server in front of the node in "
-        + "ha.clients.trusted-proxies.");
 }

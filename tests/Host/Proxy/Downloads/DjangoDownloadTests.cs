@@ -31,13 +31,13 @@ public sealed class DjangoDownloadTests : DownloadTest
             make_server("{{Fpm.Address}}", {{Fpm.Port}}, get_wsgi_application()).serve_forever()
             """);
         await LaunchAsync(Fpm, "/usr/bin/python3", program);
-        var example = ManualPages.Blocks(Guide, "hocon").Single();
+        var example = ManualPages.Blocks(Guide, "hocon").First();
         Configure("", example.Replace("shop.example.com", "a.test").Replace("10.0.0.21:8080", $"{Fpm}").Replace("/srv/files", Root));
         var session = $"Cookie: {(await GetAsync("a.test/login"))["Set-Cookie"].Split(';')[0]}";
 
         var reply = await GetAsync("a.test/get/50%25%20off.pdf", session, "Range: bytes=4-");
 
-        Assert.Equal((206, "off.pdf", "sandbox"), (reply.Status, reply.Body, reply["Content-Security-Policy"]));
+        Assert.Equal((206, "off.pdf", "sandbox allow-same-origin"), (reply.Status, reply.Body, reply["Content-Security-Policy"]));
         await ExpectAsync("/get/50%25%20off.pdf = 403", "/protected/50%25%20off.pdf = 404");
     }
 }

@@ -40,6 +40,19 @@ public sealed class InternalPathTests : DownloadTest
         Assert.Equal(expected, (await GetAsync(Url($"X-Accel-Redirect:{target}"), "Accept-Encoding: gzip")).Summary);
     }
 
+    [Theory]
+    [InlineData(Application, "names /rails/a.css, which is outside", "X-Accel-Redirect:/rails/a.css?token=secret")]
+    [InlineData(Application, "names /in/a.txt, but the response has 2", "X-Accel-Redirect:/in/a.txt", "X-Accel-Redirect:/in/b")]
+    [InlineData("to = @A", "names /in/a.txt, but the site has no internal path", "X-Accel-Redirect:/in/a.txt")]
+    public async Task Refusal_shows_the_path_that_the_application_has_named(string keys, string expected, params string[] headers)
+    {
+        Start(keys);
+
+        Assert.Equal(502, await StatusAsync(Url(headers)));
+
+        Assert.Contains(expected, ReasonOf("internal-redirect"));
+    }
+
     [Fact]
     public async Task Client_gets_the_headers_of_the_application_except_those_of_its_body()
     {
