@@ -52,6 +52,7 @@ prepare_release() {
         build_earlier "$oldest_release"
         export HA_OLDEST_RELEASE=$earlier
     fi
+    ! is_wanted Tool || . "$root/tests/Lab/Tools/install.sh"
     ! is_wanted Http3 || . "$root/tests/Lab/Http3/install.sh"
     ! is_wanted KernelMatrix || . "$root/tests/Lab/Platforms/install.sh"
     ! is_wanted ManualSite || "$root/ha" docs

@@ -82,6 +82,9 @@ public sealed record AdminSettings(PbmSettings Pbm, StatusPageSettings? Http)
     /// <summary>Null if not configured.</summary>
     public HaproxySocketSettings? HaproxySocket { get; init; }
 
+    /// <summary>The files that <c>ha.admin.haproxy-socket.copied-lists</c> names.</summary>
+    public ImmutableArray<string> CopiedLists { get; init; } = [];
+
     /// <summary>Null if Petabridge.Cmd is not to be started.</summary>
     public PetabridgeSettings? Petabridge { get; init; }
 

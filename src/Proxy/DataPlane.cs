@@ -24,6 +24,7 @@ using HaActors.Proxy.Listening;
 using HaActors.Proxy.Listings;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Relay;
+using HaActors.Proxy.Rules;
 using HaActors.Proxy.Stick;
 using HaActors.Proxy.Supervision;
 using HaActors.Proxy.Tracing;
@@ -53,6 +54,7 @@ public sealed partial class DataPlane : IDisposable
     private readonly FileCache _files;
     private readonly ListingStore _listings;
     private readonly ViolationLog _violations = new();
+    private readonly CpuMeter _cpu = new();
     private readonly ListenQueueCounters _kernelBaseline = ListenQueueCounters.Read();
     private volatile ListenQueueCounters _kernel = ListenQueueCounters.None;
     private volatile ProcessUsage _process = ProcessUsage.Read();
@@ -117,6 +119,10 @@ public sealed partial class DataPlane : IDisposable
     public ClientGuard Guard => _frontends.Guard;
 
     public LimitRegistry Limits => _frontends.Limits;
+
+    internal ChangedLists Lists => field ??= new ChangedLists(Loops);
+
+    internal ClientCounters Clients => new(Loops[0].Rules.Rates, Limits);
 
     internal WindowAllowance Http2Memory { get; }
 
@@ -292,6 +298,21 @@ public sealed partial class DataPlane : IDisposable
             return _stick.Describe();
     }
 
+    internal bool ClearTable(ProxyQuery.ClearTable query)
+    {
+        Clients.Clear(query.Sources, query.Keys);
+        if (query.Backend is not { } backend)
+            return true;
+        lock (_lock)
+        {
+            if (query.EmptiesStickTable)
+                _stick.Remove(backend, text: null);
+            foreach (var key in query.Keys)
+                _stick.Remove(backend, key);
+            return true;
+        }
+    }
+
     internal SpoolSpace Spool { get; }
 
     public int PurgeCache(CachePurge purge) => _caches.Purge(purge);
@@ -360,6 +381,9 @@ public sealed partial class DataPlane : IDisposable
                 LostLogLines = _log?.Dropped ?? 0,
                 Places = _frontends.MaxSessions,
                 Descriptors = _budget.Descriptors,
+                Loops = Loops.Length,
+                BusyPercent = _cpu.Percent / Loops.Length,
+                IsStopping = Loops[0].Frontends.IsNodeStopping,
                 Kernel = _kernel,
                 Process = _process,
                 Memory = MemoryLoad.Read(),
@@ -413,6 +437,7 @@ public sealed partial class DataPlane : IDisposable
     private void OnSecond()
     {
         SampleRates();
+        _cpu.Sample();
         _caches.Copies.Sweep(Environment.TickCount64);
         _caches.Shrink();
         _files.Sweep(Environment.TickCount64);

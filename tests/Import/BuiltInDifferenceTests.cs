@@ -14,7 +14,6 @@ public sealed class BuiltInDifferenceTests
     [Theory]
     [InlineData("first log target", "log 127.0.0.2 local1\nglobal\nlog 127.0.0.1 local0", "log 127.0.0.2 local1")]
     [InlineData("running requests", "option abortonclose", "")]
-    [InlineData("weight 100", "default-server agent-check agent-port 99", "default-server agent-check agent-port 99 weight 5")]
     [InlineData("same SNI", "server b 10.0.10.5:80 check ssl sni str(a)", "server b 10.0.10.5:80 ssl sni str(a)")]
     [InlineData("matches one line",
         Checked + "option tcp-check\ntcp-check expect rstring a", Checked + "option tcp-check\ntcp-check expect string a")]

@@ -66,11 +66,11 @@ internal sealed class AdminActor : ReceiveActor, IWithTimers
 
         Receive<AdminMessages.GetTracks>(_ => Sender.Tell(TrackTables.BuildTable(_settings, _tracks, time)));
         Receive<TrafficMessages.AllCountersRead>(OnCountersRead);
-        Receive<AdminMessages.GetTrafficCsv>(_ => Sender.Tell(
-            new AdminMessages.TrafficCsv(HaproxyLines.Build(_settings, _counters, _backends, time), _counters)
-            {
-                Servers = HaproxyServerDetails.BuildAll(_settings, _backends),
-            }));
+        Receive<AdminMessages.GetTrafficCsv>(get => Sender.Tell(new AdminMessages.TrafficCsv(
+            HaproxyLines.Build(_settings, get.Counters ?? _counters, _backends, time), get.Counters ?? _counters)
+        {
+            Servers = HaproxyServerDetails.BuildAll(_settings, _backends),
+        }));
         Receive<TrafficMessages.ClusterTraffic>(OnClusterTraffic);
 
         Receive<AdminMessages.GetVips>(_ => Sender.Tell(new AdminMessages.VipTable(BuildVipRows()) { Gaps = _gaps }));

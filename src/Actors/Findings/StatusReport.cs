@@ -59,7 +59,7 @@ public sealed record StatusReport(Observations Observations, ImmutableArray<Find
     public static StatusLevel LevelOf(StatusMessages.ProblemRow problem) => problem switch
     {
         { Severity: ProblemSeverity.Bad } => StatusLevel.Bad,
-        { Kind: ProblemKind.OldWorkers } or { IsExpected: true } => StatusLevel.Wanted,
+        { Kind: ProblemKind.OldWorkers or ProblemKind.ChangedList } or { IsExpected: true } => StatusLevel.Wanted,
         _ => StatusLevel.Warning,
     };
 

@@ -73,6 +73,9 @@ public static partial class AdminMessages
     public sealed record GetTrafficCsv : ITableQuery
     {
         public static readonly GetTrafficCsv Instance = new();
+
+        /// <summary>Counters that the sender has just read; null for those of the last second.</summary>
+        public DataPlaneCounters? Counters { get; init; }
     }
 
     /// <summary>This node's counters as HAProxy statistics.</summary>

@@ -86,6 +86,9 @@ public static class HealthMessages
         /// <summary>The state set by operators.</summary>
         public AdminState Admin { get; init; }
 
+        /// <summary>The limit on sessions, which an agent may have set; 0 for none. Null if it is unknown.</summary>
+        public int? MaxConnections { get; init; }
+
         /// <summary>Null before the first result.</summary>
         public ServerHistory? History { get; init; }
 

@@ -15,9 +15,11 @@ internal static class AdminReader
 
     public static AdminSettings Read(Section section)
     {
+        var socket = section.GetSection("haproxy-socket");
         var settings = new AdminSettings(ReadPbm(section.GetSection("pbm")), StatusPageReader.Read(section.GetSection("http")))
         {
-            HaproxySocket = HaproxySocketReader.Read(section.GetSection("haproxy-socket")),
+            CopiedLists = [.. socket.GetList("copied-lists").Select(path => path.Text)],
+            HaproxySocket = HaproxySocketReader.Read(socket),
             Petabridge = ReadPetabridge(section.GetSection("petabridge")),
             Apply = ApplyReader.Read(section.GetSection("apply")),
         };

@@ -83,10 +83,10 @@ internal sealed partial class AclReader
     }
 
     // Finds the map files in a rule. Keep this pattern consistent with the map syntax that the template parser accepts.
-    [GeneratedRegex(@",map(?:[-_](?:beg|str))?\(([^,()]+)")]
+    [GeneratedRegex(@",map(?:[-_](?:beg|end|str))?\(([^,()]+)")]
     private static partial Regex MapFilePattern();
 
     // Finds the files of lists, responses, basic-auth and maps.
-    [GeneratedRegex("""(?<=\s(?:-f|file)\s+|^basic.auth\s+(?=\S*/))(?:"[^"]*"|'[^']*'|\S+)|(?<=,map(?:[-_](?:beg|str))?\()[^,()]+""")]
+    [GeneratedRegex("""(?<=\s(?:-f|file)\s+|^basic.auth\s+(?=\S*/))(?:"[^"]*"|'[^']*'|\S+)|(?<=,map(?:[-_](?:beg|end|str))?\()[^,()]+""")]
     private static partial Regex FilePattern();
 }

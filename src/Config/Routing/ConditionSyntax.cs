@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Config.Values;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Proxy.Matching;
@@ -30,8 +31,8 @@ internal sealed class ConditionSyntax
     private readonly List<(string File, int Line)> _origins = [];
     private HttpMatch? _match;
 
-    /// <param name="onFile">Called with each list file.</param>
-    public ConditionSyntax(string[] words, Action<string> onFile)
+    /// <param name="readFile">Returns the entries of a list file.</param>
+    public ConditionSyntax(string[] words, Func<string, List<FileLine>> readFile)
     {
         var calls = TextFormat.SplitAtCommas(words[0]);
         (Word, Argument) = RuleTokenizer.SplitCall(calls[0]);
@@ -41,7 +42,7 @@ internal sealed class ConditionSyntax
         _converters = string.Join(',', calls.Skip(1));
         if (calls.Count > 1)
             TextFormat.Parse($"%[src,{_converters}]");
-        Values = [.. ReadValues(new Queue<string>(words.Skip(1)), onFile)];
+        Values = [.. ReadValues(new Queue<string>(words.Skip(1)), readFile)];
     }
 
     /// <summary>The keyword as written.</summary>
@@ -169,7 +170,7 @@ internal sealed class ConditionSyntax
         return new HttpCondition.Text(subject, Argument ?? "", match, values, ignoreCase || IgnoresCase) { Converters = _converters };
     }
 
-    private List<string> ReadValues(Queue<string> words, Action<string> onFile)
+    private List<string> ReadValues(Queue<string> words, Func<string, List<FileLine>> readFile)
     {
         var values = new List<string>();
         var isMap = false;
@@ -187,8 +188,7 @@ internal sealed class ConditionSyntax
             {
                 var file = words.Dequeue();
                 HasFile = true;
-                onFile(file);
-                foreach (var line in ListFile.Read(file))
+                foreach (var line in readFile(file))
                 {
                     values.Add(isMap ? line.Text.Split([' ', '\t'], 2)[0] : line.Text);
                     _origins.Add((file, line.Number));

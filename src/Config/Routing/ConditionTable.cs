@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using HaActors.Config.Values;
+using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Syntax;
+using HaActors.Proxy.Matching;
 using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Routing;
@@ -211,7 +213,37 @@ internal static class ConditionTable
             throw new FormatException("the condition is empty; write one such as: path-beg /api/");
         if (words[0].StartsWith(FirstRequestPrefix, StringComparison.Ordinal))
             return ParseFirstRequest([words[0][FirstRequestPrefix.Length..], .. words[1..]], onFile);
-        var call = new ConditionSyntax(words, onFile);
+        List<string> files = [];
+        var condition = ParseWith(words, file =>
+        {
+            onFile(file);
+            files.Add(file);
+            return ListFile.Read(file);
+        });
+        if (files.Count == 0)
+            return condition;
+        var subject = condition is HttpCondition.Any { Parts.IsEmpty: true } ? (ParseSample(words) as HttpCondition.Text)?.Subject : null;
+        return condition with { Origin = new ListOrigin(string.Join(ListOrigin.Separator, words), [.. files]) { Subject = subject } };
+    }
+
+    /// <summary>Parses a condition as if each file had one address. If that is invalid, the result is never true.</summary>
+    public static HttpCondition ParseSample(string[] words)
+    {
+        try
+        {
+            return ParseWith(words, _ => [new FileLine("0.0.0.0", Number: 1, IsLegacy: false)]);
+        }
+        catch (FormatException)
+        {
+            return new HttpCondition.Any([]);
+        }
+    }
+
+    /// <summary>Parses a condition without a prefix, with given entries in place of those of its files.</summary>
+    /// <exception cref="FormatException">The condition is invalid.</exception>
+    public static HttpCondition ParseWith(string[] words, Func<string, List<FileLine>> readFile)
+    {
+        var call = new ConditionSyntax(words, readFile);
         var keyword = Aliases.GetValueOrDefault(call.Keyword, call.Keyword);
         if (Entries.FirstOrDefault(each => each.Name == keyword) is not { } entry)
         {

@@ -51,11 +51,14 @@ internal static class LimitReader
     private static LimitSettings? Read(string name, Section section, AclReader acls, bool isHttp)
     {
         var size = section.Find("size") is null ? DefaultTableSize : section.GetInt("size", 64, 10_000_000);
+        var table = section.Find("table") is null ? null : section.GetScalar("table");
+        if (table is not null && !Names.IsEntryName(table.Text))
+            section.Reading.Fail(table, Names.EntryRule);
         var over = Parse(section, "over", ParseThreshold);
         var then = Parse(section, "then", ParseAction);
         if (over is null || then is null)
             return null;
-        var limit = over with { Name = name, Then = then, ThenText = section.GetText("then"), Size = size };
+        var limit = over with { Name = name, Then = then, ThenText = section.GetText("then"), Size = size, Table = table?.Text };
         if (limit.NeedsHttp && !isHttp)
             section.Reading.Fail(section.GetScalar(then is LimitAction.Deny ? "then" : "over")!, "needs mode = http");
         if (limit.Key.On != StickKey.Source && then is LimitAction.Ban)

@@ -83,6 +83,7 @@ internal static partial class NodeProcess
             var firstLookups = names.PrefetchAsync(hosts, FirstLookupTimeout);
             proxy = supervisor.CreateProxy(reloader.Current.Services, inherited);
             arrival?.Proxy = proxy;
+            ListReports.Connect(proxy, reloader, problems);
             var forwarding = new KernelForwarding(
                 driftEvents, logs.CreateLogger("forward"), problems: problems, inherited: inherited?.Forwarding);
             dataPlane = new CompositeDataPlane(proxy, forwarding);

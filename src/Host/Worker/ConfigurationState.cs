@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using HaActors.Host.Lists;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Proxy.Listening;
 using HaActors.Proxy.Protocol;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Host.Worker;
 
@@ -11,7 +13,7 @@ namespace HaActors.Host.Worker;
 /// The active configuration of the proxy, with its files as they were when it was applied. A method applies its change to the given worker
 /// too, unless that is null or has ended. Changed by the control thread.
 /// </summary>
-internal sealed class ConfigurationState(ListenerState listeners, GrantTable grants)
+internal sealed class ConfigurationState(ListenerState listeners, GrantTable grants, RuntimeLists lists)
 {
     private const string GrantOwner = "configuration";
 
@@ -41,8 +43,14 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
         .ToDictionary());
 
     /// <inheritdoc cref="IDataPlane.ApplyAsync"/>
-    public ImmutableDictionary<string, string> Apply(ProxyConfiguration next, WorkerProcess? worker) =>
-        Apply(next, SettingsFiles.Read(next), worker);
+    public ImmutableDictionary<string, string> Apply(ProxyConfiguration next, WorkerProcess? worker)
+    {
+        List<MapUse> maps = [];
+        var files = SettingsFiles.Read(next, maps);
+        ImmutableDictionary<string, string> failures = [];
+        lists.Reconfigure(next, files, maps, () => failures = Apply(next, files, worker));
+        return failures;
+    }
 
     /// <summary>Applies the active configuration with new content for one of its files. The other files are not read again.</summary>
     /// <exception cref="ListenException">The worker has rejected the content.</exception>
@@ -82,7 +90,11 @@ internal sealed class ConfigurationState(ListenerState listeners, GrantTable gra
     }
 
     /// <summary>Gives a new worker the configuration. It accepts no client before <see cref="ListenerState.Replay"/>.</summary>
-    public void Replay(WorkerProcess worker) => worker.Apply(new WorkerRequest.Apply(Active, _files ?? FileSnapshot.Empty, []));
+    public void Replay(WorkerProcess worker)
+    {
+        lists.Replay(request => worker.Apply(request));
+        worker.Apply(new WorkerRequest.Apply(Active, _files ?? FileSnapshot.Empty, []));
+    }
 
     private static string?[] TrustFilesOf(ServerPool pool) => [pool.Tls?.CaFile, pool.Tls?.CrlFile];
 

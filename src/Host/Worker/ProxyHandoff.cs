@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using HaActors.Host.Lists;
 using HaActors.Net.Model;
 
 namespace HaActors.Host.Worker;
@@ -23,6 +24,9 @@ public sealed partial record ProxyHandoff(
 
     /// <summary>The endpoints with HTTP/3.</summary>
     public ImmutableArray<HeldQuicEndpoint>? Quic { get; init; }
+
+    /// <summary>The lists and maps that scripts have changed. Null before release 0.11.</summary>
+    public ImmutableArray<HeldList>? Lists { get; init; }
 
     /// <summary>The descriptors that must stay open.</summary>
     [JsonIgnore]

@@ -1,3 +1,4 @@
+using HaActors.Host.Lists;
 using HaActors.Net.Native;
 using HaActors.Net.Traffic;
 using HaActors.Proxy.Protocol;
@@ -42,7 +43,8 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         };
         OldLoad = new OldWorkerLoad(control, Workers);
         Listeners = new ListenerState(_options.Loops, inherited?.Listeners ?? [], logger);
-        Configuration = new ConfigurationState(Listeners, _broker.Grants);
+        Lists = new RuntimeLists(request => Workers.Current?.Apply(request), SettingsFiles.ReadList, inherited?.Lists ?? []);
+        Configuration = new ConfigurationState(Listeners, _broker.Grants, Lists);
         Quic = new QuicEndpointSet(control, Workers, Configuration, _options, logger);
         Counters = new CounterState(control, Workers, Listeners, Configuration);
         Log = new LogState(_broker);
@@ -76,6 +78,8 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     public CounterState Counters { get; }
 
     public ConfigurationState Configuration { get; }
+
+    public RuntimeLists Lists { get; }
 
     public LogState Log { get; }
 
@@ -155,6 +159,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
                 EndedCounters = Workers.EndedCounters,
                 Standby = Standby.Hold(),
                 Quic = Quic.Hold(),
+                Lists = Lists.Hold(),
             });
             _attached.Wait();
             Standby.Resume();

@@ -20,7 +20,8 @@ internal static class SettingsFiles
     // The files whose last read is overdue and has not returned. They fail at once, so that retries delay nothing.
     private static readonly ConcurrentDictionary<string, bool> Hung = [];
 
-    public static FileSnapshot Read(ProxyConfiguration configuration)
+    /// <param name="maps">Receives each use of a map.</param>
+    public static FileSnapshot Read(ProxyConfiguration configuration, List<MapUse> maps)
     {
         // Each file is read once, so all settings get the same content.
         Dictionary<string, byte[]> loaded = [];
@@ -30,13 +31,16 @@ internal static class SettingsFiles
         void ReadParts()
         {
             foreach (var frontend in configuration.Frontends)
-                Read(frontend);
-            foreach (var pool in configuration.Pools.Values)
-                Read(pool);
+                Read(frontend, maps);
+            foreach (var pool in configuration.Pools.Values.OrderBy(pool => pool.Name, StringComparer.Ordinal))
+                Read(pool, maps);
         }
     }
 
-    private static void Read(FrontendSettings frontend) => ReadFor($"ha.frontends.{frontend.Name}", () =>
+    /// <exception cref="InputFileException">The file cannot be read, or not in time.</exception>
+    public static byte[] ReadList(string file) => LoadOnDiskThread(file, () => InputFile.ReadBytes(file, InputFile.MaxBytes));
+
+    private static void Read(FrontendSettings frontend, List<MapUse> maps) => ReadFor($"ha.frontends.{frontend.Name}", () =>
     {
         if (frontend.Tls is { } tls)
         {
@@ -44,14 +48,14 @@ internal static class SettingsFiles
                 ReadAll(auth.CaFile, auth.CaFile is null ? null : auth.CrlFile);
         }
 
-        RuleMaps.Read(frontend);
+        RuleMaps.Read(frontend, maps);
     });
 
-    private static void Read(ServerPool pool) => ReadFor($"ha.backends.{pool.Name}", () =>
+    private static void Read(ServerPool pool, List<MapUse> maps) => ReadFor($"ha.backends.{pool.Name}", () =>
     {
         if (pool.Tls is { Verify: true } tls)
             ReadAll(tls.CaFile, tls.CrlFile);
-        RuleMaps.Read([.. pool.Http.Rules, .. pool.Http.ResponseRules]);
+        RuleMaps.Read([.. pool.Http.Rules, .. pool.Http.ResponseRules], maps);
     });
 
     private static void ReadFor(string key, Action read)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using HaActors.Host.Lists;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
@@ -16,7 +17,7 @@ namespace HaActors.Host.Worker;
 /// The proxy of a node, which runs in a worker process. The node remembers every setting, so that a new worker continues where the last one
 /// ended. While there is no worker, changes are only remembered, and queries find nothing.
 /// </summary>
-public sealed class WorkerProxy : IDataPlane
+public sealed class WorkerProxy : IDataPlane, IListAccess
 {
     /// <summary>How many old workers may be finishing their connections before an upgrade is refused.</summary>
     public const int MaxRetiredWorkers = 32;
@@ -98,6 +99,11 @@ public sealed class WorkerProxy : IDataPlane
 
     /// <summary>Increases before and after a configuration is applied, so it is odd meanwhile. Does not wait for the worker.</summary>
     public long OpenSteps => Volatile.Read(ref _openSteps);
+
+    /// <summary>Set it before the first configuration.</summary>
+    internal ListOptions ListOptions { set => _proxy.Lists.Options = value; }
+
+    bool IListAccess.HasChanges => _proxy.Lists.HasChanges;
 
     private WorkerProcess? Current => _proxy.Workers.Current;
 
@@ -196,6 +202,8 @@ public sealed class WorkerProxy : IDataPlane
 
     public Task<T> AskAsync<T>(ProxyQuery<T> query) =>
         _control.RunAsync(() => Current is null ? query.CreateFallback() : Current.Ask(query));
+
+    Task<T> IListAccess.RunAsync<T>(Func<RuntimeLists, T> job) => _control.RunAsync(() => job(_proxy.Lists));
 
     // The previous worker keeps its cache if an upgrade fails.
     public Task<int> PurgeCacheAsync(CachePurge purge) =>

@@ -51,8 +51,6 @@ internal static partial class HaproxyDifferences
                 + "TLS 1.2 and 1.3. Check ranges that end at 3.1.");
         }
 
-        if (line.Words.Contains("agent-check") && !section.Lines.Any(other => other.Words.Contains("weight")))
-            warnings.AddDifference(line, "servers have weight 100, not 1. Set weight = 1 if the agent relies on that.");
         switch (line.Keyword)
         {
             case "use-server":

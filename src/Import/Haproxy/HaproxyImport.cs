@@ -25,13 +25,14 @@ internal static class HaproxyImport
         var file = new HaproxyFile(served, ha, global, warnings) { Machine = options?.Machine ?? new() };
         new ProxyChains(served, file).WriteFrontends(ha);
 
+        var scripts = new SocketScripts(sections, warnings);
         var ports = ClientPorts.FindByBackend(sections, routes);
         foreach (var (backend, section) in file.Backends.Where(each => file.IsNeeded(each.Value)).ToArray())
         {
             var block = ha.GetOrAddBlock("backends").GetOrAddBlock(file.BackendName(backend)!, section.Head);
             var clientPort = section.ClientPort ?? ports.GetValueOrDefault(section.GeneratedFrom ?? backend)
                 ?? BackendsByPort.TryKeepPort(section, block, routes, warnings);
-            new BackendImport(section, file).Write(block, clientPort);
+            new BackendImport(section, file, scripts).Write(block, clientPort);
             new DatabaseChecks(section, warnings).Adapt(block);
         }
 
@@ -43,6 +44,7 @@ internal static class HaproxyImport
         }
 
         file.AllowUnclosedPlaceholder();
+        scripts.WriteNames(ha, file.Lists);
         EmailAlertImport.Write(sections, ha, warnings);
         HaproxyDifferences.Report(served, warnings);
         file.NamePlaceholders.Report(file);

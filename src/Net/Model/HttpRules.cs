@@ -65,6 +65,19 @@ public abstract record HttpCondition
         _ => [this],
     };
 
+    /// <summary>Set if this condition was parsed from list files.</summary>
+    public ListOrigin? Origin { get; init; }
+
+    /// <summary>Returns the parts of this expression that have an <see cref="Origin"/>.</summary>
+    public IEnumerable<HttpCondition> WithLists() => this switch
+    {
+        { Origin: not null } => [this],
+        All all => all.Parts.SelectMany(part => part.WithLists()),
+        Any any => any.Parts.SelectMany(part => part.WithLists()),
+        Not not => not.Part.WithLists(),
+        _ => [],
+    };
+
     /// <summary>All parts are true.</summary>
     public sealed record All(ImmutableArray<HttpCondition> Parts) : HttpCondition;
 

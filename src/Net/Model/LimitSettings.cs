@@ -18,6 +18,9 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
     /// </summary>
     public int Size { get; init; } = 65536;
 
+    /// <summary>The name under which HAProxy's socket shows its counts; null for the name of the frontend.</summary>
+    public string? Table { get; init; }
+
     /// <summary>The connections or requests that the limit applies to; null for all.</summary>
     public HttpCondition? When { get; init; }
 

@@ -114,6 +114,9 @@ public enum ProblemKind
     BackendOutdated,
     ConfigDiffers,
     IgnoredEdit,
+
+    /// <summary>A script has changed a list or map through the socket. The status shows it as wanted.</summary>
+    ChangedList,
     OrphanedCommand,
     Revision,
     RevisionOutdated,

@@ -138,6 +138,7 @@ public static class ProblemKinds
         new(ProblemKind.BackendOutdated, "check"),
         new(ProblemKind.ConfigDiffers) { Timing = AlertTiming.Slow },
         new(ProblemKind.IgnoredEdit) { Timing = AlertTiming.Slow },
+        new(ProblemKind.ChangedList) { Timing = AlertTiming.Never },
         new(ProblemKind.OrphanedCommand),
         new(ProblemKind.Revision, "config history"),
         new(ProblemKind.RevisionOutdated, "config history") { Timing = AlertTiming.Slow },

@@ -143,6 +143,17 @@ public sealed record DataPlaneCounters(
     [Counter(CounterKind.Setting)]
     public int Descriptors { get; init; }
 
+    /// <summary>The number of event loops. 0 from release 0.10 and earlier.</summary>
+    [Counter(CounterKind.Setting)]
+    public int Loops { get; init; }
+
+    /// <summary>The CPU time of the last second, as a share of one processor for each loop.</summary>
+    [Counter(CounterKind.Gauge)]
+    public int BusyPercent { get; init; }
+
+    /// <summary>True while the node is draining or stopping.</summary>
+    public bool IsStopping { get; init; }
+
     public ListenQueueCounters Kernel { get; init; } = ListenQueueCounters.None;
 
     public MemoryLoad Memory { get; init; }

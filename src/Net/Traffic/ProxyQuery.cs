@@ -11,8 +11,10 @@ public abstract record ProxyQuery<T> : ProxyQuery
 }
 
 /// <summary>A query that <see cref="IDataPlane.AskAsync"/> passes unchanged to the current worker.</summary>
+[JsonDerivedType(typeof(ClearTable), nameof(ClearTable))]
 [JsonDerivedType(typeof(HasReplacedLibraries), nameof(HasReplacedLibraries))]
 [JsonDerivedType(typeof(ListStickTables), nameof(ListStickTables))]
+[JsonDerivedType(typeof(ReadClientCounts), nameof(ReadClientCounts))]
 [JsonDerivedType(typeof(TakeFailures), nameof(TakeFailures))]
 [JsonDerivedType(typeof(TakeTopSample), nameof(TakeTopSample))]
 [JsonDerivedType(typeof(TraceRoute), nameof(TraceRoute))]
@@ -28,6 +30,22 @@ public abstract record ProxyQuery
     public sealed record ListStickTables : ProxyQuery<ImmutableArray<StickTableInfo>>
     {
         public override ImmutableArray<StickTableInfo> CreateFallback() => [];
+    }
+
+    /// <summary>Returns the clients that have a count.</summary>
+    /// <param name="Key">An address, or null for all clients.</param>
+    public sealed record ReadClientCounts(ImmutableArray<CounterSource> Sources, string? Key) : ProxyQuery<ImmutableArray<ClientCount>>
+    {
+        public override ImmutableArray<ClientCount> CreateFallback() => [];
+    }
+
+    /// <summary>Deletes the rates and the stick entries of some keys. The reply is true.</summary>
+    /// <param name="Backend">The owner of the stick table, or null.</param>
+    /// <param name="EmptiesStickTable">True to delete the stick entries of all other keys too.</param>
+    public sealed record ClearTable(
+        ImmutableArray<CounterSource> Sources, string? Backend, ImmutableArray<string> Keys, bool EmptiesStickTable) : ProxyQuery<bool>
+    {
+        public override bool CreateFallback() => false;
     }
 
     /// <summary>Returns the requests and connections that have failed since the previous query.</summary>

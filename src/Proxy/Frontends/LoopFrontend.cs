@@ -207,6 +207,12 @@ internal sealed class LoopFrontend
     public FailureKind DescribeFailure(Exchange exchange, int status, SessionOutcome outcome, bool isDenied) =>
         new(Name, exchange.Backend?.Name ?? "", exchange.Server?.Name ?? "", status, outcome, isDenied);
 
+    public void CountDeniedConnection()
+    {
+        Counters.Add(FrontendCounter.Denied, 1);
+        Counters.Add(FrontendCounter.DeniedConnections, 1);
+    }
+
     /// <summary>Counts the end of a request in mode http.</summary>
     /// <param name="statusClass">See <see cref="ExchangeCounter.StatusClassOf"/>.</param>
     public void CountRequest(int statusClass, SessionOutcome outcome, bool isIntercepted, bool denied)

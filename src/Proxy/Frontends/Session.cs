@@ -229,7 +229,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
         _limits = _entered == 0 ? [] : Frontend.Limits.Tables;
         if (Frontend.RejectsConnection(LimitDecision))
         {
-            Frontend.Counters.Add(FrontendCounter.Denied, 1);
+            Frontend.CountDeniedConnection();
             return false;
         }
 
@@ -239,7 +239,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
         var isAdmitted = rules.TryAdmit(this, preface, ref backend);
         Exchange.Backend = (LoopBackend?)backend;
         if (!isAdmitted)
-            Frontend.Counters.Add(FrontendCounter.Denied, 1);
+            Frontend.CountDeniedConnection();
         return isAdmitted;
     }
 

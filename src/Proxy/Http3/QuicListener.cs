@@ -137,7 +137,7 @@ internal sealed class QuicListener : IQuicListener, IEventHandler
             return;
         if (frontend.Limits.Guard.IsBanned(path.Remote.AddressBytes))
         {
-            frontend.Counters.Add(FrontendCounter.Denied, 1);
+            frontend.CountDeniedConnection();
             return;
         }
 

@@ -100,6 +100,11 @@ internal sealed class LimitCounters
     public IEnumerable<LimitCountBatch> ReadAll(Func<long> clock) =>
         _rates is null ? [] : ToBatches(LocalRates(Enumerable.Range(0, _rates.Slots), clock).Concat(_remote.All), clock);
 
+    /// <summary>Returns the clients that have a rate on any node, each with the time of its last count.</summary>
+    public Dictionary<UInt128, long> ListLastCounts(long now) =>
+        LocalRates(Enumerable.Range(0, _rates?.Slots ?? 0), () => now).Concat(_remote.All)
+            .AggregateBy(each => each.Source, long.MinValue, (last, each) => Math.Max(last, each.Count.Span.Last)).ToDictionary();
+
     public void Merge(LimitCountBatch batch, long now)
     {
         if (batch.Origin == _origin)

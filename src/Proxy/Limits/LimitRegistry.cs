@@ -111,6 +111,12 @@ public sealed class LimitRegistry
         }
     }
 
+    internal LimitTable? Find(string frontend, string limit)
+    {
+        lock (_lock)
+            return _limits.GetValueOrDefault(frontend, []).FirstOrDefault(table => table.Settings.Name == limit);
+    }
+
     /// <summary>Creates a frontend's limits and activates them.</summary>
     internal ImmutableArray<LimitTable> UpdateLimits(string frontend, ImmutableArray<LimitSettings> limits)
     {

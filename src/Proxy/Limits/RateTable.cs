@@ -7,8 +7,8 @@ namespace HaActors.Proxy.Limits;
 /// Lock-free and allocation-free. If there are too many clients, the least active are evicted.
 /// </summary>
 /// <param name="period">1 s-1 h.</param>
-/// <param name="clients">The capacity; each client takes 28 bytes.</param>
-internal sealed class RateTable(TimeSpan period, int clients = RateTable.DefaultCapacity)
+/// <param name="clients">The capacity; each client takes 44 bytes.</param>
+internal sealed partial class RateTable(TimeSpan period, int clients = RateTable.DefaultCapacity)
 {
     /// <summary>The number of clients that rules can track.</summary>
     public const int DefaultCapacity = 65536;
@@ -28,7 +28,12 @@ internal sealed class RateTable(TimeSpan period, int clients = RateTable.Default
 
     /// <summary>Counts a request.</summary>
     /// <param name="now">Loop time in milliseconds.</param>
-    public void Count(ReadOnlySpan<byte> address, long now) => _ = Count(StableHash.Compute(address, _seed), now, 1);
+    public void Count(ReadOnlySpan<byte> address, long now)
+    {
+        var key = StableHash.Compute(address, _seed);
+        if (Count(key, now, 1) == 1)
+            Remember(key, address);
+    }
 
     /// <summary>Returns the number of requests in the last period.</summary>
     public long GetRate(ReadOnlySpan<byte> address, long now) => GetRate(StableHash.Compute(address, _seed), now);

@@ -5,6 +5,7 @@ using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Files;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Proxy.Matching;
 
@@ -16,15 +17,15 @@ internal sealed class TextMap
     // By the content of a snapshot, so that all loops and rules share a map. An entry ends with the snapshot.
     private static readonly ConditionalWeakTable<byte[], ConcurrentDictionary<HttpMatch, TextMap>> Shared = [];
 
-    private readonly HttpMatch _match;
     private readonly Dictionary<byte[], byte[]>.AlternateLookup<ReadOnlySpan<byte>> _exact;
     private readonly AffixTable? _affixes;
     private readonly byte[][] _values = [];
 
-    private TextMap(string file, HttpMatch match)
+    /// <param name="match">Exact, Begin or End.</param>
+    public TextMap(IEnumerable<MapEntry> lines, HttpMatch match)
     {
-        _match = match;
-        var entries = ReadEntries(file);
+        Match = match;
+        var entries = Encode(lines);
         if (match == HttpMatch.Exact)
         {
             _exact = new Dictionary<byte[], byte[]>(new ByteComparer()).GetAlternateLookup<ReadOnlySpan<byte>>();
@@ -38,6 +39,13 @@ internal sealed class TextMap
         _values = Array.ConvertAll(all, entry => entry.Value);
     }
 
+    private TextMap(string file, HttpMatch match)
+        : this(ListFile.Read(file).Select(line => MapEntry.Parse(line.Text, line.IsLegacy)), match)
+    {
+    }
+
+    public HttpMatch Match { get; }
+
     /// <param name="match">Exact, Begin or End.</param>
     /// <exception cref="FormatException">The file cannot be read.</exception>
     public static TextMap Load(string file, HttpMatch match) => FileSnapshot.FindIfRecorded(file) is { } content
@@ -45,25 +53,28 @@ internal sealed class TextMap
         : new TextMap(file, match);
 
     /// <summary>Returns the value for a text, or null. As in HAProxy, the longest prefix wins, but the first suffix in the file.</summary>
-    public byte[]? Find(ReadOnlySpan<byte> text)
+    /// <param name="keyLength">The length of the key that has matched.</param>
+    public byte[]? Find(ReadOnlySpan<byte> text, out int keyLength)
     {
+        keyLength = text.Length;
         if (_affixes is null)
             return _exact.TryGetValue(text, out var value) ? value : null;
         var found = _affixes.FindLongest(text);
-        for (var key = found; _match == HttpMatch.End && key != AffixTable.None; key = _affixes.FindShorter(key))
+        for (var key = found; Match == HttpMatch.End && key != AffixTable.None; key = _affixes.FindShorter(key))
             found = Math.Min(found, key);
-        return found == AffixTable.None ? null : _values[found];
+        if (found == AffixTable.None)
+            return null;
+        keyLength = _affixes.LengthOf(found);
+        return _values[found];
     }
 
-    private static IEnumerable<(byte[] Key, byte[] Value)> ReadEntries(string file)
+    private static IEnumerable<(byte[] Key, byte[] Value)> Encode(IEnumerable<MapEntry> lines)
     {
-        foreach (var line in ListFile.Read(file))
+        foreach (var line in lines)
         {
-            var pair = line.Text.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries);
-            var text = pair.Length < 2 ? "" : pair[1];
             // A value is sent in the encoding of its line. The first of duplicate keys wins.
-            var value = (line.IsLegacy ? FileText.TryEncodeLegacy(text) : null) ?? Encoding.UTF8.GetBytes(text);
-            foreach (var key in Patterns.Encode(pair[0]))
+            var value = (line.IsLegacy ? FileText.TryEncodeLegacy(line.Value) : null) ?? Encoding.UTF8.GetBytes(line.Value);
+            foreach (var key in Patterns.Encode(line.Key))
             {
                 yield return (key, value);
                 if (key is [(byte)'/', ..] && !Ascii.IsValid(key))

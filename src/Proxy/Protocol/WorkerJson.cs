@@ -29,6 +29,7 @@ namespace HaActors.Proxy.Protocol;
 [JsonSerializable(typeof(LimitAction.Deny), TypeInfoPropertyName = "LimitDeny")]
 [JsonSerializable(typeof(LimitAction.Reject), TypeInfoPropertyName = "LimitReject")]
 [JsonSerializable(typeof(DataPlaneCounters))]
+[JsonSerializable(typeof(ImmutableArray<ClientCount>))]
 [JsonSerializable(typeof(ImmutableArray<FailureCount>))]
 [JsonSerializable(typeof(ImmutableArray<LimitCountBatch>))]
 [JsonSerializable(typeof(ImmutableArray<LimitName>))]

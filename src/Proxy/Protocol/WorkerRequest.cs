@@ -30,6 +30,8 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(WatchServers), nameof(WatchServers))]
 [JsonDerivedType(typeof(SetStopping), nameof(SetStopping))]
 [JsonDerivedType(typeof(SetDrainingAddresses), nameof(SetDrainingAddresses))]
+[JsonDerivedType(typeof(ChangeLists), nameof(ChangeLists))]
+[JsonDerivedType(typeof(RetainLists), nameof(RetainLists))]
 [JsonDerivedType(typeof(SetBans), nameof(SetBans))]
 [JsonDerivedType(typeof(SetTicketKeys), nameof(SetTicketKeys))]
 [JsonDerivedType(typeof(SetCertificates), nameof(SetCertificates))]
@@ -92,6 +94,14 @@ internal abstract record WorkerRequest
     internal sealed record SetStopping(bool IsStopping) : Command;
 
     internal sealed record SetDrainingAddresses(ImmutableArray<IPAddress> Addresses) : Command;
+
+    /// <summary>Changes lists and maps for all configurations that have them, including later ones.</summary>
+    /// <param name="Files">The maps that the conditions read.</param>
+    internal sealed record ChangeLists(ImmutableArray<ConditionChange> Conditions, ImmutableArray<MapChange> Maps, FileSnapshot Files)
+        : Command;
+
+    /// <summary>Ends the changes of all other conditions and maps.</summary>
+    internal sealed record RetainLists(ImmutableArray<string> Conditions, ImmutableArray<string> Maps) : Command;
 
     internal sealed record SetBans(ImmutableArray<NetworkBan> Bans) : Command;
 

@@ -17,6 +17,7 @@ internal abstract class CompiledCondition
 {
     public static CompiledCondition Compile(HttpCondition condition, RuleEnvironment environment) => condition switch
     {
+        { Origin: not null } => environment.Lists.Watch(condition, Compile(condition with { Origin = null }, environment)),
         HttpCondition.All all => new AllOf([.. all.Parts.Select(part => Compile(part, environment))]),
         HttpCondition.Any any => new AnyOf([.. any.Parts.Select(part => Compile(part, environment))]),
         HttpCondition.Not not => new Negation(Compile(not.Part, environment)),

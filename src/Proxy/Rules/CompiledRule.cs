@@ -36,6 +36,7 @@ internal sealed class CompiledRule
         LoginBackend = rule.Action is HttpAction.ForwardAuth login ? environment.GetBackend(login.Backend) : null;
         Response = LocalResponses.Serialize(rule.Action);
         GuardsPage = PageRules.MayGuardPage(rule);
+        Lists = environment.Lists;
     }
 
     public HttpRule Source { get; }
@@ -71,6 +72,9 @@ internal sealed class CompiledRule
 
     /// <summary>For rules with a fixed response: the response head, followed by the body unless the body comes from a file.</summary>
     public byte[] Response { get; }
+
+    /// <summary>Those of the rule's loop.</summary>
+    public ListSlots Lists { get; }
 
     /// <summary>See <see cref="PageRules.MayGuardPage"/>.</summary>
     public bool GuardsPage { get; }

@@ -25,7 +25,9 @@ internal sealed class ConnectionRules
             Inspector = new ContentInspector(content, environment.InspectedRequest);
         NeedsServerName = (Inspector is not null && !HasDeferredRules)
             || all.Any(leaf =>
-                leaf is HttpCondition.Text { Subject: HttpSubject.ServerName or HttpSubject.Alpn } or HttpCondition.FirstBytes);
+                leaf is HttpCondition.Text { Subject: HttpSubject.ServerName or HttpSubject.Alpn } or HttpCondition.FirstBytes)
+            || frontend.ConnectionRules.SelectMany(rule => rule.When?.WithLists() ?? [])
+                .Any(empty => empty.Origin!.Subject is HttpSubject.ServerName or HttpSubject.Alpn);
     }
 
     /// <summary>Null if no rule has a <see cref="HttpCondition.Content"/> condition.</summary>

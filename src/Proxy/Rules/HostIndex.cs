@@ -11,7 +11,9 @@ internal sealed class HostIndex
     // The minimum number of consecutive host rules for which a lookup is used. Evaluating fewer costs about as much as the lookup.
     private const int MinRunLength = 4;
 
-    private static readonly HostIndex None = new([]);
+    private static readonly HostIndex None = new([], new ListSlots());
+
+    private readonly ListSlots _lists;
 
     // The positions of the rules in ascending order, by the hash of each name or domain that they require.
     private readonly Dictionary<ulong, int[]> _positions;
@@ -20,8 +22,9 @@ internal sealed class HostIndex
     // the entry is the rule's own position.
     private readonly int[] _runEnds;
 
-    private HostIndex(IEnumerable<CompiledCondition?> conditions)
+    private HostIndex(IEnumerable<CompiledCondition?> conditions, ListSlots lists)
     {
+        _lists = lists;
         var hashes =
             conditions.Select(condition => condition?.RequiredHosts?.Select(host => CaselessHash.Compute(host)).ToHashSet()).ToArray();
         _positions = hashes.SelectMany((ofRule, position) => (ofRule ?? []).Select(hash => (Hash: hash, Position: position)))
@@ -40,14 +43,16 @@ internal sealed class HostIndex
     }
 
     public static HostIndex Create(CompiledRule[] rules) =>
-        rules.Count(rule => rule.When is not null) < MinRunLength ? None : new HostIndex(rules.Select(rule => rule.When));
+        rules.Count(rule => rule.When is not null) < MinRunLength ? None : new HostIndex(rules.Select(rule => rule.When), rules[0].Lists);
 
     /// <summary>
     /// Returns the first position, at or after the given one, whose rule may apply; the number of rules if there is none. Reads the host on
     /// each call, because the previous rule may have changed it.
     /// </summary>
     public int FindNextRule(int position, in MessageView message) =>
-        position >= _runEnds.Length || _runEnds[position] == position ? position : SearchByHost(position, message);
+        position >= _runEnds.Length || _runEnds[position] == position || _lists.HasChangedHosts
+            ? position
+            : SearchByHost(position, message);
 
     // This method must look up every form of the host that TextCondition.MatchesHeader compares.
     private int SearchByHost(int start, in MessageView message)

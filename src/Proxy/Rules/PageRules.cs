@@ -35,6 +35,7 @@ internal sealed record PageRules(RuleSet? OfSite, RuleSet? Own, bool MayApply)
 
     private static bool Tests(HttpCondition? condition, HttpSubject subject) => condition switch
     {
+        { Origin.Subject: { } ofEmptyList } => ofEmptyList == subject,
         HttpCondition.All all => all.Parts.Any(part => Tests(part, subject)),
         HttpCondition.Any any => any.Parts.Any(part => Tests(part, subject)),
         HttpCondition.Not not => Tests(not.Part, subject),

@@ -15,6 +15,8 @@ internal sealed class RuleEnvironment(LoopMemory memory)
     /// <summary>The per-client rates that rules track. Shared by all loops.</summary>
     public required RateTableRegistry Rates { get; init; }
 
+    public ListSlots Lists { get; } = new();
+
     /// <summary>Returns a backend of the configuration that is being compiled.</summary>
     public required Func<string, IRuleBackend> GetBackend { get; init; }
 

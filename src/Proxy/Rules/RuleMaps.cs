@@ -2,36 +2,43 @@ using HaActors.Net.Model;
 
 namespace HaActors.Proxy.Rules;
 
+/// <summary>A map file, and how a rule searches it.</summary>
+internal readonly record struct MapUse(string File, HttpMatch Match);
+
 /// <summary>Reads the maps that rules name, so that a <see cref="Net.Files.FileSnapshot"/> records them.</summary>
 internal static class RuleMaps
 {
-    public static void Read(FrontendSettings frontend)
+    /// <param name="found">Receives each use of a map.</param>
+    public static void Read(FrontendSettings frontend, List<MapUse>? found = null)
     {
-        Read([.. frontend.ConnectionRules, .. frontend.Http?.Rules ?? [], .. frontend.Http?.ResponseRules ?? []]);
+        Read([.. frontend.ConnectionRules, .. frontend.Http?.Rules ?? [], .. frontend.Http?.ResponseRules ?? []], found);
         foreach (var condition in frontend.Limits.Select(limit => limit.When).Append(frontend.Http?.MonitorFail))
-            Read(condition);
+            Read(condition, found);
     }
 
     // Parsing a text reads its maps.
-    public static void Read(HttpRule[] rules)
+    public static void Read(HttpRule[] rules, List<MapUse>? found = null)
     {
         foreach (var rule in rules)
         {
-            CompiledRule.ParseText(rule.Action);
-            Read(rule.When);
+            Add(CompiledRule.ParseText(rule.Action).Converters, found);
+            Read(rule.When, found);
         }
     }
 
-    private static void Read(HttpCondition? condition)
+    private static void Read(HttpCondition? condition, List<MapUse>? found)
     {
         foreach (var leaf in condition?.Leaves ?? [])
         {
             if (leaf is HttpCondition.Text { Converters.Length: > 0 } text)
-                TextFormat.SplitAtCommas(text.Converters).ForEach(call => TextConverter.Parse(call));
+                Add(TextFormat.SplitAtCommas(text.Converters).ConvertAll(TextConverter.Parse), found);
             else if (leaf is HttpCondition.Percent percent)
-                TextFormat.Parse(percent.Key);
+                Add(TextFormat.Parse(percent.Key).Converters, found);
             else if (leaf is HttpCondition.FirstRequest request)
-                Read(request.Test);
+                Read(request.Test, found);
         }
     }
+
+    private static void Add(IEnumerable<TextConverter> converters, List<MapUse>? found) =>
+        found?.AddRange(converters.Select(converter => converter.Use).OfType<MapUse>());
 }

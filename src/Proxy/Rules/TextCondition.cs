@@ -38,7 +38,8 @@ internal sealed class TextCondition : CompiledCondition
     private readonly bool _detectsDotSegments;
 
     /// <param name="buffer">Scratch space of the size of the largest head.</param>
-    public TextCondition(HttpCondition.Text test, byte[] buffer)
+    /// <param name="networks">Replaces the values of a comparison of addresses.</param>
+    public TextCondition(HttpCondition.Text test, byte[] buffer, NetworkSet? networks = null)
     {
         (_subject, _buffer, _hasConverters) = (test.Subject, buffer, test.Converters.Length > 0);
         _name = Encoding.UTF8.GetBytes(_subject switch
@@ -51,8 +52,8 @@ internal sealed class TextCondition : CompiledCondition
         // The empty list lives for ever, so it cannot own an entry.
         object owner = test.Values.IsEmpty ? test : ImmutableCollectionsMarshal.AsArray(test.Values)!;
         var forms = SharedForms.GetOrCreateValue(owner).GetOrAdd(test, CreateForms);
-        _asWritten = new TextMatcher(test, forms.AsWritten, buffer);
-        _normalized = forms.Normalized is null ? _asWritten : new TextMatcher(test, forms.Normalized, buffer);
+        _asWritten = new TextMatcher(test, forms.AsWritten, buffer) { Networks = networks };
+        _normalized = forms.Normalized is null ? _asWritten : new TextMatcher(test, forms.Normalized, buffer) { Networks = networks };
         _upperEscapes = forms.UpperEscapes is null ? null : new TextMatcher(test, forms.UpperEscapes, buffer);
         _hasNonAsciiValue = !test.Values.All(value => Ascii.IsValid(value));
         _detectsDotSegments = forms.DetectsDotSegments;

@@ -16,11 +16,14 @@ internal sealed class TextConverter
     private readonly byte[] _second;
     private readonly TextSubstitution? _substitution;
     private readonly TextMap? _map;
+    private readonly MapSlot? _mapChanges;
 
-    private TextConverter(
-        string name, int index, string first, string second, TextSubstitution? substitution = null, TextMap? map = null) =>
-        (_name, _index, _first, _second, _substitution, _map) =
-            (name, index, Encoding.Latin1.GetBytes(first), Encoding.Latin1.GetBytes(second), substitution, map);
+    private TextConverter(string name, int index, string first, string second, TextSubstitution? substitution = null) =>
+        (_name, _index, _first, _second, _substitution) =
+            (name, index, Encoding.Latin1.GetBytes(first), Encoding.Latin1.GetBytes(second), substitution);
+
+    private TextConverter(MapUse map, string fallback)
+        : this("map", 0, "", fallback) => (Use, _map, _mapChanges) = (map, TextMap.Load(map.File, map.Match), MapSlot.Of(map.File));
 
     /// <param name="call">For example <c>field(1,:)</c>.</param>
     /// <exception cref="KeywordException">The converter is unknown, or its arguments are invalid.</exception>
@@ -39,7 +42,7 @@ internal sealed class TextConverter
             ("url_dec", [] or ["0" or "1"]) => new TextConverter(name, arguments is ["1"] ? 1 : 0, "", ""),
             ("iif", [var yes, var no]) => new TextConverter(name, 0, yes, no),
             ("map" or "map_str" or "map_beg" or "map_end", [var file, .. var fallback]) when fallback.Length < 2 =>
-                new TextConverter("map", 0, "", fallback is [var text] ? text : "", map: TextMap.Load(file, MatchOfMap(name))),
+                new TextConverter(new MapUse(file, MatchOfMap(name)), fallback is [var text] ? text : ""),
             ("regsub", [var regex, var with, .. var flags]) when flags is [] or ["" or "g" or "i" or "gi" or "ig"] =>
                 new TextConverter(name, 0, "", "", new TextSubstitution(regex, with, string.Concat(flags))),
             ("field" or "word", [var number, "", ""]) when int.TryParse(number, out var index) && index != 0 =>
@@ -49,6 +52,9 @@ internal sealed class TextConverter
             _ => throw new KeywordException(name, "converter", TemplateSyntax.Converters),
         };
     }
+
+    /// <summary>Null unless this is a map.</summary>
+    public MapUse? Use { get; }
 
     public bool IsMap => _map is not null;
 
@@ -110,7 +116,7 @@ internal sealed class TextConverter
                 _substitution!.Apply(ref writer, start);
                 break;
             case "map":
-                var found = _map!.Find(text);
+                var found = _mapChanges!.Find(_map!, text);
                 writer.KeepRange(start, 0, 0);
                 writer.Add(found ?? _second);
                 return found is not null;

@@ -23,6 +23,8 @@ public sealed partial class TextFormat
     public string Literal =>
         string.Concat(_parts.Where(part => part.Part == Part.Literal).Select(part => Encoding.Latin1.GetString(part.Text)));
 
+    internal IEnumerable<TextConverter> Converters => _parts.SelectMany(part => part.Converters);
+
     /// <summary>True if the text contains a placeholder that is available only in requests.</summary>
     public bool NeedsRequest =>
         _parts.Any(part => part.Part is Part.Method or Part.Path or Part.Query or Part.Uri or Part.Host or Part.Cookie or Part.Parameter);

@@ -36,6 +36,9 @@ internal sealed class TextMatcher
             ? names
             : null;
 
+    /// <summary>Set if these networks replace the values.</summary>
+    public NetworkSet? Networks { private get; init; }
+
     public bool Matches(ReadOnlySpan<byte> text)
     {
         if (_converters.Length > 0)
@@ -81,11 +84,12 @@ internal sealed class TextMatcher
     }
 
     // As in HAProxy, an IPv4 address may have a port.
-    private static bool MatchesAddress(ReadOnlySpan<byte> text, AddressRanges networks)
+    private bool MatchesAddress(ReadOnlySpan<byte> text, AddressRanges networks)
     {
         var colons = text.Count((byte)':');
         Span<byte> address = stackalloc byte[colons > 1 ? 16 : 4];
-        return AddressText.TryRead(colons == 1 ? text[..text.IndexOf((byte)':')] : text, address) && networks.Contains(address);
+        return AddressText.TryRead(colons == 1 ? text[..text.IndexOf((byte)':')] : text, address)
+            && (Networks?.Contains(address) ?? networks.Contains(address));
     }
 
     private bool Compare(ReadOnlySpan<byte> text, ReadOnlySpan<byte> value)

@@ -18,7 +18,7 @@ namespace HaActors.Proxy.Stick;
 /// receive updates therefore does not matter. A change of server is always stamped later than the entry it replaces, unless the clocks
 /// differ by more than the lifetime of an entry. Timestamps further in the future are capped at one lifetime ahead, so that they expire.
 /// </remarks>
-internal sealed class StickTable
+internal sealed partial class StickTable
 {
     private const int Ways = 8;
     private const int MaxSpins = 64;

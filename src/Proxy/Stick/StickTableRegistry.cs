@@ -69,6 +69,9 @@ internal sealed class StickTableRegistry
         return unknown;
     }
 
+    /// <inheritdoc cref="StickTable.Remove"/>
+    public void Remove(string backend, string? text) => _tables.GetValueOrDefault(backend)?.Remove(text);
+
     public List<StickTableInfo> Describe()
     {
         var now = StickTable.UnixNow;

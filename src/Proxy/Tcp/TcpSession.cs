@@ -268,7 +268,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         IRuleBackend? backend = _exchange.Backend;
         if (!DeferredRules!.TryAdmitDecrypted(this, preface, ref backend))
         {
-            Frontend.Counters.Add(FrontendCounter.Denied, 1);
+            Frontend.CountDeniedConnection();
             End(SessionOutcome.BadRequest);
             return;
         }
@@ -314,7 +314,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         if (received < 0 && Connection.WouldBlock())
             return;
         if (received > 0)
-            Frontend.Counters.Add(FrontendCounter.Denied, 1);
+            Frontend.CountDeniedConnection();
         End(received > 0 ? SessionOutcome.BadRequest : SessionOutcome.ClientReset);
     }
 

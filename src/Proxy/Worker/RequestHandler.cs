@@ -93,6 +93,8 @@ internal sealed class RequestHandler : IDisposable
         PurgeCache purge => _plane.PurgeCache(purge.Purge),
         Ask { Query: ProxyQuery.HasReplacedLibraries } => ReplacedLibraries.Find().Length > 0,
         Ask { Query: ProxyQuery.ListStickTables } => _plane.ListStickTables().ToImmutableArray(),
+        Ask { Query: ProxyQuery.ReadClientCounts counts } => _plane.Clients.Read(counts.Sources, counts.Key),
+        Ask { Query: ProxyQuery.ClearTable clear } => _plane.ClearTable(clear),
         Ask { Query: ProxyQuery.TakeFailures } => _plane.TakeFailures(),
         Ask { Query: ProxyQuery.TakeTopSample } => _plane.TakeTopSample(),
         Ask { Query: ProxyQuery.TraceRoute trace } => _plane.TraceRoute(trace.Query),
@@ -133,6 +135,12 @@ internal sealed class RequestHandler : IDisposable
                 break;
             case CloseIdleStreams:
                 _plane.CloseIdleStreams();
+                break;
+            case ChangeLists change:
+                change.Files.Replay(() => _plane.Lists.Change(change.Conditions, change.Maps));
+                break;
+            case RetainLists retain:
+                _plane.Lists.Retain(retain.Conditions, retain.Maps);
                 break;
             case SetBans bans:
                 foreach (var ban in bans.Bans.Where(each => each.EndUnixMs == BanTable.Lifted))

@@ -81,7 +81,8 @@ public sealed class GeneratedListTests
             {
                 var text = CreateLiteral(random, "aA.", 0, 7);
                 var expected = ordered.Where(entry => Compare(match, text, entry.Key)).Select(entry => $"{entry.Line}").FirstOrDefault("");
-                Assert.True(expected == Encoding.ASCII.GetString(map.Find(Encoding.ASCII.GetBytes(text)) ?? []), $"seed {seed}: {text}");
+                var found = map.Find(Encoding.ASCII.GetBytes(text), out _);
+                Assert.True(expected == Encoding.ASCII.GetString(found ?? []), $"seed {seed}: {text}");
             }
         }
     }

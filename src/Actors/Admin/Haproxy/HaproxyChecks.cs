@@ -22,8 +22,11 @@ internal static partial class HaproxyChecks
             yield return ("tracked", string.Join('/', server.Health.Track[0].Backend, server.Health.Track[0].Server));
         if (state is null || backend.CheckOf(server) is not { } check)
             yield break;
-        var (code, text) = EffectiveResult(state.Last);
         yield return ("chkfail", state.FailedChecks);
+        // HAProxy has no result for a server in maintenance, and some tools count each passed check as a server that is up.
+        if (state.Admin == AdminState.Maint)
+            yield break;
+        var (code, text) = EffectiveResult(state.Last);
         yield return ("check_status", code == ProbeCode.Unknown ? "INI" : code);
         yield return ("check_desc", Describe(code));
         yield return ("check_duration", Math.Round(state.Last.Duration.TotalMilliseconds));

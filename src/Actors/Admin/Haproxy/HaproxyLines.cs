@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
@@ -71,6 +72,7 @@ public static class HaproxyLines
 
             var whole =
                 BuildBackendLine(backend, id, servers.Values, backends[backend.Name].FirstOrDefault(), table?.Servers ?? [], isHttp);
+            whole["slim"] = LimitOf(backend, states, ServiceMap.Of(settings));
             lines.Add(whole.With(HaproxyChecks.Of(table?.History, time)).ToLine());
         }
 
@@ -103,7 +105,7 @@ public static class HaproxyLines
             ["conn_rate"] = read?.Rate ?? 0,
             ["conn_rate_max"] = read?.PeakRate ?? 0,
             ["conn_tot"] = read?.Total ?? 0,
-            ["dcon"] = 0,
+            ["dcon"] = read?.DeniedConnections ?? 0,
             ["dses"] = 0,
             ["eint"] = read?.GetOutcomeCount(SessionOutcome.NoResources) ?? 0,
             ["-"] = "-",
@@ -132,7 +134,7 @@ public static class HaproxyLines
             ["qmax"] = read?.PeakWaiting ?? 0,
             ["scur"] = read?.Sessions ?? 0,
             ["smax"] = read?.PeakSessions ?? 0,
-            ["slim"] = server.MaxConnections == 0 ? "" : server.MaxConnections,
+            ["slim"] = LimitOf(server, state) is > 0 and var limit ? limit : "",
             ["stot"] = read?.Total ?? 0,
             ["bin"] = read?.BytesIn ?? 0,
             ["bout"] = read?.BytesOut ?? 0,
@@ -209,6 +211,19 @@ public static class HaproxyLines
             ["mode"] = isHttp ? "http" : "tcp",
             ["algo"] = Algorithms[backend.Balance],
         }.With(Exchanges(exchanges, isHttp));
+    }
+
+    private static int LimitOf(ServerSettings server, HealthMessages.BackendServer? state) =>
+        state?.MaxConnections ?? server.MaxConnections;
+
+    /// <summary>The sessions that the servers may have in all or, if one has no limit, that the frontends admit. Null if neither.</summary>
+    private static long? LimitOf(BackendSettings backend, Dictionary<string, HealthMessages.BackendServer> states, ServiceMap map)
+    {
+        var limits = backend.Servers.Select(server => (long)LimitOf(server, states.GetValueOrDefault(server.Name))).ToList();
+        var sum = limits.Count > 0 && !limits.Contains(0)
+            ? limits.Sum()
+            : map.FrontendsOf(backend.Name).Sum(each => (long)each.MaxConnections);
+        return sum > 0 ? sum : null;
     }
 
     private static IEnumerable<(string Column, object Value)> Exchanges(ExchangeCounters read, bool isHttp) =>

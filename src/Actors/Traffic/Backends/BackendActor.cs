@@ -392,6 +392,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         return new HealthMessages.BackendServer(server.Name, server.Address, candidate.Weight, candidate.State, LastResultOf(server), since)
         {
             Admin = candidate.Admin,
+            MaxConnections = _admin.MaxConnectionsOf(server),
             History = _changes.HistoryOf(server),
             FailedChecks = check?.Failed ?? 0,
         };

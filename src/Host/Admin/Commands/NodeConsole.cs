@@ -5,10 +5,12 @@ using HaActors.Actors.Barrier;
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Config;
 using HaActors.Config.Routing;
 using HaActors.Config.Values;
 using HaActors.Host.Admin.Commands.Metrics;
 using HaActors.Host.Admin.History;
+using HaActors.Host.Lists;
 using HaActors.Host.Peers;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Limits;
@@ -49,6 +51,12 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
 
     /// <summary>Null if the node has no worker process.</summary>
     public WorkerLink? Worker { get; init; }
+
+    /// <inheritdoc cref="Reloader.Lists"/>
+    public IListAccess? Lists => reloader.Lists;
+
+    /// <inheritdoc cref="Reloader.Loaded"/>
+    public ConfigResult Loaded => reloader.Loaded;
 
     /// <summary>Returns a console that attributes commands to another issuer.</summary>
     public NodeConsole WithIssuer(string newIssuer) =>

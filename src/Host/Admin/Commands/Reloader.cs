@@ -2,6 +2,7 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Config.Values;
+using HaActors.Host.Lists;
 using HaActors.Host.Preflight;
 using HaActors.Host.Revisions;
 using HaActors.Host.State;
@@ -91,6 +92,9 @@ internal sealed partial class Reloader
 
     /// <summary>Lists the UDP ports that the proxy holds.</summary>
     public Func<IEnumerable<int>> ListQuicPorts { private get; set; } = () => [];
+
+    /// <summary>The changes that scripts have made to lists and maps. Null if the node has no worker process.</summary>
+    public IListAccess? Lists { get; set; }
 
     /// <summary>Receives a problem while the last reload by an operator stands rejected.</summary>
     public NodeProblems? Problems { private get; set; }

@@ -10,6 +10,37 @@ internal sealed class WorkerLink(IDataPlane plane)
     // The silent worker may be an old one. The current one then responds within this time.
     private static readonly TimeSpan PingGrace = TimeSpan.FromSeconds(1);
 
+    // Statistics must not hang while the worker loads a configuration.
+    private static readonly TimeSpan MaxRefreshTime = TimeSpan.FromSeconds(1);
+
+    /// <summary>Up to a second old.</summary>
+    public DataPlaneCounters Counters => plane.Counters;
+
+    /// <summary>Returns the counters of this moment, unless the worker is slow to reply.</summary>
+    public async Task<DataPlaneCounters> ReadFreshCountersAsync()
+    {
+        if (!plane.Silence.IsCompleted)
+            await Task.WhenAny(plane.RefreshCountersAsync(), Task.Delay(MaxRefreshTime));
+        return plane.Counters;
+    }
+
+    /// <inheritdoc cref="AwaitAsync"/>
+    public Task<T> AskAsync<T>(ProxyQuery<T> query) => AwaitAsync(() => plane.AskAsync(query));
+
+    /// <summary>Runs a call that waits for the worker.</summary>
+    /// <exception cref="WorkerSilentException">The worker is silent.</exception>
+    public async Task<T> AwaitAsync<T>(Func<Task<T>> call)
+    {
+        var silence = plane.Silence;
+        if (silence.IsCompleted)
+            throw new WorkerSilentException("nothing was done. Try again in 10 s");
+        var reply = call();
+        if (await Task.WhenAny(reply, silence) == reply)
+            return await reply;
+        _ = reply.ContinueWith(failed => failed.Exception, TaskContinuationOptions.OnlyOnFaulted);
+        throw new WorkerSilentException("the command takes effect here when the worker responds or is replaced");
+    }
+
     /// <param name="ask">Sends the query to the actors.</param>
     /// <exception cref="WorkerSilentException">Only the worker can reply, and it is silent.</exception>
     public async Task<T> AskAsync<T>(INodeQuery query, Func<Task<T>> ask)

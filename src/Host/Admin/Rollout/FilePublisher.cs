@@ -24,8 +24,21 @@ internal sealed class FilePublisher(
 
     private RevisionStore Store => agent.Follower.Store;
 
-    /// <summary>Reloads the node's own file and, unless that was rejected, publishes the changed files.</summary>
+    /// <summary>
+    /// Reloads the node's own file and, unless that was rejected, publishes the changed files. The changes that scripts have made to lists
+    /// end last, so that an entry which is also in the published file holds without a gap.
+    /// </summary>
     public async Task<CommandResult> ReloadAsync(Func<Task<CommandResult>> reloadOwnFile, RolloutOptions options)
+    {
+        var result = await ReloadAndPublishAsync(reloadOwnFile, options);
+        if (!result.Ok || reloader.Lists is not { HasChanges: true } access || !await access.RunAsync(lists => lists.EndChanges()))
+            return result;
+        const string Ended = "the changes of lists through the socket have ended";
+        reloader.Log(new CommandResult(true, Ended));
+        return result with { Text = result.Changed == false ? Ended : $"{result.Text}\n{Ended}", Changed = true };
+    }
+
+    private async Task<CommandResult> ReloadAndPublishAsync(Func<Task<CommandResult>> reloadOwnFile, RolloutOptions options)
     {
         var before = reloader.Loaded;
         var own = await reloadOwnFile();

@@ -25,7 +25,7 @@ internal static class HaproxyServerState
         var (status, check) = (line.GetValue("status"), Codes.IndexOf(line.GetValue("check_status")));
         // 0 stopped, 2 running, 3 stopping.
         var operational = status switch { "DOWN" or "MAINT" => 0, "NOLB" => 3, _ => 2 };
-        var isChecked = line.GetValue("check_status").Length > 0;
+        var isChecked = line.GetValue("chkfail").Length > 0;
         // 0 unknown, 2 failed, 3 passed, 4 conditionally passed.
         var result = line.GetValue("check_status") switch
         {

@@ -97,8 +97,7 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
     /// </summary>
     private async Task<Server> FindServerAsync(string[] words)
     {
-        if (words.FirstOrDefault("").Split('/') is not [var backend, var server])
-            throw new StatsSocketCommandException("Require 'backend/server'.");
+        var (backend, server) = source.ResolveServer(words.FirstOrDefault());
         var read = await source.ReadStatsAsync();
         var lines = read.Lines.Where(line => line.GetValue("svname") != "FRONTEND" && IsNamed(line, backend, "pxname", "iid")).ToList();
         if (lines.Count == 0)
@@ -113,8 +112,13 @@ internal sealed class StatsSocketAdminCommands(StatsSocketContext source)
     private static bool IsNamed(ImmutableArray<string> line, string name, string nameColumn, string idColumn) =>
         name.StartsWith('#') ? line.GetValue(idColumn) == name[1..] : line.GetValue(nameColumn) == name;
 
-    private async Task<string> UpdateServerAsync(Server server, string state, string weight) =>
+    private async Task<string> UpdateServerAsync(Server server, string state, string weight)
+    {
         ThrowIfFailed(await source.RequiredConsole.SetServerAsync(server.Backend, server.Name, state, weight));
+        if (state.Length > 0)
+            source.Drains.OnStateSet(server.Backend, server.Name, state);
+        return "";
+    }
 
     /// <summary>Parses an absolute weight, or a percentage of the configured weight.</summary>
     private static string ParseWeight(string? given, Server server)

@@ -8,7 +8,7 @@ namespace HaActors.Host.Admin.StatsSocket;
 
 /// <summary>
 /// The stats socket's commands, with the names, replies and error messages of HAProxy 2.6 (management.txt, section 9.3). They share their
-/// implementation with <c>pbm</c>, so changes apply to all nodes.
+/// implementation with <c>pbm</c>, so changes of servers and frontends apply to all nodes.
 /// </summary>
 internal sealed class StatsSocketCommands
 {
@@ -18,6 +18,7 @@ internal sealed class StatsSocketCommands
     {
         var (tables, admin) = (new StatsSocketShowCommands(source), new StatsSocketAdminCommands(source));
         var servers = new StatsSocketServerCommands(source);
+        var counts = new StatsSocketTableCommands(source);
         var info = new HaproxyInfo(source);
         StatsSocketCommand[] all =
         [
@@ -75,7 +76,9 @@ internal sealed class StatsSocketCommands
                 "show the counters of frontends, backends and servers",
                 PbmLevel.User,
                 tables.ShowStatAsync),
-            new("show table [<backend>]", "list the stick tables, or the entries of one", PbmLevel.Operator, tables.ShowStickTablesAsync),
+            new("show table [<table>] [<filter>]", "list the tables, or the entries of one", PbmLevel.Operator, counts.ShowAsync),
+            new("clear table <table> [<filter>]", "delete stick entries and rates on this node", PbmLevel.Admin, counts.ClearAsync),
+            .. StatsSocketListCommands.ListAll(source),
             new("shutdown session <id>", "end a session", PbmLevel.Admin, admin.KillSessionAsync),
             new(
                 "shutdown sessions server <bk>/<srv>",
@@ -112,6 +115,10 @@ internal sealed class StatsSocketCommands
         catch (RejoiningException)
         {
             return "This node is rejoining its cluster. Try again shortly.\n";
+        }
+        catch (WorkerSilentException error)
+        {
+            return $"{char.ToUpperInvariant(error.Message[0])}{error.Message[1..]}.\n";
         }
         catch (AskTimeoutException)
         {

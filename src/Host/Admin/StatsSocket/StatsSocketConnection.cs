@@ -13,6 +13,9 @@ internal sealed class StatsSocketConnection(Socket socket, StatsSocketCommands c
     /// <summary>In bytes; the size of HAProxy's buffer.</summary>
     public const int MaxLineLength = 16384;
 
+    private const string PayloadMark = "<<";
+    private const int MaxPayloadLength = 1 << 20;
+
     // HAProxy's "stats timeout".
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(10);
 
@@ -26,17 +29,27 @@ internal sealed class StatsSocketConnection(Socket socket, StatsSocketCommands c
         {
             if (await ReadLineAsync(stop) is not { } line)
                 return;
-            await SendAsync(await ExecuteLineAsync(line), stop);
+            var hasPayload = line.EndsWith(PayloadMark, StringComparison.Ordinal);
+            var payload = hasPayload ? await ReadPayloadAsync(stop) : null;
+            if (hasPayload && payload is null)
+            {
+                await SendAsync($"The payload must end with an empty line within {MaxPayloadLength} characters.\n\n", stop);
+                return;
+            }
+
+            await SendAsync(await ExecuteLineAsync(hasPayload ? line[..^PayloadMark.Length] : line, payload), stop);
         }
         while (!_session.IsOver && (_session.Prompts || _length > 0 || socket.Available > 0));
         socket.Shutdown(SocketShutdown.Send);
     }
 
-    private async Task<string> ExecuteLineAsync(string line)
+    private async Task<string> ExecuteLineAsync(string line, List<string>? payload)
     {
         var text = new StringBuilder();
-        foreach (var words in Parse(line))
+        var all = Parse(line).ToList();
+        foreach (var words in all)
         {
+            _session.Payload = ReferenceEquals(words, all[^1]) ? payload : null;
             var reply = await commands.RunAsync(words, _session);
             if (_session.IsOver)
                 break;
@@ -44,6 +57,22 @@ internal sealed class StatsSocketConnection(Socket socket, StatsSocketCommands c
         }
 
         return text.ToString();
+    }
+
+    /// <summary>Reads the lines up to an empty one. Returns null if there is none within the limit.</summary>
+    private async Task<List<string>?> ReadPayloadAsync(CancellationToken stop)
+    {
+        List<string> lines = [];
+        var length = 0;
+        while (length <= MaxPayloadLength && await ReadLineAsync(stop) is { } line)
+        {
+            if (line.Length == 0)
+                return lines;
+            lines.Add(line);
+            length += line.Length + 1;
+        }
+
+        return null;
     }
 
     /// <summary>Returns null at the end of input, or if the line is too long.</summary>

@@ -80,8 +80,7 @@ internal sealed class StatsSocketServerCommands(StatsSocketContext source)
 
     private (BackendSettings Backend, string Name, ServerSettings? Server) Find(string[] words)
     {
-        if (words.FirstOrDefault("").Split('/') is not [var backendName, var name])
-            throw new StatsSocketCommandException("Require 'backend/server'.");
+        var (backendName, name) = source.ResolveServer(words.FirstOrDefault());
         var backend = source.RequiredConsole.Settings.Backends.FirstOrDefault(each => each.Name == backendName)
             ?? throw new StatsSocketCommandException("No such backend.");
         return (backend, name, backend.Servers.FirstOrDefault(server => server.Name == name));

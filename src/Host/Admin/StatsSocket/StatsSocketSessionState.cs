@@ -14,5 +14,8 @@ internal sealed class StatsSocketSessionState(PbmLevel level, TimeSpan timeout)
     /// <summary>True in prompt mode, in which the connection stays open for more commands.</summary>
     public bool Prompts { get; set; }
 
+    /// <summary>The lines that follow a command which ends with two less-than signs; null for any other command.</summary>
+    public List<string>? Payload { get; set; }
+
     public bool IsOver { get; set; }
 }

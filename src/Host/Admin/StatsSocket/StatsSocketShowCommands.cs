@@ -24,7 +24,7 @@ internal sealed class StatsSocketShowCommands(StatsSocketContext source)
 
     public async Task<string> ShowStatAsync(string[] words, StatsSocketSessionState session)
     {
-        var lines = FilterLines((await source.ReadStatsAsync()).Lines, words).ToList();
+        var lines = FilterLines(source.Drains.Mark((await source.ReadFreshStatsAsync()).Lines), WithBackendName(words)).ToList();
         if (words.Contains("typed"))
         {
             return string.Concat(lines.Select(line => string.Concat(HaproxyFields.NonEmpty(HaproxyColumns.All, line).Select(
@@ -56,7 +56,7 @@ internal sealed class StatsSocketShowCommands(StatsSocketContext source)
     {
         var read = await source.ReadStatsAsync();
         var states =
-            SelectServers(read.Lines, words)
+            SelectServers(read.Lines, WithBackendName(words))
                 .Select(line => HaproxyServerState.FormatLine(line, read.Servers[new(line.GetValue("pxname"), line.GetValue("svname"))]));
         return "1\n# be_id be_name srv_id srv_name srv_addr srv_op_state srv_admin_state srv_uweight srv_iweight "
             + "srv_time_since_last_change srv_check_status "
@@ -68,7 +68,7 @@ internal sealed class StatsSocketShowCommands(StatsSocketContext source)
     /// <summary>Implements <c>show servers conn</c>. HAProxy columns that have no equivalent in this product are shown as a dash.</summary>
     public async Task<string> ShowConnectionsAsync(string[] words, StatsSocketSessionState session) =>
         "# bkname/svname bkid/svid addr port - purge_delay used_cur used_max need_est unsafe_nb safe_nb idle_lim idle_cur idle_per_thr\n"
-        + string.Concat(SelectServers((await source.ReadStatsAsync()).Lines, words).Select(line =>
+        + string.Concat(SelectServers((await source.ReadFreshStatsAsync()).Lines, WithBackendName(words)).Select(line =>
         {
             var (host, port) = HaproxyServerState.Split(line.GetValue("addr"));
             return $"{line.GetValue("pxname")}/{line.GetValue("svname")} {line.GetValue("iid")}/{line.GetValue("sid")} "
@@ -89,26 +89,9 @@ internal sealed class StatsSocketShowCommands(StatsSocketContext source)
             + $"age={(long)row.Age}s phase={row.Phase} in={row.BytesIn} out={row.BytesOut}\n")) + FormatFooter(sessions);
     }
 
-    public async Task<string> ShowStickTablesAsync(string[] words, StatsSocketSessionState session)
-    {
-        var tables = (await source.RequiredConsole.Ask<AdminMessages.StickTables>(AdminMessages.GetStickTables.Instance)).Rows;
-        if (words.Length == 0)
-            return string.Concat(tables.Select(FormatTableHeader));
-        if (tables.FirstOrDefault(table => table.Backend == words[0]) is not { } wanted)
-            throw new StatsSocketCommandException("No such table");
-        var entries = await source.RequiredConsole.Ask<AdminMessages.StickEntries>(new AdminMessages.GetStickEntries(words[0], null, null));
-        var numbers = (await source.ReadStatsAsync()).Lines.Where(line => line.GetValue("pxname") == words[0])
-            .ToLookup(line => line.GetValue("svname"), line => line.GetValue("sid"));
-        return FormatTableHeader(wanted) + string.Concat(entries.Rows.Select((row, i) =>
-            $"0x{i + 1:x}: key={row.Key} use=0 exp={(long)(row.Expires * 1000)} server_id={numbers[row.Server].FirstOrDefault("0")} "
-            + $"server_key={row.Server}\n"))
-            + FormatFooter(entries);
-    }
+    private string[] WithBackendName(string[] words) => words.Length == 0 ? words : [source.ResolveBackend(words[0]), .. words[1..]];
 
     private static string FormatFooter(RowLimitedReply listing) => listing.Warning is { } warning ? $"# {warning}\n" : "";
-
-    private static string FormatTableHeader(AdminMessages.StickTableRow table) =>
-        $"# table: {table.Backend}, type: {table.Type}, size:{table.Size}, used:{table.Used}\n";
 
     private static string DefaultIfEmpty(string text, string none) => text.Length == 0 ? none : text;
 
@@ -139,9 +122,11 @@ internal sealed class StatsSocketShowCommands(StatsSocketContext source)
         {
             left = left.Where(line =>
                 line.GetValue("type") != "2"
-                || !line.GetValue("status").StartsWith("DOWN", StringComparison.Ordinal) && line.GetValue("status") != "MAINT");
+                || !line.GetValue("status").StartsWith("DOWN", StringComparison.Ordinal) && !IsInMaintenance(line));
         }
 
-        return words.Contains("no-maint") ? left.Where(line => line.GetValue("status") != "MAINT") : left;
+        return words.Contains("no-maint") ? left.Where(line => !IsInMaintenance(line)) : left;
     }
+
+    private static bool IsInMaintenance(ImmutableArray<string> line) => line.GetValue("status") is "MAINT" or AwaitedDrains.Status;
 }

@@ -205,7 +205,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
         app.MapMethods("/stats;csv", ReadMethods, ServeCsvAsync);
         app.MapGet(
             "/haproxy",
-            context => context.Request.QueryString.Value == "?stats;csv"
+            context => context.Request.QueryString.Value is "?stats;csv" or "?stats/;csv"
                 ? ServeCsvAsync(context)
                 : Results.Redirect("/").ExecuteAsync(context));
         app.MapMethods("/proxies/{names}", ReadMethods, ServeProxiesAsync);
@@ -325,7 +325,7 @@ internal sealed partial class StatusPages : IAsyncDisposable
         context.Response.StatusCode = tables.All(table => table.Ok) ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
         context.Response.ContentType = "text/html; charset=utf-8";
         context.Response.Headers.ContentSecurityPolicy = "default-src 'none'; style-src 'unsafe-inline'";
-        await context.Response.WriteAsync(StatusPage.Render(_node, subjects.Zip(tables)));
+        await context.Response.WriteAsync(StatusPage.Render(_node, subjects.Zip(tables), _console?.Worker?.Counters));
     }
 
     private Task<CommandResult> ShowAsync(PbmCommand table, RowFormat format) =>

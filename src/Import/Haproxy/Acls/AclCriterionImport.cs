@@ -49,6 +49,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
     /// </summary>
     public Func<string, ImportedUser[], Formula>? HashedLogin { get; init; }
 
+    public ListImport Lists => facts.Lists;
+
     /// <param name="name">The ACL name; empty for an anonymous ACL.</param>
     /// <param name="words">The words after the name.</param>
     public Formula Read(string name, ImmutableArray<string> words, Statement at)

@@ -8,6 +8,9 @@ namespace HaActors.Import.Haproxy.Acls;
 /// <param name="All">The patterns on the line itself.</param>
 internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All, ImmutableArray<AclFile> Files)
 {
+    /// <summary>True if <c>-u</c> sets the ID by which scripts name the patterns.</summary>
+    public bool HasId { get; init; }
+
     public bool IsEmpty => All.IsEmpty && Files.IsEmpty;
 
     public ImmutableArray<string> Values => [.. All.Select(pattern => pattern.Text)];
@@ -17,6 +20,7 @@ internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All
     {
         string? match = null;
         var (ignoresCase, isMap, at) = (false, false, 0);
+        var hasId = false;
         var files = new List<AclFile>();
         for (; at < words.Length && words[at] is ['-', _] or "--"; at++)
         {
@@ -34,6 +38,7 @@ internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All
                     at++;
                     break;
                 case "-u":
+                    hasId = true;
                     at++;
                     break;
                 case "-f":
@@ -54,7 +59,7 @@ internal sealed record AclPatterns(string? Match, ImmutableArray<AclPattern> All
         return Rest(at < words.Length ? words[at..] : []);
 
         AclPatterns Rest(ReadOnlySpan<string> rest) =>
-            new(match, [.. rest.ToArray().Select(text => new AclPattern(text, ignoresCase))], [.. files]);
+            new(match, [.. rest.ToArray().Select(text => new AclPattern(text, ignoresCase))], [.. files]) { HasId = hasId };
     }
 }
 

@@ -18,6 +18,9 @@ internal sealed class ListImport(ImportWarnings warnings)
     private readonly ConcurrentDictionary<string, ImmutableArray<string>?> _entries = [];
     private readonly ConcurrentDictionary<string, string?> _errors = [];
 
+    /// <summary>The files whose entries were copied into rules, each with the first such line.</summary>
+    public OrderedDictionary<string, Statement> Copied { get; } = [];
+
     public static bool IsMap(SampleCall converter) => converter.Name.Split('_')[0] == "map";
 
     public ImmutableArray<string>? TryRead(string file) => _entries.GetOrAdd(file, PatternFile.TryReadLines);
@@ -52,7 +55,10 @@ internal sealed class ListImport(ImportWarnings warnings)
     public void ReportCopies(AclPatterns patterns, Statement at, string? reason)
     {
         foreach (var file in patterns.Files)
+        {
+            Copied.TryAdd(file.Name, at);
             warnings.AddChanged(at, file.Name, $"its entries were copied to acls, so edits of the file have no effect: {reason}.");
+        }
     }
 
     /// <summary>HAProxy keeps the spaces at the end of a pattern, but not those after the key of a map.</summary>

@@ -72,6 +72,8 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         _ => null,
     };
 
+    public string? FindTable(SampleCall fetch, string section) => Find(fetch, section)?.Table;
+
     /// <summary>True if the sample's table is tracked for each request, so that its connection counters count requests.</summary>
     public bool IsTrackedPerRequest(SampleCall fetch, string section) =>
         Find(fetch, section) is var (table, _, _) && _tracks.Where(track => track.Table == table).All(track => track.IsPerRequest);

@@ -8,7 +8,11 @@ namespace HaActors.Import.Haproxy.Rules;
 
 /// <summary>An entry of <c>limits</c> that has not been written yet.</summary>
 /// <param name="When">The exact condition under which the limit applies.</param>
-internal sealed record ImportedLimit(Statement Line, string Over, string Then, bool CountsRequests, Formula When);
+internal sealed record ImportedLimit(Statement Line, string Over, string Then, bool CountsRequests, Formula When)
+{
+    /// <summary>The stick table that had the counter.</summary>
+    public string? Table { get; init; }
+}
 
 /// <summary>
 /// Imports lines that reject clients based on stick-table counters, if a HaActors rate limit can express them but a request rule cannot.
@@ -25,8 +29,9 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates, Sect
 
     public static void Write(HoconBlock frontend, IEnumerable<ImportedLimit> imported, RuleWriter writer, ImportWarnings warnings)
     {
-        foreach (var (line, over, then, countsRequests, when) in imported)
+        foreach (var each in imported)
         {
+            var (line, over, then, countsRequests, when) = each;
             line.Consume();
             warnings.AddDifference(
                 line, "imported as a limit. Limits apply before all rules and count traffic across all nodes, "
@@ -40,6 +45,8 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates, Sect
             var limit = limits.GetOrAddBlock(name, line);
             limit.SetQuoted("over", over, line);
             limit.Set("then", then, line);
+            if (each.Table is { } table)
+                limit.Set("table", ImportNames.Sanitize(table), line);
             if (when != Formula.True)
                 limit.SetQuoted("if", writer.WriteCondition(when), line);
         }
@@ -77,7 +84,7 @@ internal sealed class LimitImport(HaproxySection section, RateImport rates, Sect
             counter = "http_req_rate";
         threshold -= test[1] == "ge" ? 1 : 0;
         var over = $"src/32/128 {counter.Replace('_', '-')} {threshold}{(period.Length == 0 ? "" : $"/{period}")}";
-        return threshold < 0 ? null : new(line, over, then, countsRequests, when);
+        return threshold < 0 ? null : new(line, over, then, countsRequests, when) { Table = rates.FindTable(sample.Fetch, section.Name) };
     }
 
     /// <summary>Returns the words of the test that may read a counter, and the rest of the condition, which must hold too.</summary>

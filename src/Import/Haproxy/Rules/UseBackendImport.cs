@@ -132,6 +132,7 @@ internal sealed partial class UseBackendImport(
             return [new BackendChoice(line, "", when)];
         }
 
+        criteria.Lists.Copied.TryAdd(map[0], line);
         warnings.AddNeedsAction(line, $"the entries of {map[0]} were copied to acls. Make future changes there.");
         var kind = map.Name.Split('_') is [_, var written, ..] && written is not ("str" or "int") ? written : "str";
         var pairs = entries.Select(entry => entry.Split([' ', '\t'], 2, StringSplitOptions.TrimEntries)).Where(pair => pair.Length == 2);

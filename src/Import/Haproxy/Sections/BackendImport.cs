@@ -5,7 +5,7 @@ using HaActors.Import.Haproxy.Syntax;
 namespace HaActors.Import.Haproxy.Sections;
 
 /// <summary>Writes a <c>backend</c> and its servers, or the backend part of a <c>listen</c> section.</summary>
-internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
+internal sealed class BackendImport(HaproxySection section, HaproxyFile file, SocketScripts scripts)
 {
     // The connection limit for servers that have none, which is never reached in practice. balance first fills each server up to its limit,
     // so it then sends all connections to the first usable server.
@@ -71,7 +71,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file)
             });
         }
 
-        ImportWeights.ApplyDefaults(written);
+        scripts.WriteDefaultWeight(section, block, written);
     }
 
     private ImportedRule[] ReadRedirect(ImmutableArray<ServerImport> servers)

@@ -69,6 +69,10 @@ public sealed record FrontendCounters(
     [Counter(CounterKind.Total, Cell = FrontendCounter.Denied)]
     public long Denied { get; init; }
 
+    /// <summary>The connections that a limit or a connection rule has rejected. <see cref="Denied"/> includes them.</summary>
+    [Counter(CounterKind.Total, Cell = FrontendCounter.DeniedConnections)]
+    public long DeniedConnections { get; init; }
+
     /// <summary>Mode http: requests that did not get a status below 400, although their URL has had one.</summary>
     [Counter(CounterKind.Total, Cell = FrontendCounter.Regressions)]
     public long Regressions { get; init; }
@@ -139,7 +143,9 @@ internal static class FrontendCounter
     /// <summary>Clients that timed out while sending a request body.</summary>
     public const int BodyTimeouts = SlotWaits + 1;
 
-    public const int Http1Requests = BodyTimeouts + 1;
+    public const int DeniedConnections = BodyTimeouts + 1;
+
+    public const int Http1Requests = DeniedConnections + 1;
     public const int Http2Requests = Http1Requests + 1;
     public const int Http3Requests = Http2Requests + 1;
 

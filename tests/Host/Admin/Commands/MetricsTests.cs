@@ -40,6 +40,8 @@ public sealed partial class MetricsTests : IDisposable
         var lines = (await RenderAsync()).Split('\n').Where(line => !line.StartsWith('#')).ToList();
         // The labels of this metric differ from build to build.
         Assert.Equal(1, lines.RemoveAll(line => line.StartsWith("haactors_build_info{version=", StringComparison.Ordinal)));
+        Assert.Single(lines, line => line.StartsWith("haproxy_process_start_time_seconds ", StringComparison.Ordinal));
+        lines.RemoveAll(line => line.StartsWith("haproxy_process_", StringComparison.Ordinal));
         Assert.Equal(3, lines.RemoveAll(NodeUsage().IsMatch));
         Assert.Equal(
             """
@@ -269,7 +271,7 @@ public sealed partial class MetricsTests : IDisposable
     }
 
     // These values are those of the test's process. None is 0.
-    [GeneratedRegex("""{process="node"} [0.]*[1-9].*""")]
+    [GeneratedRegex("""{process="node"} [0.]*[1-9].*|^haproxy_process_uptime_seconds .*""", RegexOptions.Multiline)]
     private static partial Regex NodeUsage();
 
     [GeneratedRegex(@"^([a-z_]+?)(?:_bucket|_sum|_count)?[{ ]", RegexOptions.Multiline)]

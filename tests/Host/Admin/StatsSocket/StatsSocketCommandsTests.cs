@@ -1,7 +1,11 @@
 using HaActors.Actors.Messages;
 using HaActors.Config;
+using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.StatsSocket;
+using HaActors.Host.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Admin.StatsSocket;
 
@@ -97,7 +101,7 @@ public sealed class StatsSocketCommandsTests : IDisposable
         "show table app", "# table: app, type: ip, size:1000, used:1\n0x1: key=192.0.2.1 use=0 exp=12500 server_id=2 server_key=s2\n\n")]
     [InlineData("show sess", "0x1a: proto=tcpv4 src=192.0.2.1:1111 fe=www be=app srv=s1 age=61s phase=data in=10 out=20\n\n")]
     [InlineData(
-        "help get",
+        "help get weight",
         "The following commands are valid at this level:\n  get weight <bk>/<srv>                   : "
         + "show a server's current and configured weight\n\n")]
     public void Queries_return_the_expected_reply(string command, string reply) => Assert.Equal(reply, _node.Send(command));
@@ -135,6 +139,29 @@ public sealed class StatsSocketCommandsTests : IDisposable
             """{"objType":"Server","proxyId":3,"id":1,"field":{"pos":7,"name":"stot"},"processNum":1,"tags":{"origin":"Metric","nature":"Counter","scope":"Process"},"value":{"type":"u64","value":8}}""",
             _node.Send("show stat json"));
         Assert.Contains("\n19.CumReq.1:MCP:u32:12\n", _node.Send("show info typed"));
+    }
+
+    [Fact]
+    public void Version_begins_with_that_of_the_haproxy_whose_socket_the_node_follows()
+    {
+        var info = _node.Send("show info");
+        Assert.Contains($"\nVersion: 2.6.0-haactors-{VersionInfo.Product}\n", info);
+        Assert.Contains($"\nHaActors_release: {VersionInfo.Product}\n", info);
+    }
+
+    [Theory]
+    [InlineData("shop.example.com/10.0.0.21:8080", "site-shop_example_com", "10_0_0_21_8080")]
+    [InlineData("site-shop_example_com/10_0_0_21_8080", "site-shop_example_com", "10_0_0_21_8080")]
+    [InlineData("shop.example.com/10.0.0.99:8080", "site-shop_example_com", "10.0.0.99:8080")]
+    [InlineData("#3/#1", "#3", "#1")]
+    public void Server_can_be_named_as_the_log_prints_it(string text, string backend, string server)
+    {
+        const string Site = TestConfig.Node + """ha.sites."shop.example.com" { to = "10.0.0.21:8080", https = off }""";
+        var context = new StatsSocketContext("h1");
+        var reloader = new Reloader(ConfigSource.FromFile("node.conf"), TestConfig.Text(Site), () => TestConfig.Machine);
+        context.Attach(new NodeConsole(Akka.Actor.ActorRefs.Nobody, TimeSpan.Zero, reloader));
+
+        Assert.Equal((backend, server), context.ResolveServer(text));
     }
 
     [Fact]

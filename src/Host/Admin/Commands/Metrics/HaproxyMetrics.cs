@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using HaActors.Actors.Admin.Haproxy;
+using HaActors.Net.Traffic;
 using Line = System.Collections.Immutable.ImmutableArray<string>;
 using Sample = HaActors.Host.Admin.Commands.Metrics.PrometheusText.Sample;
 
@@ -32,7 +33,7 @@ internal static class HaproxyMetrics
         + "max_connect_time_seconds:ctime_max/ms "
         + "max_response_time_seconds:rtime_max/ms max_total_time_seconds:ttime_max/ms internal_errors_total:eint "
         + "used_connections_current:used_conn_cur "
-        + "uweight:uweight";
+        + "uweight:uweight denied_connections_total:dcon";
 
     private static readonly ImmutableArray<(string Metric, string Column, double Unit)> Metrics =
     [
@@ -87,6 +88,13 @@ internal static class HaproxyMetrics
                 "Servers in this state.",
                 servers.GroupBy(row => row.Line.GetValue("pxname")).SelectMany(backend => States.Select(state =>
                     new Sample(backend.Count(row => row.State == state.Name), new LabelSet(("proxy", backend.Key)), state.Label))));
+    }
+
+    public static void AddProcessMetrics(PrometheusText text, DataPlaneCounters counters)
+    {
+        foreach (var field in HaproxyProcess.ListFields(counters, node: "").Where(field => field.Metric is not null))
+            AddMetric(text, $"haproxy_process_{field.Metric}", $"Field {field.Name} of show info.", [new Sample((long)field.Value)]);
+        text.AddGauge("haproxy_process_build_info", "Always 1.", [new Sample(1, ("version", HaproxyProcess.Version))]);
     }
 
     private static IEnumerable<Sample> GetColumnSamples(LabeledLine[] rows, string column, double unit)

@@ -52,6 +52,7 @@ internal static class NodeMetrics
         ProcessMetrics.AddMetrics(text, ProcessUsage.Read(), statistics.Counters.Process);
         CacheMetrics.AddMetrics(text, statistics.Counters.Backends);
         HaproxyMetrics.AddMetrics(text, statistics.Lines);
+        HaproxyMetrics.AddProcessMetrics(text, statistics.Counters);
     }
 
     private static long ParseUnixSeconds(string time) => DateTimeOffset.Parse(time, CultureInfo.InvariantCulture).ToUnixTimeSeconds();

@@ -50,15 +50,19 @@ public sealed class TrafficMetricsTests
     [InlineData("""haproxy_server_check_status{proxy="app",server="s2",state="L4CON"} 1""")]
     [InlineData("""haproxy_server_check_duration_seconds{proxy="app",server="s2"} 0.25""")]
     [InlineData("""haproxy_server_retry_warnings_total{proxy="app",server="s1"} 4""")]
+    [InlineData("""haproxy_frontend_denied_connections_total{proxy="www"} 3""")]
+    [InlineData("""haproxy_backend_limit_sessions{proxy="app"} 500""")]
+    [InlineData("haproxy_process_current_connections 2")]
+    [InlineData("haproxy_process_idle_time_percent 70")]
     public void Haproxy_metric_names_are_exported(string line)
     {
         var settings = TestConfig.ReadValid($$"""
             {{TestConfig.Node}}
-            ha.frontends.www { bind = "*:80", mode = http, backend = app }
+            ha.frontends.www { bind = "*:80", mode = http, backend = app, maxconn = 500 }
             ha.backends.app { check { type = tcp }, servers { s1 { address = "10.77.0.12:8080" }, s2 { address = "10.77.0.13:8080" } } }
             """).Services;
         var counters = new DataPlaneCounters(
-            [new FrontendCounters("www", 2, 9, 0, 100, 200) { IsOpen = true, Answers = [0, 6, 0, 1, 1, 0] }],
+            [new FrontendCounters("www", 2, 9, 0, 100, 200) { IsOpen = true, Answers = [0, 6, 0, 1, 1, 0], DeniedConnections = 3 }],
             [new BackendCounters("app", 0) { Servers = [new ServerCounters("app", "s1", 2, 8, 1, 90, 190) { Retries = 4 }] }]);
         var table = new HealthMessages.BackendChanged("app", false,
         [
@@ -69,6 +73,8 @@ public sealed class TrafficMetricsTests
         var lines = HaproxyLines.Build(
             settings, counters, new Dictionary<string, HealthMessages.BackendChanged> { ["app"] = table }, TimeProvider.System);
 
-        Assert.Contains(line, HaproxyMetrics.AddMetrics(new PrometheusText(), lines).ToString().Split('\n'));
+        var text = HaproxyMetrics.AddMetrics(new PrometheusText(), lines);
+        HaproxyMetrics.AddProcessMetrics(text, counters with { BusyPercent = 30 });
+        Assert.Contains(line, text.ToString().Split('\n'));
     }
 }

@@ -1,0 +1,33 @@
+using HaActors.Config;
+using HaActors.Host.Admin.Commands;
+using HaActors.Host.Lists;
+using HaActors.Host.Revisions;
+using HaActors.Host.Worker;
+using HaActors.Net.Status;
+
+namespace HaActors.Host.Lifecycle;
+
+/// <summary>Connects the lists that scripts can change with the node's settings and status.</summary>
+internal static class ListReports
+{
+    public static void Connect(WorkerProxy proxy, Reloader reloader, NodeProblems problems)
+    {
+        reloader.Lists = proxy;
+        proxy.ListOptions = new ListOptions
+        {
+            KeepsContent = () => (reloader.Incoming ?? reloader.Current).Admin.HaproxySocket?.Level == PbmLevel.Admin,
+            OriginalOf = file => Path.GetFullPath(FileCopies.ShowOriginalPaths(file)),
+            Report = changed => Report(changed, isMember: reloader.Current.Admin.Apply is not null, problems),
+        };
+    }
+
+    private static void Report(IReadOnlyList<string> changed, bool isMember, NodeProblems problems)
+    {
+        var advice = isMember
+            ? "To keep the change on all nodes, run haactors config fetch FILE, change the file, and run haactors reload."
+            : "To keep the change, write it to the file and run haactors reload.";
+        problems.Clear(ProblemKind.ChangedList, name => !changed.Contains(name));
+        foreach (var name in changed)
+            problems.Raise(ProblemKind.ChangedList, name, $"{name} was changed through the socket, until a reload or restart. {advice}");
+    }
+}

@@ -1,0 +1,164 @@
+using System.Text.RegularExpressions;
+using HaActors.Tests.Shared;
+
+namespace HaActors.Lab.Tests.Tools;
+
+/// <summary>Sends HAProxy and a node the same commands for lists, maps and tables, and compares replies, routes and refusals.</summary>
+public sealed partial class ListCommandTests
+{
+    private const int CommandsPerSeed = 150;
+
+    private const string Backends = """
+        backend one
+            http-request return status 200 content-type text/plain lf-string "one %[var(txn.area)]"
+        backend two
+            http-request return status 200 content-type text/plain lf-string "two %[var(txn.area)]"
+        backend other
+            http-request return status 200 content-type text/plain lf-string "other %[var(txn.area)]"
+        """;
+
+    private static readonly string[] Hosts = ["a.test", "b.test", "c.test", "d.test"];
+    private static readonly string[] Paths = ["/a", "/ab", "/abc", "/b", "/c1"];
+
+    // Each list with the keys that commands use, of which some are invalid.
+    private static readonly (string Kind, string File, string[] Keys)[] Lists =
+    [
+        ("acl", "sources.lst", ["127.0.0.2", "127.0.0.3", "127.0.0.2/31", "127.0.0.5/30", "127.0.0.2/32", "::1", "no_address", "1.2.3"]),
+        ("acl", "real.lst", ["10.0.0.3", "10.0.0.4/31", "10.0.0.6"]),
+        ("acl", "hosts.lst", ["c.test", "D.TEST", "e.test"]),
+        ("acl", "empty.lst", ["/abc", "/b"]),
+        ("acl", "patterns.lst", ["^/c[0-9]", "bc$"]),
+        ("map", "routes.map", Hosts),
+        ("map", "areas.map", Paths),
+    ];
+
+    [SkippableFact]
+    public void Generated_commands_have_the_replies_and_the_effects_that_they_have_in_HAProxy()
+    {
+        using var twins = new TwinProxies();
+        twins.Start($$"""
+                http-request deny deny_status 403 if { src -f {{TwinProxies.Write("sources.lst", "127.0.0.2\n127.0.0.2\n")}} 127.0.0.7 }
+                http-request deny deny_status 405 if { hdr_ip(x-real-ip) -f {{TwinProxies.Write("real.lst", "10.0.0.6\n")}} }
+                http-request deny deny_status 404 if { hdr(host) -i -f {{TwinProxies.Write("hosts.lst", "# none\ne.test\n")}} }
+                http-request deny deny_status 410 if { path_beg -f {{TwinProxies.Write("empty.lst", "")}} }
+                http-request deny deny_status 429 if { path_reg -f {{TwinProxies.Write("patterns.lst", "^/x\n")}} }
+                http-request set-var(txn.area) path,map_beg({{TwinProxies.Write("areas.map", "/a two words\n")}},none)
+                use_backend %[req.hdr(host),lower,map({{TwinProxies.Write("routes.map", "a.test one\nb.test two\na.test two\n")}},other)]
+                default_backend other
+            {{Backends}}
+            """);
+        HashSet<string> results = [];
+
+        foreach (var seed in TestSeeds.List("HA_SOCKET_SEEDS", 2))
+        {
+            var random = new Random(seed);
+            for (var step = 0; step < CommandsPerSeed; step++)
+            {
+                var command = CreateCommand(random);
+                twins.Compare($"seed {seed}, step {step}: {command}", twin => ReferencePattern().Replace(twin.Send(command), ""));
+                for (var i = 0; i < 4; i++)
+                {
+                    var (client, host, path) = (random.Next(1, 9), random.GetItems(Hosts, 1)[0], random.GetItems(Paths, 1)[0]);
+                    var subject = $"seed {seed}, step {step}: {host}{path} from {client} after {command}";
+                    results.Add(twins.Compare(subject, twin => twin.Get(client, host, path)).Split(' ')[0]);
+                }
+            }
+        }
+
+        Assert.Equal(["200", "403", "404", "405", "410", "429"], results.Order());
+    }
+
+    [SkippableFact]
+    public void Script_finds_a_list_by_its_id_and_an_entry_by_its_reference_and_adds_a_payload()
+    {
+        using var twins = new TwinProxies();
+        var (list, map) = (TwinProxies.Write("a.lst", "127.0.0.2\n127.0.0.3\n"), TwinProxies.Write("a.map", ""));
+        var copied = TwinProxies.Write("domains.map", "example one\n");
+        twins.Start($$"""
+                http-request set-var(txn.area) path
+                http-request deny if { src -f {{list}} }
+                use_backend %[req.hdr(host),map_dom({{copied}})] if { path /copied }
+                use_backend %[req.hdr(host),map({{map}},other)]
+            {{Backends}}
+            """);
+
+        Assert.Equal("200 other /403", twins.Compare("del acl", twin =>
+        {
+            var id = twin.Send("show acl").Split('\n').Single(line => line.Contains($"({list})", StringComparison.Ordinal)).Split(' ')[0];
+            twin.Send($"del acl #{id} #{twin.Send($"show acl #{id}").Split(' ')[0]}");
+            return $"{twin.Get(2)}{twin.Get(3)}";
+        }));
+        twins.Compare("payload", twin => twin.Send($"add map {map} <<\na.test one\nb.test\ttwo\n") + twin.Get(1) + twin.Get(1, "b.test"));
+        Assert.StartsWith($"The import has copied the entries of {copied}", twins.Node.Send($"add map {copied} test two"));
+        Assert.Equal("\nPermission denied\n\nPermission denied\n\n", twins.Node.Send($"operator;show acl {list};clear table www"));
+    }
+
+    [SkippableFact]
+    public void Help_desk_finds_and_unblocks_a_client_under_the_name_of_its_table()
+    {
+        using var twins = new TwinProxies();
+        twins.Start($$"""
+                http-request set-var(txn.area) path
+                http-request track-sc0 src table per.client
+                http-request track-sc1 src table errors
+                http-request deny deny_status 429 if { sc_http_req_rate(0) gt 3 }
+                http-request deny deny_status 403 if { sc_http_err_rate(1) gt 5 }
+                http-request deny deny_status 404 if { path /missing }
+                default_backend one
+            backend per.client
+                stick-table type ip size 100k expire 1h store http_req_rate(1h)
+            backend errors
+                stick-table type ip size 100k expire 1h store http_err_rate(1h)
+            {{Backends}}
+            """);
+        string Request(int client, int count, string path = "/") => twins.Compare(
+            $"requests of {client}", twin => Enumerable.Range(0, count).Select(_ => twin.Get(client, path: path)).ToList()[^1]);
+        string Show(string arguments) => twins.Compare(arguments, twin => string.Join(
+            ' ', RatePattern().Matches(twin.Send($"show table {arguments}")).Select(row => $"{row.Groups[1]} {row.Groups[2]}").Order()));
+        void Clear(string arguments) => twins.Compare(arguments, twin => twin.Send($"clear table {arguments}"));
+
+        Assert.Equal(("429", "429", "200 one /"), (Request(2, 4), Request(3, 5), Request(4, 1)));
+        Assert.Equal("127.0.0.2 http_req_rate(3600000)=4", Show("per.client key 127.0.0.2"));
+        Assert.Equal("127.0.0.3 http_req_rate(3600000)=5", Show("per.client data.http_req_rate gt 4"));
+        Clear("per.client key 127.0.0.2");
+        Assert.Equal(("200 one /", "429"), (Request(2, 1), Request(3, 1)));
+        Clear("per.client data.http_req_rate ge 2");
+        Assert.Equal("127.0.0.2 http_req_rate(3600000)=1 127.0.0.4 http_req_rate(3600000)=1", Show("per.client"));
+
+        // The import has made a limit of the error rate.
+        for (var i = 0; i < 6; i++)
+        {
+            Clear("per.client");
+            Assert.Equal("404", Request(5, 1, "/missing"));
+        }
+
+        Assert.Equal("127.0.0.5 http_err_rate(3600000)=6", Show("errors key 127.0.0.5"));
+        Assert.Equal("403", Request(5, 1));
+        Clear("errors key 127.0.0.5");
+        Assert.Equal("200 one /", Request(5, 1));
+    }
+
+    private static string CreateCommand(Random random)
+    {
+        var (kind, name, keys) = random.GetItems(Lists, 1)[0];
+        var (file, key) = (TwinProxies.PathOf(name), random.GetItems(keys, 1)[0]);
+        var value = kind == "map" ? random.GetItems(["one", "two", "unknown"], 1)[0] : "";
+        return random.Next(20) switch
+        {
+            < 6 => $"add {kind} {file} {key} {value}",
+            < 12 => $"del {kind} {file} {key}",
+            < 15 when kind == "map" => $"set map {file} {key} {value}",
+            < 17 when kind == "map" => $"get map {file} {key}",
+            < 14 => $"clear acl {file}",
+            17 => $"clear {kind} {file}{random.GetItems(["", ".missing"], 1)[0]}",
+            18 => $"add {kind} {file}",
+            _ => $"show {kind} {file}",
+        };
+    }
+
+    [GeneratedRegex("^0x[0-9a-f]+ ", RegexOptions.Multiline)]
+    private static partial Regex ReferencePattern();
+
+    [GeneratedRegex(@"key=(\S+) use=0 exp=\d+ (.*)")]
+    private static partial Regex RatePattern();
+}
