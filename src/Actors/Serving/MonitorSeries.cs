@@ -8,8 +8,13 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
 {
     public const int FailuresToFall = 2;
 
+    /// <summary>The <see cref="Turn"/> before the first visit, and the lowest in the regular order.</summary>
+    public const long FirstTurn = -1;
+
     // Turns before all others.
-    private const long FollowingTurn = -3, ChangedTurn = -2, FirstTurn = -1;
+    private const long FollowingTurn = -3, ChangedTurn = -2;
+
+    private const int VisitorPauseSeconds = 5;
 
     private MonitorVisit? _visit;
     private double _previousCost;
@@ -26,6 +31,9 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
 
     // True if the visit has not waited for the interval.
     private bool _isEarly;
+
+    // When a visitor last failed. Null if none has since the latest visit began.
+    private long? _visitorFailedAt;
 
     public MonitorSettings Settings { get; set; } = settings;
 
@@ -98,6 +106,15 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
         Run?.AbandonAfter(Timeout);
     }
 
+    public void OnVisitorFailed(long now) => _visitorFailedAt = now;
+
+    /// <summary>
+    /// True if visitors have failed since the latest visit. Further failures say nothing new about a site that is down, so it waits until
+    /// they pause.
+    /// </summary>
+    public bool WantsNextTurn(long now) =>
+        Turn >= FirstTurn && _visitorFailedAt is { } failedAt && (FailuresInARow < FailuresToFall || now - failedAt >= VisitorPauseSeconds);
+
     /// <param name="run">The request for <see cref="Next"/>.</param>
     public void Start(ProbeRun run)
     {
@@ -142,6 +159,7 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
     {
         _lastInterval = now - (_visit?.StartedAt ?? createdAt);
         _isEarly = _visit is not null && _lastInterval < Interval;
+        _visitorFailedAt = null;
         _previousCost = _visit?.Cost ?? 0;
         _previousRequestCount = _visit?.RequestCount ?? 0;
         _visit = new MonitorVisit(Settings, now);

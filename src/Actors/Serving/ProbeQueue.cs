@@ -18,7 +18,10 @@ internal sealed record DueProbe(ProbeSeries Series, BackendSettings Backend, Lis
     public bool HasLostHomePage { get; init; }
 }
 
-/// <summary>Starts status probes and monitors: one at a time for each server address, in turn. Times are in seconds.</summary>
+/// <summary>
+/// Starts status probes and monitors: one at a time for each server address, the longest waiting first. A monitor whose visitors fail may
+/// jump the queue, but only every other time, so that no other site starves. Times are in seconds.
+/// </summary>
 internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
 {
     // Repeated probes occupy about a fifth of one worker at most.
@@ -30,6 +33,9 @@ internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
     // A site with several servers keeps its turn on each, until all are free.
     private readonly HashSet<string> _reserved = [];
 
+    // The addresses whose queue a monitor has jumped since their last regular turn.
+    private readonly HashSet<string> _jumped = [];
+
     /// <summary>One slow response is usually the end of a stall, so it takes two to lengthen the interval.</summary>
     public static long GetInterval(double cost, double previousCost) =>
         (long)Math.Ceiling(Math.Min(IntervalPerCost * Math.Min(cost, previousCost), MaxIntervalSeconds));
@@ -38,16 +44,31 @@ internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
     {
         foreach (var (address, (run, _, _)) in _latest)
         {
-            if (run.Outcome is not null && now - run.StartedAt > RetentionSeconds)
-                _latest.Remove(address);
+            if (run.Outcome is null || now - run.StartedAt <= RetentionSeconds)
+                continue;
+            _latest.Remove(address);
+            _jumped.Remove(address);
         }
 
-        var turns = due.Where(each => each is { Backend.UsesStatusProbe: true, Servers.Count: > 0 })
-            .Select(each => new Turn(each.IsUrgent, each.Series.StartedAt, () => StartProbe(each, map, now)))
-            .Concat(monitors.Select(each => new Turn(each.IsUrgent, each.Turn, () => StartMonitor(each, map, now))));
+        var waiting = due.Where(each => each is { Backend.UsesStatusProbe: true, Servers.Count: > 0 }).ToList();
+        var series = monitors.ToList();
+        var turns = waiting.ConvertAll(each => new Turn(each.IsUrgent, each.Series.StartedAt, false, () => StartProbe(each, map, now)));
+        foreach (var each in series)
+        {
+            var jumps = each.WantsNextTurn(now) && !each.IsUrgent && !_jumped.Contains(each.Server.Address) && IsQueued(each);
+            turns.Add(new(each.IsUrgent, each.Turn, jumps, () => StartMonitor(each, jumps, map, now)));
+        }
+
+        // Redirects and changed sites stay ahead of a monitor that jumps.
+        var ordered = turns.OrderByDescending(each => each.IsUrgent).ThenBy(each => Math.Min(each.LastStartedAt, MonitorSeries.FirstTurn))
+            .ThenByDescending(each => each.Jumps).ThenBy(each => each.LastStartedAt);
         _reserved.Clear();
-        foreach (var turn in turns.OrderByDescending(each => each.IsUrgent).ThenBy(each => each.LastStartedAt))
+        foreach (var turn in ordered)
             turn.StartIfFree();
+
+        bool IsQueued(MonitorSeries own) =>
+            series.Exists(other => other != own && other.Turn <= own.Turn && other.Server.Address == own.Server.Address)
+            || waiting.Exists(other => other.Series.StartedAt <= own.Turn && other.Servers.Exists(at => at.Address == own.Server.Address));
     }
 
     private void StartProbe(DueProbe next, ServiceMap map, long now)
@@ -61,16 +82,26 @@ internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
             next.Series.Start(servers.ConvertAll(SendTo), now);
         _reserved.UnionWith(servers.Select(server => server.Address));
 
-        ProbeRun SendTo(ServerSettings server) =>
-            Send(next.Backend.Name, PageChecks.Create(map, next.Backend, server), server, now, isRedirected: false);
+        ProbeRun SendTo(ServerSettings server)
+        {
+            var kind = next.IsUrgent ? RequestKind.Priority : RequestKind.Regular;
+            return Send(next.Backend.Name, PageChecks.Create(map, next.Backend, server), server, now, kind);
+        }
     }
 
     // An urgent monitor is next in turn, but does not shorten the server's interval.
-    private void StartMonitor(MonitorSeries next, ServiceMap map, long now)
+    private void StartMonitor(MonitorSeries next, bool jumps, ServiceMap map, long now)
     {
         var server = next.Server;
-        if (_reserved.Add(server.Address) && IsFree(server, isUrgent: false, now))
-            next.Start(Send(next.Next.Route.Backend, PageChecks.Create(map, next.Next, server), server, now, next.IsFollowing));
+        if (!_reserved.Add(server.Address) || !IsFree(server, isUrgent: false, now))
+            return;
+        var kind = next switch
+        {
+            { IsFollowing: true } => RequestKind.Redirected,
+            { IsUrgent: true } or { Turn: < MonitorSeries.FirstTurn } => RequestKind.Priority,
+            _ => jumps ? RequestKind.Jumping : RequestKind.Regular,
+        };
+        next.Start(Send(next.Next.Route.Backend, PageChecks.Create(map, next.Next, server), server, now, kind));
     }
 
     private ProbeRun? RunOf(ServerSettings server) => _latest.GetValueOrDefault(server.Address)?.Run;
@@ -79,19 +110,41 @@ internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
         || last.Run.IsAbandoned(now)
         || (last.Run.Outcome is not null && (isUrgent || now - last.Run.StartedAt >= GetInterval(last.Run.Cost, last.PreviousCost)));
 
-    private ProbeRun Send(string backend, CheckSettings check, ServerSettings server, long now, bool isRedirected)
+    private ProbeRun Send(string backend, CheckSettings check, ServerSettings server, long now, RequestKind kind)
     {
         var run = new ProbeRun(probes.Create(backend, check, server), now, time);
         var last = _latest.GetValueOrDefault(server.Address);
-        var slowest = Math.Max(last?.RedirectCost ?? 0, last?.Run.Cost ?? 0);
-        _latest[server.Address] = isRedirected ? new(run, last?.PreviousCost ?? 0, slowest) : new(run, slowest, 0);
+        var slowest = Math.Max(last?.CarriedCost ?? 0, last?.Run.Cost ?? 0);
+        _latest[server.Address] = kind switch
+        {
+            RequestKind.Redirected => new(run, last?.PreviousCost ?? 0, slowest),
+            RequestKind.Jumping => new(run, slowest, slowest),
+            _ => new(run, slowest, 0),
+        };
+        if (kind == RequestKind.Jumping)
+            _jumped.Add(server.Address);
+        else if (kind == RequestKind.Regular)
+            _jumped.Remove(server.Address);
         return run;
     }
 
-    /// <summary>An address's last request. A fast redirect between two slow pages must not hide that the server is slow.</summary>
-    /// <param name="PreviousCost">That of the slowest request of the previous probe or visit.</param>
-    /// <param name="RedirectCost">That of the slowest redirect that has led to the request.</param>
-    private sealed record Latest(ProbeRun Run, double PreviousCost, double RedirectCost);
+    private enum RequestKind
+    {
+        Regular,
 
-    private sealed record Turn(bool IsUrgent, long LastStartedAt, Action StartIfFree);
+        /// <summary>It is urgent, or its site has changed.</summary>
+        Priority,
+        Jumping,
+        Redirected,
+    }
+
+    /// <summary>
+    /// An address's last request. Between two slow pages, neither a fast redirect nor a fast site that jumps the queue may hide that the
+    /// server is slow.
+    /// </summary>
+    /// <param name="PreviousCost">That of the slowest request of the previous probe or visit.</param>
+    /// <param name="CarriedCost">That of the slowest redirect that has led to the request, or of the visit before a jump.</param>
+    private sealed record Latest(ProbeRun Run, double PreviousCost, double CarriedCost);
+
+    private sealed record Turn(bool IsUrgent, long LastStartedAt, bool Jumps, Action StartIfFree);
 }

@@ -54,6 +54,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         FollowWallClock(now);
         var map = ServiceMap.Of(settings);
         Monitors.Update(settings, health, IsEmpty, now);
+        Monitors.OnCounters(map, counters);
         Monitors.Report(problems, _origin);
         var serving = counters.Backends.Where(read => _backends.GetValueOrDefault(read.Backend)?.HasNewPages(read.Exchanges) == true)
             .Select(read => map.PoolOf(read.Backend)).ToHashSet();

@@ -21,6 +21,8 @@ internal sealed class SiteMonitor(long? downSince)
     // Until the changed site has a result. Its new servers may appear only after their first check.
     private bool _isChanged;
 
+    private long _failedVisits;
+
     /// <summary>One for each server in service.</summary>
     public List<MonitorSeries> Series { get; private set; } = [];
 
@@ -67,6 +69,14 @@ internal sealed class SiteMonitor(long? downSince)
     {
         _isChanged = true;
         Series.ForEach(series => series.OnSiteChanged());
+    }
+
+    /// <param name="total">The counter of the site's failed visits. A reload may reset it.</param>
+    public void CountFailedVisits(long total, long now)
+    {
+        if (total > _failedVisits)
+            Series.ForEach(series => series.OnVisitorFailed(now));
+        _failedVisits = total;
     }
 
     public void Pause(long now)

@@ -4,6 +4,7 @@ using HaActors.Actors.Model;
 using HaActors.Actors.Model.Alerts;
 using HaActors.Net.Model;
 using HaActors.Net.Status;
+using HaActors.Net.Traffic;
 
 namespace HaActors.Actors.Serving;
 
@@ -72,6 +73,13 @@ internal sealed class SiteMonitors(TimeProvider time)
                 monitor.Update(map, site, ListTargets(backend, health.GetValueOrDefault(backend.Name), map), now);
             return monitor;
         }
+    }
+
+    /// <summary>Gives the monitors of the sites whose visitors fail the next turns.</summary>
+    public void OnCounters(ServiceMap map, DataPlaneCounters counters)
+    {
+        foreach (var site in counters.Backends.Where(read => map.IsMonitored(read.Backend)).GroupBy(read => map.SiteOf(read.Backend)!.Name))
+            Find(site.Key)?.CountFailedVisits(site.Sum(read => read.Exchanges.FailedVisits + read.Exchanges.LostVisits), _now);
     }
 
     /// <summary>The problem is a warning, because only <see cref="MonitorSurvey"/> knows whether clients arrive at this node.</summary>
