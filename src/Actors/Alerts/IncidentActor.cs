@@ -20,7 +20,7 @@ internal sealed class IncidentActor : ReplicatedTableActor<Incident>
     private static readonly TimeSpan QuietInterval = TimeSpan.FromSeconds(3);
 
     // The event that names the operator follows the reload after the watch of the rollout.
-    private static readonly TimeSpan MaxRolloutTime = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan MaxRolloutTime = TimeSpan.FromMinutes(3);
 
     private readonly ReplicationContext _context;
     private readonly IncidentTable _table;

@@ -15,6 +15,10 @@ internal sealed record ChangeResponse(bool Changed, string Message, string[] Pro
     /// <inheritdoc cref="Commands.CommandResult.Differs"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Differs { get; init; }
+
+    /// <summary>The lines of <see cref="Commands.CommandResult.Warning"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? Warnings { get; init; }
 }
 
 /// <summary>An error in the format of RFC 9457.</summary>

@@ -124,6 +124,7 @@ internal sealed class RestApi(IReadOnlyList<PbmCommand> commands, Func<ManagedNo
         await context.Response.SendAsync(new ChangeResponse(result.Changed ?? true, result.Text, [.. progress], [.. result.Unreached])
         {
             Differs = result.Differs,
+            Warnings = result.Warning?.Split('\n'),
         });
 
         void Report(string line)

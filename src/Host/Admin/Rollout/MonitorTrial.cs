@@ -21,15 +21,22 @@ internal sealed record MonitorReport(string[] Suspected, Dictionary<string, stri
 {
     /// <summary>How many sites have failed, including those that <see cref="Failures"/> omits.</summary>
     public int FailureCount { get; init; }
+
+    /// <summary>How many sites could stop the rollout, but have not had their turn. Release 0.10 does not send it.</summary>
+    public int WaitingCount { get; init; }
+
+    /// <summary>True if a monitor has failed, but may not stop the rollout because the change revokes access.</summary>
+    public bool IsExcusedByRevocation { get; init; }
 }
 
 /// <summary>Judges the monitors of the sites that a rollout has changed on this node. Pure.</summary>
 internal sealed class MonitorTrial
 {
     // Keeps a response within a cluster message.
-    private const int MaxNames = 50, MaxFailures = 10;
+    private const int MaxNames = 50, MaxUnreached = 200, MaxFailures = 10;
 
     private readonly HashSet<string> _guarded;
+    private readonly HashSet<string> _excused = [];
 
     /// <param name="passing">The sites whose monitor passed before the change.</param>
     public MonitorTrial(NodeConfiguration previous, NodeConfiguration next, HashSet<string> passing)
@@ -42,7 +49,7 @@ internal sealed class MonitorTrial
 
         // A monitor has no login, which the application may now need. And a rollback must not admit a client again.
         if (_guarded.Count > 0 && new Revocations(previous, next).Exist())
-            _guarded.Clear();
+            (_guarded, _excused) = ([], _guarded);
     }
 
     public HashSet<string> Changed { get; }
@@ -55,6 +62,10 @@ internal sealed class MonitorTrial
     public List<string> ListBroken(IReadOnlyDictionary<string, WatchedMonitor> monitors) =>
         ListGuarded(monitors, reading => reading is { Progress: MonitorProgress.Failed, HasServerError: true });
 
+    /// <summary>Returns the sites whose failure would stop the rollout, but whose monitor has sent no request yet.</summary>
+    public List<string> ListWaiting(IReadOnlyDictionary<string, WatchedMonitor> monitors) =>
+        ListGuarded(monitors, reading => reading.Progress == MonitorProgress.Waiting);
+
     public MonitorReport Report(IReadOnlyDictionary<string, WatchedMonitor> monitors)
     {
         var suspected = ListGuarded(
@@ -64,9 +75,11 @@ internal sealed class MonitorTrial
         var unreached = readings.Where(each => each.Reading is { Progress: < MonitorProgress.Passed, Failure: "" })
             .Select(each => each.Site).ToList();
         var failures = failed.Take(MaxFailures).ToDictionary(each => each.Site, each => each.Reading.Failure);
-        return new([.. suspected.Take(MaxNames)], failures, NameList.Format(unreached, MaxNames), unreached.Count)
+        return new([.. suspected.Take(MaxNames)], failures, NameList.Format(unreached, MaxUnreached), unreached.Count)
         {
             FailureCount = failed.Count,
+            WaitingCount = ListWaiting(monitors).Count,
+            IsExcusedByRevocation = failed.Exists(each => _excused.Contains(each.Site) && each.Reading.HasServerError),
         };
     }
 

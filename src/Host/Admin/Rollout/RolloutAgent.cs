@@ -40,7 +40,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     private ConfigResult? _polledConfig;
     private long _ticks;
 
-    // The sites whose monitor passed before the latest rollout, unless that was committed.
+    // The sites whose monitor passed before the latest rollout. A commit removes the changed ones, unless its watch missed them.
     private HashSet<string> _passedBeforeTrial = [];
 
     /// <summary>
@@ -280,13 +280,15 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     {
         var monitors = trial.Monitors;
         var now = await node.WatchAsync(reloader.Current.Services, monitors?.Changed ?? []);
+        trial.Unwatched = monitors?.ListWaiting(now.Monitors) ?? [];
         return ServiceStates.Compare(trial.Served, now, monitors, ignoresRejections);
     }
 
     private Task CommitAsync(Commit request)
     {
-        var committed = new PeerHistory(RenewLease(request.Rollout).Coordinator, request.History.Migrate(Store.History));
-        _passedBeforeTrial = [];
+        var trial = RenewLease(request.Rollout);
+        var committed = new PeerHistory(trial.Coordinator, request.History.Migrate(Store.History));
+        _passedBeforeTrial.ExceptWith(trial.Monitors?.Changed.Except(trial.Unwatched) ?? []);
         return Follower.SaveAsync(Store.History.SwitchTo(committed.History), [committed]);
     }
 
@@ -359,6 +361,9 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
 
         /// <summary>Null until this node runs the rollout's configuration.</summary>
         public MonitorTrial? Monitors { get; set; }
+
+        /// <summary>The latest result of <see cref="MonitorTrial.ListWaiting"/>.</summary>
+        public List<string> Unwatched { get; set; } = [];
 
         /// <summary>
         /// The configuration that was active before this rollout's configuration was activated. Null until that activation.

@@ -31,12 +31,20 @@ public sealed class MonitorRolloutTests : IDisposable
     [InlineData(Moved, false, false)]
     [InlineData(Moved, true, true)]
     [InlineData($"{Moved}, monitor = \"/new\"", true, false)]
-    [InlineData($"{Moved}, deny = [\"192.0.2.1\"]", true, false)]
     public async Task Other_failures_only_warn(string keys, bool hasServerError, bool isSilenced)
     {
         var result = await ChangeAsync(keys, new(Broken with { HasServerError = hasServerError }) { IsSilenced = isSilenced });
 
         Assert.Equal((true, "Warning: the monitor of shop.test fails on h1, h2: status 500."), (result.Ok, result.Warning));
+    }
+
+    [Fact]
+    public async Task Failure_beside_a_revocation_warns_and_says_why()
+    {
+        var result = await ChangeAsync($"{Moved}, deny = [\"192.0.2.1\"]", new(Broken));
+
+        Assert.True(result.Ok);
+        Assert.Contains("h1, h2: status 500.\nThe change was not rolled back, because it adds a login or revokes access.", result.Warning);
     }
 
     [Fact]
@@ -66,18 +74,46 @@ public sealed class MonitorRolloutTests : IDisposable
     }
 
     [Theory]
-    [InlineData(MonitorProgress.Waiting, 0, 20)]
-    [InlineData(MonitorProgress.Pending, 60, 80)]
-    public async Task Watch_is_extended_only_for_an_outstanding_request(MonitorProgress progress, int minSeconds, int maxSeconds)
+    [InlineData(Moved, MonitorProgress.Waiting, 60, 80)]
+    [InlineData(Moved, MonitorProgress.Pending, 60, 80)]
+    [InlineData($"{Moved}, deny = [\"192.0.2.1\"]", MonitorProgress.Waiting, 0, 20)]
+    [InlineData($"{Moved}, monitor = \"/new\"", MonitorProgress.Waiting, 0, 20)]
+    public async Task Watch_waits_only_for_a_monitor_that_can_roll_back(string keys, MonitorProgress progress, int min, int max)
     {
         await _cluster.ApplyAsync(2, Site(""));
         var start = _cluster.Clock.Elapsed;
         _cluster.MonitorOf = node => new(new(node.Weight == 3 ? progress : MonitorProgress.Passed));
 
-        var result = await _cluster.ApplyAsync(3, Site(Moved));
+        var result = await _cluster.ApplyAsync(3, Site(keys));
 
-        Assert.InRange((_cluster.Clock.Elapsed - start).TotalSeconds, minSeconds, maxSeconds);
+        Assert.InRange((_cluster.Clock.Elapsed - start).TotalSeconds, min, max);
         Assert.StartsWith("Warning: the watch did not reach the monitors of shop.test;", result.Warning);
+        Assert.Contains("run config rollback if one fails", result.Warning);
+    }
+
+    [Fact]
+    public async Task Failure_of_a_site_with_a_late_turn_has_its_own_minute()
+    {
+        await _cluster.ApplyAsync(2, Site(""));
+        var start = _cluster.Clock.Elapsed;
+        _cluster.MonitorOf = node => new((_cluster.Clock.Elapsed - start).TotalSeconds switch
+        {
+            _ when node.Weight != 3 => new(MonitorProgress.Passed),
+            < 55 => new(MonitorProgress.Waiting),
+            < 105 => new(MonitorProgress.Pending),
+            _ => Broken,
+        });
+
+        Assert.False((await _cluster.ApplyAsync(3, Site(Moved))).Ok);
+    }
+
+    [Fact]
+    public async Task Site_that_a_watch_did_not_reach_keeps_its_guard()
+    {
+        await ChangeAsync(Moved, new(new(MonitorProgress.Waiting)));
+        _cluster.MonitorOf = node => new(node.Weight == 4 ? Broken : new(MonitorProgress.Waiting));
+
+        Assert.False((await _cluster.ApplyAsync(4, Site(""))).Ok);
     }
 
     [Theory]
