@@ -26,6 +26,7 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
 
     private readonly ClientFailures _failures = new();
     private readonly SpanRecorder _spans = new();
+    private readonly NewVips _newVips = new();
     private Dictionary<(IncidentKind Kind, string Key), Sighting> _seen = [];
     private StatusReport _status = null!;
     private AlertView _view = null!;
@@ -53,6 +54,8 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
         _seen = view.Causes.Concat(FindClosedEntries()).ToDictionary(KeyOf, Follow);
         _spans.StartRound(view, _now);
         var entries = table.Read();
+        var catalog = entries.FirstOrDefault(entry => entry.Kind == IncidentKind.Catalog && entry.Node == node);
+        _newVips.Update(status, hasRunBefore: catalog is not null, _now);
         var incidents = entries.Where(entry => entry.Kind is IncidentKind.Outage or IncidentKind.Warning).ToList();
         var unfinished = incidents.FindAll(entry => entry.IsOpen || entry.AwaitsSuccess());
         var known = incidents.Where(entry => _seen.ContainsKey(KeyOf(entry)) && !IsInFuture(entry)).ToLookup(KeyOf);
@@ -63,7 +66,7 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
         [
             .. due.SelectMany(each => Begin(each.Value, known[each.Key])),
             .. own.SelectMany(entry => Review(entry, known[KeyOf(entry)])),
-            .. UpdateCatalog(entries.FirstOrDefault(entry => entry.Kind == IncidentKind.Catalog && entry.Node == node)),
+            .. UpdateCatalog(catalog),
         ]);
         IsWaiting = _spans.IsWaiting || unrecorded.Count > 0 || unfinished.Exists(each => each.IsOpen && !_seen.ContainsKey(KeyOf(each)));
     }
@@ -97,6 +100,8 @@ internal sealed class IncidentRecorder(string node, IncidentTable table)
     private bool IsDue(Sighting seen, TimeSpan delay)
     {
         var cause = seen.Cause;
+        if (_newVips.IsFirstElection(cause, _now))
+            return false;
         var age = TimeSpan.FromMilliseconds(_now - seen.NoticedAt);
         if (cause.Level != StatusLevel.Bad || cause.Timing == AlertTiming.Slow)
             return age >= CauseHistory.WaitOf(cause, delay);

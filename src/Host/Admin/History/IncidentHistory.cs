@@ -110,7 +110,7 @@ internal sealed class IncidentHistory
             yield break;
         foreach (var run in runs)
         {
-            if (run.Start > latest.End)
+            if (run.Start > latest.End && !MayBeCovered(new(latest.End, run.Start), runs))
                 yield return DescribeGap(latest) with { End = run.Start };
             if (run.End > latest.End)
                 latest = run;
@@ -119,6 +119,11 @@ internal sealed class IncidentHistory
         if (latest.End < Now && !runs.Exists(run => run.IsOpen && Now - run.End <= RunRecorder.MaxPauseMilliseconds))
             yield return DescribeGap(latest) with { IsOpen = true };
     }
+
+    /// <summary>The end of an open run lags behind. Its node gets a moment to report that it has run through a gap.</summary>
+    private bool MayBeCovered(Period gap, List<Incident> runs) => Now - gap.End <= RunRecorder.MaxPauseMilliseconds
+        && runs.GroupBy(run => run.Node, (_, ofNode) => ofNode.Last())
+            .Any(last => last.IsOpen && last.Start <= gap.Start && gap.Start - last.End <= RunRecorder.SaveMilliseconds);
 
     private static Incident DescribeGap(Incident before) => new(IncidentKind.Offline, "", before.Node, before.End, before.IsOpen
         ? $"no node is known to have run; {before.Node} ended within {RunRecorder.SaveMilliseconds / 60_000} minutes after the start"

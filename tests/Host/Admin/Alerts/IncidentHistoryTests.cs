@@ -129,6 +129,32 @@ public sealed class IncidentHistoryTests
     }
 
     [Fact]
+    public void Peer_that_returns_between_two_polls_leaves_no_gap()
+    {
+        Run(5);
+        _clock.AdvanceSeconds(2);
+
+        _table.Merge([new(IncidentKind.Run, "", "h2", _table.Now - 1000, "") { End = _table.Now, IsOpen = true }]);
+
+        Assert.Equal("", List(""));
+    }
+
+    [Fact]
+    public void Returning_node_lists_its_absence_only_if_the_peer_does_not_report()
+    {
+        _table.Merge([new(IncidentKind.Run, "", "h2", _table.Now - Minute, "") { End = _table.Now, IsOpen = true }]);
+        Run(1);
+        _runs.End();
+        _clock.AdvanceSeconds(60);
+        Start();
+        Assert.Equal("", List(""));
+
+        Run(1);
+
+        Assert.Equal("offline 1m 0s", List(""));
+    }
+
+    [Fact]
     public void Outage_that_two_nodes_record_counts_once_and_only_for_its_sites()
     {
         Run(100);
