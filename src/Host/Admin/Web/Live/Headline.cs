@@ -7,10 +7,10 @@ using HaActors.Net.Status;
 
 namespace HaActors.Host.Admin.Web.Live;
 
-/// <summary>Sums up the worst findings for the page's header: first what clients notice, then each host once. Pure.</summary>
+/// <summary>Sums up the worst findings for the page's header: first the names of what is down, then each host once. Pure.</summary>
 internal sealed class Headline(StatusReport status)
 {
-    private const int MaxCauses = 2;
+    private const int MaxCauses = 2, MaxNames = 4;
 
     // Longer causes are left to the details.
     private const int MaxCauseLength = 80;
@@ -55,17 +55,29 @@ internal sealed class Headline(StatusReport status)
         return text.Length > MaxCauseLength ? $"{text[..MaxCauseLength]}…" : text;
     }
 
+    // Services come first, because sites often fail for them. Each kind gets a name before any gets a second.
+    private static string FormatNames(List<EntryView> entries)
+    {
+        var ordered = entries.OrderBy(entry => entry.Kind != EntryKind.Service).ThenBy(entry => entry.Name, StringComparer.Ordinal);
+        var count = entries.Count <= MaxNames ? MaxNames : MaxNames - 1;
+        var named = ordered.DistinctBy(entry => entry.Kind).Union(ordered).Take(count).ToList();
+        var names = ordered.Where(named.Contains).Select(entry => entry.Name).ToList();
+        if (entries.Except(named).ToList() is [var first, ..] rest)
+        {
+            var noun = rest.TrueForAll(entry => entry.Kind == first.Kind) ? $" {first.Kind.ToString().ToLowerInvariant()}s" : "";
+            names.Add($"{rest.Count} more{noun}");
+        }
+
+        return names.Count > 1 ? $"{string.Join(", ", names[..^1])} and {names[^1]}" : string.Concat(names);
+    }
+
     private string DescribeEffect(List<Finding> findings, StatusLevel level)
     {
         var entries = status.Entries.IntersectBy(findings.SelectMany(ListNames), entry => entry.Name).ToList();
         var state = entries.Exists(entry => entry.State == EntryState.Partial) ? "failing" : "down";
         if (level != StatusLevel.Bad)
             state = "degraded";
-        if (entries is [var only])
-            return $"{only.Name} is {state}";
-        var counts = entries.CountBy(entry => entry.Kind.ToString().ToLowerInvariant())
-            .Select(kind => ServedCounts.Format(kind.Value, kind.Key, $"{kind.Key}s")).ToList();
-        return $"{(counts.Count > 2 ? $"{counts[0]}, {counts[1]} and {counts[2]}" : string.Join(" and ", counts))} are {state}";
+        return $"{FormatNames(entries)} {(entries.Count == 1 ? "is" : "are")} {state}";
     }
 
     private IEnumerable<string> ListCauses(List<Finding> findings)

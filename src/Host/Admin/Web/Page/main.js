@@ -31,8 +31,10 @@ function showAll() {
   const wanted = filter.value.trim().toLowerCase();
   const fits = row => (!isOn(problems) || row.problem) && matches(row, wanted);
   alignGraphs(tables);
-  showTable('#sites', siteHead(), siteRows(tables), fits);
-  showTable('#services', serviceHead(), serviceRows(tables), fits);
+  const [sites, services] = [siteRows(tables), serviceRows(tables)];
+  showTable('#sites', siteHead(), sites, fits);
+  showTable('#services', serviceHead(), services, fits);
+  orderSections(sites.some(row => row.isDown), services.some(row => row.isDown));
   showTable('#addresses', addressHead(tables), addressRows(tables), fits);
   const frontends = frontendRows(tables);
   showTable('#frontends', frontendHead(frontends), frontends, fits);
@@ -47,6 +49,16 @@ function showAll() {
   $('#events').hidden = events.length === 0;
   showRows($('#events ol'), events.filter(row => matches(row, wanted)).slice(0, 100));
   refreshDetails();
+}
+
+// The tables that have something down come first. If both do, that of the services leaves room for the sites.
+function orderSections(isSiteDown, isServiceDown) {
+  const down = [isServiceDown && 'services', isSiteDown && 'sites'].filter(Boolean);
+  const main = $('main');
+  [...new Set([...down, 'findings', 'sites', 'services'])].forEach((id, i) => {
+    if (main.children[i].id !== id) main.insertBefore($(`#${id}`), main.children[i]);
+  });
+  $('#services').classList.toggle('short', isSiteDown && isServiceDown);
 }
 
 // A row matches a part of its text or of one of its host names, or a name below one of its wildcards.
@@ -98,7 +110,11 @@ function showOtherCauses(causes) {
 // shows only problems.
 function findingText({ kind, subjects = '', titles = '', text: words, since: time, command }) {
   const text = html`${words.replace(`. See ${command}.`, '')}${time ? html` (${since(time)})` : ''}`;
-  if (kind === 'headline') return subject(kind, 'Findings', text);
+  if (kind === 'headline') {
+    const [effect, ...cause] = words.split(': ');
+    return subject(kind, 'Findings', html`${effect}: <span class="because">${cause.join(': ')}${time ? html` (${since(time)})` : ''}</span>`);
+  }
+
   if (kind === 'address') subjects = titles;
   if (kind === 'sites') kind = 'site';
   if (kind === 'services' || kind === 'frontends') kind = 'frontend';
@@ -174,7 +190,7 @@ filter.addEventListener('input', keep);
 problems.addEventListener('click', () => toggle(problems));
 pause.addEventListener('click', () => toggle(pause));
 $('#rankings').addEventListener('click', () => showDetails('rankings', 'Paths and clients'));
-$('#more').addEventListener('click', () => scrollTo(0, 0));
+$('#more').addEventListener('click', () => $('#findings').scrollIntoView({ block: 'center' }));
 $('#month').addEventListener('click', () => setPeriod(past.period === 'day' ? 'month' : 'day'));
 $('#help').addEventListener('click', showKeys);
 

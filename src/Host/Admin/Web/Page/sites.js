@@ -35,7 +35,8 @@ const responseHead = { tag: 'th', look: 'number response', content: html`<span t
 export const siteHead = () =>
   [{ key: 'head', cells: ['Site', ...['State', 'Certificate'].map(content => ({ tag: 'th', content })), responseHead, stripHead(), ...trafficHead] }];
 
-// Sites that are down come first, then those with another problem.
+const worstFirst = (a, b) => b.isDown - a.isDown || b.problem - a.problem || a.key.localeCompare(b.key);
+
 export function siteRows(tables) {
   return Object.values(tables.sites ?? {}).map(site => {
     const traffic = tables.traffic?.[`site ${site.site}`] ?? {};
@@ -44,7 +45,7 @@ export function siteRows(tables) {
       key: site.site,
       look: site.site.length > maxBesideGraphs ? 'long' : '',
       problem,
-      severity: site.state === 'down' ? 2 : Number(problem),
+      isDown: site.state === 'down',
       hosts: namesOf(site),
       text: `${site.state} ${site.certificate ?? ''} ${reasonText(site.site)}`,
       cells: [
@@ -56,7 +57,7 @@ export function siteRows(tables) {
         ...trafficCells(traffic),
       ],
     };
-  }).sort((a, b) => b.severity - a.severity || a.key.localeCompare(b.key));
+  }).sort(worstFirst);
 }
 
 export const serviceHead = () =>
@@ -64,6 +65,7 @@ export const serviceHead = () =>
 
 export const serviceRows = tables => Object.values(tables.services ?? {}).map(service => ({
   key: service.service,
+  isDown: service.state === 'down',
   problem: service.state !== 'up' || Boolean(service.failsOn),
   text: `${service.service} ${service.protocol} ${service.state} ${service.listen} ${reasonText(service.service)}`,
   cells: [
@@ -73,7 +75,7 @@ export const serviceRows = tables => Object.values(tables.services ?? {}).map(se
     stripCell(service.service),
     ...trafficCells(tables.traffic?.[`frontend ${service.service}`] ?? {}),
   ],
-})).sort((a, b) => b.problem - a.problem || a.key.localeCompare(b.key));
+})).sort(worstFirst);
 
 // `backends` is the rendered list of its backends and their servers.
 export function siteContent(site, backends, { rankings, incidents } = {}) {

@@ -11,11 +11,11 @@ public sealed class HeadlineTests
 {
     [Theory]
     [InlineData(0, ProbeCode.L4OK, NodeStatus.Up, "4 of 4 sites served")]
-    [InlineData(6, ProbeCode.L4TOUT, NodeStatus.Up, "4 sites and 2 services are down: 10.0.0.24 does not respond")]
-    [InlineData(6, ProbeCode.L4TOUT, NodeStatus.Unreachable, "4 sites and 2 services are down: node lb2 does not respond")]
-    [InlineData(2, ProbeCode.L4CON, NodeStatus.Up, "2 sites are down: 2 servers on 10.0.0.24 fail their checks")]
+    [InlineData(6, ProbeCode.L4TOUT, NodeStatus.Up, "app4, app5, app0 and 3 more sites are down: 10.0.0.24 does not respond")]
+    [InlineData(6, ProbeCode.L4TOUT, NodeStatus.Unreachable, "app4, app5, app0 and 3 more sites are down: node lb2 does not respond")]
+    [InlineData(2, ProbeCode.L4CON, NodeStatus.Up, "app0 and app1 are down: 2 servers on 10.0.0.24 fail their checks")]
     [InlineData(1, ProbeCode.L7STS, NodeStatus.Up, "app0 is down: 10.0.0.24:3000 fails its check")]
-    public void Header_begins_with_the_effect_and_names_the_host_once(int dead, ProbeCode code, NodeStatus node, string text)
+    public void Header_names_what_is_down_and_then_the_host_once(int dead, ProbeCode code, NodeStatus node, string text)
     {
         var entries = Enumerable.Range(0, 6).Select(i => CreateEntry(i, i < dead, code)).ToList();
         var service = new StatusMessages.ServiceReport([], [])
