@@ -13,6 +13,7 @@ install_full() {
         /usr/lib/dovecot/lmtp=dovecot-lmtpd slapd=slapd unbound=unbound dnsmasq=dnsmasq-base mariadbd=mariadb-server-core \
         '/usr/lib/*/faketime/libfaketimeMT.so.1=libfaketime' '/usr/lib/postgresql/*/bin/postgres=postgresql' \
         /usr/lib/python3/dist-packages/grpc/__init__.py=python3-grpcio hatop=hatop prometheus=prometheus \
+        prometheus-alertmanager=prometheus-alertmanager \
         prometheus-haproxy-exporter=prometheus-haproxy-exporter script=bsdutils logrotate=logrotate systemd-analyze=systemd \
         '/usr/sbin/php-fpm*=php-fpm' curl=curl pebble=pebble goaccess=goaccess strace=strace apprise=apprise \
         /usr/sbin/fcgiwrap=fcgiwrap /usr/lib/cgit/cgit.cgi=cgit /usr/sbin/rsyslogd=rsyslog wget=wget lftp=lftp \

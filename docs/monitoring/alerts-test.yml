@@ -24,7 +24,7 @@ tests:
           - { exp_labels: { cause: "server app", port: "80", severity: "critical" }, exp_annotations: { summary: "Clients of a.test, b.test are affected by server app:80; see haactors status" } }
           - { exp_labels: { cause: "server app", port: "25", severity: "critical" }, exp_annotations: { summary: "Clients of mail are affected by server app:25; see haactors status" } }
           - { exp_labels: { cause: "server [2001:db8::1]", port: "80", severity: "critical" }, exp_annotations: { summary: "Clients are affected by server [2001:db8::1]:80; see haactors status" } }
-          - { exp_labels: { cause: "servers web1:80", severity: "critical" }, exp_annotations: { summary: "Clients of c.test are affected by servers web1:80; see haactors status" } }
+          - { exp_labels: { cause: "servers web1:80", severity: "critical" }, exp_annotations: { summary: "Clients of c.test are affected by servers web1:80 and others; see haactors status" } }
       - { eval_time: 4m, alertname: HaActorsStatusWarning }
       - eval_time: 9m
         alertname: HaActorsStatusWarning
@@ -43,6 +43,20 @@ tests:
       - eval_time: 5m
         alertname: HaActorsStatusBad
         exp_alerts: [{ exp_labels: { cause: "server app", port: "80", severity: "critical" }, exp_annotations: { summary: "Clients are affected by server app:80; see haactors status" } }]
+  - interval: 10s
+    input_series:
+      - { series: 'haactors_finding{instance="a",cause="server app:80",kind="server-down",level="bad"}', values: '1x60' }
+      - { series: 'haactors_site_outage{instance="a",cause="server app:80",site="shop.test"}', values: '1x60' }
+      - { series: 'haactors_outage_other_entries{instance="a",cause="server app:80"}', values: '0x12 1x48' }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: HaActorsStatusBad
+        exp_alerts: [{ exp_labels: { cause: "server app", port: "80", site: "shop.test", severity: "critical" }, exp_annotations: { summary: "Clients of shop.test are affected by server app:80; see haactors status" } }]
+      - eval_time: 3m
+        alertname: HaActorsStatusBad
+        exp_alerts:
+          - { exp_labels: { cause: "server app", port: "80", severity: "critical" }, exp_annotations: { summary: "Clients are affected by server app:80; see haactors status" } }
+          - { exp_labels: { cause: "server app", port: "80", site: "shop.test", severity: "critical" }, exp_annotations: { summary: "Clients of shop.test are affected by server app:80; see haactors status" } }
   - interval: 10s
     input_series:
       - { series: 'haactors_backend_queue_timeouts_total{instance="a",backend="crawled"}', values: '0+5x60' }

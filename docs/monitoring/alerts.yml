@@ -14,8 +14,9 @@ groups:
         annotations: { summary: "{{ $value }} nodes own {{ $labels.vip }}: they do not hear each other's adverts" }
       - alert: HaActorsStatusBad
         # Each port of a host is one alert. Group by cause for one notification per host.
-        # A site with a monitor has one of its own too, so that a neighbour that stays broken hides no outage or recovery.
-        expr: max by (cause, port, site) (label_replace(label_replace(haactors_finding{level="bad",kind!="no-owner"} or haactors_site_outage, "port", "$1", "cause", "server .+:([0-9]+)"), "cause", "$1", "cause", "(server .+):[0-9]+")) == 1
+        # A site with a monitor has its own alert, so that a neighbour that stays broken hides no outage or recovery.
+        # The alert without the label site fires unless those alerts cover all that the cause makes unavailable.
+        expr: max by (cause, port, site) (label_replace(label_replace((haactors_finding{level="bad",kind!="no-owner"} unless ignoring (kind, level) haactors_outage_other_entries == 0) or haactors_site_outage, "port", "$1", "cause", "server .+:([0-9]+)"), "cause", "$1", "cause", "(server .+):[0-9]+")) == 1
         for: 10s
         labels: { severity: critical }
         annotations:
@@ -23,7 +24,7 @@ groups:
           summary: >-
             {{ $cause := $labels.cause }}{{ with $labels.port }}{{ $cause = printf "%s:%s" $cause . }}{{ end -}}
             Clients{{ with $labels.site }} of {{ . }}{{ else }}{{ with printf "haactors_outage_info{cause=%q}" $cause | query }} of {{ first . | label "entries" }}{{ end }}{{ end }}
-            are affected by {{ $cause }}; see haactors status
+            are affected by {{ $cause }}{{ if match "^servers " $cause }} and others{{ end }}; see haactors status
       - alert: HaActorsNodeDoesNotAnswer
         # Silent while another node reports a drained or cleanly stopped member.
         expr: up{job="haactors"} == 0 unless on () (max(haactors_node_drained) == 1 or max(haactors_problem{kind="stopped-member",level="wanted"}) == 1)

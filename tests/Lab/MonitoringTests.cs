@@ -82,18 +82,7 @@ public sealed class MonitoringTests
         RequireProgram("/usr/bin/prometheus", "prometheus");
         using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
         using var node = StartNode();
-        var config = Path.Combine(LabNetwork.StateFolder, "prometheus.yml");
-        File.WriteAllText(config, $$"""
-            global: { scrape_interval: 1s, evaluation_interval: 1s }
-            rule_files: ["{{Folder}}/alerts.yml"]
-            scrape_configs: [{ job_name: haactors, static_configs: [{ targets: ["127.0.0.1:{{LabNode.PagesPort}}"] }] }]
-            """);
-        using var prometheus = Start(
-            Path.Combine(LabNetwork.StateFolder, "prometheus.log"),
-            "prometheus",
-            $"--config.file={config}",
-            $"--storage.tsdb.path={LabNetwork.StateFolder}/tsdb",
-            "--web.listen-address=127.0.0.1:9091");
+        using var prometheus = StartPrometheus();
 
         var queries = Queries().ToList();
         Assert.True(queries.Count > 20, $"{queries.Count} queries");
@@ -109,6 +98,49 @@ public sealed class MonitoringTests
             $"a value for {string.Join('\n', missing)}");
         Assert.DoesNotContain("\"health\":\"err\"", Curl("http://127.0.0.1:9091/api/v1/rules"));
         prometheus.Kill(entireProcessTree: true);
+    }
+
+    [SkippableFact]
+    public void Alertmanager_silences_a_monitored_site_but_not_its_neighbour_without_a_monitor()
+    {
+        RequireProgram("/usr/bin/prometheus", "prometheus");
+        RequireProgram("/usr/bin/prometheus-alertmanager", "prometheus-alertmanager");
+        using var hosts = LabFixture.Hosts((Host, $"{Address}/24"));
+        using var node = StartNode($$"""
+            ha.sites {
+              "alone.test:8090" { https = off, to = "{{Address}}:8082", monitor = "/" }
+              "shared.test:8090" { https = off, to = "{{Address}}:8083", monitor = "/" }
+              "plain.test:8090" { https = off, to = "{{Address}}:8083" }
+            }
+            """);
+        var config = Path.Combine(LabNetwork.StateFolder, "alertmanager.yml");
+        File.WriteAllText(config, "{ route: { receiver: nobody }, receivers: [{ name: nobody }] }");
+        using var alertmanager = Start(
+            Path.Combine(LabNetwork.StateFolder, "alertmanager.log"),
+            "prometheus-alertmanager",
+            $"--config.file={config}",
+            $"--storage.path={LabNetwork.StateFolder}/alertmanager",
+            "--cluster.listen-address=",
+            "--web.listen-address=127.0.0.1:9093");
+        using var prometheus = StartPrometheus("alerting: { alertmanagers: [{ static_configs: [{ targets: ['127.0.0.1:9093'] }] }] }");
+        Poll.Until(() => ListNotifying().Count >= 3, WaitTimeout, "Alertmanager has the outages");
+
+        foreach (var site in new[] { "alone.test", "shared.test" })
+        {
+            string[] silence = ["silence", "add", $"site={site}:8090", "--duration", "2h", "--comment", "planned work", "--author", "test"];
+            Assert.Equal(0, Programs.RunIn(Host, ["amtool", "--alertmanager.url=http://127.0.0.1:9093", .. silence]).Status);
+        }
+
+        Assert.StartsWith("Clients of plain.test:8090, shared.test:8090 are affected", Assert.Single(ListNotifying()));
+        prometheus.Kill(entireProcessTree: true);
+        alertmanager.Kill(entireProcessTree: true);
+
+        static List<string> ListNotifying()
+        {
+            var response = Curl("http://127.0.0.1:9093/api/v2/alerts?silenced=false&filter=alertname%3DHaActorsStatusBad");
+            using var alerts = JsonDocument.Parse(response.Length > 0 ? response : "[]");
+            return [.. alerts.RootElement.EnumerateArray().Select(alert => $"{alert.GetProperty("annotations").GetProperty("summary")}")];
+        }
     }
 
     [SkippableTheory]
@@ -139,7 +171,24 @@ public sealed class MonitoringTests
     private static void RequireProgram(string program, string package) =>
         Skip.IfNot(File.Exists(program), $"needs {program}: Debian package {package}");
 
-    private static LabNode StartNode()
+    private static Process StartPrometheus(string moreConfig = "")
+    {
+        var config = Path.Combine(LabNetwork.StateFolder, "prometheus.yml");
+        File.WriteAllText(config, $$"""
+            global: { scrape_interval: 1s, evaluation_interval: 1s }
+            rule_files: ["{{Folder}}/alerts.yml"]
+            scrape_configs: [{ job_name: haactors, static_configs: [{ targets: ["127.0.0.1:{{LabNode.PagesPort}}"] }] }]
+            {{moreConfig}}
+            """);
+        return Start(
+            Path.Combine(LabNetwork.StateFolder, "prometheus.log"),
+            "prometheus",
+            $"--config.file={config}",
+            $"--storage.tsdb.path={LabNetwork.StateFolder}/tsdb",
+            "--web.listen-address=127.0.0.1:9091");
+    }
+
+    private static LabNode StartNode(string moreConfig = "")
     {
         Programs.Serve(Host, "s1", $"{Address}:8081");
         var node = new LabNode(Host, Address, Programs.Folder);
@@ -152,6 +201,7 @@ public sealed class MonitoringTests
               sites { "shop.test:8090" { https = off, to = "{{Address}}:8081" } }
               admin.haproxy-socket { bind = "{{StatsSocket}}", level = admin }
             }
+            {{moreConfig}}
 
             """, node);
         Poll.Until(() => Curl($"http://{Address}/").Length > 0, WaitTimeout, "the node serves");

@@ -44,9 +44,17 @@ internal static class StatusMetrics
                 "haactors_site_outage",
                 "1 for each site with a monitor that a cause of haactors_finding about its servers makes unavailable.",
                 from cause in status.Causes
-                where cause.About is SubjectKind.Server or SubjectKind.Backend
-                from site in cause.Unavailable.Where(monitored.Contains)
-                select new Sample(1, ("cause", cause.Key.TrimEnd()), ("site", site)));
+                from site in ListSiteOutages(cause)
+                select new Sample(1, ("cause", cause.Key.TrimEnd()), ("site", site)))
+            .AddGauge(
+                "haactors_outage_other_entries",
+                "The sites, services and other frontends that a cause makes unavailable, and that have no haactors_site_outage for it.",
+                from cause in status.Causes
+                where cause.Unavailable.Any()
+                select new Sample(cause.Unavailable.Except(ListSiteOutages(cause)).Count(), ("cause", cause.Key.TrimEnd())));
+
+        IEnumerable<string> ListSiteOutages(Finding cause) =>
+            cause.About is SubjectKind.Server or SubjectKind.Backend ? cause.Unavailable.Where(monitored.Contains) : [];
     }
 
     public static void AddMetrics(PrometheusText text, IEnumerable<EntryView> sites, IEnumerable<AdminMessages.TrafficRow> traffic)
