@@ -112,7 +112,14 @@ public sealed class AlertTable(TimeProvider time)
         if (ListAwaiting(later, earlier).Except(later.Targets).ToList() is [_, ..] awaiting)
             later = later with { Targets = [.. later.Targets.Concat(awaiting).Order(StringComparer.Ordinal)] };
         if (RankOf(later) == RankOf(earlier))
-            later = later with { Released = [.. later.Released.Union(earlier.Released).Order(StringComparer.Ordinal)] };
+        {
+            later = later with
+            {
+                Released = [.. later.Released.Union(earlier.Released).Order(StringComparer.Ordinal)],
+                Unpaged = [.. later.Unpaged.Union(earlier.Unpaged).Order(StringComparer.Ordinal)],
+            };
+        }
+
         var hasSameLevel = (later.State, later.IsBad) == (earlier.State, earlier.IsBad);
         var isOvertaken = earlier.AcceptedAt > later.AcceptedAt;
 

@@ -90,6 +90,9 @@ public sealed record AlertEntry(string Key, AlertState State, string Node, bool 
     /// <summary>Those of <see cref="Targets"/> that only await the end of the previous alert with this key.</summary>
     public ImmutableArray<string> Behind { get => field.IsDefault ? [] : field; init; }
 
+    /// <summary>The targets whose incident for this cause may be only a warning, so that an outage replaces it. 0.10 drops it.</summary>
+    public ImmutableArray<string> Unpaged { get => field.IsDefault ? [] : field; init; }
+
     /// <summary>The targets that have accepted the message.</summary>
     public ImmutableArray<string> Accepted { get => field.IsDefault ? [] : field; init; }
 

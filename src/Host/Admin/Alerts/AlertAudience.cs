@@ -9,12 +9,17 @@ namespace HaActors.Host.Admin.Alerts;
 /// Decides which targets an entry is for. The <see cref="AlertTable"/> passes them on to the next entry of the cause, so each gets the
 /// recovery, whatever level and sites that has.
 /// </summary>
-internal sealed class AlertAudience(IReadOnlyList<AlertTarget> targets, IReadOnlyList<Finding> causes)
+internal sealed class AlertAudience(IReadOnlyList<AlertTarget> targets, IReadOnlyList<Finding> causes, AlertTable table)
 {
+    private readonly Dictionary<string, AlertEntry> _entries = table.Read();
+
+    public IReadOnlyList<AlertTarget> Targets => targets;
+
     /// <summary>Returns a new entry with its targets.</summary>
     /// <param name="previous">The entry that it replaces, or null.</param>
     public AlertEntry Address(AlertEntry entry, AlertEntry? previous)
     {
+        entry = entry with { Unpaged = Escalation.ListUnpaged(targets, entry, previous, table.Now) };
         var open = previous is { State: AlertState.Open } ? previous : null;
         if (open is not null && entry.State == AlertState.Closed)
             return entry with { Targets = open.Targets, Released = open.Released, Behind = open.Behind };
@@ -31,12 +36,14 @@ internal sealed class AlertAudience(IReadOnlyList<AlertTarget> targets, IReadOnl
     public bool AddsTarget(AlertEntry entry, AlertEntry open) => Select(entry).Except(Select(open)).Any();
 
     /// <summary>Adds the targets that were configured, or have changed, after an open entry was written.</summary>
-    public void Extend(AlertTable table) => table.Merge(
-        [.. from entry in table.Read().Values
+    public void Extend() => table.Merge(
+        [.. from entry in _entries.Values
             where entry.State == AlertState.Open
             let wanted = Select(entry)
-            where wanted.Except(entry.Targets).Any()
-            select entry with { Targets = wanted }]);
+            let added = wanted.Except(entry.Targets).ToList()
+            where added.Count > 0
+            let unpaged = targets.Where(target => !entry.IsBad && target.IsPerCause && added.Contains(target.Name))
+            select entry with { Targets = wanted, Unpaged = [.. unpaged.Select(target => target.Name)] }]);
 
     private static IEnumerable<string> ListBehind(AlertEntry? previous) => previous switch
     {
@@ -47,11 +54,19 @@ internal sealed class AlertAudience(IReadOnlyList<AlertTarget> targets, IReadOnl
 
     private ImmutableArray<string> Select(AlertEntry entry)
     {
+        if (DegradedSites.IsKey(entry.Key))
+            return [.. from target in targets where DegradedSites.IsFor(entry.Key, target) select target.Name];
+
         HashSet<string> sites = [.. entry.ListSites()];
         if (entry.OmittedSites > 0 && causes.FirstOrDefault(each => each.Key == SiteAlertKey.CauseOf(entry.Key)) is { } cause)
             sites.UnionWith(entry.IsBad ? cause.Unavailable : cause.Affected);
         else if (entry is { OmittedSites: > 0, State: AlertState.Closed })
             sites.UnionWith(targets.SelectMany(target => target.Filter.Sites));
-        return [.. targets.Where(target => target.Filter.Admits(entry, sites)).Select(target => target.Name)];
+        return [.. from target in targets where target.Filter.Admits(entry, sites) && !HasOwnWarning(target, entry) select target.Name];
     }
+
+    // Such a target needs no shared warning about the same server, nor one that is older than the end of its own.
+    private bool HasOwnWarning(AlertTarget target, AlertEntry shared) =>
+        !shared.IsBad && _entries.TryGetValue(DegradedSites.KeyOf(target, shared.Key), out var own)
+        && (own.State == AlertState.Open || (shared.Stamp > 0 && shared.Stamp < own.Stamp));
 }

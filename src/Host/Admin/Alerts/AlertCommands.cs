@@ -19,9 +19,10 @@ internal sealed class AlertCommands(NodeConsole console, AlertTable table)
         var node = settings.Node.Name;
         var entry = new AlertEntry("test", AlertState.Closed, node, IsBad: false, "an operator is testing the alerts", "");
         var alert = new Alert(AlertEvent.Test, node, DateTimeOffset.UtcNow, [entry]);
-        var attempts = AlertTarget.ListAll(settings.Alerts).ToDictionary(target => target.Name, target => target.TrySendAsync(alert));
+        var attempts = AlertChannels.ListTargets(settings.Alerts)
+            .ToDictionary(target => target.Name, target => target.TrySendAsync(alert));
         if (settings.Alerts.Ping.Length > 0)
-            attempts["ping"] = AlertTarget.TryPingAsync(settings.Alerts.Ping);
+            attempts["ping"] = AlertChannels.TryPingAsync(settings.Alerts.Ping);
         if (attempts.Count == 0)
             return new CommandResult(false, "No target is configured. Set mail, webhook, ntfy, pagerduty or program in ha.alerts.");
 
@@ -65,10 +66,12 @@ internal sealed class AlertCommands(NodeConsole console, AlertTable table)
 
     public Task<CommandResult> ShowAsync(string output) => console.ExecuteAsync(output, async format =>
     {
-        var targets = AlertTarget.ListAll(console.Settings.Alerts).ToList();
+        var targets = AlertChannels.ListTargets(console.Settings.Alerts).ToList();
         var view = AlertView.From(await console.GetStatusAsync());
-        var entries = table.Read().Values;
-        var rows = ListRows(new SiteCauses().Split(view, entries, new(entries, table.Now)).Causes, table, targets).ToList();
+        var entries = table.Read();
+        view = new SiteCauses().Split(view, entries.Values, new(entries.Values, table.Now));
+        view = DegradedSites.AddCauses(view, targets, entries);
+        var rows = ListRows(view.Causes, table, targets).ToList();
         return console.Render(rows, format) with { Warning = targets.Count == 0 ? "ha.alerts has no target, so nothing is sent." : null };
     });
 

@@ -52,7 +52,7 @@ internal sealed class AlertMailer : MailKit.Net.Smtp.SmtpClient
         };
         var endpoint = new DnsEndPoint(server.IdnHost, server.Port > 0 ? server.Port : defaultPort);
         CheckCertificateRevocation = false;
-        var stream = (NetworkStream)await AlertTarget.ConnectAsync(endpoint, cancel);
+        var stream = (NetworkStream)await AlertAttempt.ConnectAsync(endpoint, cancel);
 
         // A client without a full name greets with its address (RFC 5321 section 4.1.4).
         LocalDomain ??= $"{new IPAddress(((IPEndPoint)stream.Socket.LocalEndPoint!).Address.GetAddressBytes())}";

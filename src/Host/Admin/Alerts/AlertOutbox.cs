@@ -11,22 +11,20 @@ namespace HaActors.Host.Admin.Alerts;
 /// </summary>
 internal sealed partial class AlertOutbox(string node, AlertTable table, NodeProblems problems, TimeProvider time, ILogger logger)
 {
-    private const int MaxRetrySeconds = 60;
     private const int FailuresUntilSplit = 10;
     private const int MaxMessagesPerAttempt = 20;
 
     // Longer than the writer's first attempt. It also lets a restarted node learn what the others have delivered meanwhile.
-    private static readonly TimeSpan TakeoverWait = AlertTarget.Timeout + TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TakeoverWait = AlertAttempt.Timeout + TimeSpan.FromSeconds(5);
     private static readonly TimeSpan TakeoverStagger = TimeSpan.FromSeconds(5);
 
     private readonly long _created = table.Now;
+    private readonly RetrySchedule _retries = new(time);
     private Dictionary<(string Key, long Stamp), long> _firstSeen = [];
-    private Task<string?>? _attempt;
-    private int _failures;
-    private long _failedAt;
+    private Task<FailedMessage?>? _attempt;
 
-    private bool IsRetryDue =>
-        _failures == 0 || time.GetElapsedTime(_failedAt).TotalSeconds >= Math.Min(Math.Pow(2, _failures), MaxRetrySeconds);
+    /// <summary>The new settings may have repaired the target, so the entries that it has rejected are due again.</summary>
+    public void OnSettingsChanged() => _retries.Retain([]);
 
     /// <summary>Handles the result of the last attempt, and starts the next one if it is due.</summary>
     /// <param name="rank">The position of this node among the senders.</param>
@@ -34,18 +32,18 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
     {
         if (_attempt is { IsCompleted: false })
             return;
-        if (_attempt?.Result is { } error)
-            OnFailure(target.Name, error);
-        else if (_attempt is not null)
+        var owed = table.Read().Values.Where(target.Awaits).OrderBy(entry => entry.Stamp).ToList();
+        _retries.Retain(owed);
+        if (_attempt?.Result is { } failed)
+            OnFailure(target, failed);
+        else if (_attempt is not null || owed.Count == 0)
             OnSuccess(target.Name);
         _attempt = null;
 
-        var owed = table.Read().Values.Where(target.Awaits).OrderBy(entry => entry.Stamp).ToList();
-        if (owed.Count == 0)
-            OnSuccess(target.Name);
         _firstSeen = owed.Select(VersionOf).ToDictionary(each => each, each => _firstSeen.GetValueOrDefault(each, time.GetTimestamp()));
         var due = owed.FindAll(entry => IsOwn(entry) || WaitedFor(entry) >= TakeoverWait + (Math.Clamp(rank, 0, 5) * TakeoverStagger));
-        if (due.Count > 0 && IsRetryDue)
+        due.RemoveAll(_retries.IsSetAside);
+        if (due.Count > 0 && _retries.IsDue)
             _attempt = SendAsync(target, SelectMessage(target, due));
     }
 
@@ -58,13 +56,13 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
     private List<AlertEntry> SelectMessage(AlertTarget target, List<AlertEntry> due)
     {
         // An entry that the target rejects for its content must not hold back the later ones for ever.
-        if (_failures >= FailuresUntilSplit && _failures % 2 == 0)
+        if (_retries.Failures >= FailuresUntilSplit && _retries.Failures % 2 == 0)
             due = due.FindAll(entry => entry.Stamp == due[^1].Stamp);
         var first = Alert.EventOf(target.Adapt(due[0]));
         return due.FindAll(entry => Alert.EventOf(target.Adapt(entry)) == first);
     }
 
-    private async Task<string?> SendAsync(AlertTarget target, List<AlertEntry> entries)
+    private async Task<FailedMessage?> SendAsync(AlertTarget target, List<AlertEntry> entries)
     {
         // Each message is recorded separately, so that a target with a rate limit gets further with each attempt.
         foreach (var message in Alert.Sort(entries).Chunk(target.IsPerCause ? 1 : entries.Count).Take(MaxMessagesPerAttempt))
@@ -74,12 +72,15 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
             // A receiver closes an alert by its key, so the recovery of the target's last site must have that of the shared alert.
             var ended = Array.ConvertAll(message, entry => target.FindEndedBy(entry, known));
             var shown = message.Zip(ended, (entry, shared) => target.Adapt(entry) with { Key = (shared ?? entry).Key });
-            var alert = Alert.Create(node, time.GetUtcNow(), [.. shown], known);
-            if (await target.TrySendAsync(alert) is { } error)
-                return error;
+            var alert = Alert.Create(node, time.GetUtcNow(), [.. shown], known) with
+            {
+                ReplacesWarning = message[0] is { State: AlertState.Open, IsBad: true } && message[0].Unpaged.Contains(target.Name),
+            };
+            if (await AlertAttempt.RunAsync(cancel => target.Send(alert, cancel)) is { } failure)
+                return new(message[0], failure);
 
             table.Accept(message, target.Name);
-            table.Release(ended.OfType<AlertEntry>().Union(message.Where(target.IsBehind)), target.Name);
+            table.Release(ended.OfType<AlertEntry>().Union(message.Where(target.HasMissedRecovery)), target.Name);
             LogSent(logger, target.Name, alert.Title);
         }
 
@@ -88,16 +89,19 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
 
     private void OnSuccess(string target)
     {
-        _failures = 0;
-        problems.Clear(ProblemKind.Alerts, target);
+        _retries.OnSuccess();
+        if (!_retries.HasRejections)
+            problems.Clear(ProblemKind.Alerts, target);
     }
 
-    private void OnFailure(string target, string error)
+    private void OnFailure(AlertTarget target, FailedMessage failed)
     {
-        _failedAt = time.GetTimestamp();
-        if (++_failures == 1)
-            LogFailed(logger, target, error);
-        problems.Raise(ProblemKind.Alerts, target, $"cannot send alerts by {target}: {error}. Repair it, then run haactors alerts test.");
+        _retries.OnFailure(target, failed.Entry, failed.Failure);
+        var reason = failed.Failure.Reason;
+        if (_retries.Failures == 1)
+            LogFailed(logger, target.Name, reason);
+        var text = $"cannot send alerts by {target.Name}: {reason}. Repair it, then run haactors alerts test.";
+        problems.Raise(ProblemKind.Alerts, target.Name, text);
     }
 
     [LoggerMessage(LogLevel.Information, "sent by {Target}: {Title}")]
@@ -105,4 +109,6 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
 
     [LoggerMessage(LogLevel.Warning, "cannot send alerts by {Target}: {Error}. The node keeps trying.")]
     private static partial void LogFailed(ILogger logger, string target, string error);
+
+    private sealed record FailedMessage(AlertEntry Entry, AlertFailure Failure);
 }

@@ -10,12 +10,20 @@ internal sealed class AlertSender(string node, AlertTable table, NodeProblems pr
 {
     private readonly IncidentTracker _tracker = new(node, table, time);
     private Dictionary<string, AlertOutbox> _outboxes = [];
+    private AlertSettings? _settings;
 
     public void Poll(AlertView view, AlertSettings settings, IReadOnlyList<AlertTarget> targets)
     {
         UpdateOutboxes(targets);
-        var audience = new AlertAudience(targets, view.Causes);
-        audience.Extend(table);
+        if (settings != _settings)
+        {
+            foreach (var outbox in _outboxes.Values)
+                outbox.OnSettingsChanged();
+        }
+
+        _settings = settings;
+        var audience = new AlertAudience(targets, view.Causes, table);
+        audience.Extend();
         _tracker.Update(view, settings, audience);
 
         // The others have probably reported what this node could not deliver.

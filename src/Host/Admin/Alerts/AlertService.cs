@@ -49,7 +49,7 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
         var view = isDue || _view is null ? await ObserveAsync(settings) : _view;
         RecordRun(view);
         if (settings.HasTargets)
-            _sender.Poll(view, settings, [.. AlertTarget.ListAll(settings)]);
+            _sender.Poll(view, settings, [.. AlertChannels.ListTargets(settings)]);
         else
             _sender.Suspend();
         var interval = hasChanged && view.Unserved.Count > 0 ? OutageInterval : MaxInterval;
@@ -117,7 +117,7 @@ internal sealed class AlertService(string node, Func<NodeConsole> getConsole, No
             if (_pingedAt is { } last && services.Time.GetElapsedTime(last) < settings.PingInterval)
                 return;
             _pingedAt = services.Time.GetTimestamp();
-            error = await AlertTarget.TryPingAsync(settings.Ping);
+            error = await AlertChannels.TryPingAsync(settings.Ping);
         }
 
         if (error is null)

@@ -17,7 +17,7 @@ internal sealed class AlertWebClient(IWebProxy proxy)
     private const int MaxQuoteLength = 120;
 
     // Leaves the proxy half of an attempt, behind a firewall that drops direct connections.
-    private static readonly TimeSpan DirectConnectTimeout = AlertTarget.Timeout / 2;
+    private static readonly TimeSpan DirectConnectTimeout = AlertAttempt.Timeout / 2;
 
     private static readonly TimeSpan BodyTimeout = TimeSpan.FromSeconds(1);
 
@@ -50,7 +50,10 @@ internal sealed class AlertWebClient(IWebProxy proxy)
             }
             catch (Exception proxied) when (!cancel.IsCancellationRequested)
             {
-                throw new IOException($"directly: {AlertTarget.Describe(direct)}; through the proxy: {AlertTarget.Describe(proxied)}");
+                var reason = $"directly: {AlertAttempt.Describe(direct)}; through the proxy: {AlertAttempt.Describe(proxied)}";
+                if (proxied is AlertRefusedException refused)
+                    throw new AlertRefusedException(reason, refused.Status);
+                throw new IOException(reason);
             }
         }
     }
@@ -59,7 +62,7 @@ internal sealed class AlertWebClient(IWebProxy proxy)
     {
         // A redirect would turn the POST into a GET, and lose the message.
         handler.AllowAutoRedirect = false;
-        handler.ConnectCallback = (context, token) => AlertTarget.ConnectAsync(context.DnsEndPoint, token);
+        handler.ConnectCallback = (context, token) => AlertAttempt.ConnectAsync(context.DnsEndPoint, token);
         handler.SslOptions.CertificateChainPolicy = ChainPolicy.Create();
         using var client = new HttpClient(handler);
 
@@ -82,7 +85,10 @@ internal sealed class AlertWebClient(IWebProxy proxy)
         // Healthchecks responds to the ping of an unknown check with status 200 and this text.
         var text = await ReadStartAsync(response);
         if (!response.IsSuccessStatusCode || text == "OK (not found)")
-            throw new IOException($"{url.Host} responded with status {(int)response.StatusCode}{Quote(text, url)}");
+        {
+            var reason = $"{url.Host} responded with status {(int)response.StatusCode}{Quote(text, url)}";
+            throw new AlertRefusedException(reason, response.StatusCode);
+        }
     }
 
     private static async Task<string> ReadStartAsync(HttpResponseMessage response)

@@ -6,7 +6,7 @@ using HaActors.Net.Model.Alerts;
 
 namespace HaActors.Host.Admin.Alerts;
 
-/// <summary>Translates a message about one cause to PagerDuty's Events API v2. A repeated event opens no second incident.</summary>
+/// <summary>Translates a message about one cause to PagerDuty's Events API v2. All events of a cause have the same key.</summary>
 internal static class PagerDutyEvents
 {
     private const int MaxDedupKeyLength = 255;
@@ -20,6 +20,9 @@ internal static class PagerDutyEvents
         var hasEnded = alert.Event == AlertEvent.Recovery || (entry.Reason == AlertReason.Eased && target.MinLevel == AlertLevel.Bad);
         if (!hasEnded)
         {
+            // PagerDuty pages only for a new incident.
+            if (alert.ReplacesWarning)
+                await client.SendAsync(new Uri(target.PagerDutyUrl), CreateEvent(target, entry, "resolve"), cancel);
             var trigger = CreateEvent(target, entry, "trigger");
             trigger["client"] = "HaActors";
             trigger["payload"] = CreatePayload(alert);

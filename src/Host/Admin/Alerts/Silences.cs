@@ -27,7 +27,7 @@ internal sealed class Silences(IEnumerable<AlertEntry> entries, long now)
         var isBad = cause.Level == StatusLevel.Bad;
         var effects = cause.Effects.Where(effect => !isBad || effect.Impact == Impact.Unavailable);
         var names = effects.SelectMany(effect => IsSilenced(effect.Title) ? [effect.Title] : effect.Entries);
-        return CoversKey(cause.Key) || CoversKey(SiteAlertKey.CauseOf(cause.Key))
+        return CoversKey(cause.Key) || CoversKey(SiteAlertKey.CauseOf(cause.Key)) || CoversKey(DegradedSites.CauseOf(cause.Key))
             || CoversAll(names) || (!isBad && CoversAll(cause.Nodes));
     }
 

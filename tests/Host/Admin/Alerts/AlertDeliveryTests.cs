@@ -182,7 +182,7 @@ public sealed class AlertDeliveryTests
 
     private static NodeConfiguration Read(string keys) => TestConfig.ReadValid(TestConfig.Node + $"ha.alerts {{ {keys} }}").Services;
 
-    private static Task<string?> SendAsync(string keys) => AlertTarget.ListAll(Read(keys).Alerts).Single().TrySendAsync(Markup);
+    private static Task<string?> SendAsync(string keys) => AlertChannels.ListTargets(Read(keys).Alerts).Single().TrySendAsync(Markup);
 
     private static async Task<List<string>> ReceiveMailAsync(TcpListener listener)
     {

@@ -32,8 +32,8 @@ public sealed partial class AlertServicesTests : AlertScenario, IAsyncLifetime
     {
         var body = new Alert(AlertEvent.Alert, "h1", default, [Entry]).ToJson();
 
-        var chat = await Assert.ThrowsAsync<IOException>(() => AlertWebClient.Default.SendAsync(new(_chat.Url), body, default));
-        var pager = await Assert.ThrowsAsync<IOException>(() => AlertWebClient.Default.SendAsync(new(_pager.Url), body, default));
+        var chat = await Assert.ThrowsAnyAsync<IOException>(() => AlertWebClient.Default.SendAsync(new(_chat.Url), body, default));
+        var pager = await Assert.ThrowsAnyAsync<IOException>(() => AlertWebClient.Default.SendAsync(new(_pager.Url), body, default));
 
         Assert.Contains("400: Invalid JSON payload", chat.Message);
         Assert.Contains("400: Invalid routing key", pager.Message);
@@ -43,7 +43,7 @@ public sealed partial class AlertServicesTests : AlertScenario, IAsyncLifetime
     public async Task Google_chat_gets_the_largest_message_as_text_without_mentions()
     {
         var entries = Enumerable.Repeat(Entry with { Text = Entry.Text + new string('ü', 900) }, 500).ToList();
-        var target = AlertTarget.ListAll(Read($"webhook = \"{_chat.Url}\"").Alerts).Single();
+        var target = AlertChannels.ListTargets(Read($"webhook = \"{_chat.Url}\"").Alerts).Single();
 
         Assert.Null(await target.TrySendAsync(new Alert(AlertEvent.Alert, "h1", default, entries) { StillOpen = entries }));
 
@@ -169,9 +169,9 @@ public sealed partial class AlertServicesTests : AlertScenario, IAsyncLifetime
             folder.UnixFileMode |= UnixFileMode.OtherExecute;
             var file = Path.Combine(folder.FullName, "apprise.conf");
             await File.WriteAllTextAsync(file, $"json://{service.Endpoint}/\n");
-            var manual = await File.ReadAllTextAsync(Path.Combine(ManualPages.Root, "docs", "operations", "alerts.md"));
+            var manual = await File.ReadAllTextAsync(Path.Combine(ManualPages.Root, "docs", "operations", "alert-services.md"));
             var recipe = AppriseRecipe().Match(manual).Groups[1].Value.Replace("/etc/haactors/apprise.conf", file);
-            var target = AlertTarget.ListAll(TestConfig.ReadValid(TestConfig.Node + recipe).Services.Alerts).Single();
+            var target = AlertChannels.ListTargets(TestConfig.ReadValid(TestConfig.Node + recipe).Services.Alerts).Single();
             var alert = new Alert(AlertEvent.Alert, "h1", default, [Entry with { Text = "$(id) \"a\" <b> is down" }]);
 
             Assert.Null(await target.TrySendAsync(alert));
@@ -191,7 +191,7 @@ public sealed partial class AlertServicesTests : AlertScenario, IAsyncLifetime
     // The nodes run in virtual time, so each request completes before their next step.
     private void UsePager(string keys)
     {
-        var target = AlertTarget.ListAll(Read($"{PagerKeys}\n{keys}").Alerts).Single(each => each.IsPerCause);
+        var target = AlertChannels.ListTargets(Read($"{PagerKeys}\n{keys}").Alerts).Single(each => each.IsPerCause);
         Cluster.Targets[0] = target.Name;
         Cluster.Configured[target.Name] = target;
         Cluster.Accepts = (_, alert) => Task.Run(() => target.TrySendAsync(alert)).Result is null;

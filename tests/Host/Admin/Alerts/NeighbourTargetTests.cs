@@ -67,7 +67,7 @@ public sealed class NeighbourTargetTests
     private static AlertTarget CreatePager(string name, PagerDutyStandIn service)
     {
         var keys = new AlertTargetSettings(name) { PagerDutyKey = PagerDutyStandIn.Key, PagerDutyUrl = service.Url };
-        var target = AlertTarget.ListAll(new AlertSettings { Targets = [keys] }).Single();
+        var target = AlertChannels.ListTargets(new AlertSettings { Targets = [keys] }).Single();
         return target with { Send = (alert, _) => Task.FromResult(target.TrySendAsync(alert).Result) };
     }
 }

@@ -23,10 +23,46 @@ internal sealed class PagerDutyStandIn : IAsyncDisposable
     /// <summary>"opened KEY" and "resolved KEY".</summary>
     public List<string> Log { get; } = [];
 
+    /// <summary>The keys of the open incidents that a responder has acknowledged.</summary>
+    public HashSet<string> Acknowledged { get; } = [];
+
+    /// <summary>The severity of each trigger that has reached a responder. One for an acknowledged incident does not.</summary>
+    public List<string> Pages { get; } = [];
+
+    /// <summary>The action of each request, including the refused ones.</summary>
+    public List<string> Requests { get; } = [];
+
+    /// <summary>Selects the events that get status 400.</summary>
+    public Func<string, bool> RejectsKey { get; set; } = _ => false;
+
     /// <summary>The calls that the rate limit still allows.</summary>
     public int Allowance { get; set; } = 120;
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();
+
+    public void AcknowledgeAll() => Acknowledged.UnionWith(Open.Keys);
+
+    private (int Status, string Text) Enqueue(string body)
+    {
+        var json = JsonNode.Parse(body)!;
+        var action = $"{json["event_action"]}";
+        var id = $"{json["dedup_key"] ?? Guid.NewGuid()}";
+        Requests.Add(action);
+        if (Allowance-- <= 0)
+            return (429, "Request Limit Exceeded");
+        if ((body.Length > MaxBytes || RejectsKey(id) ? "invalid event" : FindError(json)) is { } error)
+            return (400, error);
+
+        var severity = $"{json["payload"]?["severity"]}";
+        if (action == "trigger" && !Acknowledged.Contains(id))
+            Pages.Add(severity);
+        if (action == "trigger" && Open.TryAdd(id, severity))
+            Log.Add($"opened {id}");
+        if (action == "resolve" && Open.Remove(id))
+            Log.Add($"resolved {id}");
+        Acknowledged.IntersectWith(Open.Keys);
+        return (202, """{"status":"success"}""");
+    }
 
     private static string? FindError(JsonNode json)
     {
@@ -53,22 +89,5 @@ internal sealed class PagerDutyStandIn : IAsyncDisposable
         var (status, text) = request.Line == "POST /v2/enqueue" ? Enqueue(request.Body) : (404, "Not Found");
         context.Response.StatusCode = status;
         return context.Response.WriteAsync(text);
-    }
-
-    private (int Status, string Text) Enqueue(string body)
-    {
-        if (Allowance-- <= 0)
-            return (429, "Request Limit Exceeded");
-        var json = JsonNode.Parse(body)!;
-        if ((body.Length > MaxBytes ? "too large" : FindError(json)) is { } error)
-            return (400, error);
-
-        var id = $"{json["dedup_key"] ?? Guid.NewGuid()}";
-        var action = $"{json["event_action"]}";
-        if (action == "trigger" && Open.TryAdd(id, $"{json["payload"]!["severity"]}"))
-            Log.Add($"opened {id}");
-        if (action == "resolve" && Open.Remove(id))
-            Log.Add($"resolved {id}");
-        return (202, """{"status":"success"}""");
     }
 }

@@ -1,0 +1,80 @@
+using HaActors.Actors.Findings;
+using HaActors.Actors.Model.Alerts;
+using HaActors.Net.Model.Alerts;
+using HaActors.Net.Status;
+
+namespace HaActors.Host.Admin.Alerts;
+
+/// <summary>
+/// Gives a target a warning of its own if one of its sites has lost a server, and the server's alert is only for other sites. The key
+/// names the target, as in <c>degraded team on server app:80</c>. So the warning has its own delay, silences and recovery, although the
+/// outage of the other sites may last for weeks. Pure.
+/// </summary>
+internal static class DegradedSites
+{
+    private const string Group = "degraded ", BeforeCause = " on ", ServerGroup = "server ";
+
+    public static bool IsKey(string key) => key.StartsWith(Group, StringComparison.Ordinal);
+
+    public static string KeyOf(AlertTarget target, string cause) => $"{Group}{target.ConfiguredName}{BeforeCause}{cause}";
+
+    public static bool IsFor(string key, AlertTarget target) => WantsWarnings(target) && key == KeyOf(target, CauseOf(key));
+
+    /// <summary>Returns the key of the server's finding, or any other key unchanged.</summary>
+    public static string CauseOf(string key) =>
+        IsKey(key) && key.Contains(BeforeCause + ServerGroup, StringComparison.Ordinal)
+            ? key[(key.LastIndexOf(BeforeCause + ServerGroup, StringComparison.Ordinal) + BeforeCause.Length)..]
+            : key;
+
+    /// <summary>Returns the view with a cause for each such warning.</summary>
+    public static AlertView AddCauses(AlertView view, IEnumerable<AlertTarget> targets, Dictionary<string, AlertEntry> entries)
+    {
+        // The failed requests of visitors do not mean that a server is lost.
+        var findings = (view.Status?.Findings ?? view.Causes)
+            .Where(finding => finding is { Level: >= StatusLevel.Warning, Problem: not ProblemKind.OnlyErrors, IsUnconfirmed: false })
+            .ToLookup(finding => finding.Key);
+        var warnings = from cause in view.Causes
+                       where cause.Key.StartsWith(ServerGroup, StringComparison.Ordinal)
+                       from target in targets.Where(WantsWarnings).DistinctBy(each => each.ConfiguredName)
+                       select FindWarning(target, cause, findings[cause.Key], entries);
+        return view with { Causes = [.. view.Causes, .. warnings.OfType<Finding>()], OutcomeOf = FindOutcome };
+
+        // The server may work for the target's sites, and still fail the checks of others.
+        Outcome FindOutcome(string key, IEnumerable<string> nodes, IEnumerable<string> unavailable, bool needsRequest)
+        {
+            var outcome = view.OutcomeOf(CauseOf(key), nodes, unavailable, needsRequest);
+            return IsKey(key) && outcome == Outcome.Lasts ? Outcome.Recovered : outcome;
+        }
+    }
+
+    private static bool WantsWarnings(AlertTarget target) => target.Filter is { MinLevel: AlertLevel.Warning, Sites.IsEmpty: false };
+
+    private static Finding? FindWarning(
+        AlertTarget target, Finding cause, IEnumerable<Finding> findings, Dictionary<string, AlertEntry> entries)
+    {
+        var key = KeyOf(target, cause.Key);
+        var isOpen = entries.GetValueOrDefault(key) is { State: AlertState.Open };
+        if (!isOpen && GetsSharedAlert(target, cause, entries.GetValueOrDefault(cause.Key)))
+            return null;
+
+        // An open warning must not end because its site has gone down.
+        var warnings = from finding in findings
+                       let effects = from effect in finding.Effects
+                                     where effect.Impact == Impact.Degraded || isOpen
+                                     let own = effect.Entries.Intersect(target.Filter.Sites).ToList()
+                                     where own.Count > 0
+                                     select effect with { Impact = Impact.Degraded, Entries = [.. own] }
+                       where effects.Any()
+                       select finding with { Key = key, Level = StatusLevel.Warning, Effects = [.. effects], NeedsRequest = false };
+        return warnings.FirstOrDefault();
+    }
+
+    private static bool GetsSharedAlert(AlertTarget target, Finding cause, AlertEntry? shared)
+    {
+        if (cause.Unavailable.Intersect(target.Filter.Sites).Any())
+            return true;
+        if (shared is not { State: AlertState.Open })
+            return cause.Level == StatusLevel.Warning;
+        return shared.Targets.Except(shared.Released).Except(shared.Behind).Contains(target.Name);
+    }
+}

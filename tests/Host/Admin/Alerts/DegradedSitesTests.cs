@@ -1,0 +1,86 @@
+using HaActors.Actors.Findings;
+using HaActors.Host.Admin.Alerts;
+using HaActors.Net.Model.Alerts;
+
+namespace HaActors.Host.Tests.Admin.Alerts;
+
+/// <summary>The shop has two servers, and staging has only the one that fails. A team and a pager want only the shop.</summary>
+public sealed class DegradedSitesTests : AlertScenario
+{
+    private static readonly Effect Shop = new("shop", Impact.Degraded, ["shop"]), Staging = new("staging", Impact.Degraded, ["staging"]);
+    private static readonly Finding Warning = Server with { Effects = [Shop, Staging] };
+    private static readonly Finding Mixed = Outage with { Effects = [Shop, Staging with { Impact = Impact.Unavailable }] };
+
+    public DegradedSitesTests()
+    {
+        Cluster.AddTarget("team", new(AlertLevel.Warning, ["shop"]));
+        Cluster.AddTarget("pager", new(AlertLevel.Bad, ["shop"]));
+        Cluster.AddTarget("other", new(AlertLevel.Warning, ["blog"]));
+    }
+
+    [Fact]
+    public void Only_the_target_of_the_degraded_site_gets_a_warning()
+    {
+        Run(60, Mixed);
+        Assert.Contains("\nSites: shop\n", Cluster.Delivered.Single(each => each.Target == "team").Alert.Message);
+        Run(60);
+
+        Assert.Equal(["WARNING", "RESOLVED"], LabelsOf("team"));
+        Assert.Equal(["CRITICAL", "RESOLVED"], LabelsOf("webhook"));
+        Assert.Equal(4, Cluster.Delivered.Count);
+    }
+
+    [Fact]
+    public void Warning_has_its_own_delay_and_recovery_while_the_neighbour_stays_down()
+    {
+        Evidence = Outcome.Lasts;
+        Run(60, Failing("staging"));
+        Run(15, Mixed);
+        Run(60, Failing("staging"));
+        Assert.Empty(LabelsOf("team"));
+
+        Run(60, Mixed);
+        Run(60, Failing("staging"));
+
+        Assert.Equal(["WARNING", "RESOLVED"], LabelsOf("team"));
+        Assert.Equal(["CRITICAL"], LabelsOf("webhook"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Change_of_the_neighbours_level_repeats_no_warning(bool beginsAsWarning)
+    {
+        Run(60, beginsAsWarning ? Warning : Mixed);
+        Run(60, beginsAsWarning ? Mixed : Warning);
+        Run(60);
+
+        Assert.Equal(["WARNING", "RESOLVED"], LabelsOf("team"));
+    }
+
+    [Fact]
+    public void Site_that_goes_down_too_is_critical_and_not_resolved()
+    {
+        Run(60, Mixed);
+        Run(120, Failing("shop", "staging"));
+
+        Assert.Equal(["WARNING", "CRITICAL"], LabelsOf("team"));
+        Assert.Equal(["CRITICAL"], LabelsOf("pager"));
+    }
+
+    [Theory]
+    [InlineData("staging", 1)]
+    [InlineData("shop", 0)]
+    [InlineData("a:80", 0)]
+    public void Warning_is_silenced_by_its_own_site_or_server(string name, int messages)
+    {
+        Table.Write([Silences.CreateEntry(name, "h1", Table.Now, Table.Now + 300_000)]);
+
+        Run(90, Mixed);
+
+        Assert.Equal(messages, LabelsOf("team").Count());
+    }
+
+    private IEnumerable<string> LabelsOf(string target) =>
+        Cluster.Delivered.Where(each => each.Target == target).Select(each => each.Alert.Label);
+}
