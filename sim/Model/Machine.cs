@@ -28,6 +28,7 @@ internal sealed class Machine : IAddressTable, IStateStore<OperatorIntent>
         Address = IPAddress.Parse(SiteLayout.AddressOf(name));
         Wire = WireAddress.From(Address).V4;
         _addressExpiry = new TimeSpan[site.Vips.Length];
+        ConfiguredVips = site.Vips.Length;
     }
 
     public Site Site { get; }
@@ -50,6 +51,9 @@ internal sealed class Machine : IAddressTable, IStateStore<OperatorIntent>
 
     /// <summary>The kernel's neighbour table. Traffic fills it, and a lost carrier empties it.</summary>
     public NeighbourEntry[] Neighbours { get; private set; } = [];
+
+    /// <summary>How many of the site's VIPs its configuration file has.</summary>
+    public int ConfiguredVips { get; set; }
 
     public TimeSpan ClockSkew { get; set; }
 

@@ -76,7 +76,7 @@ internal sealed class Site
     public HostSettings ReadConfiguration(Machine machine)
     {
         var parsed = Parsed.GetOrAdd((Machines.Length, machine.Name, Revision, _extra), _ => Parse(machine));
-        return parsed with { Services = parsed.Services with { Vips = parsed.Services.Vips[..Vips.Length] } };
+        return parsed with { Services = parsed.Services with { Vips = parsed.Services.Vips[..machine.ConfiguredVips] } };
     }
 
     private HostSettings Parse(Machine machine)

@@ -7,8 +7,8 @@ using HaActors.Net.Model;
 namespace HaActors.Actors.Placement;
 
 /// <summary>
-/// Remembers the VIPs that the latest reload or rollout has added to the cluster, for <see cref="ServiceCatalog.RolloutTime"/>. A renamed
-/// VIP is not new. Owned by the planner actor.
+/// Remembers the VIPs that a reload or rollout has added to the cluster, until a plan has placed them among all nodes, and for at most
+/// <see cref="ServiceCatalog.RolloutTime"/>. A renamed VIP is not new. Owned by the planner actor.
 /// </summary>
 internal sealed class NewVipTracker(TimeProvider time)
 {
@@ -38,6 +38,13 @@ internal sealed class NewVipTracker(TimeProvider time)
         }
     }
 
+    /// <summary>Treats VIPs as in service from now on.</summary>
+    public void End(IEnumerable<string> vips)
+    {
+        foreach (var vip in vips)
+            _addedAt.Remove(vip);
+    }
+
     /// <param name="known">A VIP with an address of these settings is not new.</param>
     private void Add(IEnumerable<CatalogVip> candidates, NodeConfiguration known, ClusterSnapshot snapshot)
     {
@@ -45,15 +52,7 @@ internal sealed class NewVipTracker(TimeProvider time)
         if (added.Count == 0)
             return;
         var addresses = known.Vips.SelectMany(vip => vip.Addresses).Select(address => $"{address}").ToHashSet();
-        added.RemoveAll(vip => addresses.Overlaps(vip.Addresses));
-        if (added.Count == 0)
-            return;
-
-        // The VIPs of an earlier change that has reached all nodes are in service now.
-        var catalogs = CatalogComparison.From(snapshot);
-        foreach (var vip in _addedAt.Keys.Except(snapshot.View.Nodes.Keys.SelectMany(catalogs.MissingVips)).ToList())
-            _addedAt.Remove(vip);
-        foreach (var vip in added)
+        foreach (var vip in added.Where(vip => !addresses.Overlaps(vip.Addresses)))
             _addedAt[vip.Name] = time.GetTimestamp();
     }
 }

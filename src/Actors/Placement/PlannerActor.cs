@@ -134,6 +134,9 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         _unreached.RemoveWhere(vip => snapshot.Owners().TryGetValue(vip, out var owner) && snapshot.RankOf(vip, owner) == 0);
         _shared.Observe(_settings, snapshot);
         _newVips.Observe(_settings, snapshot);
+        // The leader's plan may be unchanged, so another node cannot wait for it. That node may be the leader after the next failure.
+        if (!snapshot.View.IsLeader && !_newVips.Names.IsEmpty)
+            _newVips.End(FindArrivedVips(snapshot, InputFrom(snapshot)));
         if (new[] { _losses.NextDue, _shared.NextDue, _newVips.NextDue }.Min() is { } due)
             Timers.StartSingleTimer(nameof(LossDue), new LossDue(), due);
         if (!PlanningPolicy.MayPlan(snapshot, SyncTimedOut))
@@ -211,6 +214,7 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
         var decision = PlacementPlanner.Decide(input);
         var plan = decision.Plan;
         _result = plan;
+        _newVips.End(FindArrivedVips(snapshot, input));
         if (decision.Deferred > 0)
         {
             _log.Info("{0} VIP moves are waiting for ha.placement.move-interval to elapse", decision.Deferred);
@@ -231,8 +235,16 @@ internal sealed class PlannerActor : ReceiveActor, IWithTimers
             _plannedTrigger = null;
     }
 
-    private string GetReplanKey(ClusterSnapshot snapshot) =>
-        PlanningPolicy.BuildReplanKey(InputFrom(snapshot), _settings.Revision, _unreachableAtLastPlan);
+    private string GetReplanKey(ClusterSnapshot snapshot)
+    {
+        var input = InputFrom(snapshot);
+        var arrived = FindArrivedVips(snapshot, input).Order(StringComparer.Ordinal);
+        return $"{PlanningPolicy.BuildReplanKey(input, _settings.Revision, _unreachableAtLastPlan)}|{string.Join(',', arrived)}";
+    }
+
+    // A node whose catalog is still missing counts as having every VIP.
+    private static IEnumerable<string> FindArrivedVips(ClusterSnapshot snapshot, PlannerInput input) =>
+        !input.NewVips.IsEmpty && CatalogComparison.IsComplete(snapshot) ? NewVipPlanning.FindArrived(input) : [];
 
     private void Publish(ClusterSnapshot snapshot, Plan last, Plan plan)
     {

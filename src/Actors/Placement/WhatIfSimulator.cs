@@ -69,7 +69,6 @@ internal static class WhatIfSimulator
             from renamed in VipRenames.Find(input.Vips, next.Vips)
             where input.Owners.ContainsKey(renamed.Key)
             select KeyValuePair.Create(renamed.Value.Name, input.Owners[renamed.Key])),
-        NewVips = next.Vips.ExceptBy(input.Vips.Select(vip => vip.Name), vip => vip.Name).Any() ? [] : input.NewVips,
         ReturnHome = next.Placement.ReturnHome,
         Nodes = [.. input.Nodes.Select(node => node with { MissingVips = [], Gaps = [] })],
     };

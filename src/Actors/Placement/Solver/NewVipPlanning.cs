@@ -5,7 +5,7 @@ namespace HaActors.Actors.Placement.Solver;
 
 /// <summary>
 /// Keeps <see cref="PlannerInput.NewVips"/> from displacing the VIPs in service. Nodes get a revision one after another, so a new VIP
-/// starts on the first of them, whatever the balance. It then moves if that spares a VIP in service. Pure.
+/// starts on the first of them, whatever the balance. It then moves once, if that spares a VIP in service or takes it home. Pure.
 /// </summary>
 internal static class NewVipPlanning
 {
@@ -22,6 +22,12 @@ internal static class NewVipPlanning
         ];
     }
 
+    /// <summary>
+    /// Returns the new VIPs that a plan places for good: all running nodes can serve them, and the plan starts from their actual owners.
+    /// </summary>
+    public static IEnumerable<string> FindArrived(PlannerInput input) => input.NewVips.Except(FindArriving(input))
+        .Where(vip => input.Terms.TryGetValue(vip, out var term) && term.Node == input.Owners.GetValueOrDefault(vip));
+
     /// <summary>Plans a new VIP apart from a sync group in service until all nodes have it. The group would otherwise follow it.</summary>
     public static PlannerInput DetachFromGroups(PlannerInput input)
     {
@@ -35,16 +41,22 @@ internal static class NewVipPlanning
             missing.Contains(vip.Name) && groups.Contains(vip.Together) ? vip with { Together = null } : vip;
     }
 
-    /// <summary>Returns the ordinary draft, unless it moves VIPs in service that could stay if the new ones had no owners yet.</summary>
+    /// <summary>
+    /// Returns the ordinary draft, unless a draft in which the new VIPs have no owners yet spares a VIP in service, or has more new VIPs at
+    /// their homes without moving more others. That second draft is the preview's.
+    /// </summary>
     /// <param name="draft">Ranks the owners. Its argument says whether to disregard where the new VIPs are.</param>
     public static PlannerState Choose(PlannerInput input, Func<bool, PlannerState> draft)
     {
         var ordinary = draft(false);
-        if (input.NewVips.IsEmpty || FindMoves(ordinary) is not { Count: > 0 } moves)
+        if (input.NewVips.IsEmpty)
             return ordinary;
         var previewed = draft(true);
-        var previewedMoves = FindMoves(previewed);
-        return previewedMoves.Count <= moves.Count && !previewedMoves.SequenceEqual(moves) ? previewed : ordinary;
+        var (moves, previewedMoves) = (FindMoves(ordinary), FindMoves(previewed));
+        var isBetter = !previewedMoves.SequenceEqual(moves) || CountAtHome(previewed) > CountAtHome(ordinary);
+        return isBetter && previewedMoves.Count <= moves.Count ? previewed : ordinary;
+
+        int CountAtHome(PlannerState state) => state.Vips.Count(each => input.NewVips.Contains(each.Vip.Name) && each.Owner == each.Home);
 
         List<string> FindMoves(PlannerState state) =>
         [

@@ -124,6 +124,8 @@ internal sealed class PlannerState
         && placement.Owner >= 0
         && placement.Owner != placement.Holder
         && placement.Owner != placement.Pin
+        // A later plan would count a new VIP as in service, and might move another one instead.
+        && !_input.NewVips.Contains(placement.Vip.Name)
         && !Nodes[placement.Holder].Stopping
         && placement.Fitness[placement.Holder] is Fitness.Good or Fitness.Flapping or Fitness.ZeroWeight or Fitness.Drained
         // Never defer a VIP in an anti-affinity group: it could end up on the same node as another VIP of the group.
