@@ -110,7 +110,7 @@ internal sealed partial record PrimaryChoice
             if (last.Ok && claim.IsShared)
                 last = last with { Code = ProbeCode.L7ROLE, Detail = "spare writer", Standing = PrimaryStanding.Spare };
             else if (last.Ok)
-                last = last with { Code = ProbeCode.L7ROLE, Detail = $"second primary beside {Server}" };
+                last = last with { Code = ProbeCode.L7ROLE, Detail = "second primary" };
             return result with { State = HealthState.Standby, Last = last };
         }
 

@@ -4,7 +4,6 @@ using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
-using HaActors.Net.Model.Checks;
 
 namespace HaActors.Actors.Health;
 
@@ -54,7 +53,7 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
     private static PrimaryVote? OfPeer(ClusterSnapshot snapshot, string node, BackendSettings backend)
     {
         var votes = (from server in backend.Servers
-                     where backend.RoleOf(server)?.Required == DatabaseRole.Primary
+                     where backend.RoleOf(server)?.ChoosesPrimary == true
                      let health = snapshot.Health.Find(node, backend.Name, server.Name)
                      where health?.Address == server.Address && IsInUse(health)
                      let marks = Release05Texts.MarksOf(health)
@@ -65,12 +64,14 @@ internal sealed record PrimaryVote(string Server, long SinceUnixMs, bool IsSucce
                          Node = node,
                          IsConfirmed = marks.HasFlag(CheckMarks.Confirmed),
                          Term = health.WriterTerm,
-                         IsFailing = DisplayText.ParseHealthState(health.State) != HealthState.Up,
+                         IsFailing = !IsUp(health),
                      }).ToList();
         // Release 0.5 reports every writer of Galera, and uses the first. It follows no votes there, so its choice must win a tie.
         return votes.Count > 1 ? votes[0] with { SinceUnixMs = long.MaxValue, IsSuccessor = true } : votes.FirstOrDefault();
     }
 
-    private static bool IsInUse(ClusterMessages.ServerHealth health) =>
-        health.WriterTerm is not null || DisplayText.ParseHealthState(health.State) == HealthState.Up;
+    private static bool IsInUse(ClusterMessages.ServerHealth health) => health.WriterTerm is not null || IsUp(health);
+
+    private static bool IsUp(ClusterMessages.ServerHealth health) =>
+        DisplayText.ParseHealthState(health.State) == HealthState.Up || health.Marks?.HasFlag(CheckMarks.HeldBack) == true;
 }

@@ -101,6 +101,7 @@ public static class HealthMessages
             | MarkIf(Last.Standing == PrimaryStanding.Successor, CheckMarks.Successor)
             | MarkIf(Last.Manager == ManagerOpinion.Confirmed, CheckMarks.Confirmed)
             | MarkIf(Last.Standing == PrimaryStanding.Spare, CheckMarks.Spare)
+            | MarkIf(Last.IsHeldBack, CheckMarks.HeldBack)
             | MarkIf(Last.Late == LateResponse.Passed, CheckMarks.Slow);
 
         private static CheckMarks MarkIf(bool applies, CheckMarks mark) => applies ? mark : CheckMarks.None;
@@ -131,4 +132,7 @@ public enum CheckMarks
 
     /// <inheritdoc cref="PrimaryStanding.Spare"/>
     Spare = 16,
+
+    /// <inheritdoc cref="ProbeResult.IsHeldBack"/>
+    HeldBack = 32,
 }

@@ -61,5 +61,5 @@ internal sealed class MaintenanceOutlook(
             : CanTakeClients(server.State, server.Marks);
 
     private static bool CanTakeClients(HealthState? state, CheckMarks marks) =>
-        state?.AcceptsNewSessions() == true || marks.HasFlag(CheckMarks.Spare);
+        state?.AcceptsNewSessions() == true || marks.HasFlag(CheckMarks.Spare) || marks.HasFlag(CheckMarks.HeldBack);
 }

@@ -7,12 +7,14 @@ namespace HaActors.Config.Checks;
 internal static class RoleReader
 {
     private const string SingleWriter = "single-writer";
+    private const string PreferReplica = "prefer-replica";
 
     private static readonly Dictionary<string, DatabaseRole> Roles = new()
     {
         ["any"] = DatabaseRole.Any,
         ["primary"] = DatabaseRole.Primary,
         ["replica"] = DatabaseRole.Replica,
+        [PreferReplica] = DatabaseRole.Replica,
         ["writable"] = DatabaseRole.Writable,
         [SingleWriter] = DatabaseRole.Primary,
     };
@@ -26,6 +28,7 @@ internal static class RoleReader
         {
             Manager = manager,
             IsSingleWriter = check.Find("role") is ConfigScalar { Text: SingleWriter },
+            FallsBackToPrimary = check.Find("role") is ConfigScalar { Text: PreferReplica },
             KeepsBlockedWriter = check.GetChoice("on-blocked-writer", KeepsBlockedWriter),
         };
         if (!isDatabase || role is { Required: DatabaseRole.Any, MaxLag.Ticks: 0, Manager: null })

@@ -83,6 +83,14 @@ public readonly record struct HealthCounter(HealthState State, int Consecutive)
             ? result with { Code = ProbeCode.L7STS }
             : result;
 
+    /// <summary>The state after a result that has passed through <see cref="Interpret"/>.</summary>
+    public HealthCounter After(ProbeResult result, CheckSettings check) => result.Code switch
+    {
+        ProbeCode.L4TOUT or ProbeCode.L6TOUT or ProbeCode.L7TOUT or ProbeCode.PROCTOUT => AfterTimeout(check),
+        ProbeCode.L7ROLE => AfterWrongRole(check),
+        _ => AfterCheck(result.Ok, check, result.Code == ProbeCode.L7OKC),
+    };
+
     /// <summary>The state after one more check.</summary>
     /// <param name="drains">
     /// True if a successful check asks for no new sessions. <see cref="Interpret"/> turns that into a failure where appropriate.

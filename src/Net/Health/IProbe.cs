@@ -163,6 +163,9 @@ public enum RefusalKind
 /// <param name="HidesRole">True if the check needed the login to find a database's role.</param>
 public sealed record LoginRefusal(RefusalKind Kind, string Text, bool HidesRole);
 
+/// <summary>How a server of <c>role = prefer-replica</c> would fare with <c>role = primary</c>.</summary>
+public sealed record PrimaryCheck(HealthState State, ProbeResult Last);
+
 /// <summary>The result of one probe.</summary>
 /// <param name="Detail">The status line or system error, normally at most 160 characters; may be empty.</param>
 /// <param name="Duration">The time from start to result.</param>
@@ -205,6 +208,21 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
 
     /// <summary>True if the server runs but nothing confirms its role. Such a result keeps a server up, and never brings one up.</summary>
     public bool IsRoleAssumed { get; init; }
+
+    /// <summary>True if the role is assumed only because the port is open. Neither a manager nor a login shows a database there.</summary>
+    public bool IsUnconfirmed { get; init; }
+
+    /// <summary>True if the server is standby only while a better one is usable.</summary>
+    public bool IsHeldBack { get; init; }
+
+    /// <summary>Set for <c>role = prefer-replica</c>.</summary>
+    public PrimaryCheck? AsPrimary { get; init; }
+
+    /// <summary>True if a check for writes has found a MySQL server writable, but not online in its configured group.</summary>
+    public bool IsOutsideGroup { get; init; }
+
+    /// <summary>The UUIDs behind a MySQL server's ordinary replication channels, separated by spaces; null if unknown.</summary>
+    public string? Upstreams { get; init; }
 
     /// <summary>Also set if the probe has passed on the word of a failover manager.</summary>
     public LoginRefusal? Refusal { get; init; }

@@ -30,6 +30,12 @@ internal sealed class ProbeProgress
     /// <inheritdoc cref="ProbeResult.ReplicationSource"/>
     public string? ReplicationSource { get; set; }
 
+    /// <inheritdoc cref="ProbeResult.IsOutsideGroup"/>
+    public bool IsOutsideGroup { get; set; }
+
+    /// <inheritdoc cref="ProbeResult.Upstreams"/>
+    public string? Upstreams { get; set; }
+
     public LoginRefusal? Refusal { get; set; }
 
     public GaleraState? Galera { get; set; }

@@ -41,6 +41,8 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
         {
             Primary = progress.Primary,
             ReplicationSource = progress.ReplicationSource,
+            IsOutsideGroup = progress.IsOutsideGroup && check.Status == CheckStatus.Enabled,
+            Upstreams = progress.Upstreams,
             Refusal = progress.Refusal,
             Galera = check.Status == CheckStatus.Enabled ? progress.Galera : null,
             IsRateLimited = progress.IsRateLimited,

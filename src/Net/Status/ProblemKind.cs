@@ -36,6 +36,8 @@ public enum ProblemKind
     SecondPrimary,
     SplitPrimary,
     BlockedWriter,
+    OutsideGroup,
+    ReadFallback,
 
     /// <summary>Subject: the frontend's name.</summary>
     Listen,
@@ -74,6 +76,7 @@ public enum ProblemKind
     IdClash,
     AddressInUse,
     Ipv6Route,
+    VipRoute,
     Misdirected,
     SilentGateway,
     ProviderRoute,

@@ -66,6 +66,14 @@ public sealed class GroupReplicationTests
 
         Assert.Empty(Sql(Second, "START GROUP_REPLICATION"));
         AwaitServer(Second, Read, Fresh, Alone);
+
+        // After the whole group has stopped, a writable server gets no writes until it has a group again.
+        Assert.Empty(Sql(Second, "STOP GROUP_REPLICATION"));
+        Assert.Empty(Sql(First, "STOP GROUP_REPLICATION; SET GLOBAL read_only = OFF"));
+        Await("writable outside its MySQL group", () => site.Node.Pbm("status", "show").Output);
+        AwaitNoServer(Write);
+        Assert.Empty(Sql(First, "SET GLOBAL group_replication_bootstrap_group = ON; START GROUP_REPLICATION"));
+        AwaitServer(First, Write);
     }
 
     private static void AwaitServer(int server, params int[] services) =>

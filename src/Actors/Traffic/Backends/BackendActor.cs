@@ -240,6 +240,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         _roles.Update(_backend, _checks, _admin);
         var changes = _changes.Update(StateOf, _admin.StateOf);
         var candidates = ReserveServers.AdmitServersOfDrainedNodes([.. _backend.Servers.Select(CreateCandidate)], _admin.OwnStateOf);
+        candidates = _roles.OrderReads(_backend, candidates, _checks);
         var eligible = candidates.ConvertAll(UncheckedServers.ApplyInitState);
         if (_pool is null && Timers.IsTimerActive(nameof(BackupWait)) && UncheckedServers.IsActiveServerPending(eligible))
             eligible.RemoveAll(server => server.Settings.Backup);
@@ -389,7 +390,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         var server = candidate.Settings;
         var check = ResultOf(server);
         var since = _times.Update(server, candidate.State, IsCheckOverridden(server), check?.Since);
-        return new HealthMessages.BackendServer(server.Name, server.Address, candidate.Weight, candidate.State, LastResultOf(server), since)
+        var last = LastResultOf(server) with { IsHeldBack = candidate.IsHeldBack };
+        return new HealthMessages.BackendServer(server.Name, server.Address, candidate.Weight, candidate.State, last, since)
         {
             Admin = candidate.Admin,
             MaxConnections = _admin.MaxConnectionsOf(server),

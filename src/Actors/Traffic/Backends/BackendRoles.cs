@@ -10,8 +10,8 @@ using HaActors.Net.Model.Checks;
 namespace HaActors.Actors.Traffic.Backends;
 
 /// <summary>
-/// Decides how the check results of a backend count: keeps the writes of a database on its primary, and excuses refused logins. Owned by
-/// the <see cref="BackendActor"/>, whose log it uses.
+/// Decides how the check results of a backend count: keeps the writes of a database on its primary, orders its reads, and excuses refused
+/// logins. Owned by the <see cref="BackendActor"/>, whose log it uses.
 /// </summary>
 /// <param name="publish">Publishes one of the <see cref="EventMessages"/>.</param>
 internal sealed class BackendRoles(string name, TrafficServices services, ILoggingAdapter log, Action<object> publish) : IDisposable
@@ -28,6 +28,10 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     private readonly CheckWarnings _warnings = new(name, services.Problems, log);
     private readonly RefusedLogins _logins = new();
     private readonly SharedWriters _shared = new(services.Time);
+    private readonly GroupOutsiders _outsiders = new();
+    private readonly ReadOrder _reads = new();
+    private readonly RefusedLogins _replicaLogins = new();
+    private HashSet<string> _preferred = [];        // the servers of role = prefer-replica
     private Dictionary<string, PrimaryCandidate> _writers = [];
     private HashSet<string> _stalled = [];
     private bool _hasPeerWaitEnded;
@@ -81,21 +85,36 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
 
     public void EndPeerWait() => _hasPeerWaitEnded = true;
 
-    /// <param name="checks">The latest results, by server.</param>
-    public void Update(BackendSettings backend, Dictionary<string, HealthMessages.ServerChecked> checks, ServerAdminStates admin)
+    /// <param name="results">The latest results, by server.</param>
+    public void Update(BackendSettings backend, Dictionary<string, HealthMessages.ServerChecked> results, ServerAdminStates admin)
     {
+        _preferred = [.. backend.Servers.Where(server => backend.RoleOf(server)?.FallsBackToPrimary == true).Select(each => each.Name)];
+        var checks = _preferred.Count == 0 ? results : results.ToDictionary(each => each.Key, each => ViewAsPrimary(each.Value));
+        _outsiders.Update(backend, checks);
+        if (_outsiders.Barred.Count > 0)
+            checks = checks.ToDictionary(each => each.Key, each => _outsiders.Apply(each.Value));
         var inService = backend.Servers.Where(server => admin.OwnStateOf(server) == AdminState.Ready && !IsExcluded(server));
         _logins.Update([.. inService.Select(server => checks.GetValueOrDefault(server.Name)).OfType<HealthMessages.ServerChecked>()]);
         _shared.Update(backend, [.. backend.Servers.Where(server => MayBePrimary(backend, server))], checks, Primary);
         var writers = backend.Servers.Where(server => MayBePrimary(backend, server) || RoleOf(backend, server) == DatabaseRole.Writable)
             .Select(Describe).ToList();
-        _writers = writers.ToDictionary(each => each.Name);
+        _writers = writers.Where(each => !_preferred.Contains(each.Name)).ToDictionary(each => each.Name);
         // A peer that replaces a blocked writer may end the dump, and with it the lock. A grace period would then give two writers.
         _stalled = [.. writers.Where(each => _shared.WasStalled(each.Name) && TakesNewClients(each.Server)).Select(each => each.Name)];
         var candidates = _shared.Enter(writers.FindAll(each => MayBePrimary(backend, each.Server)), TakesNewClients);
         var before = Primary with { AwaitsPeers = !_hasPeerWaitEnded };
         var now = services.Time.GetUtcNow();
         Primary = _shared.TakeTurns ? before.TakeTurns(candidates, now) : before.Next(candidates, now);
+        _warnings.Update(backend, checks.Values, Primary);
+        _warnings.UpdateOutsider(backend, _outsiders.Unused);
+        if (_preferred.Count > 0)
+        {
+            // The primary counts as a server that admits the check, so a replica that refuses it is no last resort.
+            var known = inService.Where(server => results.ContainsKey(server.Name));
+            _replicaLogins.Update([.. known.Select(server => Select(results[server.Name]))]);
+            return;
+        }
+
         UpdateGap(before.Latest);
         if (before.Server is { } former && Primary.HasReplaced(former) && MayFinishTransactions(former))
         {
@@ -105,7 +124,6 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
                 RoleSettings.WriterGrace.TotalSeconds);
         }
 
-        _warnings.Update(backend, checks.Values, Primary);
         if (_warnings.UpdateBlockedWriter(backend, _shared.Blocked, Primary) is { } warning)
             publish(new EventMessages.WarningRaised(name, warning));
         if (before.Latest is { } previous && previous != Primary.Latest && _shared.ReplacesForLock(previous))
@@ -124,12 +142,24 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
     }
 
     /// <summary>Returns a server's check result as it counts for the backend.</summary>
-    public HealthMessages.ServerChecked Apply(HealthMessages.ServerChecked result) => Primary.Apply(Excuse(result));
+    public HealthMessages.ServerChecked Apply(HealthMessages.ServerChecked result) => _preferred.Contains(result.Server)
+        ? _replicaLogins.Apply(Select(result))
+        : Judge(result);
+
+    /// <summary>Holds back the servers that <see cref="ReadOrder"/> ranks below a usable one.</summary>
+    /// <param name="results">The latest results, by server.</param>
+    public List<ServerCandidate> OrderReads(
+        BackendSettings backend, List<ServerCandidate> servers, Dictionary<string, HealthMessages.ServerChecked> results)
+    {
+        var ordered = _reads.Apply(backend, servers, results, CountsAsPrimary);
+        _warnings.UpdateFallback(backend, _reads.Fallback);
+        return ordered;
+    }
 
     /// <summary>A late response is too old to choose a primary, so only the latest one may continue.</summary>
     public bool MayUseWhileSlow(BackendSettings backend, ServerSettings server)
     {
-        if (Primary.Latest is null)
+        if (Primary.Latest is null || _preferred.Contains(server.Name))
             return RoleOf(backend, server) != DatabaseRole.Primary;
         return Primary.Latest == server.Name && (Primary.Server ?? server.Name) == server.Name;
     }
@@ -149,7 +179,7 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
 
     public void Dispose() => _warnings.Dispose();
 
-    private static bool MayBePrimary(BackendSettings backend, ServerSettings server) => RoleOf(backend, server) == DatabaseRole.Primary;
+    private static bool MayBePrimary(BackendSettings backend, ServerSettings server) => backend.RoleOf(server)?.ChoosesPrimary == true;
 
     private void UpdateGap(string? former)
     {
@@ -158,6 +188,20 @@ internal sealed class BackendRoles(string name, TrafficServices services, ILoggi
             _gapEndsAt = now + RoleSettings.WriterGap;
         RemainingGap = now < _gapEndsAt ? _gapEndsAt - now : null;
     }
+
+    private HealthMessages.ServerChecked ViewAsPrimary(HealthMessages.ServerChecked result) =>
+        result.Last.AsPrimary is { } check && _preferred.Contains(result.Server)
+            ? result with { State = check.State, Last = check.Last with { Duration = result.Last.Duration } }
+            : result;
+
+    /// <summary>Whether the result for the primary role describes a server of <c>role = prefer-replica</c>.</summary>
+    private bool CountsAsPrimary(HealthMessages.ServerChecked result) => result.Last.AsPrimary is { } check
+        && _preferred.Contains(result.Server) && (check.Last.Ok || Judge(ViewAsPrimary(result)).State.IsUsable());
+
+    private HealthMessages.ServerChecked Select(HealthMessages.ServerChecked result) =>
+        CountsAsPrimary(result) ? Judge(ViewAsPrimary(result)) : result with { Last = result.Last with { AsPrimary = null } };
+
+    private HealthMessages.ServerChecked Judge(HealthMessages.ServerChecked result) => Primary.Apply(Excuse(_outsiders.Apply(result)));
 
     private HealthMessages.ServerChecked Excuse(HealthMessages.ServerChecked result) => _shared.Apply(_logins.Apply(result));
 }

@@ -30,6 +30,17 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
             results.Where(result => matches(result.Last)).MinBy(result => result.Server, StringComparer.Ordinal);
     }
 
+    /// <param name="server">See <see cref="GroupOutsiders.Unused"/>.</param>
+    public void UpdateOutsider(BackendSettings backend, string? server) => Report(ProblemKind.OutsideGroup, server is null
+        ? null
+        : $"Backend {name} does not use {TitleOf(backend, server)}, which is writable outside its MySQL group. Start the group. To use "
+            + "this server alone, bootstrap the group on it, or restart it without group_replication_group_name.");
+
+    /// <param name="primary">See <see cref="ReadOrder.Fallback"/>.</param>
+    public void UpdateFallback(BackendSettings backend, string? primary) => Report(ProblemKind.ReadFallback, primary is null
+        ? null
+        : $"Backend {name} has no usable replica, so its new clients go to the primary {TitleOf(backend, primary)}. Restore a replica.");
+
     /// <param name="blocked">See <see cref="SharedWriters.Blocked"/>.</param>
     /// <returns>The text of the problem if it is new; otherwise null.</returns>
     public string? UpdateBlockedWriter(BackendSettings backend, string? blocked, PrimaryChoice primary)

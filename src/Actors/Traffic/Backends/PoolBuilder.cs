@@ -77,6 +77,9 @@ public sealed record ServerCandidate(ServerSettings Settings, HealthState State,
     /// <inheritdoc cref="ProbeResult.IsOwnLinkDown"/>
     public bool IsOwnLinkDown { get; init; }
 
+    /// <inheritdoc cref="ProbeResult.IsHeldBack"/>
+    public bool IsHeldBack { get; init; }
+
     /// <summary>Whether the server is up or unchecked, has an address, and is not in maintenance.</summary>
     public bool IsUsable => State.IsUsable() && Address is not null && Admin != AdminState.Maint;
 

@@ -10,6 +10,8 @@ namespace HaActors.Host.Admin.Commands;
 /// <summary>Renders each node's check result for each server: one row per server, one column per node.</summary>
 internal static class HealthMatrix
 {
+    private const int MaxPassedDetail = 40;
+
     /// <summary>Renders the matrix as aligned columns. Unlike the JSON output, it omits some details of each node's result.</summary>
     public static TextTable ToTable(IReadOnlyCollection<AdminMessages.HealthRow> rows, ServiceMap names)
     {
@@ -29,6 +31,9 @@ internal static class HealthMatrix
     {
         null => "-",
         { Check: "Unknown", Detail: "" } => row.State,
+        // A passed probe's detail explains no failure, and may be a server's whole greeting.
+        { Check: "Unknown", State: "up" } when !row.Detail.Contains(ProbeResult.WarningPrefix, StringComparison.Ordinal) =>
+            $"{row.State} ({PrintableText.Truncate(row.Detail, MaxPassedDetail)})",
         { Check: "Unknown" } => $"{row.State} ({row.Detail})",
         { State: "up" } when row.Detail.StartsWith(ProbeResult.WarningPrefix, StringComparison.Ordinal) =>
             $"{row.State} {row.Check} {row.Detail.Split(';')[0]}",

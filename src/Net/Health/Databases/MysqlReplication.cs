@@ -15,6 +15,8 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
 
     private static readonly string StatusOfGalera = $"{GaleraStatus.Status}, {GaleraCounters.Names}";
 
+    private List<Channel>? _channels;
+
     /// <summary>MariaDB, Percona and Codership add a suffix to the version. Oracle's plain builds have no Galera.</summary>
     public bool MayBeGalera => version.Contains('-');
 
@@ -32,6 +34,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         }
 
         var state = await QueryOrdinaryStateAsync().ConfigureAwait(false);
+        state = state with { Upstreams = await QueryUpstreamsAsync(role, cancel).ConfigureAwait(false) };
         if (variables("group_replication_group_name") is not { Length: > 0 } name)
             return state;
         var group = new MysqlGroup(session, name, variables("server_uuid"));
@@ -41,7 +44,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         {
             if (!isReplica)
                 return QueryWriterAsync(variables, role, cancel);
-            return role.MeasuresLag ? QueryReplicaAsync(cancel) : QuerySourceAsync(role, cancel);
+            return role.MeasuresLag ? QueryReplicaAsync(role, variables("server_id"), cancel) : QuerySourceAsync(role, cancel);
         }
     }
 
@@ -66,6 +69,8 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         var position = ToPosition(variables("server_id"), status("Binlog_snapshot_file"), status("Binlog_snapshot_position"));
         if (role.MeasuresLag && !IsMariadb)
             position ??= await QueryPositionAsync(variables("server_id"), cancel).ConfigureAwait(false);
+        if (role.MeasuresLag && IsMariadb)
+            role.RecordPath(variables("server_id"), sources: null);
         var anonymousSource = ReplicationState.ParseNumber(status("Slaves_connected")) > 0 ? "" : null;
         return new(variables("group_replication_single_primary_mode") == "OFF" ? ReportedRole.SharedWriter : ReportedRole.Primary)
         {
@@ -88,7 +93,7 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
             if (role.IsSourceDenied)
                 return replica;
 
-            var channels = await QueryChannelsAsync("SHOW REPLICA STATUS", cancel).ConfigureAwait(false);
+            var channels = await QueryChannelsAsync(cancel).ConfigureAwait(false);
             return replica with { Source = channels is [{ LagSeconds: not null } only] ? only.Find("Source_UUID") : null };
         }
         catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS)
@@ -106,20 +111,53 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
             return true;
         return !role.IsSourceDenied
             && ReplicationState.ParseNumber(status("Slaves_running")) > 0
-            && (await QueryReplicaAsync(cancel).ConfigureAwait(false)).LagSeconds is not null;
+            && ToReplica(SelectConnections(await QueryChannelsAsync(cancel).ConfigureAwait(false), [])).LagSeconds is not null;
     }
 
-    /// <summary>Reports the largest lag of all replication channels. The statements need MySQL 8.0.22 or MariaDB 10.5.</summary>
-    private async Task<ReplicationState> QueryReplicaAsync(CancellationToken cancel)
+    /// <summary>Returns the UUIDs of the servers that MySQL replicates from, even if it is writable or its channels are stopped.</summary>
+    private async Task<string?> QueryUpstreamsAsync(RoleCheck role, CancellationToken cancel)
     {
-        var channels = await QueryChannelsAsync("SHOW REPLICA STATUS", cancel).ConfigureAwait(false);
-        // MariaDB lists only its default connection there. Named ones count if it has none, unless an operator has stopped them.
-        if (IsMariadb && channels.Count == 0)
+        if (IsMariadb || !role.NeedsWrites || role.IsSourceDenied)
+            return null;
+        try
         {
-            channels = await QueryChannelsAsync("SHOW ALL REPLICAS STATUS", cancel).ConfigureAwait(false);
-            channels.RemoveAll(channel => channel.IsStopped);
+            var channels = await QueryChannelsAsync(cancel).ConfigureAwait(false);
+            return string.Join(' ', channels.Select(channel => channel.Find("Source_UUID")));
         }
+        catch (ProbeFailure failure) when (failure.Code == ProbeCode.L7STS)
+        {
+            role.IsSourceDenied = true;
+            return null;
+        }
+    }
 
+    /// <summary>Reports the largest lag of the replication channels that count.</summary>
+    private async Task<ReplicationState> QueryReplicaAsync(RoleCheck role, string? serverId, CancellationToken cancel)
+    {
+        var all = await QueryChannelsAsync(cancel).ConfigureAwait(false);
+        if (!IsMariadb)
+            return ToReplica(all);
+        role.RecordPath(serverId, [.. all.Where(channel => channel.LagSeconds is not null).Select(channel => channel.SourceId)]);
+        var channels = SelectConnections(all, role.FindSuppliers());
+        return ToReplica(channels) with { FollowsOtherSource = channels.Count == 0 && all.Exists(channel => !channel.IsStopped) };
+    }
+
+    /// <summary>
+    /// MariaDB's default connection alone decides. Without one, the named connections count that lead to the primary, or all if there is
+    /// no known primary. One that an operator has stopped counts only if the primary's data has no other way.
+    /// </summary>
+    /// <param name="suppliers">See <see cref="ReplicationPaths.FindSuppliers"/>.</param>
+    private static List<Channel> SelectConnections(List<Channel> all, HashSet<string?> suppliers)
+    {
+        if (all.Find(channel => channel.Find("Connection_name") is null or "") is { } unnamed)
+            return [unnamed];
+        var leading = all.FindAll(channel => suppliers.Count == 0 || suppliers.Contains(channel.SourceId));
+        var started = leading.FindAll(channel => !channel.IsStopped);
+        return started.Count > 0 || suppliers.Count == 0 ? started : leading;
+    }
+
+    private static ReplicationState ToReplica(List<Channel> channels)
+    {
         var lags = channels.ConvertAll(channel => channel.LagSeconds);
         return new(ReportedRole.Replica)
         {
@@ -128,12 +166,16 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
         };
     }
 
-    private async Task<List<Channel>> QueryChannelsAsync(string sql, CancellationToken cancel)
+    /// <summary>Queries the channels once for each probe. The statements need MySQL 8.0.22 or MariaDB 10.5.</summary>
+    private async Task<List<Channel>> QueryChannelsAsync(CancellationToken cancel)
     {
+        if (_channels is not null)
+            return _channels;
+        var sql = IsMariadb ? "SHOW ALL REPLICAS STATUS" : "SHOW REPLICA STATUS";
         var (columns, rows) = await session.QueryAsync(sql, cancel).ConfigureAwait(false);
         columns = columns.ConvertAll(name =>
             name?.Replace("Master", "Source", StringComparison.Ordinal).Replace("Slave", "Replica", StringComparison.Ordinal));
-        return rows.ConvertAll(row => new Channel(columns, row));
+        return _channels = rows.ConvertAll(row => new Channel(columns, row));
     }
 
     private async Task<LogPosition?> QueryPositionAsync(string? serverId, CancellationToken cancel)
@@ -163,7 +205,9 @@ internal sealed class MysqlReplication(MysqlSession session, string version)
     {
         public long? LagSeconds => ReplicationState.ParseNumber(ReadField(row, columns.IndexOf("Seconds_Behind_Source")));
 
-        public LogPosition? Position => ToPosition(Find("Source_Server_Id"), Find("Relay_Source_Log_File"), Find("Exec_Source_Log_Pos"));
+        public string? SourceId => Find("Source_Server_Id");
+
+        public LogPosition? Position => ToPosition(SourceId, Find("Relay_Source_Log_File"), Find("Exec_Source_Log_Pos"));
 
         public bool IsStopped => Find("Replica_IO_Running") == "No" && Find("Replica_SQL_Running") == "No";
 

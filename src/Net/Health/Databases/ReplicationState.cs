@@ -31,6 +31,12 @@ internal sealed record ReplicationState(ReportedRole Role)
     /// <inheritdoc cref="ProbeResult.ReplicationSource"/>
     public string? Source { get; init; }
 
+    /// <inheritdoc cref="ProbeResult.Upstreams"/>
+    public string? Upstreams { get; init; }
+
+    /// <summary>True if MariaDB has named connections, of which none leads to the backend's primary.</summary>
+    public bool FollowsOtherSource { get; init; }
+
     /// <summary>See <see cref="PrimaryClaim"/>.</summary>
     public long Seniority { get; init; }
 

@@ -16,6 +16,10 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
 
     public GroupMajorities Groups { get; init; } = new(time);
 
+    public ReplicationPaths Paths { get; init; } = new(time);
+
+    public bool NeedsWrites => _settings.NeedsWrites;
+
     public bool MeasuresLag => _settings.MaxLag > TimeSpan.Zero;
 
     /// <summary>Whether a replica's source is worth an extra query.</summary>
@@ -23,6 +27,12 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
 
     /// <summary>Set by a probe whose account may not read the source, because the server counts each further attempt as an error.</summary>
     public bool IsSourceDenied { get; set; }
+
+    /// <inheritdoc cref="ReplicationPaths.Record"/>
+    public void RecordPath(string? id, string?[]? sources) => Paths.Record(backend, server, id, sources, check);
+
+    /// <inheritdoc cref="ReplicationPaths.FindSuppliers"/>
+    public HashSet<string?> FindSuppliers() => Paths.FindSuppliers(backend, server);
 
     /// <summary>The detail omits the measured lag, because every change of that text is sent to all nodes.</summary>
     public (ProbeCode Code, string Detail) Evaluate(ReplicationState state, ProbeProgress progress)
@@ -39,9 +49,11 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
     private (ProbeCode Code, string Detail) EvaluateRole(ReplicationState state, ProbeProgress progress)
     {
         progress.ReplicationSource = state.Source;
+        progress.Upstreams = state.Upstreams;
         var groupFault = FindGroupFault(state);
         if (state.Role is ReportedRole.Replica or ReportedRole.EmptyReplica)
             return EvaluateReplica(state, groupFault);
+        progress.IsOutsideGroup = NeedsWrites && state.Group is { State: not GroupMembership.Online };
         if (groupFault is not null)
             return (ProbeCode.L7STS, groupFault);
 
@@ -65,6 +77,13 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
             return isLeftOut ? "cut off from the majority of its group" : null;
         return isLeftOut || state.Role == ReportedRole.Replica ? $"not online in its group: {ProbeText.ToPrintable(group.State)}" : null;
     }
+
+    private static string DescribeUnknownLag(ReplicationState state) => state switch
+    {
+        { FollowsOtherSource: true } => "no replication connection leads to the primary; list any relay in this backend",
+        { LacksGroupGrant: true } => $"replication is not running, or the account lacks {GroupGrant}",
+        _ => "replication is not running",
+    };
 
     private PrimaryClaim CreateClaim(ReplicationState state)
     {
@@ -92,7 +111,7 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
             return (ProbeCode.L7OK, "replica");
 
         if (positions.MeasureLag(backend, server, state, _settings.MaxLag) is not { } lag)
-            return (ProbeCode.L7STS, $"replication is not running{(state.LacksGroupGrant ? $", or the account lacks {GroupGrant}" : "")}");
+            return (ProbeCode.L7STS, DescribeUnknownLag(state));
         return lag <= _settings.MaxLag
             ? (ProbeCode.L7OK, "replica")
             : (ProbeCode.L7STS, $"replica lags more than {_settings.MaxLag.TotalSeconds:0} s");

@@ -26,6 +26,7 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly PrimaryPositions _positions = new(time ?? TimeProvider.System);
     private readonly GroupMajorities _groups = new(time ?? TimeProvider.System);
+    private readonly ReplicationPaths _paths = new(time ?? TimeProvider.System);
     private readonly ExpectedPromotions _promotions = new(time ?? TimeProvider.System);
     private readonly UdpHosts _udpHosts = new(time ?? TimeProvider.System);
     private readonly OwnLinks _links = new(time ?? TimeProvider.System);
@@ -37,7 +38,17 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     // The server's host name is passed to a check program unresolved, because the program decides where to connect.
     public IProbe Create(string backend, CheckSettings check, ServerSettings server) => check.Probe is ProgramProbeSettings program
         ? new ProgramProbe(backend, check, program, server, _time)
-        : CreateWithManager(backend, check, TargetOf(check.TargetOf(server)));
+        : CreateWithFallback(backend, check, TargetOf(check.TargetOf(server)));
+
+    private IProbe CreateWithFallback(string backend, CheckSettings check, ProbeTarget target)
+    {
+        var probe = CreateWithManager(backend, check, target);
+        if (check is not { Probe.Role: { FallsBackToPrimary: true } role, Status: CheckStatus.Enabled })
+            return probe;
+        var primary = role with { Required = DatabaseRole.Primary, MaxLag = TimeSpan.Zero, FallsBackToPrimary = false };
+        var second = check with { Probe = check.Probe with { Role = primary }, AwaitsLateResponses = false };
+        return new PreferredReplicaProbe(probe, CreateWithManager(backend, second, target), check);
+    }
 
     private IProbe CreateWithManager(string backend, CheckSettings check, ProbeTarget target) => check.Probe.Role?.Manager switch
     {
@@ -97,7 +108,11 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
 
     private RoleCheck? RoleCheckOf(string backend, CheckSettings check, ProbeTarget target) => check.Probe.Role is null
         ? null
-        : new RoleCheck(backend, $"{target.SocketPath ?? target.Lookup}:{target.Port}", check, _positions, _time) { Groups = _groups };
+        : new RoleCheck(backend, $"{target.SocketPath ?? target.Lookup}:{target.Port}", check, _positions, _time)
+        {
+            Groups = _groups,
+            Paths = _paths,
+        };
 
     private ProbeTarget TargetOf(ServerSettings server) => new(server.HostName, server.Port, server.SendProxy, _names)
     {

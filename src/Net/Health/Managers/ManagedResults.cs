@@ -22,7 +22,7 @@ internal static class ManagedResults
 
     /// <summary>For a server that runs, but whose role neither it nor its manager has reported.</summary>
     public static ProbeResult AssumeRole(this ProbeResult own) =>
-        own with { Code = ProbeCode.L7OK, Detail = "role unknown", IsRoleAssumed = true };
+        own with { Code = ProbeCode.L7OK, Detail = "role unknown", IsRoleAssumed = true, IsUnconfirmed = true };
 
     private static ProbeResult Annotate(this ProbeResult own, ManagerOpinion opinion, string text) =>
         own with { Manager = opinion, Detail = ProbeText.Shorten($"{own.Detail}; {text}") };

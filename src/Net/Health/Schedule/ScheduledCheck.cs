@@ -134,10 +134,7 @@ internal abstract class ScheduledCheck(
             result = _counter.Interpret(result);
             if (!result.Ok && _counter.IsUsable)
                 _failed++;
-            _counter = result.Code is ProbeCode.L4TOUT or ProbeCode.L6TOUT or ProbeCode.L7TOUT or ProbeCode.PROCTOUT
-                ? _counter.AfterTimeout(check)
-                : result.Code == ProbeCode.L7ROLE ? _counter.AfterWrongRole(check)
-                : _counter.AfterCheck(result.Ok, check, result.Code == ProbeCode.L7OKC);
+            _counter = _counter.After(result, check);
             _runs++;
         }
 
@@ -215,12 +212,17 @@ internal abstract class ScheduledCheck(
         return ((turns + 1) * interval) + offset;
     }
 
+    private static bool Differ(ProbeResult now, ProbeResult before) => now.Code != before.Code || now.Detail != before.Detail
+        || now.Late != before.Late || now.Primary?.Seniority != before.Primary?.Seniority
+        || now.Manager != before.Manager || now.Refusal != before.Refusal
+        || now.ReplicationSource != before.ReplicationSource || now.Galera != before.Galera
+        || now.IsOutsideGroup != before.IsOutsideGroup || now.Upstreams != before.Upstreams
+        || now.AsPrimary?.State != before.AsPrimary?.State
+        || (now.AsPrimary is { } asPrimary && Differ(asPrimary.Last, before.AsPrimary!.Last));
+
     private void ReportIfDue()
     {
-        var changed = _counter.State != _lastReport.State || _last.Code != _lastReport.Last.Code || _last.Detail != _lastReport.Last.Detail
-            || _last.Late != _lastReport.Last.Late || _last.Primary?.Seniority != _lastReport.Last.Primary?.Seniority
-            || _last.Manager != _lastReport.Last.Manager || _last.Refusal != _lastReport.Last.Refusal
-            || _last.ReplicationSource != _lastReport.Last.ReplicationSource || _last.Galera != _lastReport.Last.Galera;
+        var changed = _counter.State != _lastReport.State || Differ(_last, _lastReport.Last);
         if (!changed && scheduler.Now < _refreshAt)
             return;
         _refreshAt = NextUnchangedReportTime();

@@ -39,5 +39,11 @@ public sealed record RoleSettings(DatabaseRole Required, TimeSpan MaxLag)
     /// <summary>True if Galera's single writer stays while a backup blocks it.</summary>
     public bool KeepsBlockedWriter { get; init; }
 
+    /// <summary>True if the primary gets the clients while no replica is usable. <see cref="Required"/> is then the replica.</summary>
+    public bool FallsBackToPrimary { get; init; }
+
+    /// <summary>True if the nodes choose one of the servers that report being the primary.</summary>
+    public bool ChoosesPrimary => Required == DatabaseRole.Primary || FallsBackToPrimary;
+
     public bool NeedsWrites => Required is DatabaseRole.Primary or DatabaseRole.Writable;
 }

@@ -60,17 +60,14 @@ public sealed class MariadbConnectionTests : IDisposable
 
     public void Dispose() => _server.Dispose();
 
-    private static string?[][] ToTable(IEnumerable<string> connections) =>
-    [
-        ["Slave_IO_Running", "Slave_SQL_Running", "Seconds_Behind_Master"],
-        .. connections.Select(text => text.Split(' ')).Select(words => new[] { words[0], words[1], words.ElementAtOrDefault(2) }),
-    ];
+    private static IEnumerable<string?[]> ToRows(string name, string[] connections) =>
+        connections.Select(text => text.Split(' ')).Select(words => new[] { name, words[0], words[1], words.ElementAtOrDefault(2) });
 
-    private void SetConnections(string[] unnamed, string[] named)
-    {
-        _server.Results["SHOW REPLICA STATUS"] = ToTable(unnamed);
-        _server.Results["SHOW ALL REPLICAS STATUS"] = ToTable(unnamed.Concat(named));
-    }
+    private void SetConnections(string[] unnamed, string[] named) => _server.Results["SHOW ALL REPLICAS STATUS"] =
+    [
+        ["Connection_name", "Slave_IO_Running", "Slave_SQL_Running", "Seconds_Behind_Master"],
+        .. ToRows("", unnamed), .. ToRows("named", named),
+    ];
 
     private Task<ProbeResult> ProbeAsync(DatabaseRole role, TimeSpan maxLag) =>
         ScriptedServer.RunAsync(new MysqlProbeSettings("monitor") { Role = new RoleSettings(role, maxLag) }, _server.Settings.Port);

@@ -64,6 +64,18 @@ public sealed class MysqlGroupTests : IDisposable
     }
 
     [Fact]
+    public async Task Check_for_writes_marks_a_writable_server_outside_its_group_and_finds_its_followers()
+    {
+        SetMembers(_a, " OFFLINE ");
+        SetVariables(_b, "b", readOnly: "OFF", group: "");
+        _b.Results[Channels] = [["Source_UUID"], ["a"], ["c"]];
+
+        Assert.True((await ProbeAsync(_a, DatabaseRole.Primary)).IsOutsideGroup);
+        Assert.False((await ProbeAsync(_a, DatabaseRole.Any)).IsOutsideGroup);
+        Assert.True(await ProbeAsync(_b, DatabaseRole.Writable) is { IsOutsideGroup: false, Upstreams: "a c" });
+    }
+
+    [Fact]
     public async Task Secondary_names_the_primary_as_its_source() => Assert.Equal(
         ("a", "a"),
         ((await ProbeAsync(_a, DatabaseRole.Primary)).ReplicationSource, (await ProbeAsync(_b, DatabaseRole.Primary)).ReplicationSource));

@@ -97,7 +97,8 @@ public sealed class RoleTests
         var result = await ProbeMysqlAsync(
             new RoleSettings(role, TimeSpan.Zero),
             Result("Value", ["read_only", "OFF"], ["wsrep_on", galera]),
-            Result("Value", ["wsrep_local_state", "4"], ["wsrep_cluster_status", "Primary"]));
+            Result("Value", ["wsrep_local_state", "4"], ["wsrep_cluster_status", "Primary"]),
+            Result("Source_UUID"));
 
         Assert.Equal((ProbeCode.L7OK, claims), (result.Code, result.Primary is not null));
     }
@@ -140,9 +141,10 @@ public sealed class RoleTests
     private static async Task<ProbeCode> ProbeMysqlAsync(byte[] first, byte[] second) =>
         (await ProbeMysqlAsync(new RoleSettings(DatabaseRole.Any, 5 * Second), first, second)).Code;
 
-    private static async Task<ProbeResult> ProbeMysqlAsync(RoleSettings role, byte[] first, byte[] second)
+    private static async Task<ProbeResult> ProbeMysqlAsync(RoleSettings role, params byte[][] results)
     {
-        using var server = ScriptedServer.Replying([.. Packet([10, (byte)'8', 0], 0), .. Packet([0], 2), .. first, .. second]);
+        using var server = ScriptedServer.Replying(
+            [.. Packet([10, (byte)'8', 0], 0), .. Packet([0], 2), .. results.SelectMany(result => result)]);
         return await server.ProbeAsync(new MysqlProbeSettings("monitor") { Role = role });
     }
 

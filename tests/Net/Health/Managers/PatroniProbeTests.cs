@@ -53,7 +53,7 @@ public sealed class PatroniProbeTests
 
         var result = await database.ProbeAsync(settings);
 
-        Assert.Equal(ManagerOpinion.Unavailable, result.Manager);
+        Assert.Equal((ManagerOpinion.Unavailable, true), (result.Manager, result.IsUnconfirmed));
         Assert.True(new HealthCounter(HealthState.Up, 0).Interpret(result).Ok);
         Assert.False(new HealthCounter(HealthState.Standby, 0).Interpret(result).Ok);
         Assert.Equal(ProbeCode.L4CON, (await ScriptedServer.RunAsync(settings, ClosedPort)).Code);
