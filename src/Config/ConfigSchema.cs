@@ -79,9 +79,9 @@ internal static class ConfigSchema
         path is not ["ha", "cluster", "seeds"] && Array.Exists(RestartKeys, pattern => pattern.Covers(path));
 
     /// <summary>True if the key decides which clients or requests are admitted.</summary>
-    public static bool ControlsAccess(string[] path) => path is ["ha", "clients" or "userlists", ..] or [.., "acls", _]
-        or [.., "limits", _, _] or [.., "rules" or "connection-rules" or "allow" or "deny" or "password-file" or "forward-auth"]
-        or [.., "rate-limit"];
+    public static bool ControlsAccess(string[] path) => path is not ["ha", "vips", ..]
+        && path is ["ha", "clients" or "userlists", ..] or [.., "acls", _] or [.., "limits", _, _] or [.., "rate-limit"]
+            or [.., "rules" or "connection-rules" or "allow" or "deny" or "password-file" or "forward-auth"];
 
     /// <summary>Returns the kind of the entry that has exactly this path, or null.</summary>
     public static EntryKind? KindOf(string[] path) =>
@@ -99,6 +99,7 @@ internal static class ConfigSchema
         [.., "bind" or "addresses" or "users" or "names" or "name-servers" or "servers"] or [.., "acls", _] => true,
         ["ha", "sites", _, .., "to" or "php" or "fastcgi" or "php-scripts" or "link-targets" or "unhide" or "backup" or "aliases"] => true,
         ["ha", "alerts", "targets", _, "mail" or "program" or "sites"] => true,
+        ["ha", "vips", _, "routes" or "rules"] => true,
         ["ha", "services", _, "to" or "backup" or "listen" or "certificate"] => true,
         _ => false,
     };

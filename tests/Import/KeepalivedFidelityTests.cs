@@ -214,12 +214,24 @@ public sealed class KeepalivedFidelityTests
     }
 
     [Fact]
-    public void Virtual_routes_and_rules_are_added_on_becoming_master_and_removed_in_other_states()
+    public void Virtual_routes_and_rules_become_keys_and_need_no_program()
     {
-        var import = ImportRun.Of(Instance("virtual_routes { 192.0.2.0/24 gw 10.0.0.1 }\nvirtual_rules { from 10.0.10.9 table 7 }"));
+        var import = ImportRun.Of(
+            Instance("virtual_routes { 192.0.2.0/24 gw 10.0.0.1 no_track }\nvirtual_rules { from 10.0.10.9 table isp }"));
+
+        var vip = Assert.Single(import.AssertValid().Vips);
+        Assert.Equal("192.0.2.0/24 via 10.0.0.1", Assert.Single(vip.Routes).Text);
+        Assert.Equal("from 10.0.10.9/32 priority 16384 table isp", Assert.Single(vip.Rules).Text);
+        Assert.DoesNotContain("notify", import.Text);
+    }
+
+    [Fact]
+    public void Routes_and_rules_with_other_words_are_added_on_becoming_master_and_removed_in_other_states()
+    {
+        var import = ImportRun.Of(Instance("virtual_routes { 192.0.2.0/24 gw 10.0.0.1 rtt 9 }\nvirtual_rules { tos 4 table 7 }"));
 
         var notify = Assert.Single(import.AssertValid().Vips).Notify;
-        Assert.Matches("ip route prepend 192.0.2.0/24 via 10.0.0.1;.*ip rule add from 10.0.10.9 table 7", notify.Master[2]);
+        Assert.Matches("ip route prepend 192.0.2.0/24 via 10.0.0.1 rtt 9;.*ip rule add tos 4 table 7", notify.Master[2]);
         Assert.All(
             [notify.Backup[2], notify.Fault[2], notify.Stop[2]], line => Assert.Matches("^ip route del [^;]*; ip rule del [^;]*$", line));
     }
@@ -228,16 +240,16 @@ public sealed class KeepalivedFidelityTests
     public void Restored_address_repeats_the_virtual_routes_but_neither_rules_nor_programs()
     {
         var import = ImportRun.Of(Instance(
-            "virtual_routes { 192.0.2.0/24 gw 10.0.0.1 }\nvirtual_rules { from 10.0.10.9 table 7 }\nnotify_master /bin/true root"));
+            "virtual_routes { default gw 10.0.0.1 rtt 9 }\nvirtual_rules { tos 4 table 7 }\nnotify_master /bin/true root"));
 
         Assert.Equal(
-            ["/bin/sh", "-c", "ip route del 192.0.2.0/24 via 10.0.0.1 2>/dev/null || true; ip route prepend 192.0.2.0/24 via 10.0.0.1"],
+            ["/bin/sh", "-c", "ip route del default via 10.0.0.1 rtt 9 2>/dev/null || true; ip route prepend default via 10.0.0.1 rtt 9"],
             Assert.Single(import.AssertValid().Vips).Notify.Restore.ToArray());
     }
 
     [Fact]
     public void Virtual_routes_do_not_make_an_unprivileged_notify_program_run_as_root() =>
-        Assert.DoesNotContain("root", ImportRun.Of(Instance("notify /bin/true nobody\nvirtual_routes { 192.0.2.0/24 dev eth0 }")).Text);
+        Assert.DoesNotContain("root", ImportRun.Of(Instance("notify /bin/true nobody\nvirtual_routes { default dev eth0 rtt 9 }")).Text);
 
     [Fact]
     public void Haproxy_process_check_does_not_make_the_vip_depend_on_a_backend()

@@ -51,6 +51,8 @@ internal static class ClusterTables
             {
                 Link = vip.VirtualMac is { } virtualMac ? $"{virtualMac.Link} {vip.RouterMac}" : vip.Interface,
                 Route = vip.Provider is null ? "" : snapshot?.RouteOf(vip.Name, owner)?.IsRouted == true ? "confirmed" : "unconfirmed",
+                Routes = string.Join(", ", vip.Routes.Select(route => route.Text)),
+                Rules = string.Join(", ", vip.Rules.Select(rule => rule.Text)),
                 Pin = snapshot?.Pins.GetValueOrDefault(vip.Name) ?? "",
                 Slots = string.Join(' ', shares.Where(share => share.Slots > 0).Select(share => $"{share.Node}:{share.Slots}")),
                 Connections = string.Join(

@@ -129,7 +129,7 @@ public static partial class AdminMessages
     /// <param name="Cause">
     /// Why the owner is Master, or details of an external Master, plus any fault that keeps this node out of the election.
     /// </param>
-    [BriefColumns("name addresses owner since pin? route? slots? cause")]
+    [BriefColumns("name addresses owner since pin? route? slots? routes? rules? cause")]
     public sealed record VipRow(
         string Name, string Addresses, string Owner, string State, int Priority, string Ranking, string Since, string Cause)
     {
@@ -157,6 +157,12 @@ public static partial class AdminMessages
         /// Whether the hosting provider routes the VIP to its owner: "confirmed" or "unconfirmed". Empty if the VIP has no provider.
         /// </summary>
         public string Route { get; init; } = "";
+
+        /// <summary>The routes that are configured for the owner, in the words of ip(8) and separated by commas.</summary>
+        public string Routes { get; init; } = "";
+
+        /// <summary>The routing rules that are configured for the owner, like <see cref="Routes"/>.</summary>
+        public string Rules { get; init; } = "";
     }
 
     /// <summary>The reply to <see cref="GetNodes"/>, in name order.</summary>

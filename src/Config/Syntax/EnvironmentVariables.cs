@@ -13,7 +13,7 @@ internal static partial class EnvironmentVariables
     /// <summary>Adds advice to the parser's message about a missing variable. Returns null for any other message.</summary>
     public static string? ExplainMissing(string message) => MissingPattern().Match(message) is { Success: true } match
         ? $"{match.Value}. If it is in the service's environment, run this command as root while the node runs, or set the variable for "
-            + "the command. The node gets a new variable only when it restarts"
+            + "the command. If the node lacks it, add it to the service's environment and restart the node first"
         : null;
 
     [GeneratedRegex(@"^[\w-]+\z")]

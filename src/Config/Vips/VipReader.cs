@@ -89,6 +89,7 @@ internal static class VipReader
             vip = vip with { Provider = provider, IsSlowToMove = provider.Timings.IsSlow };
         vip = WithVirtualMacInterface(section, vip);
         vip = vip with { Labels = AddressLabels.Read(section, vip) };
+        vip = RoutingReader.Read(section, vip);
         section.RejectUnknownKeys();
         return vip;
     }

@@ -101,7 +101,8 @@ internal static partial class NodeProcess
             handover = StartHandover(reloader.Current, arp, driftEvents, proxy.Quic, inherited, logs.CreateLogger("handover"));
             var served = state.OpenServedVips(reloader.Current.Services.Vips);
             var engine = redundancy = StartRedundancy(
-                reloader, arp, driftEvents, forwarding.Descriptor, handover, wire, served, inherited, logs.CreateLogger("redundancy"));
+                reloader, arp, driftEvents, forwarding.Descriptor, handover, wire, served, problems, inherited,
+                logs.CreateLogger("redundancy"));
             arrival?.Engine = engine as RedundancyEngine;
             tracks = TrackMonitor.Start(
                 reloader.Current.Services.Tracks, TimeProvider.System, track => engine.SetTrack(track.Name, track.Effect, track.Detail),
@@ -250,7 +251,7 @@ internal static partial class NodeProcess
 
     private static IRedundancyEngine StartRedundancy(
         Reloader reloader, ArpSettings arp, KernelDriftEvents driftEvents, int keptOpen, IHandoverNetwork handover, SegmentMonitor wire,
-        ServedVips served, NodeHandoff? inherited, ILogger logger)
+        ServedVips served, NodeProblems problems, NodeHandoff? inherited, ILogger logger)
     {
         var node = reloader.Current.Services.Node;
         var links = reloader.Current.Services.Vips.GroupBy(v => v.Interface)
@@ -269,6 +270,7 @@ internal static partial class NodeProcess
                 DriftEvents = driftEvents,
                 Wire = wire,
                 Served = served,
+                Problems = problems,
                 KeptOpen = keptOpen,
                 Inherited = inherited?.Redundancy,
                 Cluster = reloader.Current.Cluster.Name,

@@ -8,8 +8,8 @@ namespace HaActors.Import.Keepalived;
 /// </summary>
 internal sealed class SubnetRouteImport(KeepalivedBlock instance, LocalNetworks local, ImportWarnings warnings)
 {
-    // Above the usual metrics, so that a node's own route to the subnet wins. The VIP's id is added, so that VIPs in the same subnet do not
-    // remove each other's routes.
+    // Above the usual metrics, so that a node's own route to the subnet wins. The VIP's id is added, so that the notify programs of VIPs in
+    // the same subnet do not remove each other's routes.
     private const int BaseMetric = 4096;
 
     /// <summary>The arguments of <c>ip route</c>, each with the line of its address.</summary>
@@ -22,8 +22,7 @@ internal sealed class SubnetRouteImport(KeepalivedBlock instance, LocalNetworks 
         if (!Endpoints.TryParsePrefix(address.Value, out var prefix) || !local.IsOutsideSubnets(prefix, link))
             return address;
         var subnet = new IPNetwork(prefix.Address, prefix.Length);
-        var route = ProgramImport.ToShellCommand(
-            $"{subnet}", "dev", link, "metric", $"{BaseMetric + instance.ReadNumber("virtual_router_id")}");
+        var route = $"{subnet} dev {link} metric {BaseMetric + instance.ReadNumber("virtual_router_id")}";
         if (!address.At.ConsumeFlag("noprefixroute") && !Routes.Exists(other => other.Value == route))
         {
             Routes.Add(new HoconItem(route, address.At));

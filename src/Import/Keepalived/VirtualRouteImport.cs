@@ -1,45 +1,46 @@
+using HaActors.Net.Model.Vips;
+
 namespace HaActors.Import.Keepalived;
 
-/// <summary>Imports <c>virtual_routes</c> and <c>virtual_rules</c> as commands of ip(8), whose syntax they share.</summary>
-internal sealed class VirtualRouteImport
+/// <summary>
+/// Imports <c>virtual_routes</c> and <c>virtual_rules</c> as a VIP's <c>routes</c> and <c>rules</c>. A line that those cannot express
+/// becomes a command of ip(8), whose syntax all of them share.
+/// </summary>
+/// <param name="mayRunAsRoot">False if the VIP has notify programs that must not run as root.</param>
+internal sealed class VirtualRouteImport(bool mayRunAsRoot, ImportWarnings warnings)
 {
     private const string NeedsRoot =
         "not imported: the notify programs of this VIP do not run as root. Add the equivalent ip commands to those programs.";
 
     private readonly List<(bool IsRoute, string Arguments)> _entries = [];
+    private readonly List<HoconItem> _routes = [];
+    private readonly List<HoconItem> _rules = [];
 
-    /// <param name="mayRunAsRoot">False if the VIP has notify programs that must not run as root.</param>
-    public VirtualRouteImport(KeepalivedBlock instance, IEnumerable<HoconItem> subnetRoutes, bool mayRunAsRoot, ImportWarnings warnings)
+    public bool NeedsPrograms => _entries.Count > 0;
+
+    /// <summary>Writes the keys, and collects the remaining lines for <see cref="BuildIpCommands(bool)"/>.</summary>
+    public void Write(HoconBlock vip, KeepalivedBlock instance, IEnumerable<HoconItem> subnetRoutes)
     {
         // These come first, because the gateway of another route may be in such a subnet.
         foreach (var (route, at) in subnetRoutes)
-        {
-            if (mayRunAsRoot)
-                _entries.Add((true, route));
-            else
-                warnings.AddBlocker(at!, $"route {route}", NeedsRoot);
-        }
-
+            Add(isRoute: true, route.Split(' '), at!);
         foreach (var block in instance.Inner.Where(inner => inner.Keyword is "virtual_routes" or "virtual_rules"))
         {
-            if (!mayRunAsRoot)
-            {
-                warnings.AddBlocker(block.ConsumeAll(), NeedsRoot);
-                continue;
-            }
-
-            warnings.AddNeedsAction(block.Head, "imported as notify programs that run ip as root. They do not run if the node crashes.");
+            block.Head.Consume();
 
             // A line with a word that ip does not support stays unconsumed, so the audit reports it.
             foreach (var (line, _) in block.Inner.Where(inner => !inner.Head.Words.Intersect(["or", "track_group", "inet", "inet6"]).Any()))
             {
                 var words = line.Consume().Words.Where(word => word != "no_track").Select(word => word == "gw" ? "via" : word);
-                _entries.Add((block.Keyword == "virtual_routes", ProgramImport.ToShellCommand(words)));
+                Add(block.Keyword == "virtual_routes", [.. words], line);
             }
         }
-    }
 
-    public bool IsEmpty => _entries.Count == 0;
+        if (_routes.Count > 0)
+            vip.SetList("routes", _routes);
+        if (_rules.Count > 0)
+            vip.SetList("rules", _rules);
+    }
 
     /// <summary>Returns the shell commands that add or remove the routes and rules. The commands are idempotent.</summary>
     public IEnumerable<string> BuildIpCommands(bool isMaster) => BuildIpCommands(_entries, isMaster);
@@ -57,6 +58,38 @@ internal sealed class VirtualRouteImport
             // Unlike "replace", "prepend" keeps the machine's own route to the same destination.
             if (isMaster)
                 yield return $"{ip} {(isRoute ? "prepend" : "add")} {arguments}";
+        }
+    }
+
+    private static bool IsExpressible(string entry)
+    {
+        try
+        {
+            _ = RoutingEntry.Parse(entry);
+            return true;
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+    }
+
+    private void Add(bool isRoute, string[] words, Statement at)
+    {
+        var text = string.Join(' ', words);
+        var subject = $"{(isRoute ? "route" : "rule")} {text}";
+        if (IsExpressible(subject))
+        {
+            (isRoute ? _routes : _rules).Add(new HoconItem(text, at));
+        }
+        else if (mayRunAsRoot)
+        {
+            _entries.Add((isRoute, ProgramImport.ToShellCommand(words)));
+            warnings.AddNeedsAction(at, subject, "imported as notify programs that run ip as root. They do not run if the node crashes.");
+        }
+        else
+        {
+            warnings.AddBlocker(at, subject, NeedsRoot);
         }
     }
 }

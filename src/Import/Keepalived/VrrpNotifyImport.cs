@@ -13,8 +13,9 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
 
     public void Write(HoconBlock vip, IEnumerable<HoconItem> subnetRoutes)
     {
-        var routes = new VirtualRouteImport(instance, subnetRoutes, WriteUser(vip) is null or "root" or "root:root", warnings);
-        if (!routes.IsEmpty)
+        var routes = new VirtualRouteImport(WriteUser(vip) is null or "root" or "root:root", warnings);
+        routes.Write(vip, instance, subnetRoutes);
+        if (routes.NeedsPrograms)
             vip.SetQuoted("script-user", "root");
         foreach (var keyword in Keywords)
         {

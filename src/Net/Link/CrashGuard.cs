@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Net.Link.Netlink;
+using HaActors.Net.Link.Routing;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Native;
@@ -59,6 +60,7 @@ public sealed class CrashGuard : IDisposable
         chrt --other --pid 0 $$
         for item in $rest; do
             case $item in
+                routing:*) (IFS=,; while ip ${item#routing:}; do :; done) ;;
                 nft:*) nft delete table netdev "${item#nft:}" ;;
                 inet:* | arp:* | ip:* | ip6:*) nft delete table "${item%%:*}" "${item#*:}" ;;
                 sys:*) item=${item#sys:}; echo "${item#*=}" >"/proc/sys/${item%%=*}" ;;
@@ -128,10 +130,14 @@ public sealed class CrashGuard : IDisposable
     public static string AddressItem(IpPrefix address, string interfaceName) =>
         $"{(address.Address.AddressFamily == AddressFamily.InterNetwork ? address with { Length = 32 } : address)}@{interfaceName}";
 
+    /// <summary>The cleanup item for a route or rule. The guard repeats the command, which may first match a similar entry.</summary>
+    public static string RoutingItem(RoutingEntry entry) =>
+        $"routing:{(entry.IsV6 ? "-6" : "-4")} {entry.Kind} delete {entry.Text} protocol {RoutingMessage.Origin}".Replace(' ', ',');
+
     /// <summary>
     /// Replaces the cleanup list. Each item has no spaces and is "ADDRESS/LENGTH@INTERFACE", "link:NUMBER", "nft:TABLE", "inet:TABLE",
-    /// "arp:TABLE", "ip:TABLE", "ip6:TABLE", "route:ADDRESS", "sys:PATH=VALUE" or "forwarding:INTERFACE". A "forwarding" item is skipped
-    /// if another program has turned ip_forward on.
+    /// "arp:TABLE", "ip:TABLE", "ip6:TABLE", "route:ADDRESS", "routing:ARGUMENTS", "sys:PATH=VALUE" or "forwarding:INTERFACE". A
+    /// "forwarding" item is skipped if another program has turned ip_forward on.
     /// </summary>
     public void SetCleanupItems(IEnumerable<string> items)
     {

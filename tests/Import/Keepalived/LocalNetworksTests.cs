@@ -8,7 +8,7 @@ namespace HaActors.Import.Tests.Keepalived;
 public sealed class LocalNetworksTests
 {
     private const string Peer = "unicast_peer { 10.0.0.2 }";
-    private const string Route = "ip route prepend 10.9.0.0/24 dev eth0 metric 4103";
+    private const string Route = "routes = [\"10.9.0.0/24 dev eth0 metric 4103\"]";
 
     [Theory]
     [InlineData("10.0.0.1 10.9.0.9", "", true)]
@@ -29,7 +29,7 @@ public sealed class LocalNetworksTests
         var text = Import("10.0.0.1 10.9.0.9", "notify_master /bin/true nobody");
 
         Assert.Contains("script-user = \"nobody\"", text);
-        Assert.Contains("metric 4103: not imported", text);
+        Assert.Contains(Route, text);
     }
 
     [Theory]

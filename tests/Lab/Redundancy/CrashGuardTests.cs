@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using HaActors.Lab.Network;
 using HaActors.Net.Link;
+using HaActors.Net.Model.Vips;
 
 namespace HaActors.Lab.Tests.Redundancy;
 
@@ -43,6 +44,33 @@ public sealed class CrashGuardTests
         guard.SimulateCrash();
         Assert.Equal(
             ["10.77.0.101"], LabNetwork.ReadAddresses("a").Where(address => address.StartsWith("10.77.0.10", StringComparison.Ordinal)));
+    }
+
+    [SkippableFact]
+    [Trait("Tier", "Gate")]
+    public void Guard_removes_the_routes_and_rules_of_vips_and_keeps_those_of_the_machine()
+    {
+        using var hosts = LabFixture.Hosts(("a", "10.77.0.11/24"));
+        Ip("route add default via 10.77.0.1");
+        Ip("rule add from all priority 9 table 7");
+        var before = ReadTables();
+        string[] entries =
+        [
+            "route default via 10.77.0.1", "route default via 10.77.0.1 src 10.77.0.11", "route blackhole ::/0 table 7",
+            "rule from all priority 9 table 7", "rule from ::/0 fwmark 0x1 priority 9 prohibit",
+        ];
+        foreach (var entry in entries.Select(RoutingEntry.Parse))
+            Ip($"{(entry.IsV6 ? "-6" : "-4")} {entry.Kind} {(entry is VipRoute ? "prepend" : "add")} {entry.Text} protocol 112");
+        var guard = StartGuard();
+        guard.SetCleanupItems(entries.Select(RoutingEntry.Parse).Select(CrashGuard.RoutingItem));
+
+        guard.SimulateCrash();
+
+        Assert.Equal(before, ReadTables());
+
+        static string Ip(string arguments) => Shell.Run("ip", ["-n", LabNetwork.NamespaceOf("a"), .. arguments.Split(' ')]);
+
+        static string ReadTables() => Ip("route") + Ip("rule") + Ip("-6 rule") + Ip("-6 route show table all type blackhole");
     }
 
     /// <summary>Full lists would total 700 kB, more than can be buffered for the guard.</summary>

@@ -365,6 +365,11 @@ internal sealed class RolloutCoordinator(
             options.Progress($"note: {warning}");
         var next = read.Settings!.Services;
         options.Progress(FormatList("Address moves", (await node.PredictMovesAsync(next)).DefaultIfEmpty("none")));
+        var vips = new VipChanges(reloader.Current.Services.Vips, next.Vips);
+        if (vips.ListRouting().ToList() is { Count: > 0 } routing)
+            options.Progress(FormatList("Routes and rules", routing));
+        foreach (var split in quorum.Nodes.Length > 1 ? vips.ListSplits() : [])
+            options.Progress($"warning: {split}");
         if (node.PredictOrphanedCommands(reloader.Current.Services, next).ToList() is { Count: > 0 } orphaned)
             options.Progress(FormatList("These operator commands lose their effect", orphaned));
         var removed = RemovedServices.Between(reloader.Current.Services, next);

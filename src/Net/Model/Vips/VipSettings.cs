@@ -107,6 +107,12 @@ public sealed record VipSettings(
     /// </summary>
     public int AdvertisedAddresses { get; init; } = MaxAddresses;
 
+    /// <summary>The routes that the owner has, in the order in which it adds them.</summary>
+    public ImmutableArray<VipRoute> Routes { get; init; } = [];
+
+    /// <summary>The routing rules that the owner has. Each has a priority.</summary>
+    public ImmutableArray<VipRule> Rules { get; init; } = [];
+
     /// <summary>Names of the tracks that it depends on.</summary>
     public ImmutableArray<string> Track { get; init; } = [];
 

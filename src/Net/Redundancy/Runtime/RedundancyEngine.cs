@@ -3,6 +3,7 @@ using System.Net;
 using HaActors.Net.Link;
 using HaActors.Net.Link.Netlink;
 using HaActors.Net.Link.Nftables;
+using HaActors.Net.Link.Routing;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Processes;
@@ -30,6 +31,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 
     private readonly RedundancyOptions _options;
     private readonly NetlinkAddressTable _table = new();
+    private readonly KernelRouting _kernelRouting = new();
     private readonly DropLog _drops = new(Stopwatch.Frequency * (long)DropReportInterval.TotalSeconds);
     private readonly LoopRunner _runner = new();
     private readonly NotifierThread _notifierThread;
@@ -42,6 +44,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     private readonly ArpFilter _arpFilter;
     private readonly VirtualMacManager _virtualMacs;
     private readonly KernelStateMonitor _states;
+    private readonly VipRouting _routing;
     private Thread? _thread;
     private int _isDisposed;
 
@@ -66,6 +69,10 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         _acceptFilter = new AcceptFilter(_cleanup, _notifier, _nft, _states);
         _arpFilter = new ArpFilter(_cleanup, _notifier, _nft, _states);
         _virtualMacs = new VirtualMacManager(_loop, _cleanup, _notifier, options.Arp, _states);
+        _routing = new VipRouting(_kernelRouting, options, _cleanup.SetRouting);
+
+        // The first subscriber, so that a notify program finds the routes of the new state.
+        _notifier.Post(() => _notifier.Add(new Subscription(_routing.OnTransition)));
     }
 
     public RedundancyCounters Counters => new(
@@ -120,6 +127,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         var link = _links.Open(new RedundancyLink(vip.Interface, _options.SourceOn(vip.Interface), NeedsV4: !vip.IsV6));
         var isFirstV6 = vip.V6Subnets().Any() && !_cleanup.OpenVips.Any(open => open.V6Subnets().Any());
         _cleanup.Add(vip);
+        _notifier.Post(() => _routing.Open(vip));
         _notifier.Post(_arpFilter.ScheduleUpdate);
         if (isFirstV6)
             _notifier.Post(_links.CheckV6Routes);
@@ -156,6 +164,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 
     public void Rename(string vip, string name)
     {
+        _notifier.Post(() => _routing.Rename(vip, name));
         _loop.Post(() => _loop.Vips.Rename(vip, name));
         _cleanup.Rename(vip, name);
     }
@@ -164,6 +173,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     {
         _loop.Post(() => _loop.Vips.Close(vip, cause));
         _cleanup.Remove(vip);
+        _notifier.Post(() => _routing.Close(vip));
         _notifier.Post(_acceptFilter.ScheduleUpdate);
         _notifier.Post(_arpFilter.ScheduleUpdate);
     }
@@ -188,7 +198,10 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
     {
         var owned = SetLifetime((uint)lifetime.TotalSeconds);
         var links = _cleanup.OpenVips.Where(vip => owned.ContainsKey(vip.Name)).Select(vip => vip.VirtualMac?.Link).OfType<string>();
-        return new RedundancyHandoff(Call(_notifier.Post, () => _nft.Descriptor), owned, [.. links]);
+        return new RedundancyHandoff(Call(_notifier.Post, () => _nft.Descriptor), owned, [.. links])
+        {
+            Routing = Call(_notifier.Post, _routing.Export),
+        };
     }
 
     /// <summary>Reverts <see cref="HoldAddresses"/>.</summary>
@@ -203,6 +216,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         var owned = _options.Inherited?.Owned ?? [];
         var vips = configured.Where(vip => owned.ContainsKey(vip.Name)).ToList();
         _loop.Post(() => _loop.Vips.Inherited.UnionWith(owned.Keys));
+        _notifier.Post(() => _routing.Inherit(_options.Inherited?.Routing ?? []));
 
         // The first update of the drop rules must already cover all VIPs.
         vips.ForEach(_cleanup.Add);
@@ -212,6 +226,8 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
             Call(_notifier.Post, () => _nft.Descriptor);
             Call(_loop.Post, () => 0);
         }
+
+        _notifier.Post(_routing.EndInheritance);
     }
 
     /// <summary>
@@ -233,6 +249,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         _links.ClosePorts();
         _runner.Dispose();
         _table.Dispose();
+        _kernelRouting.Dispose();
     }
 
     void IBackgroundWork.ReopenPort(EngineLink link) => _notifier.Post(() => _links.ReopenPort(link));
@@ -305,6 +322,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         _states.Check();
         _arpFilter.Update();
         _links.CheckV6Routes();
+        _routing.Check();
     }
 
     private void Run()

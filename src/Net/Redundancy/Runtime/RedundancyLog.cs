@@ -1,3 +1,4 @@
+using HaActors.Net.Model.Vips;
 using HaActors.Net.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -50,6 +51,9 @@ internal static partial class RedundancyLog
 
     [LoggerMessage(LogLevel.Warning, "VIP {Vip}: cannot remove its addresses from {Link}: {Reason}. They expire within two seconds.")]
     public static partial void AddressesNotRemoved(ILogger logger, string vip, string link, string reason);
+
+    [LoggerMessage(LogLevel.Warning, "VIP {Vip}: cannot add its {Entry}: {Reason}. The node keeps the VIP, and keeps trying.")]
+    public static partial void RoutingNotAdded(ILogger logger, string vip, RoutingEntry entry, string reason);
 
     [LoggerMessage(LogLevel.Warning, "VIP {Vip} cannot start: {Reason}. Retrying every {Seconds:0} s.")]
     public static partial void VirtualMacFailed(ILogger logger, string vip, string reason, double seconds);

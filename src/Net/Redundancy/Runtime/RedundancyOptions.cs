@@ -17,7 +17,11 @@ public sealed record RedundancyLink(string Interface, IPAddress? Address, bool N
 /// <param name="Nftables">The descriptor that owns the engine's tables; negative for none.</param>
 /// <param name="Owned">The planned priority of each VIP whose addresses stay assigned.</param>
 /// <param name="Links">The virtual MAC links of those VIPs.</param>
-public sealed record RedundancyHandoff(int Nftables, Dictionary<string, byte> Owned, string[] Links);
+public sealed record RedundancyHandoff(int Nftables, Dictionary<string, byte> Owned, string[] Links)
+{
+    /// <summary>The routes and rules of those VIPs. Null before release 0.11.</summary>
+    public string[]? Routing { get; init; }
+}
 
 /// <summary>Startup options of the redundancy engine.</summary>
 public sealed record RedundancyOptions
@@ -57,6 +61,9 @@ public sealed record RedundancyOptions
 
     /// <summary>Receives reports of kernel state that other programs have removed.</summary>
     public KernelDriftEvents DriftEvents { get; init; } = new();
+
+    /// <summary>Receives the routes and rules that cannot be added; null if not needed.</summary>
+    public NodeProblems? Problems { get; init; }
 
     /// <summary>The VIPs that start without listening first. The engine adds to them. Null to treat no VIP as new.</summary>
     public ServedVips? Served { get; init; }

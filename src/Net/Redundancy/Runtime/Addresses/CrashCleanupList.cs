@@ -10,6 +10,7 @@ internal sealed class CrashCleanupList(Notifier notifier, Nft nft)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, VipSettings> _open = [];
     private readonly Dictionary<string, string[]> _links = [];      // guard items, by VIP
+    private string[] _routing = [];
     private CrashGuard? _guard;
     private bool _isUpdatePending;
 
@@ -81,6 +82,15 @@ internal sealed class CrashCleanupList(Notifier notifier, Nft nft)
         ScheduleGuardUpdate();
     }
 
+    /// <summary>Sets the cleanup items for routes and rules, and sends new ones to the guard now. Notifier thread only.</summary>
+    public void SetRouting(IEnumerable<string> items)
+    {
+        var before = _routing;
+        _routing = [.. items];
+        if (_routing.Except(before).Any())
+            _guard?.SetCleanupItems(BuildGuardItems());
+    }
+
     /// <summary>Sends the current cleanup list to the guard. Consecutive changes are coalesced.</summary>
     private void ScheduleGuardUpdate()
     {
@@ -107,7 +117,8 @@ internal sealed class CrashCleanupList(Notifier notifier, Nft nft)
             string[] rules = nft.OwnsTables
                 ? []
                 : [.. _open.Values.Any(RejectsPackets) ? [$"inet:{AcceptScript.Table}"] : Array.Empty<string>(), $"arp:{ArpScript.Table}"];
-            return [.. _open.Values.SelectMany(CrashGuard.AddressItems), .. _links.Values.SelectMany(items => items).Distinct(), .. rules];
+            var links = _links.Values.SelectMany(items => items).Distinct();
+            return [.. _open.Values.SelectMany(CrashGuard.AddressItems), .. links, .. rules, .. _routing];
         }
     }
 }
