@@ -11,7 +11,7 @@ public sealed partial class RoutesBesideKeepalivedTests
 {
     private static readonly string[] Routes =
     [
-        $"src {Vip} to 0.0.0.0/0 via 10.77.0.1 dev eth0", "192.0.2.0/24 dev eth0 metric 5 mtu 1400",
+        $"src {Vip} to 0.0.0.0/0 via 10.77.0.1 dev eth0", "192.0.2.0/24 dev eth0 scope link metric 5 mtu 1400",
         "198.51.100.0/24 via 192.0.2.1 table 700", "blackhole 203.0.113.0/24", "2001:db8:9::/64 via fe80::1 dev eth0 metric 3",
     ];
 
