@@ -28,8 +28,7 @@ public sealed partial class RoutesBesideKeepalivedTests
         var untouched = ReadTables("b");
         using var keepalived = LabKeepalived.Start("a", 3, BuildInstance(Routes, Rules));
         var original = AwaitComplete("a", Routes.Length + Rules.Length);
-        Delete("a");
-        AwaitTables("a", original, inAnyOrder: true);
+        AssertDeletedReturn("a", original);
 
         using var engine = On("b").Open(100, BuildSettings(Routes, Rules));
         engine.AwaitState(VipState.Backup);
@@ -38,8 +37,7 @@ public sealed partial class RoutesBesideKeepalivedTests
         AwaitTables("b", original);
         AwaitTables("a", untouched);
 
-        Delete("b");
-        AwaitTables("b", original);
+        AssertDeletedReturn("b", original);
         Ip("b", $"address delete {Vip}/32 dev eth0");
         AwaitTables("b", original);
 
@@ -80,11 +78,14 @@ public sealed partial class RoutesBesideKeepalivedTests
 
     private static string Ip(string host, string words) => Shell.Run("ip", ["-n", LabNetwork.NamespaceOf(host), .. words.Split(' ')]);
 
-    private static void Delete(string host)
+    // One at a time, because keepalived gives the VIP up for each, and then adds everything again.
+    private static void AssertDeletedReturn(string host, string tables)
     {
-        Ip(host, "route delete 198.51.100.0/24 table 700");
-        Ip(host, "-6 route delete 2001:db8:9::/64");
-        Ip(host, "rule delete priority 900");
+        foreach (var words in new[] { "route delete 198.51.100.0/24 table 700", "-6 route delete 2001:db8:9::/64", "rule delete pref 900" })
+        {
+            Ip(host, words);
+            AwaitTables(host, tables);
+        }
     }
 
     private static string ReadTables(string host) => Difference().Replace(
