@@ -17,7 +17,7 @@ public sealed class RowsTests
     public void Json_output_has_the_documented_keys_in_the_documented_order()
     {
         Assert.Equal(
-            "name addresses owner state priority ranking since cause link pin slots connections route",
+            "name addresses owner state priority ranking since cause link pin slots connections route routes rules",
             Keys<AdminMessages.VipRow>(Vips[0]));
         Assert.Equal(
             "name address status weight vips drained sessions bytesIn bytesOut revision epoch reportAge unreachable lateWakeUps "
