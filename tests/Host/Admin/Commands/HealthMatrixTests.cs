@@ -22,6 +22,15 @@ public sealed class HealthMatrixTests
         ]));
 
     [Fact]
+    public void Long_detail_of_a_peer_is_cut_only_if_its_probe_has_passed()
+    {
+        var detail = new string('x', 100);
+
+        Assert.DoesNotContain(detail, Render([Row("s1", "h2", "up", "Unknown", detail)]));
+        Assert.Contains(detail, Render([Row("s1", "h2", "down", "Unknown", detail)]));
+    }
+
+    [Fact]
     public void Table_shows_the_certificate_expiry_warning_from_a_health_check() => Assert.EndsWith(
         "\napp/s1  up L6OK warning: the certificate expires in 5 d",
         Render([Row("s1", "h1", "up", "L6OK", "warning: the certificate expires in 5 d; Tls13", 3)]));
