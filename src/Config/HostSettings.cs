@@ -5,6 +5,7 @@ using HaActors.Config.Nodes;
 using HaActors.Net.Certificates;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
+using HaActors.Proxy.Matching;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Config;
@@ -43,7 +44,8 @@ public sealed record HostSettings(
 /// <param name="Syslog">The syslog daemon's address or socket, or null.</param>
 /// <param name="Facility">0-23, RFC 3164 section 4.1.1.</param>
 /// <param name="Sample">Logs one in this many successful sessions, 1-1000000.</param>
-public sealed record SessionLogSettings(string File, EndPoint? Syslog, int Facility, string Tag, int Sample);
+/// <param name="Mask">Applies to the addresses of clients; null to log them whole.</param>
+public sealed record SessionLogSettings(string File, EndPoint? Syslog, int Facility, string Tag, int Sample, AddressMask? Mask = null);
 
 /// <summary>The <c>ha.cluster</c> block.</summary>
 /// <param name="Name">Name of the actor system, the same on all nodes.</param>

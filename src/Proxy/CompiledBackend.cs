@@ -13,6 +13,7 @@ namespace HaActors.Proxy;
 internal sealed class CompiledBackend(ServerPool pool, EventLoop[] loops)
 {
     private ImmutableArray<HttpRules?> _http;
+    private ImmutableArray<StickRule> _stickRules = [];
     private TlsConnector? _tls;
 
     /// <summary>The settings, with the servers that are usable now.</summary>
@@ -32,6 +33,7 @@ internal sealed class CompiledBackend(ServerPool pool, EventLoop[] loops)
     public void Compile(Compilation compilation, LiveCertificates certificates) => Inputs = compilation.Run(() =>
     {
         _http = [.. Loops.Select(backend => HttpRules.Create(Pool.Http, backend.Loop.Rules))];
+        _stickRules = Pool.Balancing.Stick is { } stick ? [.. Loops.Select(backend => new StickRule(stick, backend.Loop.Rules))] : [];
         TryLoadTls(certificates);
     });
 
@@ -52,7 +54,7 @@ internal sealed class CompiledBackend(ServerPool pool, EventLoop[] loops)
     public PoolPlan SetServers(ServerPool servers, SharedBackend shared, bool isRetired)
     {
         Pool = WithOwnSettings(servers);
-        return shared.CreatePlan(Pool, Stick, isRetired) with { Tls = _tls, Http = _http };
+        return shared.CreatePlan(Pool, Stick, isRetired) with { Tls = _tls, Http = _http, StickRules = _stickRules };
     }
 
     private static LoopBackend[] CreateLoops(string name, EventLoop[] loops) => [.. loops.Select(loop => new LoopBackend(loop, name))];

@@ -64,6 +64,8 @@ internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches, StickT
 
         foreach (var (name, backend) in next.Backends)
         {
+            if (backend.Pool.Balancing.Stick?.TableOf is { } owner)
+                backend.Stick = next.Backends.GetValueOrDefault(owner)?.Stick;
             if (next.Replaced.Contains(name) || !next.Comparer.AreEqual(backend.Pool, backend.WithOwnSettings(pools[name])))
                 SetServers(backend, pools[name], changes);
         }

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.RegularExpressions;
 using HaActors.Config.Values;
+using HaActors.Proxy.Matching;
 using Microsoft.Extensions.Logging;
 
 namespace HaActors.Config.Nodes;
@@ -49,10 +50,24 @@ internal static partial class LogReader
     [GeneratedRegex(@"^[A-Za-z0-9._-]{1,32}\z")]
     public static partial Regex TagPattern();
 
+    private static AddressMask? ReadMask(Section section)
+    {
+        if (section.GetScalar("mask-addresses") is not { Text: not ("off" or "false" or "no") } value)
+            return null;
+        var lengths = value.Text is "on" or "true" or "yes" ? "24/48" : value.Text;
+        if (AddressMask.TryParse(lengths.Split('/')) is { Length6: not null } mask)
+            return mask;
+        section.Reading.Fail(value, "must be on, off, or the prefix lengths for IPv4 (0-32) and IPv6 (0-128), such as \"16/32\"");
+        return null;
+    }
+
     private static SessionLogSettings? ReadSessionLog(Section section)
     {
         var tag = section.GetMatchingText("tag", TagPattern(), "must be 1 to 32 letters, digits, dots, dashes or underscores");
-        var log = new SessionLogSettings("", null, section.GetChoice("facility", Facilities), tag, section.GetInt("sample", 1, 1_000_000));
+        var log = new SessionLogSettings("", null, section.GetChoice("facility", Facilities), tag, section.GetInt("sample", 1, 1_000_000))
+        {
+            Mask = ReadMask(section),
+        };
         if (section.GetScalar("to") is not { Text: { Length: > 0 } text } to)
             return null;
         if (text == "stdout")

@@ -27,6 +27,7 @@ internal static partial class KeyExamples
         ["request-headers"] = "{ X-Tenant = shop }",
         ["acls"] = "{ api = \"path-beg /api/\" }",
         ["error-files"] = "{ 503 = \"/etc/haactors/503.html\" }",
+        ["server-error-pages"] = "{ 404 = \"/etc/haactors/404.html\" }",
         ["addresses"] = "[\"10.0.0.100/24\"]",
         ["seeds"] = "[10.0.0.11, 10.0.0.12]",
         ["address"] = "\"10.0.0.21:8080\"",

@@ -50,21 +50,28 @@ internal sealed partial class AclReader
     /// Runs a parser on a line and reports any error. Records the files that the parser reads, so that a reload detects changes to them.
     /// </summary>
     public T? Parse<T>(ConfigScalar line, Func<Action<string>, T?> parse)
-        where T : class => RuleErrors.ParseOrReport(_section.Reading, line, () =>
+        where T : class => Parse(_section.Reading, line, parse);
+
+    /// <summary>Does the same for a line without a condition.</summary>
+    public static T? Parse<T>(ConfigReadContext reading, ConfigScalar line, Func<Action<string>, T?> parse)
+        where T : class => RuleErrors.ParseOrReport(reading, line, () =>
         {
             if (RuleTokenizer.Split(line.Text) is null)
                 throw new FormatException("a quote is not closed");
             foreach (Match map in MapFilePattern().Matches(line.Text))
-                _section.Reading.RecordFile(line.Path, map.Groups[1].Value);
-            return parse(file => _section.Reading.RecordFile(line.Path, file));
+                reading.RecordFile(line.Path, map.Groups[1].Value);
+            return parse(file => reading.RecordFile(line.Path, file));
         });
 
     /// <summary>In an offline check, replaces each unavailable file by an empty one, so that the rest of the line is validated.</summary>
-    public ConfigScalar WithoutSkippedFiles(ConfigScalar line) => _section.Reading.IsOffline
-        ? line with { Text = FilePattern().Replace(line.Text, file => IsSkipped(file.Value) ? "/dev/null" : file.Value) }
+    public ConfigScalar WithoutSkippedFiles(ConfigScalar line) => WithoutSkippedFiles(_section.Reading, line);
+
+    /// <inheritdoc cref="WithoutSkippedFiles(ConfigScalar)"/>
+    public static ConfigScalar WithoutSkippedFiles(ConfigReadContext reading, ConfigScalar line) => reading.IsOffline
+        ? line with { Text = FilePattern().Replace(line.Text, file => IsSkipped(reading, file.Value) ? "/dev/null" : file.Value) }
         : line;
 
-    private bool IsSkipped(string word) => _section.Reading.TrySkip(word.Trim('"', '\''));
+    private static bool IsSkipped(ConfigReadContext reading, string word) => reading.TrySkip(word.Trim('"', '\''));
 
     private HttpCondition? ParseAcl(ConfigScalar line) =>
         Parse(line, onFile => ConditionTable.Parse([.. RuleTokenizer.Split(line.Text)!], onFile));

@@ -44,13 +44,13 @@ internal static class ActionTable
             "deny [STATUS]",
             "Responds with an error page, 403 by default.",
             "deny 405 unless { method GET HEAD }",
-            Requests,
+            Messages,
             ResponseActions.ParseDeny),
         new(
             "return STATUS [TYPE TEXT|TYPE lf-string TEXT|TYPE file FILE] [hdr|lf-hdr NAME TEXT]...",
             "Responds with a text, or with a file of up to 1 MB that each reload reads again.",
             "return 200 text/plain file /etc/haactors/robots.txt if { path /robots.txt }",
-            Requests,
+            Messages,
             ResponseActions.ParseReturn),
         new(
             "redirect location|prefix|scheme TEXT [code STATUS]",
@@ -122,6 +122,14 @@ internal static class ActionTable
             [.. Requests, .. Connections],
             call => call.Arguments is [var table, var period, .. var flags] && flags is [] or ["active"]
                 ? new HttpAction.Track(table, RuleTokenizer.ParsePeriod(period), CountsAsConnection: flags is [_])
+                : null),
+        new(
+            "track TABLE PERIOD [raw] KEY",
+            "Counts the request on this node under a text with variables, for tracked-rate.",
+            "track keys 1m %[url_param(key)]",
+            Requests,
+            call => call.Arguments is [var table, var period, .. var words] && KeySyntax.Parse(words, call.Kind) is { } key
+                ? new HttpAction.TrackKey(table, RuleTokenizer.ParsePeriod(period), key)
                 : null),
         new(
             "accept",

@@ -122,6 +122,13 @@ internal static class ConditionTable
                 ? new HttpCondition.Rate(table, RuleTokenizer.ParsePeriod(period.Trim()), RuleTokenizer.ParseNumber(count, 0, int.MaxValue))
                 : null),
         new(
+            "tracked-rate(TABLE) gt NUMBER",
+            "Compares the requests with the key under which a track rule has counted this request.",
+            "tracked-rate(keys) gt 100",
+            call => call is { Argument: { } table, Values: ["gt", var count] }
+                ? new HttpCondition.TrackedRate(table, RuleTokenizer.ParseNumber(count, 0, int.MaxValue))
+                : null),
+        new(
             "src-conns(TABLE) gt NUMBER",
             "Compares the open connections of the client that track-src has counted on this node.",
             "src-conns(all) gt 10",

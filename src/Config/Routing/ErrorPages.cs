@@ -35,9 +35,9 @@ internal static class ErrorPages
     }
 
     /// <summary>Returns true if a start leaves out the page, because it is missing or too large.</summary>
-    public static bool TryOmit(ConfigReadContext reading, ConfigScalar file, string key)
+    public static bool TryOmit(ConfigReadContext reading, ConfigScalar file, string key, string substitute = "the built-in page")
     {
-        if (!reading.OmitsUnusablePages || DescribeOmission(file.Text) is not { } omission)
+        if (!reading.OmitsUnusablePages || DescribeOmission(file.Text, substitute) is not { } omission)
             return false;
         reading.RecordFile(file.Path, file.Text);
         reading.OmittedPages.Add($"the error page {file.Text} {omission} or remove it from {key}, then reload.");
@@ -45,9 +45,9 @@ internal static class ErrorPages
     }
 
     /// <summary>Returns null unless the file is missing or too large.</summary>
-    private static string? DescribeOmission(string file)
+    private static string? DescribeOmission(string file, string substitute)
     {
-        var tooLarge = $"exceeds {MaxFileSize} bytes, so the built-in page replaces it. Shorten it";
+        var tooLarge = $"exceeds {MaxFileSize} bytes, so {substitute} replaces it. Shorten it";
         try
         {
             return InputFile.ReadBytes(file, MaxFileSize).Length > MaxFileSize ? tooLarge : null;
@@ -57,7 +57,7 @@ internal static class ErrorPages
             return error.Fault switch
             {
                 InputFault.TooLarge => tooLarge,
-                InputFault.Missing => "is missing, so the built-in page replaces it. Restore it",
+                InputFault.Missing => $"is missing, so {substitute} replaces it. Restore it",
                 _ => null,
             };
         }

@@ -21,7 +21,8 @@ internal static class RuleReader
     public static void ValidateConditionScope(HttpCondition condition, RuleKind kind)
     {
         var needsMessage = condition is HttpCondition.Text { Subject: not (HttpSubject.ServerName or HttpSubject.Alpn) }
-            or HttpCondition.Tls or HttpCondition.HeaderCount or HttpCondition.Percent { Key: not ("" or "%[src]") };
+            or HttpCondition.Tls or HttpCondition.HeaderCount or HttpCondition.Percent { Key: not ("" or "%[src]") }
+            or HttpCondition.TrackedRate;
         var needsRequest = condition is HttpCondition.Percent { Key: not "%[src]" }
             or HttpCondition.Text { Subject: HttpSubject.Path or HttpSubject.Url or HttpSubject.Method or HttpSubject.Host }
             or HttpCondition.Text { Subject: HttpSubject.Cookie or HttpSubject.Query or HttpSubject.QueryParameter }
@@ -70,6 +71,8 @@ internal static class RuleReader
         var at = RuleTokenizer.FindCondition(words);
         var action = ActionTable.Parse(
             new ActionSyntax([.. words[..at].Select(RuleTokenizer.TextOf)], kind, section.Reading.UserLists, onFile));
+        if (isAlways && action is HttpAction.Deny or HttpAction.Return or HttpAction.ReturnFile)
+            throw new FormatException("always: not available with return or deny; error-files replaces the node's own error pages");
         if (action is HttpAction.BasicAuth login)
             UserListReader.AdviseOnHashes(section.Reading, RuleTokenizer.TextOf(words[1]), login.Users);
         var rule = new HttpRule(null, action)

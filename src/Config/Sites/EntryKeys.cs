@@ -32,6 +32,7 @@ internal static class EntryKeys
         "backend.timeout-tunnel", "backend.buffer-requests", "backend.request-buffer-size", "buffer-responses", "backend.buffer-responses",
         "backend.status-probe", "x-accel-buffering", "backend.x-accel-buffering", "waiting-room", "waiting-room-page",
         "waiting-room-admit",
+        "server-error-pages", "backend.server-error-pages", "server-error-pages-for", "backend.server-error-pages-for",
     ];
 
     public static ImmutableArray<EntryKey> List(ConfigObject block) =>

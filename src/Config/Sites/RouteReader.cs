@@ -40,6 +40,7 @@ internal sealed partial class RouteReader(
         ("php-scripts", "php"), ("buffer-responses", "to"), ("x-accel-buffering", "to"), ("fastcgi-env", "fastcgi"),
         ("listing", "root"), ("unhide", "root"),
         ("maxconn", "to"), ("waiting-room", "to"), ("waiting-room-page", "to"), ("waiting-room-admit", "to"),
+        ("session-cookie", "to"), (ServerErrorPageReader.PagesKey, "to"), (ServerErrorPageReader.ClientsKey, "to"),
     ];
 
     public static readonly (string[] Key, GuardKinds Kind)[] GuardKeys =
@@ -48,7 +49,8 @@ internal sealed partial class RouteReader(
         (["forward-auth"], GuardKinds.Login), (["backend", "rules"], GuardKinds.BackendRules),
     ];
 
-    private static readonly string[] PoolKeys = ["to", "to-nodes", "php", "fastcgi", "health", "sticky", "cache", "timeout", "maxconn"];
+    private static readonly string[] PoolKeys =
+        ["to", "to-nodes", "php", "fastcgi", "health", "sticky", "session-cookie", "cache", "timeout", "maxconn"];
 
     private static readonly string[] BufferingKeys = ["buffer-requests", "buffer-responses", "x-accel-buffering"];
 
@@ -56,7 +58,7 @@ internal sealed partial class RouteReader(
     private static readonly string[] RequestKeys =
     [
         "rules", "response-rules", "acls", "max-body-size", "compression", "buffer-requests", "request-buffer-size", "buffer-responses",
-        "status-probe", "x-accel-buffering",
+        "status-probe", "x-accel-buffering", ServerErrorPageReader.PagesKey, ServerErrorPageReader.ClientsKey,
     ];
 
     public bool Responds => Target is not null || block.Find("rules") is not null;
@@ -145,6 +147,8 @@ internal sealed partial class RouteReader(
         var cache = InheritBlock("cache", defaults);
         if (Target == "to")
             AddServers(backend.Set("cache", ReferenceConf.IsDefault(cache) ? null : cache), overrides);
+        if (Target == "to")
+            AddErrorPages(backend, defaults);
         if (HasFolder)
             backend.Set("root", section.Find("root")).Set("index", section.Find("index")).Set("link-targets", section.Find("link-targets"));
         if (Target == "root")
@@ -215,13 +219,14 @@ internal sealed partial class RouteReader(
 
     public static bool IsEmpty(ConfigValue? value) => value is ConfigList { Items.IsEmpty: true } or ConfigScalar { Text: "" };
 
-    [GeneratedRegex(@"^(\d+/\d+[a-z]+)?\z")]
+    [GeneratedRegex(@"^(\d+/\d+[a-z]+( +(by|if|unless) .+)?)?\z")]
     private static partial Regex RatePattern();
 
     // Each limit counts all requests that its entry matches, so none is inherited.
     private ConfigScalar? ReadRateLimit()
     {
-        var rate = section.GetMatchingText("rate-limit", RatePattern(), "must be REQUESTS/PERIOD, such as \"100/10s\", or empty");
+        var rate = section.GetMatchingText("rate-limit", RatePattern(),
+            "must be REQUESTS/PERIOD, such as \"100/10s\", or empty. \"by KEY\" and \"if CONDITION\" may follow");
         if (parent is not null && block.Find("rate-limit") is null)
             return null;
         if (parent is not null && IsEmpty(block.Find("rate-limit")))
@@ -327,10 +332,30 @@ internal sealed partial class RouteReader(
         if (section.GetScalar("health") is { Text.Length: > 0 } uri)
             check.Set("type", encrypts ? "https" : "http").Set("uri", uri).Set("host", CheckHost());
         backend.Set("servers", servers).Set("check", check).Set("forwarded-for", "on");
+        if (section.GetScalar("session-cookie") is { Text.Length: > 0 } session)
+            AddSessionCookie(backend, session, overrides);
         if (!section.GetBool("sticky"))
             return;
         backend.Set("cookie", new BlockBuilder(block).Set("name", $"ha-{Names.ShortHash(Owner.Name)}")
             .Set("indirect", "on").Set("nocache", "on").Set("httponly", "on").Set("secure", needsTls ? "on" : "off"));
+    }
+
+    private void AddSessionCookie(BlockBuilder backend, ConfigScalar name, ConfigObject? overrides)
+    {
+        if (!HttpNames.IsToken(name.Text))
+            section.Reading.Fail(name, "must be the name of the application's cookie, such as JSESSIONID, or empty");
+        else if (overrides?.Find("stick") is { } other)
+            section.Reading.Fail(name, $"cannot be combined with {other.Path}; remove one of them");
+        else
+            backend.Set("stick", Derive(name, $"learn cook({name.Text})"));
+    }
+
+    private void AddErrorPages(BlockBuilder backend, Section defaults)
+    {
+        if (InheritBlock(ServerErrorPageReader.PagesKey, defaults) is { Fields.IsEmpty: false } pages)
+            backend.Set(ServerErrorPageReader.PagesKey, pages);
+        if (!ReferenceConf.IsDefault(section.Find(ServerErrorPageReader.ClientsKey)))
+            backend.Set(ServerErrorPageReader.ClientsKey, section.Find(ServerErrorPageReader.ClientsKey));
     }
 
     // PHP-FPM has few processes, so by default a slow upload occupies none.

@@ -114,10 +114,22 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
             return;
         }
 
-        _backends[backend.Name] = backend with { SharesServersOf = parent.SharesServersOf ?? parent.Name };
+        _backends[backend.Name] = ShareStickTable(backend, parent) with { SharesServersOf = parent.SharesServersOf ?? parent.Name };
         var isCustomized = new[] { backend, parent }.Any(each => written.Find(["ha", "backends", each.Name]) is not null);
         if (!route.ChangesPool && !isCustomized && parent.Servers.Any(server => server.MaxConnections > 0))
             ChangeRoute(backend.Name, settings => settings with { SlotsOf = parent.Http.Route!.SlotsOf ?? parent.Name });
+    }
+
+    // A session that begins in one path must be known in the others.
+    private static BackendSettings ShareStickTable(BackendSettings backend, BackendSettings parent)
+    {
+        if (backend.Balancing.Stick is not { HasHashes: true } own || parent.Balancing.Stick is not { } outer
+            || !new SettingsComparer().AreEqual(own, outer with { TableOf = null }))
+        {
+            return backend;
+        }
+
+        return backend with { Balancing = backend.Balancing with { Stick = own with { TableOf = outer.TableOf ?? parent.Name } } };
     }
 
     private void ChangeRoute(string name, Func<RouteSettings, RouteSettings> change)

@@ -135,6 +135,15 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
         return From(entry).Set("tls", From(tls).SetList(key, ItemsOf(tls.Find(key)).Union(files.Items))).Build();
     }
 
+    /// <param name="rate">REQUESTS/PERIOD [by KEY] [if CONDITION]</param>
+    private static BlockBuilder CreateLimit(ConfigScalar rate)
+    {
+        var (limit, condition) = KeySyntax.SplitCondition(rate.Text);
+        var parts = limit.Split(" by ", 2, StringSplitOptions.TrimEntries);
+        return new BlockBuilder(rate).Set("over", $"{parts.ElementAtOrDefault(1) ?? "src"} http-req-rate {parts[0]}")
+            .Set("then", "deny 429").Set("if", condition.Length == 0 ? null : Derive(rate, condition));
+    }
+
     private BlockBuilder CreateFrontend(string name, int port, IEnumerable<Site> served)
     {
         var limits = new BlockBuilder(_origin);
@@ -148,8 +157,7 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
             {
                 if (route.RateLimit is not { } rate)
                     continue;
-                var limit = new BlockBuilder(rate).Set("over", $"src http-req-rate {rate.Text}").Set("then", "deny 429");
-                limits.Set(route.Path.Backend, limit);
+                limits.Set(route.Path.Backend, CreateLimit(rate));
                 reading.SiteLimits.Add($"ha.frontends.{name}.limits.{route.Path.Backend}");
             }
         }

@@ -5,7 +5,7 @@ using HaActors.Net.Model;
 
 namespace HaActors.Config.Traffic;
 
-/// <summary>Reads a backend's server selection keys: <c>balance</c>, <c>stick</c> and <c>stick-table</c>.</summary>
+/// <summary>Reads a backend's <c>balance</c>.</summary>
 internal static partial class BalanceReader
 {
     private static readonly Dictionary<string, BalanceAlgorithm> Algorithms = new()
@@ -20,9 +20,6 @@ internal static partial class BalanceReader
         ["uri"] = BalanceAlgorithm.Uri,
     };
 
-    // HAProxy's table types. Here ip holds both IPv4 and IPv6 addresses.
-    private static readonly Dictionary<string, bool> IsAddressType = new() { ["ip"] = true, ["string"] = false };
-
     /// <summary>Reads the algorithm. The header name is empty unless the algorithm is <see cref="BalanceAlgorithm.Header"/>.</summary>
     public static (BalanceAlgorithm Algorithm, string Header) Algorithm(Section section)
     {
@@ -32,8 +29,7 @@ internal static partial class BalanceReader
             return (algorithm, "");
         if (ReadParameter(section).Length > 0)
             return (BalanceAlgorithm.UrlParameter, "");
-        if (HeaderOrCookiePattern().Match(word.Text) is { Success: true } call
-            && call.Groups["what"].Value == "hdr"
+        if (HeaderPattern().Match(word.Text) is { Success: true } call
             && HttpNames.IsToken(call.Groups["name"].Value))
         {
             return (BalanceAlgorithm.Header, call.Groups["name"].Value);
@@ -49,48 +45,9 @@ internal static partial class BalanceReader
     public static string ReadParameter(Section section) =>
         section.Find("balance") is ConfigScalar word ? ParameterPattern().Match(word.Text).Groups["name"].Value : "";
 
-    /// <summary>Returns null if the backend uses no stick table.</summary>
-    public static StickSettings? ReadStickSettings(Section section)
-    {
-        var table = section.GetSection("stick-table");
-        var isAddressType = table.GetChoice("type", IsAddressType);
-        var settings = new StickSettings(
-            StickKey.Source,
-            "",
-            table.GetInt("size", 8, 10_000_000),
-            table.GetDuration("expire", TimeSpan.FromSeconds(1), TimeSpan.FromDays(365)))
-        {
-            Length = table.GetInt("len", 1, 64),
-        };
-        table.RejectUnknownKeys();
-        if (section.GetScalar("stick") is not { Text.Length: > 0 } words)
-            return null;
-        if (words.Text == "on src")
-        {
-            if (!isAddressType)
-                section.Reading.Fail(words, "needs stick-table type = ip");
-            return settings;
-        }
-
-        var call = words.Text.StartsWith("on ", StringComparison.Ordinal) ? HeaderOrCookiePattern().Match(words.Text[3..]) : Match.Empty;
-        if (!call.Success || !HttpNames.IsToken(call.Groups["name"].Value))
-        {
-            section.Reading.Fail(words, "must be \"on src\", \"on hdr(NAME)\" or \"on cook(NAME)\"");
-            return null;
-        }
-
-        if (isAddressType)
-            section.Reading.Fail(words, "needs stick-table type = string");
-        return settings with
-        {
-            On = call.Groups["what"].Value == "hdr" ? StickKey.Header : StickKey.Cookie,
-            Name = call.Groups["name"].Value,
-        };
-    }
-
     [GeneratedRegex(@"^url[-_]param\((?<name>[!-~-[()&=#]]+)\)\z")]
     private static partial Regex ParameterPattern();
 
-    [GeneratedRegex(@"^(?<what>hdr|cook)\((?<name>[^()]+)\)\z")]
-    private static partial Regex HeaderOrCookiePattern();
+    [GeneratedRegex(@"^hdr\((?<name>[^()]+)\)\z")]
+    private static partial Regex HeaderPattern();
 }

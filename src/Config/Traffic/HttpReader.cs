@@ -75,7 +75,9 @@ internal static class HttpReader
     }
 
     /// <summary>Reads a backend's keys.</summary>
-    public static HttpPoolSettings ReadBackend(Section section) => ReadCommon(section, new AclReader(section), new HttpPoolSettings
+    public static HttpPoolSettings ReadBackend(Section section) => ServerErrorPageReader.Read(section, ReadPool(section));
+
+    private static HttpPoolSettings ReadPool(Section section) => ReadCommon(section, new AclReader(section), new HttpPoolSettings
     {
         HashHeader = BalanceReader.Algorithm(section).Header,
         HashParameter = BalanceReader.ReadParameter(section),

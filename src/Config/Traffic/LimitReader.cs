@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using HaActors.Config.Routing;
+using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Net.Model;
+using HaActors.Proxy.Rules;
 
 namespace HaActors.Config.Traffic;
 
@@ -12,7 +14,8 @@ internal static class LimitReader
     private const long MaxThreshold = 1_000_000_000_000;
 
     private const string OverSyntaxMessage =
-        "must be \"KEY COUNTER NUMBER/PERIOD\", such as \"src conn-rate 20/10s\". KEY is src, src/24, src/24/64, hdr(NAME) or cook(NAME). "
+        "must be \"KEY COUNTER NUMBER/PERIOD\", such as \"src conn-rate 20/10s\". KEY is src, src/24, src/24/64, hdr(NAME), cook(NAME) "
+            + "or a text with variables, such as %[src]%[path]. "
             + "COUNTER is conn-cur (without a period), conn-rate, http-req-rate, http-err-rate or bytes-out-rate";
 
     private const string ThenSyntaxMessage = "must be one of: log; reject; deny [STATUS]; tarpit TIME; ban TIME";
@@ -33,7 +36,14 @@ internal static class LimitReader
         {
             var section = new Section(frontend.Reading, block);
             if (Read(name, section, acls, isHttp || frontend.Path.EndsWith("frontend-defaults", StringComparison.Ordinal)) is { } limit)
-                limits.Add(limit with { IsOfSite = frontend.Reading.SiteLimits.Contains($"{frontend.Path}.limits.{name}") });
+            {
+                var isOfSite = frontend.Reading.SiteLimits.Contains($"{frontend.Path}.limits.{name}");
+                // Clients can invent any number of keys, which must not evict those of another limit.
+                var origin = section.GetScalar("over")!.Path;
+                var hasOwnTable = isOfSite && limit.Key.On != StickKey.Source && origin.StartsWith("ha.site", StringComparison.Ordinal);
+                limits.Add(limit with { IsOfSite = isOfSite, Origin = hasOwnTable ? origin : "" });
+            }
+
             section.RejectUnknownKeys();
         }
 
@@ -54,7 +64,7 @@ internal static class LimitReader
         var table = section.Find("table") is null ? null : section.GetScalar("table");
         if (table is not null && !Names.IsEntryName(table.Text))
             section.Reading.Fail(table, Names.EntryRule);
-        var over = Parse(section, "over", ParseThreshold);
+        var over = section.GetScalar("over") is { } line ? ReadThreshold(acls.WithoutSkippedFiles(line), acls) : null;
         var then = Parse(section, "then", ParseAction);
         if (over is null || then is null)
             return null;
@@ -79,6 +89,8 @@ internal static class LimitReader
             var scope = limit.Count is LimitCount.Requests or LimitCount.Errors ? RuleKind.Request : RuleKind.HttpConnection;
             foreach (var leaf in when.Leaves)
                 RuleReader.ValidateConditionScope(leaf, scope);
+            if (when.Leaves.Any(leaf => leaf is HttpCondition.TrackedRate))
+                throw new FormatException("tracked-rate: not available, because limits apply before all rules");
         }
         catch (FormatException error)
         {
@@ -104,17 +116,29 @@ internal static class LimitReader
         }
     }
 
+    private static LimitSettings? ReadThreshold(ConfigScalar line, AclReader acls) =>
+        acls.Parse(line, _ => ParseThreshold([.. RuleTokenizer.Split(line.Text)!]));
+
     private static LimitSettings ParseThreshold(string[] words)
     {
-        if (words is not [var keyText, var counterName, var threshold] || !Counts.TryGetValue(counterName, out var count))
+        if (words is not [.., var keyText, var counterName, var threshold] || !Counts.TryGetValue(counterName, out var count))
             throw new FormatException(OverSyntaxMessage);
-        var key = ParseKey(keyText);
+        var key = ParseTextKey(words[..^2]) ?? (words.Length == 3 ? ParseKey(keyText) : throw new FormatException(OverSyntaxMessage));
         if (key.On != StickKey.Source && count != LimitCount.Requests)
             throw new FormatException($"{keyText}: this key supports only http-req-rate; use src for other counters");
         var (number, period) = count == LimitCount.OpenConnections ? (threshold, TimeSpan.Zero)
             : threshold.Split('/') is [var amount, var time] ? (amount, RuleTokenizer.ParsePeriod(time))
             : throw new FormatException(OverSyntaxMessage);
         return new LimitSettings("", key, count, ParseNumber(number), period, new LimitAction.Log()) { Text = string.Join(' ', words) };
+    }
+
+    private static LimitKey? ParseTextKey(string[] words)
+    {
+        if (KeySyntax.Parse(words, RuleKind.Request) is not { } text)
+            return null;
+        return new TextKey(text).Format.NeedsRules
+            ? throw new FormatException("var and auth_user: not available, because limits apply before all rules; use a track rule")
+            : new LimitKey(StickKey.Text, text);
     }
 
     private static LimitKey ParseKey(string keyText)

@@ -287,7 +287,7 @@ internal static class TrafficReader
                 SourceClient = section.GetBool("source-client"),
                 TcpKeepAlive = section.GetBool("tcpka"),
                 AbortOnClose = section.GetBool("abortonclose"),
-                Stick = BalanceReader.ReadStickSettings(section),
+                Stick = StickReader.Read(section),
                 Redispatch = section.GetChoice("redispatch", Redispatches),
                 FailOpen = section.GetBool("fail-open"),
                 QueueTimeout = section.GetDuration("timeout-queue", MinTimeout, MaxTimeout),

@@ -19,6 +19,9 @@ internal static class BackendReferences
            from backend in FindInCondition(limit.When)
            select ($"ha.frontends.{frontend.Name}.limits.{limit.Name}.if", backend),
         .. services.Backends.SelectMany(backend => Of(backend.Http, $"ha.backends.{backend.Name}")),
+        .. from backend in services.Backends
+           from tested in FindInCondition(backend.Balancing.Stick?.When)
+           select ($"ha.backends.{backend.Name}.stick", tested),
     ];
 
     private static IEnumerable<(string Path, string Backend)> Of(HttpRuleSettings http, string path) =>

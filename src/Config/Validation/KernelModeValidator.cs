@@ -28,6 +28,7 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
         "redispatch", "tls", "abortonclose", "tcpka", "proto", "http-reuse", "http-server-close", "acls", "rules", "response-rules",
         "error-files", "compression", "forwarded-for", "forwarded-proto", "forwarded", "pool-purge-delay", "pool-max-conn", "cookie",
         "cache", "server-failover", "buffer-requests", "request-buffer-size", "buffer-responses", "x-accel-buffering",
+        "server-error-pages", "server-error-pages-for",
     ];
 
     private static readonly string[] ServerKeys = ["maxconn", "send-proxy", "cookie"];
@@ -99,7 +100,7 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
     {
         if (backend.Balancing.Stick is null && !isShared)
             context.RejectIfSet($"{path}.stick-table", "needs stick = \"on src\"");
-        if (backend.Balancing.Stick is { NeedsHttp: true })
+        if (backend.Balancing.Stick is { On: not StickKey.Source } or { When: not null })
         {
             context.Fail($"{path}.stick", context.TextOf($"{path}.stick"), $"must be \"on src\": frontend {frontend.Name} has mode kernel");
         }

@@ -15,8 +15,9 @@ internal static partial class SessionLogs
     public static AccessLog? TargetOf(HostSettings settings) => settings.SessionLog switch
     {
         null => null,
-        { Syslog: { } daemon } log => new("", new SyslogTarget(daemon, log.Facility, settings.Services.Node.Name, log.Tag), log.Sample),
-        var log => new(log.File, null, log.Sample),
+        { Syslog: { } daemon } log =>
+            new("", new SyslogTarget(daemon, log.Facility, settings.Services.Node.Name, log.Tag), log.Sample, log.Mask),
+        var log => new(log.File, null, log.Sample, log.Mask),
     };
 
     /// <summary>Returns a handler that applies the settings of each reload to the log.</summary>

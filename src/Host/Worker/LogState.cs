@@ -2,6 +2,7 @@ using HaActors.Net.Folders;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Proxy.Log;
+using HaActors.Proxy.Matching;
 using HaActors.Proxy.Protocol;
 using Microsoft.Win32.SafeHandles;
 
@@ -10,7 +11,7 @@ namespace HaActors.Host.Worker;
 /// <summary>The destination of the access log.</summary>
 /// <param name="File">The path; empty for standard output. Not used with <paramref name="Syslog"/>.</param>
 /// <param name="Sample">See <see cref="SessionLog.Configure"/>.</param>
-public sealed record AccessLog(string File, SyslogTarget? Syslog, int Sample);
+public sealed record AccessLog(string File, SyslogTarget? Syslog, int Sample, AddressMask? Mask = null);
 
 /// <summary>Opens the access log for the workers, and keeps it open for the next one. Used by the control thread.</summary>
 internal sealed class LogState(ResourceBroker broker) : IDisposable
@@ -64,7 +65,8 @@ internal sealed class LogState(ResourceBroker broker) : IDisposable
     private static void Send(WorkerProcess worker, AccessLog? target, SafeFileHandle? file)
     {
         var syslog = target?.Syslog is { } daemon ? new SyslogHeader(daemon.Facility, daemon.Tag) : null;
-        worker.Apply(new WorkerRequest.ConfigureLog(target?.Sample ?? 1, syslog), file is null ? [] : [(int)file.DangerousGetHandle()]);
+        var request = new WorkerRequest.ConfigureLog(target?.Sample ?? 1, syslog, target?.Mask);
+        worker.Apply(request, file is null ? [] : [(int)file.DangerousGetHandle()]);
     }
 
     private async Task SendAsync(WorkerProcess receiver)

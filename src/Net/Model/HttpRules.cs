@@ -52,6 +52,7 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
 [JsonDerivedType(typeof(Tls), nameof(Tls))]
 [JsonDerivedType(typeof(Port), nameof(Port))]
 [JsonDerivedType(typeof(Rate), nameof(Rate))]
+[JsonDerivedType(typeof(TrackedRate), nameof(TrackedRate))]
 [JsonDerivedType(typeof(Connections), nameof(Connections))]
 [JsonDerivedType(typeof(Status), nameof(Status))]
 public abstract record HttpCondition
@@ -150,6 +151,12 @@ public abstract record HttpCondition
     public sealed record Rate(string Table, TimeSpan Period, int Above) : HttpCondition;
 
     /// <summary>
+    /// <see cref="HttpAction.TrackKey"/> has counted this request in the table, and its key has more than this many requests (HAProxy
+    /// <c>sc_http_req_rate</c>).
+    /// </summary>
+    public sealed record TrackedRate(string Table, int Above) : HttpCondition;
+
+    /// <summary>
     /// The client has more than this many open connections, as counted by <see cref="HttpAction.Track"/> (HAProxy <c>src_conn_cur</c>).
     /// </summary>
     public sealed record Connections(string Table, int Above) : HttpCondition;
@@ -246,6 +253,7 @@ public enum HttpMatch
 [JsonDerivedType(typeof(Reject), nameof(Reject))]
 [JsonDerivedType(typeof(SetVariable), nameof(SetVariable))]
 [JsonDerivedType(typeof(Track), nameof(Track))]
+[JsonDerivedType(typeof(TrackKey), nameof(TrackKey))]
 [JsonDerivedType(typeof(Deny), nameof(Deny))]
 [JsonDerivedType(typeof(Return), nameof(Return))]
 [JsonDerivedType(typeof(ReturnFile), nameof(ReturnFile))]
@@ -280,6 +288,10 @@ public abstract record HttpAction
     /// <param name="Period">1 s-1 h.</param>
     /// <param name="CountsAsConnection">True if a request counts as an open connection until its response ends.</param>
     public sealed record Track(string Table, TimeSpan Period, bool CountsAsConnection = false) : HttpAction;
+
+    /// <summary>Counts the request for a key in a table, over the given period (HAProxy <c>track-sc0</c>).</summary>
+    /// <param name="Key">See <see cref="StickKey.Text"/>.</param>
+    public sealed record TrackKey(string Table, TimeSpan Period, string Key) : HttpAction;
 
     /// <summary>Responds with an error page.</summary>
     public sealed record Deny(int Status) : HttpAction;

@@ -24,8 +24,8 @@ public abstract record HttpRuleSettings
     public ImmutableArray<HttpRule> Rules { get; init; } = [];
 
     /// <summary>
-    /// The rules that are evaluated in order for each server response. The backend's rules run before the frontend's. They change only
-    /// headers.
+    /// The rules that are evaluated in order for each server response. The backend's rules run before the frontend's. They change
+    /// headers, or replace the response.
     /// </summary>
     public ImmutableArray<HttpRule> ResponseRules { get; init; } = [];
 
@@ -155,7 +155,17 @@ public sealed record HttpPoolSettings : HttpRuleSettings
 
     /// <summary>Null: no persistence by cookie.</summary>
     public CookieSettings? Cookie { get; init; }
+
+    /// <summary>The pages that replace the bodies of the servers' error responses. The first that has the status applies.</summary>
+    public ImmutableArray<ServerErrorPage> ServerErrorPages { get; init; } = [];
+
+    /// <summary>False if only requests whose Accept header begins with HTML get <see cref="ServerErrorPages"/>.</summary>
+    public bool ReplacesErrorsForAll { get; init; }
 }
+
+/// <summary>An entry of <c>server-error-pages</c>, for a range of statuses within 400-599.</summary>
+/// <param name="Content">HTML in UTF-8. Empty to keep the server's body.</param>
+public sealed record ServerErrorPage(int First, int Last, ImmutableArray<byte> Content);
 
 /// <summary>Which requests may use an idle connection to a server (HAProxy <c>http-reuse</c>).</summary>
 public enum HttpReuse

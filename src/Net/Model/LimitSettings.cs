@@ -27,6 +27,9 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
     /// <summary>True if the limit counts only the requests of the site whose <see cref="SiteSettings.Id"/> is its name.</summary>
     public bool IsOfSite { get; init; }
 
+    /// <summary>For a site's limit that is not by address: where it is written. Only sites that inherit it share a table.</summary>
+    public string Origin { get; init; } = "";
+
     /// <summary>The limit as written in the configuration, without its action.</summary>
     public string Text { get; init; } = "";
 
@@ -41,7 +44,7 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
 }
 
 /// <summary>What identifies a source.</summary>
-/// <param name="Name">The header or cookie name; empty with <see cref="StickKey.Source"/>.</param>
+/// <param name="Name">The header or cookie name, or the key's text; empty with <see cref="StickKey.Source"/>.</param>
 /// <param name="Length4">The IPv4 prefix length, 1-32.</param>
 /// <param name="Length6">The IPv6 prefix length, 1-128.</param>
 public sealed record LimitKey(StickKey On, string Name = "", int Length4 = 32, int Length6 = 64);

@@ -19,6 +19,7 @@ public static class TemplateSyntax
         new("map(FILE[,DEFAULT])", "Looks up the value in a file of keys and values.", "%[host,map(/etc/haactors/sites.map,www)]"),
         new("map_beg(FILE[,DEFAULT])", "Like map, but the longest matching prefix wins.", "%[path,map_beg(/etc/haactors/sites.map)]"),
         new("map_end(FILE[,DEFAULT])", "Like map, but the first matching suffix wins.", "%[host,map_end(/etc/haactors/sites.map)]"),
+        new("ipmask(MASK4[,MASK6])", "Reduces an address to its network; other values become empty.", "%[src,ipmask(24,48)]"),
         new("url_dec[(1)]", "Decodes percent escapes, and plus signs in the query or, with 1, anywhere.", "%[url_param(q),url_dec(1)]"),
     ];
 

@@ -5,8 +5,8 @@ using HaActors.Net.Model.Checks;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.FastCgi;
-using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Rules;
 using HaActors.Proxy.Tls;
 
 namespace HaActors.Proxy.Backends;
@@ -138,17 +138,16 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
     /// <summary>Returns the request's host if a connection to the server must send it as SNI; otherwise null.</summary>
     public RequestHost? HostFor(LoopServer server) => _host is { IsEmpty: false } && server.SendsRequestHost ? _host : null;
 
-    /// <summary>True if the server has never completed a handshake for this request's host, or for a request without one.</summary>
-    public bool IsHostNewTo(LoopServer server) =>
-        _host is not null && server.SendsRequestHost && !server.Load.AcceptedHosts.Contains(_host);
+    /// <summary>Records a failed handshake. Returns true if it counts against the request's host, and not against the server.</summary>
+    /// <param name="isExplicit">True for an alert or a rejected certificate; false if the connection has just ended.</param>
+    public bool TryBlameHost(LoopServer server, bool isExplicit) =>
+        _host is not null && server.SendsRequestHost && server.Load.AcceptedHosts.TryBlame(_host, isExplicit, Loop.Now);
 
-    /// <summary>Looks up the client's server in the stick table, by source address, header or cookie.</summary>
-    /// <param name="head">Null in mode tcp, where only the address is available.</param>
-    /// <param name="client">Null for the other end of the connection.</param>
-    public void FindStickyServer(RequestHead? head, ReadOnlySpan<byte> bytes, SocketName? client = null)
+    /// <summary>Looks up the client's server in the stick table.</summary>
+    public void FindStickyServer(scoped in MessageView message)
     {
         if (_stick is not null || Backend!.Stick is not null)
-            (_stick ??= new StickLookup()).Find(Backend!, client ?? session.Endpoints.Source, head, bytes);
+            (_stick ??= new StickLookup()).Find(Backend!, message);
     }
 
     /// <summary>
@@ -534,8 +533,8 @@ internal sealed class Exchange(IExchangeClient session, IExchangeOwner owner, Co
         }
 
         Search.IsHostUnknown = false;
-        if (IsHostNewTo(Server!))
-            Server!.Load.AcceptedHosts.Add(_host!);
+        if (_host is not null && Server!.SendsRequestHost)
+            Server.Load.AcceptedHosts.Add(_host);
         _stick?.RecordServer(Server!);
         Failover?.OnConnected(Server!, connectTime);
         owner.OnConnected();

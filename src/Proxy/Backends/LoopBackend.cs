@@ -66,6 +66,9 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     /// <summary>The stick table, or null if there is none.</summary>
     public StickTable? Stick { get; private set; }
 
+    /// <summary>Null without <see cref="Stick"/>.</summary>
+    public StickRule? StickRule { get; private set; }
+
     /// <summary>True once a reload has replaced or removed the backend. It then serves only the sessions that began before.</summary>
     public bool IsRetired { get; private set; }
 
@@ -111,6 +114,7 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
             (server.InPool, server.AcceptsNewSessions, server.StickId) = (false, false, -1);
         var pool = plan.Pool;
         (Settings, Stick, Http) = (pool, plan.Stick, plan.Http[loop.Index]);
+        StickRule = plan.StickRules.IsEmpty ? null : plan.StickRules[loop.Index];
         LoopServer[] first =
             [.. plan.Servers.Where(each => !each.Settings.Overflow && !each.OnlyBound).Select(each => GetOrCreateServer(each, plan.Tls))];
         LoopServer[] overflow =
@@ -158,8 +162,10 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         IsReleased = true;
         Http = null;
         Stick = null;
+        StickRule = null;
         var route = Settings.Http.Route is { } full ? new RouteSettings(full.Target) : null;
-        Settings = Settings with { Http = Settings.Http with { Rules = [], ResponseRules = [], ErrorFiles = [], Route = route } };
+        var http = Settings.Http with { Rules = [], ResponseRules = [], ErrorFiles = [], ServerErrorPages = [], Route = route };
+        Settings = Settings with { Http = http };
     }
 
     /// <summary>

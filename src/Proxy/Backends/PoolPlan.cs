@@ -33,6 +33,9 @@ internal sealed record PoolPlan(
     /// <summary>The backend's HTTP processing, by loop; null entries if it has none.</summary>
     public ImmutableArray<HttpRules?> Http { get; init; }
 
+    /// <summary>By loop; empty without a stick table.</summary>
+    public ImmutableArray<StickRule> StickRules { get; init; } = [];
+
     /// <summary>The names of servers that were removed from the backend and whose state the loops must now discard.</summary>
     public ImmutableArray<string> Discarded { get; init; } = [];
 

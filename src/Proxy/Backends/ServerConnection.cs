@@ -26,7 +26,7 @@ internal enum ConnectResult
     /// <summary>The TLS handshake failed.</summary>
     HandshakeFailed,
 
-    /// <summary>The TLS handshake failed for a request's host name that the server has never accepted. Not a server failure.</summary>
+    /// <summary>The TLS handshake failed for a request's host name that the server does not serve. Not a server failure.</summary>
     HostRefused,
 
     /// <summary>This node has no socket or memory left, or cannot bind to the client's address. Not a server failure.</summary>
@@ -296,11 +296,13 @@ internal sealed class ServerConnection : Connection, IEventHandler, IStreamOwner
         if (!_isHandshaking && !TryStartTls(Host is null ? peer : _hostTls!))
             return ConnectResult.NoResources;
         _isHandshaking = true;
-        switch (Handshake())
+        var result = Handshake();
+        var isExplicit = result == TlsResult.Broken && OpenSsl.HasProtocolError;
+        switch (result)
         {
             case TlsResult.Done:
                 return ConnectResult.Connected;
-            case TlsResult.Ended or TlsResult.Broken when _user!.IsHostNewTo(Server):
+            case TlsResult.Ended or TlsResult.Broken when _user!.TryBlameHost(Server, isExplicit):
                 return ConnectResult.HostRefused;
             case TlsResult.Ended or TlsResult.Broken:
                 _server!.RecordHandshakeError(HandshakeError);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Native.Network;
 using HaActors.Net.Traffic.Limits;
@@ -124,27 +125,44 @@ internal sealed class ClientLimits
     {
         if (!limit.IsForRequests || !limit.Applies(request))
             return;
-        var session = request.Client;
-        var client = session.Source;
-        var now = session.Connection.Loop.Now;
-        LimitSource source;
+        if (limit.Settings.Count == LimitCount.Requests)
+            request.Client.Trace?.Count(limit);
+        var client = request.Source;
         if (limit.Settings.Key.On == StickKey.Source)
-            source = LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key);
-        else if (!LimitSource.TryRead(request.Request!, request.Bytes, limit.Table.Key, out source))
+            CountSource(limit, LimitSource.FromAddress(client.AddressBytes, limit.Settings.Key), request, ref decision);
+        else if (limit.Key is not null)
+            CountKeys(limit, request, client, ref decision);
+        else if (LimitSource.TryRead(request.Request!, request.Bytes, limit.Table.Key, out var source))
+            CountSource(limit, source, request, ref decision);
+    }
+
+    private void CountKeys(Limit limit, scoped in MessageView request, in SocketName client, ref LimitDecision decision)
+    {
+        Span<KeyHash> keys = stackalloc KeyHash[TextKey.MaxCount];
+        var isCountable = limit.Key!.TryReadAll(request, keys, out var count);
+        foreach (var key in keys[..count])
+            CountSource(limit, new LimitSource(key.Number, key.Start), request, ref decision);
+        if (isCountable || decision.Blocks || limit.Settings.Then is LimitAction.Log || Guard.IsAllowed(client.AddressBytes))
             return;
-        if (limit.Settings.Count == LimitCount.Requests && session.Trace is { } trace)
-        {
-            trace.Count(limit);
-        }
-        else if (limit.Settings.Count == LimitCount.Requests)
+        request.Client.Trace?.Add("limit", $"{limit.Settings.Name}: refuses the request, because {TextKey.Excess}");
+        decision = LimitDecision.Uncountable;
+    }
+
+    private void CountSource(Limit limit, in LimitSource source, scoped in MessageView request, ref LimitDecision decision)
+    {
+        var session = request.Client;
+        var now = session.Connection.Loop.Now;
+        if (limit.Settings.Count == LimitCount.Requests && session.Trace is null)
         {
             limit.Table.Count(source, now, 1);
             request.State?.OnCounted(limit.Table, source);
         }
 
-        if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !Guard.IsAllowed(client.AddressBytes))
+        if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !IsAllowed(session.Source))
             decision = limit.Refuse(source, now, session.Trace);
     }
+
+    private bool IsAllowed(in SocketName client) => Guard.IsAllowed(client.AddressBytes);
 
     private void Count(LimitCount kind, in SocketName client, long now, long amount)
     {
@@ -164,6 +182,7 @@ internal sealed class ClientLimits
         {
             (Table, Settings) = (table, table.Settings);
             _when = Settings.When is null ? null : CompiledCondition.Compile(Settings.When, loop.Rules);
+            Key = Settings.Key.On == StickKey.Text ? new TextKey(Settings.Key.Name) : null;
             IsForRequests = isHttp && Settings.Count is not (LimitCount.OpenConnections or LimitCount.Connections);
             // A request limit whose action resets the connection is also checked at accept, unless it depends on the request's content.
             IsForConnections = !IsForRequests
@@ -173,6 +192,9 @@ internal sealed class ClientLimits
         public LimitTable Table { get; }
 
         public LimitSettings Settings { get; }
+
+        /// <summary>Null unless the key is a text.</summary>
+        public TextKey? Key { get; }
 
         public bool IsForConnections { get; }
 
@@ -198,6 +220,8 @@ internal sealed class ClientLimits
 internal readonly record struct LimitDecision(LimitAction? Then, bool ShouldLog, int RetryAfter)
 {
     public static readonly LimitDecision Banned = new(new LimitAction.Reject(), ShouldLog: false, RetryAfter: 0);
+
+    public static readonly LimitDecision Uncountable = new(new LimitAction.Deny(400), ShouldLog: true, RetryAfter: 0);
 
     public bool Blocks => Then is not (null or LimitAction.Log);
 

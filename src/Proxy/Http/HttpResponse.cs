@@ -35,7 +35,7 @@ internal enum ResponseState
     /// <summary>A stage has used the response to its subrequest. It is not forwarded.</summary>
     Consumed,
 
-    /// <summary>The request's interceptor has responded instead. The server's response is not forwarded.</summary>
+    /// <summary>The request's interceptor, a rule or an error page takes its place. The server's response is not forwarded.</summary>
     Replaced,
 
     /// <summary>The head exceeds a limit of the proxy, before or after it was rewritten. The server is not at fault.</summary>
@@ -265,16 +265,23 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         return content;
     }
 
-    private bool TrySendAsServer()
+    private bool TrySendAsServer(bool isErrorPage = false)
     {
         var head = Loop.Messages.Response;
         var bytes = Loop.Memory.Input;
         if (!Context.Outgoing.TryCopyTo(bytes) || head.Parse(bytes[..Context.Outgoing.Length], request.IsHead) != HeadError.None)
             return false;
+        // The cache stores the server's own body.
+        if (head.Status >= 400 && Context.Cache.Result != CacheResult.None && !isErrorPage && Context.ReplacedServer is null
+            && ServerErrorPages.TryRespond(Context, head, bytes))
+        {
+            return TrySendAsServer(isErrorPage: true);
+        }
+
         var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
         var contentLength = head.ContentLength;
         if (RewriteFinalHead(null, ref response) is not { } framing)
-            return false;
+            return response.IsReplaced && TrySendMessage();
         if (head.Body == BodyKind.Length && head.ContentLength != contentLength)
             _uncounted = (head.ContentLength, contentLength);
         if (head.Body == BodyKind.None)
@@ -341,6 +348,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             return ResponseState.Pending;
         }
 
+        responder.Backend.StickRule?.Learn(responder, head, bytes);
         if (Context.Site is { HasInternalPaths: true } && !request.IsSubrequest && InternalRedirect.IsIn(head, bytes))
         {
             if (status is >= 200 and < 300)
@@ -406,6 +414,19 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         return ResponseState.Replaced;
     }
 
+    /// <summary>Discards a response that the cache has already seen. The cache stores it only if the body came with the head.</summary>
+    private ResponseState DiscardReplaced(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
+    {
+        var receiver = Context.Interceptor?.Detach();
+        if (head.Body == BodyKind.Length && bytes.Length - head.Length == head.ContentLength)
+            receiver?.Transform(bytes[head.Length..], isEnd: true);
+        receiver?.Release();
+        ServerKeepAlive &= head.Status != 101;
+        Discard(server, head, bytes);
+        FinishUpload();
+        return ResponseState.Replaced;
+    }
+
     private ResponseState Discard(ServerConnection server, ResponseHead head, ReadOnlySpan<byte> bytes)
     {
         server.Server.RecordResponse(head.Status);
@@ -445,12 +466,20 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         if (Context.Head.IsHttp10 && head.Body == BodyKind.Chunked && head.HasOtherTransferCoding)
             return ResponseState.Invalid;
         accounting.OnResponse(head, bytes);
+        // A challenge for the connection needs that connection to stay open.
+        if (head.Status >= 400 && !request.IsSubrequest && !ConnectionAuth.IsChallenge(head, bytes)
+            && ServerErrorPages.TryRespond(Context, head, bytes))
+        {
+            Context.ReplacedServer = server.Server;
+            return DiscardReplaced(server, head, bytes);
+        }
+
         IsStreaming |= exchange.TunnelTimeout() > 0 && StreamingContent.IsStreamingResponse(head, bytes);
         if (!AdvertisesUpgrade(head))
             head.DropFields(FieldName.Upgrade);
         var response = new ResponseEditor(head, bytes, Loop.Memory.HeadBuffer);
         if (RewriteFinalHead(server.Server, ref response) is not { } framing)
-            return ResponseState.TooLarge;
+            return response.IsReplaced ? DiscardReplaced(server, head, bytes) : ResponseState.TooLarge;
 
         var upgrades = head.Status == 101;
         Body.Begin(upgrades ? BodyKind.UntilClose : head.Body, head.ContentLength, server, session.Client);
@@ -501,10 +530,16 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         }.TakeOver(exchange);
 
     /// <param name="server">Null if a stage responds in place of a server.</param>
-    /// <returns>The framing of the body for the client, or null if the head does not fit.</returns>
+    /// <returns>The framing of the body for the client, or null if the head does not fit or a rule has replaced the response.</returns>
     private BodyKind? RewriteFinalHead(LoopServer? server, ref ResponseEditor response)
     {
-        RunStages(server, ref response);
+        RunStages(server ?? Context.ReplacedServer, ref response);
+        if (response.IsReplaced)
+        {
+            accounting.OnRuleResponse(Context.Response.Status);
+            return null;
+        }
+
         var framing = SelectFraming(ref response);
         DescribeToStream(response.Head, response.Bytes, framing, hasServer: server is not null);
         ClientKeepAlive = framing != BodyKind.UntilClose && CanKeepClient;
@@ -545,7 +580,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
     {
         ref var writer = ref response.Writer;
         var head = response.Head;
-        server ??= Context.Redirect?.Server;
+        server ??= Context.Redirect?.Server ?? Context.ReplacedServer;
         var cookie = head.IsInterim ? null : server?.Backend.Cookie;
         cookie?.DropFromResponse(response.Bytes, head);
         if (Context.Site is not null)

@@ -456,7 +456,7 @@ internal sealed class HttpTransaction : IExchangeOwner
     private void SendToBackend()
     {
         // Before the head is rewritten, which may drop the cookie that is the key.
-        Exchange.FindStickyServer(Context.Head, Context.Bytes, _session.Source);
+        Exchange.FindStickyServer(Context.View(Context.ChangesIfAny));
         if (Request.Serialize(ref Accounting.Record) is not 0 and var status)
         {
             Fail(status, SessionOutcome.BadRequest);
@@ -476,7 +476,7 @@ internal sealed class HttpTransaction : IExchangeOwner
     private void SendSubrequest()
     {
         Request.BeginSubrequest();
-        Exchange.FindStickyServer(Context.Head, Context.Bytes, _session.Source);
+        Exchange.FindStickyServer(Context.View(Context.ChangesIfAny));
         AcquireServer(isRepeatable: true);
     }
 
@@ -524,7 +524,7 @@ internal sealed class HttpTransaction : IExchangeOwner
                 break;
             case ResponseState.Replaced:
                 ReleaseServer(keepsClient: true);
-                SendReplacement(Accounting.Record.Status, SessionOutcome.ClientClosed);
+                SendReplacement(Accounting.ServerStatus, SessionOutcome.ClientClosed);
                 break;
             case ResponseState.Redirected:
                 Response.FinishUpload();

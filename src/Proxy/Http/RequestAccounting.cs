@@ -37,6 +37,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     private long _bytesBefore;
     private long _sentBefore;
     private short _replacedStatus;      // 0 unless a stage has replaced the backend's response
+    private short _statusBeforeRule;    // 0 unless a response rule has replaced the response
     private SessionOutcome _replacedOutcome;
 
     /// <summary>The pump that sends the responses. Null for a connection that only logs failed handshakes.</summary>
@@ -68,6 +69,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
 
     /// <summary>The phase in which the request failed.</summary>
     public SessionPhase FailedPhase { get; private set; }
+
+    /// <summary>The status of the response before any rule has replaced it.</summary>
+    public int ServerStatus => _statusBeforeRule == 0 ? _record.Status : _statusBeforeRule;
 
     private long SentBytes => Output?.SentBytes ?? 0;
 
@@ -137,6 +141,13 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         _record.IsLocal = _responseAt < 0;
     }
 
+    /// <summary>Records a response rule's own response. Only the frontend's counters and the log get its status.</summary>
+    public void OnRuleResponse(int status)
+    {
+        _statusBeforeRule = (short)_record.Status;
+        _record.Status = status;
+    }
+
     /// <summary>Logs a failed TLS handshake, without counting it as a request.</summary>
     public void FailHandshake()
     {
@@ -161,6 +172,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var countedStatus = IsWaitingPage ? 0 : _record.Status;
         session.Frontend.CountRequest(ExchangeCounter.StatusClassOf(countedStatus), outcome, _record.IsLocal, isDenied);
         session.Frontend.Counters.Add(_versionCounter, 1);
+        var sentStatus = _record.Status;
+        _record.Status = ServerStatus;
         var backendStatus = _replacedStatus == 0 ? _record.Status : _replacedStatus;
         var backendOutcome = _replacedStatus == 0 ? outcome : _replacedOutcome;
         var statusClass = ExchangeCounter.StatusClassOf(backendStatus);
@@ -203,6 +216,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         // on client errors and never be admitted.
         if (_record.Status is >= 400 and < 500 && !LimitDecision.Blocks)
             session.Frontend.Runtime.Latest?.Limits.OnClientError(session.Source, Loop.Now);
+        _record.Status = sentStatus;
         if (session.Frontend.IsLogging && !SkipsLog && LimitDecision is not { Blocks: true, ShouldLog: false })
             Log(outcome, phase, wait, connect, response, total);
         Discard();
@@ -234,7 +248,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         User = null;
         Refusal = null;
         Route = null;
-        _replacedStatus = 0;
+        _replacedStatus = _statusBeforeRule = 0;
         _headAt = _responseAt = -1;
         FailedPhase = SessionPhase.Data;
         _record = new HttpRecord { Status = -1 };

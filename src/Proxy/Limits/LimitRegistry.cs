@@ -161,7 +161,7 @@ public sealed class LimitRegistry
 
     // No configured limit has such a name.
     private static string SharedNameOf(LimitSettings limit) =>
-        $"sites {limit.Period.Ticks} {limit.Key.On} {limit.Key.Name} {limit.Key.Length4} {limit.Key.Length6}";
+        $"sites {limit.Period.Ticks} {limit.Key.On} {limit.Key.Name} {limit.Key.Length4} {limit.Key.Length6}{limit.Origin}";
 
     // The clock of the event loops.
     private static long GetNowMs() => Environment.TickCount64;

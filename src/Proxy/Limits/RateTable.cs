@@ -129,6 +129,9 @@ internal sealed class RateTableRegistry
 
     public RateTable GetRates(string name, TimeSpan period) => GetOrAdd((name, period), () => new RateTable(period));
 
+    /// <summary>Keys have their own tables, so that they never evict addresses. No written name has a space.</summary>
+    public RateTable GetKeyRates(string name, TimeSpan period) => GetRates($"keys {name}", period);
+
     public OpenConnections GetConnectionCounts(string name) => GetOrAdd((name, null), () => new OpenConnections());
 
     private T GetOrAdd<T>((string Name, TimeSpan? Period) key, Func<T> create)

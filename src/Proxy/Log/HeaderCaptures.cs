@@ -13,6 +13,8 @@ internal sealed class HeaderCaptures(ImmutableArray<HeaderCapture> settings, boo
     private readonly (byte[] Name, int Most)[] _captures =
         [.. settings.Select(each => (Encoding.ASCII.GetBytes(each.Name.ToLowerInvariant()), each.Length))];
 
+    public ImmutableArray<HeaderCapture> Headers { get; } = settings;
+
     public bool IsEmpty => _captures.Length == 0;
 
     /// <summary>

@@ -1,10 +1,12 @@
 using System.Text.RegularExpressions;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
+using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Log;
 
-/// <summary>The variables <c>%[hdr(NAME)]</c> and <c>%[fhdr(NAME)]</c> of one log format. They mean the same as in rules.</summary>
+/// <summary>The variables <c>%[src]</c>, <c>%[hdr(NAME)]</c> and <c>%[fhdr(NAME)]</c> of a log format, as in rules.</summary>
 internal sealed partial class HeaderVariables
 {
     private readonly List<(string Name, bool IsWhole)> _headers = [.. RequestDetails.HeaderNames.Select(name => (name, true))];
@@ -19,7 +21,17 @@ internal sealed partial class HeaderVariables
     public LogValueWriter Add(string expression)
     {
         if (ExpressionPattern().Match(expression) is not { Success: true } match)
-            throw new FormatException($"%{expression}: expected %[hdr(NAME)] or %[fhdr(NAME)], for example: %{{+Q}}[hdr(User-Agent)]");
+        {
+            throw new FormatException($"%{expression}: expected %[hdr(NAME)] or %[fhdr(NAME)], for example: %{{+Q}}[hdr(User-Agent)]. "
+                + "An address can be masked, as in %[src,ipmask(24,48)]");
+        }
+
+        var masks = match.Groups["masks"];
+        var mask = masks.Success ? AddressMask.TryParse(masks.Value.Split(',')) : null;
+        if (masks.Success && mask is null)
+            throw new FormatException($"%{expression}: expected ipmask(MASK4[,MASK6]) with lengths of 0-32 and 0-128");
+        if (!match.Groups["name"].Success)
+            return (ref line, in record, _, _) => WriteSource(ref line, record, mask);
         var name = match.Groups["name"].Value.ToLowerInvariant();
         var header = (name, match.Groups["whole"].Success || HeaderItems.IsSingleValued(name));
         if (!_headers.Contains(header))
@@ -31,13 +43,31 @@ internal sealed partial class HeaderVariables
             throw new FormatException($"%{expression}: a format can have at most {limit} headers besides User-Agent and Referer");
         }
 
-        return (ref line, in record, text, _) =>
-        {
-            var value = RequestDetails.Get(record, text, (RequestDetail)index);
-            line.AddField(value.IsEmpty && (line.Flags & LogFlags.Quote) == 0 ? "-"u8 : value);
-        };
+        return (ref line, in record, text, _) => Write(ref line, RequestDetails.Get(record, text, (RequestDetail)index), mask);
     }
 
-    [GeneratedRegex(@"^\[(?:req\.)?(?<whole>f)?hdr\((?<name>[A-Za-z0-9!#$%&'*+.^_`|~-]+)\)\]\z")]
+    private static void WriteSource(ref LogLineWriter line, in SessionRecord record, AddressMask? mask)
+    {
+        if (mask is { Length6: null } && record.Client.AddressBytes.Length > 4)
+            Write(ref line, [], null);
+        else
+            line.AddAddress(mask?.Apply(record.Client) ?? record.Client);
+    }
+
+    private static void Write(ref LogLineWriter line, scoped ReadOnlySpan<byte> value, AddressMask? mask)
+    {
+        var masked = new HeadWriter(stackalloc byte[2 * AddressText.MaxLength]);
+        if (mask is not null)
+        {
+            masked.Add(value);
+            mask.TryApply(ref masked, 0);
+            value = masked.Written;
+        }
+
+        line.AddField(value.IsEmpty && (line.Flags & LogFlags.Quote) == 0 ? "-"u8 : value);
+    }
+
+    [GeneratedRegex(
+        @"^\[(?:src|(?:req\.)?(?<whole>f)?hdr\((?<name>[A-Za-z0-9!#$%&'*+.^_`|~-]+)\))(?:,ipmask\((?<masks>[^()]*)\))?\]\z")]
     private static partial Regex ExpressionPattern();
 }

@@ -1,6 +1,7 @@
 using HaActors.Net.Folders;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Processes;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Log;
 
@@ -47,6 +48,7 @@ public sealed class SessionLog : IDisposable
     private readonly byte[] _text = new byte[RequestLogText.MaxLength];
     private volatile SessionRing[] _rings = [];
     private volatile ILogSink? _configured;
+    private volatile RecordMasker? _masker;
     private ILogSink? _inUse;                 // the sink that the thread has adopted and must dispose of
     private Thread? _thread;
     private volatile bool _isDisposed;
@@ -71,7 +73,8 @@ public sealed class SessionLog : IDisposable
     /// </summary>
     /// <param name="sink">Disposed of by the log. Null turns logging off.</param>
     /// <param name="sample">One in this many successful sessions is logged, 1-1000000. Failed sessions are always logged.</param>
-    public void Configure(ILogSink? sink, int sample)
+    /// <param name="mask">Applies to the addresses of clients; null to log them whole.</param>
+    public void Configure(ILogSink? sink, int sample, AddressMask? mask = null)
     {
         lock (_lock)
         {
@@ -81,6 +84,9 @@ public sealed class SessionLog : IDisposable
                 return;
             }
 
+            // When logging is turned off, the former sink still receives what is queued.
+            if (sink is not null)
+                _masker = mask is null ? null : new RecordMasker(mask);
             if (sink is not null && _thread is null)
             {
                 _rings = [.. _ringsOfLoops.Select(ring => ring.Value)];
@@ -186,7 +192,8 @@ public sealed class SessionLog : IDisposable
                 lines++;
                 Volatile.Write(ref _taken, _taken + 1);
                 var line = new LogLineWriter(_line);
-                record.Format.Append(ref line, record, _text, _clock);
+                var text = _masker is { } masker ? masker.Apply(ref record, _text) : _text;
+                record.Format.Append(ref line, record, text, _clock);
                 CountLost(record.Format.NeedsWholeLine ? sink.WriteWhole(line.Written) : sink.Write(line.Written));
             }
         }

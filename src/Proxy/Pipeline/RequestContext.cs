@@ -37,6 +37,7 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     private IAwaitedWork? _awaited;
     private MessageChanges? _responseChanges;
     private RequestCounts? _counts;
+    private TrackedRates? _tracked;
 
     public LoopMemory Memory => loop.Memory;
 
@@ -90,6 +91,9 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     /// <summary>Null unless the server has responded with a file to send.</summary>
     public InternalRedirect? Redirect { get; set; }
 
+    /// <summary>The server whose error response gets the backend's page as its body, or null.</summary>
+    public LoopServer? ReplacedServer { get; set; }
+
     /// <summary>True once the requested file has proved missing, so that the folder's <c>not-found-page</c> takes its place.</summary>
     public bool IsFileMissing { get; set; }
 
@@ -108,6 +112,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     public ref RequestId Id => ref _id;
 
     public uint Draw => _draw ??= (uint)Random.Shared.NextInt64();
+
+    public TrackedRates Tracked => Original?.Tracked ?? (_tracked ??= new TrackedRates());
 
     public byte[]? User { get; set; }
 
@@ -392,6 +398,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
     private void ResetRouting()
     {
         ChangesIfAny?.Clear();
+        _tracked?.Clear();
+        ReplacedServer = null;
         ResponseHeaders.Clear();
         FallbackHeaders.Clear();
         HasLogin = false;

@@ -16,4 +16,7 @@ internal ref struct ResponseEditor(ResponseHead head, ReadOnlySpan<byte> bytes, 
 
     /// <summary>The changes that response rules have made; null if none has run.</summary>
     public MessageChanges? Changes { get; set; }
+
+    /// <summary>True once a rule has responded instead. The client then gets <see cref="RequestContext.Response"/>.</summary>
+    public bool IsReplaced { get; set; }
 }

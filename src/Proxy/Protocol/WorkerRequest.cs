@@ -7,6 +7,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Protocol;
 
@@ -114,7 +115,7 @@ internal abstract record WorkerRequest
     internal sealed record SetChallenges(ImmutableArray<Challenge> Challenges) : Command;
 
     /// <summary>Carries the log file, if there is one. Without a file or syslog, the log is off.</summary>
-    internal sealed record ConfigureLog(int Sample, SyslogHeader? Syslog) : Command;
+    internal sealed record ConfigureLog(int Sample, SyslogHeader? Syslog, AddressMask? Mask = null) : Command;
 
     internal sealed record KillSessions(SessionFilter Filter, SessionOutcome Outcome) : WorkerRequest<int>;
 

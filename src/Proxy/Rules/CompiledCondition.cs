@@ -27,6 +27,7 @@ internal abstract class CompiledCondition
         HttpCondition.Source source => new SourceAddressCondition(source),
         HttpCondition.ServersBelow below => new ServerCountCondition(environment.GetBackend(below.Backend), below.Count),
         HttpCondition.Rate rate => new RateCondition(environment.Rates.GetRates(rate.Table, rate.Period), rate.Above),
+        HttpCondition.TrackedRate rate => new TrackedRateCondition(rate),
         HttpCondition.Connections open => new ConnectionCountCondition(environment.Rates.GetConnectionCounts(open.Table), open.Above),
         HttpCondition.Stopping => new NodeStoppingCondition(environment),
         HttpCondition.FirstBytes first => new FirstBytesCondition(first.IsClientHello),
@@ -156,6 +157,11 @@ internal abstract class CompiledCondition
             var source = message.Source;
             return rates.GetRate(source.AddressBytes, message.Now) + (message.Client.Trace?.CountIn(rates) ?? 0) > above;
         }
+    }
+
+    private sealed class TrackedRateCondition(HttpCondition.TrackedRate test) : CompiledCondition
+    {
+        public override bool Evaluate(in MessageView message) => message.State?.Tracked.Exceeds(test.Table, test.Above) == true;
     }
 
     private sealed class ConnectionCountCondition(OpenConnections open, int above) : CompiledCondition

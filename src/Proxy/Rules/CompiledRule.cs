@@ -33,6 +33,8 @@ internal sealed class CompiledRule
         };
         Rates = rule.Action is HttpAction.Track track ? environment.Rates.GetRates(track.Table, track.Period) : null;
         ConnectionCounts = rule.Action is HttpAction.Track connections ? environment.Rates.GetConnectionCounts(connections.Table) : null;
+        if (rule.Action is HttpAction.TrackKey keyed)
+            (Rates, Key) = (environment.Rates.GetKeyRates(keyed.Table, keyed.Period), new TextKey(keyed.Key));
         LoginBackend = rule.Action is HttpAction.ForwardAuth login ? environment.GetBackend(login.Backend) : null;
         Response = LocalResponses.Serialize(rule.Action);
         GuardsPage = PageRules.MayGuardPage(rule);
@@ -61,8 +63,11 @@ internal sealed class CompiledRule
     /// <summary>For replace rules: the pattern that the path or value must match.</summary>
     public CapturePattern? Pattern { get; }
 
-    /// <summary>For <see cref="HttpAction.Track"/>: the table of rates.</summary>
+    /// <summary>For tracking rules: the table of rates.</summary>
     public RateTable? Rates { get; }
+
+    /// <summary>For <see cref="HttpAction.TrackKey"/>.</summary>
+    public TextKey? Key { get; }
 
     /// <summary>For tracking rules: the table of open connections.</summary>
     public OpenConnections? ConnectionCounts { get; }
@@ -100,6 +105,7 @@ internal sealed class CompiledRule
         HttpAction.ReplaceHeader replace => (replace.Name, replace.With),
         HttpAction.DeleteHeader delete => (delete.Name, ""),
         HttpAction.SetVariable variable => (variable.Name, variable.Value),
+        HttpAction.TrackKey track => ("", track.Key),
         HttpAction.SetPath path => ("", path.Path),
         HttpAction.ReplacePath replace => ("", replace.With),
         HttpAction.SetQuery query => ("", query.Query),

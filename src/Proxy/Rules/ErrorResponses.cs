@@ -97,6 +97,16 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
         return writer.Overflowed ? response : buffer[..writer.Length];
     }
 
+    /// <summary>Copies a response of this class without the header that closes the connection, which is always its last.</summary>
+    internal static void WriteWithoutClose(scoped ref HeadWriter writer, scoped ReadOnlySpan<byte> response)
+    {
+        var emptyLine = response.IndexOf("\r\n\r\n"u8) + 2;
+        var fields = response[..emptyLine];
+        var close = "Connection: close\r\n"u8;
+        writer.Add(fields.EndsWith(close) ? fields[..^close.Length] : fields);
+        writer.Add(response[emptyLine..]);
+    }
+
     /// <summary>The statuses that have a built-in page.</summary>
     public static IEnumerable<int> Statuses => BuiltIn.Keys.Order();
 

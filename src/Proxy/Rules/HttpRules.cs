@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Proxy.Compressors;
@@ -87,6 +88,12 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
 
     public ErrorResponses Errors { get; } = new(settings.ErrorFiles);
 
+    /// <summary>See <see cref="HttpPoolSettings.ServerErrorPages"/>.</summary>
+    public ImmutableArray<ServerErrorPage> ServerErrorPages { get; } = (settings as HttpPoolSettings)?.ServerErrorPages ?? [];
+
+    /// <summary>See <see cref="HttpPoolSettings.ReplacesErrorsForAll"/>.</summary>
+    public bool ReplacesErrorsForAll { get; } = settings is HttpPoolSettings { ReplacesErrorsForAll: true };
+
     /// <summary>Null if responses are not compressed.</summary>
     public Compression? Compression { get; } = Compression.Create(settings.Compression);
 
@@ -95,7 +102,7 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// </summary>
     public static HttpRules? Create(HttpPoolSettings settings, RuleEnvironment environment)
     {
-        if (settings is { Rules: [], ResponseRules: [], ErrorFiles.IsEmpty: true, Compression.Codings: [] }
+        if (settings is { Rules: [], ResponseRules: [], ErrorFiles.IsEmpty: true, ServerErrorPages: [], Compression.Codings: [] }
             and { Folder: null, Php: null, Cache: null, Route: null, ForwardedFor: false })
         {
             return null;

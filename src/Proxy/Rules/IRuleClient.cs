@@ -63,6 +63,8 @@ internal interface IRequestState
     /// <summary>True for a copy of a request that has been counted already.</summary>
     bool IsReplay { get; }
 
+    TrackedRates Tracked { get; }
+
     /// <summary>Called for each limit that has counted the request.</summary>
     void OnCounted(LimitTable limit, in LimitSource source);
 }

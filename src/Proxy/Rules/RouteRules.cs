@@ -82,6 +82,8 @@ internal static partial class RouteRules
     public static bool IsGuard(HttpRule rule) => rule.Action switch
     {
         HttpAction.BasicAuth or HttpAction.ForwardAuth or HttpAction.Allow or HttpAction.SetVariable => true,
+        // A later guard may test the rate. A request is counted once, however often the rule runs.
+        HttpAction.TrackKey => true,
         HttpAction.Deny { Status: 403 or 404 } or HttpAction.Return { Status: >= 400 } => true,
         HttpAction.Deny or HttpAction.Return or HttpAction.ReturnFile or HttpAction.Redirect => !rule.IsMandatory,
         _ => false,

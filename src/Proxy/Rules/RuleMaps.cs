@@ -14,6 +14,15 @@ internal static class RuleMaps
         Read([.. frontend.ConnectionRules, .. frontend.Http?.Rules ?? [], .. frontend.Http?.ResponseRules ?? []], found);
         foreach (var condition in frontend.Limits.Select(limit => limit.When).Append(frontend.Http?.MonitorFail))
             Read(condition, found);
+        foreach (var limit in frontend.Limits.Where(limit => limit.Key.On == StickKey.Text))
+            Add(TextFormat.Parse(limit.Key.Name).Converters, found);
+    }
+
+    public static void Read(StickSettings? stick, List<MapUse>? found = null)
+    {
+        if (stick is { On: StickKey.Text })
+            Add(TextFormat.Parse(stick.Name).Converters, found);
+        Read(stick?.When, found);
     }
 
     // Parsing a text reads its maps.

@@ -64,7 +64,8 @@ internal sealed class RuleSet
                 case HttpAction.Allow:
                     cursor.IsAllowed = true;
                     break;
-                case HttpAction.Track when message.State is { IsReplay: true }:
+                case HttpAction.Track or HttpAction.TrackKey when message.State is { IsReplay: true }:
+                case HttpAction.TrackKey keyed when message.State!.Tracked.TryCount(keyed.Table, rule.Rates!, rule.Key!, message):
                     break;
                 case HttpAction.Track track:
                     rule.CountRate(message);

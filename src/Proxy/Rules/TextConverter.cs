@@ -40,6 +40,7 @@ internal sealed class TextConverter
         {
             ("lower" or "upper" or "if_found", []) => new TextConverter(name, 0, "", ""),
             ("url_dec", [] or ["0" or "1"]) => new TextConverter(name, arguments is ["1"] ? 1 : 0, "", ""),
+            ("ipmask", _) when AddressMask.TryParse(arguments) is { } mask => new TextConverter(name, 0, "", "") { Mask = mask },
             ("iif", [var yes, var no]) => new TextConverter(name, 0, yes, no),
             ("map" or "map_str" or "map_beg" or "map_end", [var file, .. var fallback]) when fallback.Length < 2 =>
                 new TextConverter(new MapUse(file, MatchOfMap(name)), fallback is [var text] ? text : ""),
@@ -55,6 +56,8 @@ internal sealed class TextConverter
 
     /// <summary>Null unless this is a map.</summary>
     public MapUse? Use { get; }
+
+    private AddressMask? Mask { get; init; }
 
     public bool IsMap => _map is not null;
 
@@ -92,7 +95,7 @@ internal sealed class TextConverter
 
     /// <summary>Transforms the writer's content from offset <c>start</c> to the end.</summary>
     /// <param name="isOnlyCompared">True if the result is never sent, so it may contain control characters.</param>
-    /// <returns>False if this is a map without an entry for the text.</returns>
+    /// <returns>False if this is a map without an entry for the text, or a mask without an address.</returns>
     public bool Apply(scoped ref HeadWriter writer, int start, bool isOnlyCompared = false)
     {
         var text = writer.WrittenFrom(start);
@@ -120,6 +123,8 @@ internal sealed class TextConverter
                 writer.KeepRange(start, 0, 0);
                 writer.Add(found ?? _second);
                 return found is not null;
+            case "ipmask":
+                return Mask!.TryApply(ref writer, start);
             case "iif":
                 var holds = !text.IsEmpty && !text.SequenceEqual("0"u8);
                 writer.KeepRange(start, 0, 0);

@@ -21,6 +21,7 @@ internal static class KeySources
     [
         "health", "sticky", "cache", "timeout", "request-headers", "buffer-requests", "buffer-responses", "x-accel-buffering",
         "maxconn", "waiting-room", "waiting-room-page", "waiting-room-admit",
+        "session-cookie", "server-error-pages", "server-error-pages-for",
     ];
 
     /// <summary>Adds a step for each entry that supplies a key, in the order in which the entries apply.</summary>

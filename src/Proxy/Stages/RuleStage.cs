@@ -49,13 +49,32 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords, Reque
 
     public static void Apply(RuleSet rules, RequestContext request, ref ResponseEditor response)
     {
+        if (response.IsReplaced)
+            return;
         var changes = response.Changes ??= request.BeginResponseChanges();
         var view = new MessageView(response.Bytes, response.Head, null, response.Head.Status, request.Client, rules.VisibleChanges(changes))
         {
             State = request,
         };
         var cursor = default(RuleCursor);
-        rules.Apply(changes, view, ref cursor);
+        while (!response.IsReplaced && rules.Apply(changes, view, ref cursor) is { } rule)
+        {
+            response.IsReplaced = !response.Head.IsInterim && !request.IsReplay;
+            if (response.IsReplaced)
+                ReplaceResponse(rule, request, view);
+        }
+    }
+
+    /// <summary>Always responds with a message. An error page would count as a failure of the proxy.</summary>
+    private static void ReplaceResponse(CompiledRule rule, RequestContext request, scoped in MessageView view)
+    {
+        Respond(rule, request, view);
+        if (request.Response is not { Kind: LocalResponseKind.ErrorPage, Status: var status })
+            return;
+        var page = request.Http.GetErrorPage(status, request.Backend);
+        var writer = new HeadWriter(request.Memory.HeadBuffer);
+        ErrorResponses.WriteWithoutClose(ref writer, page.IsEmpty ? ErrorResponses.GetBuiltIn(status) : page);
+        request.Respond(writer.Written);
     }
 
     private HttpRules? RulesOf(RequestContext request) => owner == RuleOwner.Frontend ? request.Http : request.BackendRules;
@@ -156,6 +175,7 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords, Reque
     private static StageResult Respond(CompiledRule rule, RequestContext request, scoped in MessageView view) => rule.Action switch
     {
         HttpAction.Deny deny => request.Fail(deny.Status, reason: null),
+        HttpAction.TrackKey => request.Fail(400, TextKey.Excess),
         HttpAction.Return { Template: not null } reply => Return(request, view, reply.Status, rule),
         HttpAction.Return => request.Respond(rule.Response),
         HttpAction.ReturnFile file => request.Respond(rule.Response, file.Content.AsMemory()),

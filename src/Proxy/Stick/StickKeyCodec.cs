@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 
 namespace HaActors.Proxy.Stick;
@@ -12,7 +13,8 @@ internal static class StickKeyCodec
 
     public const int MaxKeyLength = 64;
 
-    public static int KeyLength(StickSettings settings) => settings.On == StickKey.Source ? AddressLength : settings.Length;
+    public static int KeyLength(StickSettings settings) =>
+        settings.On == StickKey.Source ? AddressLength : settings.HasHashes ? KeyHash.MaxTextLength : settings.Length;
 
     /// <summary>Writes an address of 4 or 16 bytes as a key.</summary>
     public static void WriteAddress(ReadOnlySpan<byte> address, Span<byte> key)
@@ -42,6 +44,9 @@ internal static class StickKeyCodec
         }
 
         if (text.Length == 0 || text.Any(character => character is '\0' or > '\u00ff'))
+            return false;
+        // During a change of the configuration, a peer may still send whole values.
+        if (settings.HasHashes && KeyHash.TryParse(text) is null)
             return false;
         WriteValue(Encoding.Latin1.GetBytes(text), key);
         return true;

@@ -22,6 +22,7 @@ internal sealed partial class StickTable
 {
     private const int Ways = 8;
     private const int MaxSpins = 64;
+    private const int SpinsPerTry = 16;     // so that the tries outlast the collection of a bucket's changes
     private const int WordBits = 64;
 
     // Buckets fill unevenly, so the table has more slots than entries. With this many slots per entry, fewer than 1% of the entries are
@@ -130,7 +131,11 @@ internal sealed partial class StickTable
         {
             var version = Volatile.Read(ref _versions[bucket]);
             if ((version & 1) != 0)
+            {
+                Thread.SpinWait(SpinsPerTry);
                 continue;
+            }
+
             (var server, var used) = FindSlot(bucket, key) is var slot and >= 0 ? (_slots[slot].Server, _slots[slot].Used) : (-1, 0);
             Interlocked.MemoryBarrier();
             if (Volatile.Read(ref _versions[bucket]) != version)
@@ -309,6 +314,7 @@ internal sealed partial class StickTable
             var version = Volatile.Read(ref _versions[bucket]);
             if ((version & 1) == 0 && Interlocked.CompareExchange(ref _versions[bucket], version + 1, version) == version)
                 return true;
+            Thread.SpinWait(SpinsPerTry);
         }
 
         return false;

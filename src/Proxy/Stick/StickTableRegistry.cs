@@ -11,6 +11,8 @@ internal sealed class StickTableRegistry
     /// <summary>Returns a backend's table for its settings, or null if it has none. Entries survive a change of size or lifetime.</summary>
     public StickTable? UpdateTable(string backend, StickSettings? settings)
     {
+        // The condition is no property of the table.
+        settings = settings is { TableOf: null } ? settings with { When = null } : null;
         var former = _tables.GetValueOrDefault(backend);
         if (former?.Settings == settings)
             return former;
@@ -18,8 +20,12 @@ internal sealed class StickTableRegistry
         if (settings is null)
             return null;
         var table = _tables[backend] = new StickTable(settings);
-        if (former is not null && (former.Settings.On, former.Settings.Name) == (settings.On, settings.Name))
+        if (former is not null && (former.Settings.On, former.Settings.Name) == (settings.On, settings.Name)
+            && former.Settings.HasHashes == settings.HasHashes)
+        {
             CopyEntries(former, table);
+        }
+
         return table;
     }
 

@@ -380,7 +380,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         var backend = _exchange.Backend ??= Frontend.Backend;
         // The socket's port counts, because a PROXY header could name any port of the server.
         _exchange.KeptPort = (ushort)(backend.Settings.Balancing.KeepsPort ? Client.LocalName.Port : 0);
-        _exchange.FindStickyServer(null, default);
+        _exchange.FindStickyServer(new MessageView(default, null!, null, 0, this, null));
         _exchange.AcquireServer(backend.Settings.Balance == BalanceAlgorithm.Source ? StableHash.Compute(Endpoints.Source) : 0);
         Process();
     }

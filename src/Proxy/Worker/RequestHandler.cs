@@ -159,7 +159,7 @@ internal sealed class RequestHandler : IDisposable
                 _plane.Certificates.Challenges = challenges.IsEmpty ? null : new ChallengeResponses(challenges);
                 break;
             case ConfigureLog log:
-                _log.Configure(CreateSink(log, descriptors), log.Sample);
+                _log.Configure(CreateSink(log, descriptors), log.Sample, log.Mask);
                 break;
             case ResetPeaks:
                 _plane.ResetPeaks();

@@ -150,7 +150,7 @@ public sealed class HttpReaderTests
     }
 
     [Theory]
-    [InlineData("deny")]
+    [InlineData("redirect location /a")]
     [InlineData("set-header X %[path]")]
     [InlineData("del-header X if api")]
     public void Response_rule_rejects_request_only_actions_and_values(string rule) =>

@@ -51,6 +51,13 @@ internal sealed record KeyGuide(string Page, string Example)
         ["monitor-expect-status"] = Site("operations/monitoring.md#monitor-a-url", To, "monitor = \"/\"", "monitor-expect-status = 200"),
         ["monitor-expect-string"] = Site("operations/monitoring.md#monitor-a-url", To, "monitor = \"/\"", "monitor-expect-string = Cart"),
         ["sticky"] = Site("servers/balancing.md#sticky-sessions", "to = [\"10.0.0.21:8080\", \"10.0.0.22:8080\"]", "sticky = on"),
+        ["session-cookie"] = Site(
+            "servers/balancing.md#learn-the-applications-cookie", "to = [\"10.0.0.21:8080\", \"10.0.0.22:8080\"]",
+            "session-cookie = JSESSIONID"),
+        ["server-error-pages"] = Site("web/error-pages.md", To, "server-error-pages { 404 = \"/etc/haactors/missing.html\" }"),
+        ["server-error-pages-for"] = Site(
+            "web/error-pages.md#choose-the-requests-and-paths", To, "server-error-pages { 404 = \"/etc/haactors/missing.html\" }",
+            "server-error-pages-for = all"),
         ["allow"] = Site("web/sites.md#allow-or-block-ip-addresses", To, "paths.\"/admin\".allow = [\"10.0.0.0/8\"]"),
         ["deny"] = Site("web/sites.md#allow-or-block-ip-addresses", To, "deny = [\"192.0.2.0/24\"]"),
         ["forward-auth"] = Site("web/logins.md#login-services", To, Login),

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using HaActors.Proxy.Log;
+using HaActors.Proxy.Matching;
 using HaActors.Tests.Shared;
 using Microsoft.AspNetCore.Http;
 
@@ -44,6 +45,37 @@ public sealed class SiteLogTests : SiteProxyTest, IDisposable
             await GetAsync(url);
 
         Assert.Equal(logged, ReadLines().Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("combined", "", "^127.0.0.0 - ")]
+    [InlineData("json", "X-Real-IP: 192.0.2.7", "\"client_ip\":\"127.0.0.0\".*\"X-Real-IP\":\"192.0.2.0\"")]
+    [InlineData("%hr", "X-Real-IP: 2001:db8:1:2:3:4:5:6", "^{-}$")]
+    [InlineData("%{+Q}[fhdr(X-Forwarded-For)]", "X-Forwarded-For: 192.0.2.7:80, ::ffff:192.0.2.8,a", "^\"192.0.2.0, 192.0.2.0,a\"$")]
+    [InlineData("%[fhdr(Forwarded)] %ST", "Forwarded: for=[2001:db8:1:2::7]:1;proto=http", @"^for=\[2001:db8:1::]:1;proto=http 200$")]
+    [InlineData("%[hdr(X-Version)]", "X-Version: 1.2.3.4", "^1.2.3.4$")]
+    public async Task Mask_applies_to_the_client_and_forwarding_headers_only_in_the_log(string format, string header, string expected)
+    {
+        var sink = new FileSink(File.OpenHandle(_file, FileMode.Append, FileAccess.Write, FileShare.ReadWrite));
+        _log.Configure(sink, sample: 1, new AddressMask(24, 48));
+        Configure(
+            "\"a.test\".to = @A", $"ha.frontend-defaults {{ log-format = \"{format}\", capture-request-headers = [\"X-Real-IP 15\"] }}");
+
+        await GetAsync("a.test/", header);
+
+        Assert.Matches(expected, Assert.Single(ReadLines()));
+        Assert.EndsWith("127.0.0.1", A.Requests.Single().Headers["X-Forwarded-For"]);
+    }
+
+    [Fact]
+    public async Task Ipmask_reduces_one_value_of_a_format()
+    {
+        const string format = "%[src] %[src,ipmask(255.0.0.0)] %[hdr(A),ipmask(20,33)] %[hdr(B),ipmask(20,33)] %[hdr(B),ipmask(8)]";
+        Configure("\"a.test\".to = @A", $"ha.frontend-defaults.log-format = \"{format}\"");
+
+        await GetAsync("a.test/", "A: 192.0.31.7", "B: 2001:db8:ffff::1");
+
+        Assert.Equal(["127.0.0.1 127.0.0.0 192.0.16.0 2001:db8:8000:: -"], ReadLines());
     }
 
     [Fact]

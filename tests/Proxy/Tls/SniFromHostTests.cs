@@ -1,6 +1,8 @@
 using System.Net;
+using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Tls;
+using HaActors.Proxy.Tls;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Tls;
@@ -109,6 +111,51 @@ public sealed class SniFromHostTests : IDisposable
         Assert.StartsWith("503", Get("a.test"));
         ProxyFixture.WaitUntil(() => FailedVisits == 1, "the visit is counted");
         Assert.Equal((1, 1), (_proxy.Server("s0").ConnectErrors, _proxy.Server("s0").HandshakeErrors));
+    }
+
+    [Fact]
+    public void Dropped_name_counts_against_nothing_once_another_name_has_been_served()
+    {
+        UseServers(count: 1, http: new HttpPoolSettings { ServerClose = true }, retries: 0);
+        Assert.Equal(["200", "200"], [Get("a.test")[..3], Get("b.test")[..3]]);
+        _servers[0].RefusesAll = true;
+        Get("b.test");
+        _servers[0].RefusesAll = false;
+        Get("a.test");
+        var errors = _proxy.Server("s0").ConnectErrors;
+        _servers[0].RefusesAll = true;
+
+        Assert.StartsWith("503", Get("b.test"));
+        Assert.Equal(errors, _proxy.Server("s0").ConnectErrors);
+        Assert.StartsWith("503", Get("a.test"));
+        Assert.Equal(errors + 1, _proxy.Server("s0").ConnectErrors);
+    }
+
+    [Theory]
+    [InlineData("b", true, 0, true)]
+    [InlineData("b", false, 0, false)]
+    [InlineData("b b", true, 9_000, true)]
+    [InlineData("b b", true, 10_000, false)]
+    [InlineData("b c", true, 0, true)]
+    [InlineData("b c a", true, 0, false)]
+    public void Refusal_without_proof_counts_against_the_name_only_while_others_may_work(
+        string refused, bool isExplicit, int interval, bool blamesName)
+    {
+        var accepted = new AcceptedHosts();
+        // The names must not displace each other.
+        var hosts = Enumerable.Range(0, 100).Select(i => HostOf($"n{i}.test")).DistinctBy(host => host.Hash & 0xff).Take(3).ToList();
+        hosts.ForEach(accepted.Add);
+
+        var results = refused.Split(' ').Select((name, i) => accepted.TryBlame(hosts[name[0] - 'a'], isExplicit, i * interval)).ToList();
+
+        Assert.Equal(blamesName, results[^1]);
+
+        static RequestHost HostOf(string name)
+        {
+            var host = new RequestHost();
+            host.Set(Encoding.ASCII.GetBytes(name));
+            return host;
+        }
     }
 
     [Fact]

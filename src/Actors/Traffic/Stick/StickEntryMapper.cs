@@ -14,6 +14,7 @@ internal static class StickEntryMapper
         {
             StickKey.Source => "src",
             StickKey.Header => $"hdr({table.Settings.Name})",
+            StickKey.Text => table.Settings.Name,
             _ => $"cook({table.Settings.Name})",
         },
         table.Settings.Size,

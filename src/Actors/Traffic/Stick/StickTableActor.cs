@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
+using System.Text;
 using Akka.Actor;
 using HaActors.Actors.Common;
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
 using HaActors.Actors.Replication;
+using HaActors.Net.Common;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 
@@ -150,12 +152,15 @@ internal sealed class StickTableActor : ReplicatedTableActor<StickEntry>
         }
 
         var rows = ImmutableArray.CreateBuilder<AdminMessages.StickRow>();
+        var key = table.Settings.HasHashes && query.Key is { } value && KeyHash.TryParse(value) is null
+            ? $"{KeyHash.Of(Encoding.UTF8.GetBytes(value))}"
+            : query.Key;
         var now = _time.GetUtcNow().ToUnixTimeMilliseconds();
         for (var from = StickCursor.Start; from is not null && rows.Count <= RowLimitedReply.MaxRows;)
         {
             var page = await _dataPlane.ReadStickEntriesAsync(query.Backend, from, RowLimitedReply.MaxRows);
             rows.AddRange(page.Entries
-                .Where(entry => (query.Key ?? entry.Key) == entry.Key && (query.Server ?? entry.Server) == entry.Server)
+                .Where(entry => (key ?? entry.Key) == entry.Key && (query.Server ?? entry.Server) == entry.Server)
                 .Take(RowLimitedReply.MaxRows + 1 - rows.Count)
                 .Select(entry => StickEntryMapper.ToRow(entry, table.Settings, now)));
             from = page.Next;

@@ -1,0 +1,68 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
+using HaActors.Config.Syntax;
+using HaActors.Net.Files;
+using HaActors.Net.Model;
+
+namespace HaActors.Config.Routing;
+
+/// <summary>Reads <c>server-error-pages</c> and <c>server-error-pages-for</c>.</summary>
+internal static class ServerErrorPageReader
+{
+    public const string PagesKey = "server-error-pages", ClientsKey = "server-error-pages-for";
+
+    private static readonly Dictionary<string, Clients> Choices =
+        new() { ["html"] = Clients.Html, ["all"] = Clients.All, ["none"] = Clients.None };
+
+    private enum Clients
+    {
+        Html,
+        All,
+        None,
+    }
+
+    public static HttpPoolSettings Read(Section backend, HttpPoolSettings settings)
+    {
+        var clients = backend.GetChoice(ClientsKey, Choices);
+        var pages = new List<ServerErrorPage>();
+        foreach (var (key, value) in backend.GetBlock(PagesKey)?.Fields ?? [])
+        {
+            if (key.Split('-') is not { Length: <= 2 } ends || ParseStatus(ends[0]) is not { } first
+                || ParseStatus(ends[^1]) is not { } last || last < first)
+            {
+                backend.Reading.Fail(value.Path, key, "the key must be a status of 400-599, or a range such as 500-599", value.Source);
+            }
+            else if (value is not ConfigScalar file)
+            {
+                backend.Reading.Fail(value, "must be the path of an HTML file");
+            }
+            else
+            {
+                pages.Add(new ServerErrorPage(first, last, file.Text.Length == 0 ? [] : Load(file, backend.Reading)));
+            }
+        }
+
+        return settings with
+        {
+            ServerErrorPages = clients == Clients.None || pages.Count == 0 ? [] : [.. pages.OrderBy(page => page.Last - page.First)],
+            ReplacesErrorsForAll = clients == Clients.All,
+        };
+    }
+
+    private static int? ParseStatus(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var status) && status is >= 400 and <= 599 ? status : null;
+
+    private static ImmutableArray<byte> Load(ConfigScalar file, ConfigReadContext reading)
+    {
+        if (ErrorPages.TryOmit(reading, file, PagesKey, "the server's own page"))
+            return [];
+        if (reading.ReadFile(file, name => InputFile.ReadBytes(name, ErrorPages.MaxFileSize)) is not { } bytes)
+            return [];
+        reading.RecordFile(file.Path, file.Text);
+        var text = FileText.Decode(bytes);
+        if (text.Trim() is "" or ['H', 'T', 'T', 'P', '/', ..])
+            reading.Fail(file, "must be an HTML page, without a status line or headers");
+        return [.. Encoding.UTF8.GetBytes(text)];
+    }
+}

@@ -1,0 +1,57 @@
+using System.Buffers.Binary;
+using HaActors.Net.Common;
+using HaActors.Proxy.Limits;
+
+namespace HaActors.Proxy.Rules;
+
+/// <summary>The rates of the keys for which <c>track</c> rules have counted one request. Reused for successive requests.</summary>
+internal sealed class TrackedRates
+{
+    private readonly List<(string Table, RateTable Rates, KeyHash Key, long Rate)> _entries = [];
+
+    /// <summary>Counts the request once for each of its keys. Returns false if it has too many.</summary>
+    public bool TryCount(string table, RateTable rates, TextKey text, scoped in MessageView message)
+    {
+        Span<KeyHash> keys = stackalloc KeyHash[TextKey.MaxCount];
+        if (!text.TryReadAll(message, keys, out var count))
+            return false;
+        Span<byte> bytes = stackalloc byte[16];
+        foreach (var key in keys[..count])
+        {
+            if (HasCounted(rates, key))
+                continue;
+            BinaryPrimitives.WriteUInt128BigEndian(bytes, key.Number);
+            var isTrace = message.Client.Trace is not null;
+            if (!isTrace)
+                rates.Count(bytes, message.Now);
+            _entries.Add((table, rates, key, rates.GetRate(bytes, message.Now) + (isTrace ? 1 : 0)));
+        }
+
+        return true;
+    }
+
+    /// <summary>True if the request was counted in the table for a key with a higher rate.</summary>
+    public bool Exceeds(string table, long limit)
+    {
+        foreach (var entry in _entries)
+        {
+            if (entry.Rate > limit && entry.Table == table)
+                return true;
+        }
+
+        return false;
+    }
+
+    public void Clear() => _entries.Clear();
+
+    private bool HasCounted(RateTable rates, KeyHash key)
+    {
+        foreach (var entry in _entries)
+        {
+            if (entry.Rates == rates && entry.Key == key)
+                return true;
+        }
+
+        return false;
+    }
+}
