@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using HaActors.Config;
 using HaActors.Config.Values;
 
@@ -7,7 +8,7 @@ namespace HaActors.Import;
 /// Validates the imported configuration. Anything invalid is removed, with a warning on its source line, so that <c>haactors check</c>
 /// passes. References to missing files are kept, because the import may run on a different machine.
 /// </summary>
-internal static class ImportSanitizer
+internal static partial class ImportSanitizer
 {
     // A dummy <c>ha.node</c> block, which validation needs because node settings are not imported. Its address is reserved for
     // documentation (RFC 5737), so it cannot collide with an imported address.
@@ -42,6 +43,8 @@ internal static class ImportSanitizer
                 if (root.Remove(keys, error.Value) is not var (path, at))
                     continue;
                 removed.Add(path);
+                if (error.Path == path && TryLowerToMaximum(root, keys, error, at ?? WholeInput, warnings))
+                    continue;
                 var text = error.Path == path ? "not imported." : $"{path} is not imported.";
                 if (WeakenedSection(path, guarded) is { } section && closed.Add(section))
                 {
@@ -59,6 +62,23 @@ internal static class ImportSanitizer
                 return;
         }
     }
+
+    /// <summary>The largest valid count is closer to a larger one than the default is.</summary>
+    private static bool TryLowerToMaximum(HoconBlock root, string[] keys, ConfigError error, Statement at, ImportWarnings warnings)
+    {
+        if (keys[^1] is not ("rise" or "fall" or "maxconn") || !long.TryParse(error.Value, out var value)
+            || !long.TryParse(RangePattern().Match(error.Rule).Groups["max"].Value, out var max) || value <= max)
+        {
+            return false;
+        }
+
+        keys[..^1].Aggregate(root, (block, key) => block.GetOrAddBlock(key)).Set(keys[^1], $"{max}", at == WholeInput ? null : at);
+        warnings.AddChanged(at, error.Text.TrimEnd('.'), $"imported as {max}.");
+        return true;
+    }
+
+    [GeneratedRegex(@"^must be a whole number, \d+-(?<max>\d+)")]
+    private static partial Regex RangePattern();
 
     /// <summary>Returns the frontends and backends with a rule that may restrict access.</summary>
     private static HashSet<(string Kind, string Name)> GuardedSections(HoconBlock ha) =>

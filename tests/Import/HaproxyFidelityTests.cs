@@ -109,7 +109,7 @@ public sealed class HaproxyFidelityTests
     [InlineData("server b 10.0.10.5:80 ws h1", "ws h1")]
     [InlineData("server b 10.0.10.5:80 proto h2", "proto h2")]
     [InlineData("stick on src table other", "table other")]
-    [InlineData("stick on src if { path /a }", "if { path /a }")]
+    [InlineData("stick on src if { queue gt 1 }", "if { queue gt 1 }")]
     [InlineData("http-request deny if { hdr_ip(X-Forwarded-For,-1) 10.0.0.1 }", "requests that repeat the header")]
     [InlineData("tcp-request content accept if WAIT_END", "clients are not held")]
     [InlineData(@"http-request replace-header X-A a '\x0d'", "its value is not supported")]

@@ -39,7 +39,7 @@ public sealed class ImportSanitizerTests
                 use_backend old if { path /old }
                 default_backend app
             backend app
-                server s1 10.0.10.4:80 check rise 99999
+                server s1 10.0.10.4:80 check rise 0
             backend old
                 server s1 abns@old
             """);
@@ -49,7 +49,7 @@ public sealed class ImportSanitizerTests
             import.Warnings,
             warning => Assert.StartsWith("haproxy.cfg:9: [cosmetic] backend old: not imported", warning),
             warning =>
-                Assert.Matches(@"^haproxy.cfg:7: \[changes behaviour\] ha.backends.app.check.rise = 99999: .*: not imported", warning),
+                Assert.Matches(@"^haproxy.cfg:7: \[changes behaviour\] ha.backends.app.check.rise = 0: .*: not imported", warning),
             warning => Assert.StartsWith("haproxy.cfg:10: [changes behaviour] server s1 abns@old: not imported", warning));
     }
 

@@ -25,7 +25,20 @@ internal static partial class ForwardProxies
         && line.Words.Any(word => word.Split(',')[0] is "method" or "httpchk" or "meth");
 
     private static bool RefusesAllMatches(Statement line) => line.Words is ["http-request", "deny" or "reject" or "silent-drop", ..]
-        && !line.Words.Any(word => word == "unless" || word.StartsWith('!'));
+        && (!line.Words.Any(word => word == "unless" || word.StartsWith('!')) || HasSeveralTests(line));
+
+    // A rule that exempts CONNECT among other requests does not show that anybody sends it.
+    private static bool HasSeveralTests(Statement line)
+    {
+        var (tests, depth) = (0, 0);
+        foreach (var word in line.Words.SkipWhile(word => word is not ("if" or "unless")).Skip(1).Select(word => word.TrimStart('!')))
+        {
+            tests += depth == 0 && word is not ("" or "or" or "||") ? 1 : 0;
+            depth += word == "{" ? 1 : word == "}" ? -1 : 0;
+        }
+
+        return tests > 1;
+    }
 
     private static bool NamesProxy(Statement line) =>
         (line.Keyword is "frontend" or "backend" or "listen" or "server" && ProxyNamePattern().IsMatch($"{line[1]} {line[2]}"))

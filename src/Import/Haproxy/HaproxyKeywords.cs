@@ -104,7 +104,7 @@ internal static class HaproxyKeywords
         Changed("cookie", "maxidle|maxlife *", "the cookie is valid until the browser closes."),
         Changed("cookie|" + Proxy, "dynamic, dynamic-cookie-key *", "cookies hold the server's name, so clients are balanced once more."),
         Changed("cookie", "postonly", "the cookie is set in the response to any method."),
-        Lost(Proxy, "stick store-response ...", "a stick table learns only from requests."),
+        Lost(Proxy, "stick store-response ...", "a table learns only the cookie or header that it matches, without a condition."),
         Lost(Proxy, "http-send-name-header ...", "rules run before a server is selected."),
         Changed("stick-table", "nopurge, len|srvkey *", "a table has keys of up to 64 bytes, and drops old entries when it is full."),
         Changed("balance", "whole|path-only|use_domain_only, len|depth *", "the whole path or header is hashed, without the query."),

@@ -55,7 +55,7 @@ internal static class KeepalivedKeywords
         NeedsAction("vrrp_instance", "notify_deleted ...", "notify-stop runs when a VIP is removed from the configuration."),
         NeedsAction("*track_file", "init_file ...", "create the file yourself. A missing file counts as 0."),
 
-        Changed("*", "vrrp_mcast_group* *, mcast_dst_ip *", "adverts go to 224.0.0.18 and ff02::12. Use a unique id or unicast-peers."),
+        Changed("*", "vrrp_mcast_group* *, mcast_dst_ip *", "adverts go to 224.0.0.18 and ff02::12, where the ID must be unique."),
         Changed("*", "bfd_instance *, track_bfd", "BFD is not supported. Check the neighbour with a track of type script."),
         Changed("*", "lvs_sync_daemon* ...", "connections survive a planned move, but not the failure of their node."),
         Changed(TopLevel, "interface_up_down_delays", "link loss takes effect immediately. Use preempt-delay to delay failback."),

@@ -27,6 +27,8 @@ internal static class Consequences
         ["http-request" or "http-response" or "http-after-response" or "tcp-request", ..] => "traffic is handled without this rule",
         ["http-send-name-header", ..] or ["option", "originalto" or "forwarded" or "forwardfor", ..] =>
             "servers do not get this header as HAProxy sent it",
+        ["vrrp_mcast_group4" or "vrrp_mcast_group6" or "mcast_dst_ip", ..] =>
+            "the node and keepalived send their adverts to different groups, so they do not fail over together",
         ["source", ..] => "servers and firewalls see another source address",
         ["http-check" or "tcp-check", ..] => "the check may pass a failed server, or fail a healthy one",
         ["rate-limit", ..] => "new connections are accepted at any rate",

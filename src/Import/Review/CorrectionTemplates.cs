@@ -32,6 +32,9 @@ internal static class CorrectionTemplates
         BlockerCause.UnsetVariable =>
             new("Load the variables of HAProxy's service, and import again. On Debian:", "set -a; . /etc/default/haproxy; set +a"),
         BlockerCause.MissingSection => new("Import again with a --haproxy for each -f that this shows:", "ps -o args= -C haproxy"),
+        BlockerCause.UnreadableFile when translation.Haproxy.Lines.Any(line => line is "default-path config" or "default-path parent") =>
+            new("With default-path, keep a corrected copy of the HAProxy file beside the original. Otherwise copy that file to this "
+                + "machine. Then import again as root."),
         BlockerCause.UnreadableFile => new("Copy that file to this machine, and import again as root."),
         BlockerCause.RelativePath =>
             new("Import again in the folder in which HAProxy starts, or write absolute paths in a copy of the file."),
@@ -69,6 +72,9 @@ internal static class CorrectionTemplates
     {
         ["stick", _, var key, ..] when IsHttpKey(key) => ReplaceByCookie("this backend's stick lines"),
         ["appsession", ..] => ReplaceByCookie("this line"),
+        ["vrrp_mcast_group4", ..] => new("Move keepalived to the standard group first. No other router there may have this ID. Stop "
+            + "keepalived on the standby. On the master, remove this line and reload keepalived; the VIP is then absent for about 3 s. "
+            + "Remove the line on the standby, start keepalived, and import again."),
         ["option", "originalto"] => Replace("http-request add-header X-Original-To %[dst]"),
         ["monitor-net", var network] => Replace($"http-request return status 200 if {{ src {network} }}"),
         [_, "replace-header", var name, _, var value] when AddsSecureFlag(name, value) =>

@@ -101,7 +101,7 @@ public sealed class SwitchReviewTests : IDisposable
     public void Harmless_difference_does_not_block(string lines) => Assert.Empty(Review(Instance(""), Web + lines).Blockers);
 
     [Theory]
-    [InlineData("stick-table type string size 1k\nstick on req.cook(SID)\nstick store-response res.cook(SID)")]
+    [InlineData("stick-table type string size 1k\nstick on req.cook(SID)\nstick store-response res.cook(OTHER)")]
     [InlineData("option originalto")]
     [InlineData("monitor-net 10.1.0.0/16")]
     [InlineData(@"http-response replace-header Set-Cookie ^(?!.*Secure)(.*)$ \1;Secure")]

@@ -35,10 +35,10 @@ public sealed class FollowedAdviceTests
         Format("tcp", "", "tcp-response content reject if { res.len gt 99999 }"),
         Format("http", "", "").Replace($"*:{Number}", $"*:{Number} interface lo"),
         Format("http", "http-response deny if { status 500 }", "option checkcache"),
-        Format("http", "http-response return status 404 default-errorfiles if { status 404 }", ""),
+        Format("http", "http-response redirect location /missing if { status 404 }", ""),
         Format("http", "http-request del-header ^x-secret -m reg", ""),
         Format("http", "option originalto\nrate-limit sessions 1000", ""),
-        Format("http", "", "stick-table type string size 1k\nstick on req.cook(id)\nstick store-response res.cook(id)"),
+        Format("http", "", "stick-table type string size 1k\nstick on req.cook(id)\nstick store-response res.cook(other)"),
         Format("http", @"http-response replace-header Set-Cookie ^(?!.*Secure)(.*)$ '\1;Secure'", ""));
 
     [SkippableFact]

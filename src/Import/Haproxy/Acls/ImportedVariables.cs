@@ -29,6 +29,12 @@ internal sealed partial class ImportedVariables(IEnumerable<HaproxySection> sect
             .SelectMany(line => line.Words).Where(word => word.Split('(') is [not ("set-var" or "set-var-fmt" or "unset-var"), _, ..]),
     ];
 
+    private readonly HashSet<string> _resolved =
+    [
+        .. sections.SelectMany(section => section.Lines).SelectMany(line => line.Words)
+            .Where(word => word.StartsWith("do-resolve(", StringComparison.Ordinal)).Select(NameOf),
+    ];
+
     private readonly bool _hasScripts = sections.SelectMany(section => section.Lines).Any(RunsScript);
 
     private readonly HashSet<string> _unsupported = [];
@@ -61,6 +67,8 @@ internal sealed partial class ImportedVariables(IEnumerable<HaproxySection> sect
     /// <summary>Returns the reason if no imported rule sets the variable; otherwise null.</summary>
     public string? ExplainUnset(string name)
     {
+        if (_resolved.Contains(name))
+            return $"do-resolve sets {name}, and that action is not supported";
         if (_unsupported.Contains(name))
             return $"a rule that sets {name} is not imported";
         return Scripts.IsEmpty || _assigned.Contains(name) ? null : $"only {NameScripts()} can set {name}";

@@ -5,7 +5,8 @@ namespace HaActors.Import.Haproxy.Acls;
 
 /// <summary>
 /// Imports counters per client address: request rate, connection rate and open connections (<c>stick-table … store</c>, <c>track-sc0
-/// src</c> and the samples that read them; HAProxy manual, section 7.3.3). Other counters have no counterpart.
+/// src</c> and the samples that read them; HAProxy manual, section 7.3.3). For other keys it imports the request rate. Other counters have
+/// no counterpart.
 /// </summary>
 internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
 {
@@ -28,6 +29,9 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
                line, section.IsHttp && line[1] is not ("connection" or "session")),
     ];
 
+    /// <summary>The lines with another key than the address that are imported exactly. Tests of the others fail closed.</summary>
+    public HashSet<Statement> KeyedLines { get; } = new(ReferenceEqualityComparer.Instance);
+
     public GeneralPurposeCounters GeneralCounters { get; } = new(sections);
 
     /// <summary>Converts a tracking action to a request rule; null if it tracks no supported request counter.</summary>
@@ -35,6 +39,18 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         FindTrackedTable(action, section) is { } table && PeriodOf(table, "http_req_rate") is { } period
             ? $"track-src {ImportNames.Sanitize(table)} {period}"
             : null;
+
+    /// <summary>Like <see cref="ToRequestRule"/>, for another key than the address.</summary>
+    /// <param name="key">The translated key.</param>
+    public string? ToKeyedRule(ImmutableArray<string> action, string section, string key)
+    {
+        var table = TableOf(action, 0, section);
+        // Such a table treats 1 and 01 as one key.
+        if (StoresCounter(table, "integer") || PeriodOf(table, "http_req_rate") is not { } period)
+            return null;
+        _tables[table].ConsumeOption("len");
+        return $"track {KeyTableName(table, CounterOf(action[0]))} {period} {key}";
+    }
 
     /// <summary>Converts a tracking action to a connection rule; null if it tracks no supported connection counter.</summary>
     public string? ToConnectionRule(ImmutableArray<string> action, string section) =>
@@ -47,6 +63,8 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     /// <param name="isHttp">True if request counters are available.</param>
     public string? ToAclCriterion(SampleCall fetch, string section, bool isHttp)
     {
+        if (isHttp && Find(fetch, section, isSource: false) is (var keys, "http_req_rate", var lines) && lines.All(KeyedLines.Contains))
+            return $"tracked-rate({KeyTableName(keys, _tracks.First(track => ReferenceEquals(track.Line, lines[0])).Counter)})";
         if (Find(fetch, section) is not var (table, counterType, _)
             || (counterType is not ("conn_rate" or "conn_cur") && !(counterType == "http_req_rate" && isHttp)))
         {
@@ -79,9 +97,10 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         Find(fetch, section) is var (table, _, _) && _tracks.Where(track => track.Table == table).All(track => track.IsPerRequest);
 
     /// <summary>
-    /// Finds the table, keyed by client address, and the counter that a sample reads; null unless exactly one table matches.
+    /// Finds the table and the counter that a sample reads; null unless exactly one table matches.
     /// </summary>
-    private (string Table, string What, Statement[] Tracks)? Find(SampleCall fetch, string section)
+    /// <param name="isSource">True for a table that is keyed by client address, false for any other.</param>
+    private (string Table, string What, Statement[] Tracks)? Find(SampleCall fetch, string section, bool isSource = true)
     {
         // The sample has one of these forms: sc_http_req_rate(0[,TABLE]), sc0_http_req_rate[(TABLE)] or src_http_req_rate[(TABLE)].
         var (prefix, counterType) = fetch.Name.Split('_', 2) is [var before, var after] ? (before, after) : ("", "");
@@ -92,14 +111,14 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
             "src" => ("", fetch[0].Length > 0 ? fetch[0] : section),
             _ => (null, ""),
         };
-        if (counter is null)
+        if (counter is null || (counter.Length == 0 && !isSource))
             return null;
         var tracks = Array.FindAll(
             _tracks, track => (counter.Length == 0 || track.Counter == counter) && (named.Length == 0 || track.Table == named));
         // Prefer the section's own tracking rules. A backend without any reads the counters that its frontend tracks.
         var own = Array.FindAll(tracks, track => track.Section == section);
         var counting = own.Length > 0 ? own : tracks;
-        return counting.Select(track => (track.Table, track.IsSource)).Distinct().ToArray() is [(var table, true)]
+        return counting.Select(track => (track.Table, track.IsSource)).Distinct().ToArray() is [var (table, kind)] && kind == isSource
             ? (table, counterType, [.. counting.Select(track => track.Line)])
             : null;
     }
@@ -110,6 +129,10 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     // Returns the name of the table for connection counters. HaActors needs separate tables for the request and connection counters that
     // HAProxy keeps in one stick table.
     private static string ConnectionTableName(string table) => $"{ImportNames.Sanitize(table)}-conns";
+
+    // tracked-rate reads all keys of a request in a table, whereas a sample reads only that of its counter.
+    private string KeyTableName(string table, string counter) =>
+        ImportNames.Sanitize(table) + (_tracks.Any(track => track.Table == table && track.Counter != counter) ? $"-sc{counter}" : "");
 
     private IEnumerable<string> StoredCounters(string table)
     {

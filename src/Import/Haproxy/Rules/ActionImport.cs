@@ -28,6 +28,9 @@ internal enum ActionKind
     /// <summary>Cannot be imported, but affects only logs, counters or performance.</summary>
     Cosmetic,
 
+    /// <summary>Does nothing in HAProxy either, although its author meant it to.</summary>
+    Ineffective,
+
     /// <summary>Cannot be imported, and does not deny access.</summary>
     Missing,
 }
@@ -82,7 +85,7 @@ internal static class ActionImport
         {
             return words is [_, "src"] or [_, "src", "table", _] && !isResponse
                 ? new ImportedAction(ActionKind.Nothing)
-                : new ImportedAction(ActionKind.Cosmetic, "only client addresses are tracked. Rules that read this counter fail closed.");
+                : new ImportedAction(ActionKind.Cosmetic, "this key or its counters are not supported. Rules that read them fail closed.");
         }
 
         // The pattern of replace-header and replace-value follows the header's name.

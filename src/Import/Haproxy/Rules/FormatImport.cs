@@ -111,6 +111,23 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
         return null;
     }
 
+    /// <summary>Converts the key of a table to a raw text with variables; null if there is no equivalent.</summary>
+    public string? TranslateKey(string expression)
+    {
+        var text = Sample.Parse(expression) switch
+        {
+            // HAProxy stores a hash of the host and the target.
+            { Fetch.Name: "base32", Converters: [] } => "%[host]%[path]",
+            { Fetch.Name: "base32+src", Converters: [] } => "%[src]|%[host]%[path]",
+            { Fetch.Name: "url32", Converters: [] } => "%[host]%[uri]",
+            { Fetch.Name: "url32+src", Converters: [] } => "%[src]|%[host]%[uri]",
+            { Fetch: { Name: "hdr_ip", Arguments: [_] or [_, "-1"] } fetch } sample =>
+                TryTranslateSample(string.Join(',', [$"hdr({fetch[0]}),ipmask(32,128)", .. sample.Converters.Select(each => $"{each}")])),
+            _ => TryTranslateSample(expression),
+        };
+        return text is not null && text.Contains("%[", StringComparison.Ordinal) ? TextKey.RawPrefix + RuleText.Quote(text) : null;
+    }
+
     /// <summary>True if a request may lack the value. HAProxy then skips the converters, and with them the default of a map.</summary>
     public static bool MayBeMissing(SampleCall fetch) => fetch.Name is "hdr" or "fhdr" or "cook" or "url_param" or "var" or "ssl_fc_sni";
 
@@ -167,6 +184,7 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
             ("method" or "path", 0) => fetch.Name,
             ("query", 0) when IsQuery => fetch.Name,
             ("url_param", 1) => $"{fetch}",
+            ("cook", 1) => $"cookie({fetch[0]})",
             ("url" or "pathq", 0) => "uri",
             _ => null,
         };

@@ -15,6 +15,13 @@ internal static class HeaderActionImport
             return null;
         if (HttpNames.IsFramingHeader(words[1]))
             return new ImportedAction(ActionKind.Missing, $"the proxy manages the {words[1]} header itself.");
+        // ^, $ and * are valid in a name, but no real header has them.
+        if (words is ["del-header", var pattern] && (!HttpNames.IsToken(pattern) || pattern.AsSpan().ContainsAny("^$*|")))
+        {
+            return new ImportedAction(ActionKind.Ineffective, "not imported: without -m, HAProxy reads this pattern as a name, so the line "
+                + "deletes nothing today. Write one del-header line for each header.");
+        }
+
         if (!HttpNames.IsToken(words[1]))
             return new ImportedAction(ActionKind.Missing, $"{words[1]} is not a valid header name.");
         var name = words[1];

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using HaActors.Config.Routing;
 using HaActors.Config.Values;
 using HaActors.Import.Haproxy.Acls;
@@ -7,14 +8,15 @@ using HaActors.Import.Haproxy.Acls;
 namespace HaActors.Import.Haproxy.Rules;
 
 /// <summary>Imports <c>deny</c>, <c>tarpit</c>, <c>auth</c> and <c>return</c>, with a status, a body and headers in any order.</summary>
-internal static class ResponseActionImport
+internal static partial class ResponseActionImport
 {
     // HAProxy's defaults (http-request deny, tarpit, auth, return).
     private static readonly Dictionary<string, string> DefaultStatuses = new() { ["tarpit"] = "500", ["auth"] = "401", ["return"] = "200" };
 
     /// <param name="name">The action's name.</param>
     /// <param name="words">The words after the name.</param>
-    public static ImportedAction Read(string name, ReadOnlySpan<string> words, FormatImport format)
+    /// <param name="isResponse">True for <c>http-response</c>.</param>
+    public static ImportedAction Read(string name, ReadOnlySpan<string> words, FormatImport format, bool isResponse = false)
     {
         var status = DefaultStatuses.GetValueOrDefault(name, "403");
         var (type, body) = ("text/plain", (string[]?)null);
@@ -55,6 +57,14 @@ internal static class ResponseActionImport
                 case "file" when TryReadBody(value) is { } content:
                     body = [content];
                     break;
+                case "file" when isResponse && File.Exists(value) && new FileInfo(value).Length <= 1 << 20:
+                    body = ["file", value];
+                    break;
+                case "errorfile" when isResponse && TryReadBody(value) is { } page && PagePattern().Match(page) is { Success: true } parts:
+                    status = parts.Groups["status"].Value;
+                    body = [parts.Groups["body"].Value];
+                    type = ReadFields(parts, headers) ?? "text/html";
+                    break;
                 case "hdr" when i + 2 < words.Length && HttpNames.IsToken(value) && format.TranslateFormat(words[i + 2]) is { } text:
                     headers.AddRange(HasVariables(text) ? ["lf-hdr", value, text] : ["hdr", value, text.Replace("%%", "%")]);
                     i++;
@@ -84,6 +94,24 @@ internal static class ResponseActionImport
             isError ? ActionKind.Guard : ActionKind.Answer, string.Join(' ', rule.Select(RuleText.Quote)))
         { LossWarning = loss, IsLossHarmless = isLossHarmless };
     }
+
+    /// <summary>Adds the headers of a complete response to a rule's words, and returns its content type.</summary>
+    private static string? ReadFields(Match page, List<string> headers)
+    {
+        string? type = null;
+        foreach (var (name, value) in page.Groups["name"].Captures.Zip(page.Groups["value"].Captures))
+        {
+            if (name.Value.Equals("Content-Type", StringComparison.OrdinalIgnoreCase))
+                type = value.Value;
+            else if (!HttpNames.IsFramingHeader(name.Value))
+                headers.AddRange(["hdr", name.Value, value.Value]);
+        }
+
+        return type;
+    }
+
+    [GeneratedRegex(@"\AHTTP/1\.[01] (?<status>\d{3})[^\n]*\n(?:(?<name>[\w-]+): *(?<value>[ -~]*)\r?\n)*\r?\n(?<body>(?s:.*))")]
+    private static partial Regex PagePattern();
 
     private static bool HasVariables(string format) => format.Replace("%%", "").Contains('%');
 

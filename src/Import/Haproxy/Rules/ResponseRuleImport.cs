@@ -33,6 +33,21 @@ internal static class ResponseRuleImport
         static bool StartsAt(AclLine test, int min) => test.Values.All(range => int.TryParse(range.Split('-')[0], out var n) && n >= min);
     }
 
+    /// <summary>Returns null unless the line is an <c>http-response return</c> that is imported exactly.</summary>
+    public static ImportedAction? TryReadReturn(Statement line, HaproxySection section, FrontendFacts facts, string backend)
+    {
+        if (!section.IsHttp || line.Words is not ["http-response", "return", ..])
+            return null;
+        var acls = new SectionAcls(section, new AclCriterionImport(facts, backend, isResponse: true));
+        var isExact = section.LinesOf("http-response").Where(other => other[1] == "allow").Append(line)
+            .All(each => acls.ParseIfOrUnless(SectionRuleImport.SplitCondition(each.Words).When, each).IsExact);
+        var words = SectionRuleImport.SplitCondition(line.WordsFrom(2)).Action;
+        var format = new FormatImport(section, facts, backend, isResponse: true);
+        return isExact && ResponseActionImport.Read("return", words.AsSpan(), format, isResponse: true) is { LossWarning: null } action
+            ? action with { Kind = ActionKind.Change }
+            : null;
+    }
+
     private static List<ImportedRule> Read(
         string keyword, HaproxySection section, FrontendFacts facts, string backend, ImportWarnings warnings)
     {
@@ -44,7 +59,8 @@ internal static class ResponseRuleImport
         foreach (var line in section.LinesOf(keyword))
         {
             var (words, condition) = SectionRuleImport.SplitCondition(line.Consume().WordsFrom(1));
-            var action = FindDispensableGuard(line, acls) ?? ActionImport.Read(words, format, isResponse: true);
+            var action = TryReadReturn(line, section, facts, backend) ?? FindDispensableGuard(line, acls)
+                ?? ActionImport.Read(words, format, isResponse: true);
             var when = acls.ParseIfOrUnless(condition, line);
             var full = Formula.And(when, Formula.Not(allowed));
             warnings.SetCause(line, full.UnknownCause);
@@ -59,6 +75,10 @@ internal static class ResponseRuleImport
 
             if (action.Kind == ActionKind.Allow)
                 allowed = Formula.Or(allowed, when);
+            else if (action.Kind == ActionKind.Ineffective)
+                warnings.AddNeedsAction(line, action.Text);
+            else if (action.Kind == ActionKind.Guard && words is ["return", ..] && !full.IsExact)
+                warnings.AddLoss(line, $"not imported: {full.UnknownReasons}.");
             else if (action.Kind == ActionKind.Cosmetic)
                 warnings.AddCosmetic(line, $"not imported: {action.Text}");
             else if (action.Kind == ActionKind.Missing && full != Formula.False)

@@ -8,7 +8,7 @@ internal sealed class RuleWriter(HoconBlock frontend)
     private static readonly string[] ReservedWords = ["and", "or", "not", "if", "unless"];
 
     private readonly Dictionary<string, string> _names = [];
-    private readonly HashSet<string> _usedNames = [];
+    private readonly HashSet<string> _usedNames = frontend.Has("acls") ? [.. frontend.GetOrAddBlock("acls").Keys] : [];
 
     public void Write(string key, IReadOnlyCollection<ImportedRule> rules)
     {

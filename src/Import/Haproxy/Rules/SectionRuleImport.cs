@@ -52,6 +52,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     public void Read()
     {
         facts.Rates.GeneralCounters.Report(section, warnings);
+        facts.Rates.KeyedLines.UnionWith(section.Lines.Where(IsExactKeyedLine));
         _isConnectionStage = backend.Length == 0;
         foreach (var line in section.Lines.Where(IsUnsupportedGuard))
         {
@@ -108,19 +109,33 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
             ClassifyAction(NormalizeConnectionAction(line.WordsFrom(2)), isResponse: true) == ActionKind.Guard,
         ["tcp-request", not ("connection" or "session" or "content" or "inspect-delay"), ..] => true,
         ["filter", var name, ..] => name.StartsWith("lua.", StringComparison.Ordinal),
-        ["ssl-f-use", "crt", _] => false,
+        ["ssl-f-use", "crt", _] or ["ssl-f-use", "crt", _, "alpn", _] => false,
         ["ssl-f-use", ..] => true,
         ["option", "checkcache"] => section.IsHttp,
         ["option", "http-restrict-req-hdr-names", not "preserve"] => section.IsHttp || HasHttpBackend,
         ["http-response" or "http-after-response", ..] =>
             (section.IsHttp || HasHttpBackend) && ClassifyAction(line.WordsFrom(1), isResponse: true) == ActionKind.Guard
-            && ResponseRuleImport.FindDispensableGuard(line, new(section, new(facts, backend, isResponse: true))) is null,
+            && ResponseRuleImport.FindDispensableGuard(line, new(section, new(facts, backend, isResponse: true))) is null
+            && ResponseRuleImport.TryReadReturn(line, section, facts, backend) is null,
         ["http-request", ..] =>
             HasHttpBackend
             && ClassifyAction(line.WordsFrom(1), isResponse: false) is ActionKind.Guard or ActionKind.Answer or ActionKind.Serve,
         ["redirect", ..] => HasHttpBackend,
         _ => false,
     };
+
+    private bool IsExactKeyedLine(Statement line)
+    {
+        var (action, condition) = SplitCondition(line.WordsFrom(line.Keyword == "tcp-request" ? 2 : 1));
+        return line.Keyword is "tcp-request" or "http-request" && ToKeyedRule(action) is not null
+            && _guardAcls.ParseIfOrUnless(condition, line).IsExact;
+    }
+
+    private string? ToKeyedRule(ImmutableArray<string> action) =>
+        facts.IsHttp && action is [_, not "src"] or [_, not "src", "table", _] && action[0].StartsWith("track-sc", StringComparison.Ordinal)
+        && _format.TranslateKey(action[1]) is { } key
+            ? facts.Rates.ToKeyedRule(action, section.Name, key)
+            : null;
 
     /// <param name="rule">An action and its optional condition.</param>
     private ActionKind ClassifyAction(ImmutableArray<string> rule, bool isResponse) =>
@@ -143,7 +158,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     {
         var (action, condition) = SplitCondition(words);
         line.Consume();
-        var imported = facts.IsHttp && facts.Rates.ToRequestRule(action, section.Name) is { } counts
+        var keyed = ToKeyedRule(action);
+        var imported = facts.IsHttp && (keyed ?? facts.Rates.ToRequestRule(action, section.Name)) is { } counts
             ? new ImportedAction(ActionKind.Change, counts)
             : ActionImport.Read(action, _format, isResponse: false);
         var acls = imported.Kind switch { ActionKind.Guard or ActionKind.Allow => _guardAcls, ActionKind.Change => _acls, _ => _routeAcls };
@@ -155,7 +171,10 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         warnings.SetCause(line, full.UnknownCause);
         warnings.SetCause(line, imported.Cause);
         if (action is [var name, ..] && name.StartsWith("track-sc", StringComparison.Ordinal))
-            full = ExcludeTracked(name, full);
+            full = ExcludeTracked(name, full, keyed is null ? Formula.True : FindKeyCondition(action[1], line));
+        // An earlier rule that sets a part of the key may have been dropped.
+        if (keyed is null || !full.IsExact || facts.StaleSamples.Overlaps(StaleSample.PartsCopiedBy(["set-var(key)", action[1]])))
+            facts.Rates.KeyedLines.Remove(line);
         // A track action may also count connections, which needs another rule. In mode http, HAProxy's content and request rules count each
         // request as a connection.
         if (full != Formula.False && facts.Rates.ToConnectionRule(action, section.Name) is { } connections)
@@ -188,6 +207,9 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
                 return;
             case ActionKind.Cosmetic:
                 warnings.AddCosmetic(line, $"not imported: {imported.Text}");
+                return;
+            case ActionKind.Ineffective:
+                warnings.AddNeedsAction(line, imported.Text);
                 return;
             case ActionKind.Missing:
                 warnings.AddLoss(line, $"not imported: {imported.Text}", IsHarmless(action));
@@ -233,12 +255,20 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     private bool IsHarmless(ImmutableArray<string> action) => HarmlessActions.Contain(action, section, facts.Variables);
 
     /// <summary>Only the first matching rule for a counter takes effect (HAProxy manual, track-sc0).</summary>
-    private Formula ExcludeTracked(string counter, Formula when)
+    /// <param name="hasKey">A rule whose key is missing leaves the counter to the next one.</param>
+    private Formula ExcludeTracked(string counter, Formula when, Formula hasKey)
     {
         var earlier = _tracked.GetValueOrDefault(counter, Formula.False);
-        _tracked[counter] = Formula.Or(earlier, when);
+        _tracked[counter] = Formula.Or(earlier, Formula.And(when, hasKey));
         return Formula.And(when, Formula.Not(earlier));
     }
+
+    private Formula FindKeyCondition(string key, Statement line) => Sample.Parse(key)!.Fetch switch
+    {
+        { Name: "hdr_ip" } fetch => _acls.ParseIfOrUnless(["if", "{", $"hdr({fetch[0]})", "-m", "found", "}"], line),
+        var fetch when FormatImport.MayBeMissing(fetch) => _acls.ParseIfOrUnless(["if", "{", $"{fetch}", "-m", "found", "}"], line),
+        _ => Formula.True,
+    };
 
     private void AddUseBackendRule(Statement line, string name, Formula when)
     {

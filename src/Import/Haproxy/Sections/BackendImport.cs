@@ -25,6 +25,9 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file, So
             WriteRules(block, lastRules, isEmpty: servers.IsEmpty);
         else
             new RuleWriter(block).Write("rules", lastRules);
+        // A dynamic use_backend can select a listen section without servers, even its own.
+        if (servers.IsEmpty && section.IsHttp && !block.Has("rules"))
+            block.SetList("rules", ["deny 503"]);
         if (servers.IsEmpty)
             return;
         BalanceImport.Write(block, section, file.FrontendsOf(section), _warnings);

@@ -108,12 +108,20 @@ internal sealed record BindImport(
             line.Consume(start, i - start + 1);
         }
 
+        if (isTls && bind.Certificates.IsEmpty && section.LinesOf("ssl-f-use").ToArray() is [var first, _, ..])
+        {
+            warnings.AddChanged(first, $"{first}", "clients without a known server name get this first certificate. HAProxy may present "
+                + "the last one to them. Put the one that they need first.");
+        }
+
         foreach (var use in section.LinesOf("ssl-f-use").Where(_ => isTls))
         {
             if (use.Consume(1).ConsumeOption("crt") is { } certificate)
                 bind = bind.WithCertificate(global.CertificatePath(certificate, use));
+            if (use.Words is [_, "crt", _, "alpn", _])
+                warnings.AddChanged(use.Consume(), "ssl-f-use … alpn", "not imported: all certificates have the protocols of the bind.");
             // Any other option may restrict clients. SectionRuleImport reports it.
-            if (use.Words is not [_, "crt", _])
+            else if (use.Words is not [_, "crt", _])
                 bind = bind with { ClosedBy = use };
         }
 

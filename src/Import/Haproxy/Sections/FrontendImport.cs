@@ -19,7 +19,10 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
         var binds = section.Binds.Where(line => !QuicBinds.IsQuic(line)).Select(ReadBind).OfType<BindImport>().ToList();
         if (binds.Count == 0)
         {
-            _warnings.AddBlocker(section.Head, "not imported: the section has no usable bind.");
+            if (section.Binds.Any())
+                _warnings.AddBlocker(section.Head, "not imported: the section has no usable bind.");
+            else
+                _warnings.AddCosmetic(section.Head, "not imported: the section has no bind, so HAProxy serves no client there either.");
             section.ConsumeOwnLines();
             return;
         }
@@ -119,7 +122,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             block.Set("maxconn", maxconn);
         if (kind.IsTls)
             WriteTls(block.GetOrAddBlock("tls"), binds);
-        if (file.Machine.HasHttp3 && QuicBinds.TryConsume(section, kind, ports))
+        if (file.Machine.HasHttp3 && QuicBinds.TryConsume(section, kind, ports, _warnings))
             block.Set("http3", "on");
         if (kind.AcceptProxy)
             block.Set("accept-proxy", "true");

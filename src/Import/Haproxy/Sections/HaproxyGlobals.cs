@@ -167,6 +167,8 @@ internal sealed class HaproxyGlobals(HoconBlock ha, RelativePaths paths, ImportW
             sessions.SetQuoted("to", $"syslog:127.0.0.1:{(address.Split(':') is [_, var port] ? port : "514")}", line);
         else
             warnings.AddNeedsAction(line, "not imported: set log.sessions.to = \"syslog:ADDRESS:PORT\" with the address of this target.");
+        if (sessions.Has("to") && sessions.GetValue("to").Contains("syslog:127.", StringComparison.Ordinal))
+            warnings.AddDifference(line, "the status warns while no syslog daemon listens on this UDP port.", WarningGrade.Cosmetic);
         if (sessions.Has("to") && line.Words.Skip(2).FirstOrDefault(word => Facilities.Contains(word)) is { } facility)
         {
             sessions.Set("facility", facility);

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using HaActors.Import.Haproxy.Syntax;
 using HaActors.Proxy.Log;
+using HaActors.Proxy.Matching;
 
 namespace HaActors.Import.Haproxy.Sections;
 
@@ -29,13 +30,19 @@ internal static partial class LogFormatImport
         var text = VariablePattern().Replace(line[1], variable =>
         {
             var name = variable.Groups[1].Value;
-            var isKnown = name is "%" or "o" || LogFormat.Names.Contains(name);
+            var isKnown = name is "%" or "o" || LogFormat.Names.Contains(name) || (name is ['[', ..] && IsAddress(name));
             if (isKnown && !UnknownFlagPattern().IsMatch(variable.Value))
                 return variable.Value;
             if (isKnown)
             {
                 warnings.AddCosmetic(line, $"log-format {variable.Value}", "only the flags Q, E, M and X are imported.");
                 return UnknownFlagPattern().Replace(variable.Value, "");
+            }
+
+            if (MaskedCapturePattern().Match(name) is { Success: true } masked && IsAddress($"[src{masked.Groups[2]}]")
+                && headers.TryGetValue($"{masked.Groups[1]}]", out var forwarding))
+            {
+                return UnknownFlagPattern().Replace(variable.Value.Replace(name, $"[fhdr({forwarding}){masked.Groups[2]}]"), "");
             }
 
             // HAProxy logs only the first bytes of a captured credential.
@@ -53,11 +60,21 @@ internal static partial class LogFormatImport
             warnings.AddCosmetic(line, $"log-format {string.Join(' ', unknown.Distinct())}", "not supported, logged as a dash.");
     }
 
+    /// <summary>True for the client's address, whole or masked.</summary>
+    private static bool IsAddress(string sample) => AddressPattern().Match(sample) is { Success: true } match
+        && (match.Groups["masks"].Success ? AddressMask.TryParse(match.Groups["masks"].Value.Split(',')) is not null : sample == "[src]");
+
     /// <summary>Returns the names of headers by their sample. Other kinds of captures shift the numbers of the later ones.</summary>
     private static Dictionary<string, string> FindCapturedHeaders(HaproxySection section) => section.Lines
         .Where(line => section.IsHttp && line.Words.Take(3).Contains("capture") && line[1] is not ("response" or "cookie"))
         .TakeWhile(line => line.Words is ["capture", "request", "header", _, ..]).Take(MaxHeaders)
         .Index().ToDictionary(each => $"[capture.req.hdr({each.Index})]", each => each.Item[3]);
+
+    [GeneratedRegex(@"^\[src(?:,ipmask\((?<masks>[^()]*)\))?\]\z")]
+    private static partial Regex AddressPattern();
+
+    [GeneratedRegex(@"^(\[capture\.req\.hdr\(\d+\))(,ipmask\([^()]*\))\]\z")]
+    private static partial Regex MaskedCapturePattern();
 
     [GeneratedRegex("auth|cookie|token|key|secret|pass|session|jwt", RegexOptions.IgnoreCase)]
     private static partial Regex CredentialPattern();
@@ -65,6 +82,6 @@ internal static partial class LogFormatImport
     [GeneratedRegex(@"%(?:\{[^}]*\})?(%|[A-Za-z]+|\[[^\]]*\])")]
     private static partial Regex VariablePattern();
 
-    [GeneratedRegex(@"(?<=[{,])(?![+-][QEMX][,}])[^,{}]+(?=[,}])")]
+    [GeneratedRegex(@"(?<=^%\{(?:[^}]*,)?)(?![+-][QEMX][,}])[^,{}]+(?=[,}])")]
     private static partial Regex UnknownFlagPattern();
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using HaActors.Import.Haproxy.Acls;
+using HaActors.Import.Haproxy.Rules;
 using HaActors.Import.Haproxy.Syntax;
 
 namespace HaActors.Import.Haproxy.Sections;
@@ -26,10 +27,12 @@ internal static class StickImport
             return;
         }
 
+        var learned = FindLearnedKey(section);
+        stick = learned?.Match ?? stick;
         if (stick.Words is not ["stick", "on" or "match" or "store-request", var expression, ..]
-            || TranslateKey(expression, section.IsHttp) is not { } key)
+            || (learned?.Key ?? TranslateKey(expression, section.IsHttp) ?? TranslateText(expression, section, file)) is not { } key)
         {
-            const string text = "persistence needs the client address, a header or a cookie. Imported as stick = \"on src\".";
+            const string text = "this key has no equivalent. Imported as stick = \"on src\".";
             foreach (var line in section.LinesOf("stick").Where(line => line == stick || IsTlsSessionId(line[2])))
                 file.Warnings.AddLoss(line, text, isHarmless: IsTlsSessionId(line[2]));
             backend.SetQuoted("stick", "on src");
@@ -38,9 +41,13 @@ internal static class StickImport
 
         var rules =
             section.Lines.Where(line => line.Words is ["stick", "on" or "match" or "store-request", var same, ..] && same == expression);
-        if (rules.Select(line => line.Consume(3)[1]).ToArray() is [not "on"])
+        var kinds = rules.Select(line => line.Consume(3)[1]).ToArray();
+        if (learned?.Store is { } store)
+            store.Consume();
+        else if (kinds is [not "on"])
             file.Warnings.AddChanged(stick, $"{stick}", "imported as stick on, which both stores and matches entries.");
-        backend.SetQuoted("stick", key);
+        var setting = learned is null ? $"on {key}" : Array.TrueForAll(kinds, kind => kind == "match") ? $"learn {key}" : $"on {key} learn";
+        backend.SetQuoted("stick", setting + TranslateCondition([.. rules], section, backend, file), stick);
         var owner = stick.ConsumeOption("table") ?? section.Name;
         if (owner != section.Name)
         {
@@ -50,14 +57,62 @@ internal static class StickImport
         }
 
         if (file.Backends.GetValueOrDefault(owner)?.FindLast("stick-table") is { } table)
-            WriteTable(table.Consume(1), backend.GetOrAddBlock("stick-table"));
+            WriteTable(table.Consume(1), backend.GetOrAddBlock("stick-table"), hasHashes: learned is not null || key.Contains("%["));
     }
+
+    /// <summary>Finds a cookie or header that one line stores from every response, and that another line matches in requests.</summary>
+    private static (Statement Store, Statement Match, string Key)? FindLearnedKey(HaproxySection section)
+    {
+        foreach (var store in section.LinesOf("stick").Where(line => section.IsHttp && line[1] == "store-response"))
+        {
+            if (store.Words.Length != (store[3] == "table" ? 5 : 3) || NameOf(store[2]) is not { } key)
+                continue;
+            var comparison = key is ['h', ..] ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;
+            var matches = section.LinesOf("stick").Where(line => line[1] is "on" or "match" && key.Equals(NameOf(line[2]), comparison));
+            if (matches.FirstOrDefault(line => TableOf(line, section) == TableOf(store, section)) is { } match)
+                return (store, match, key);
+        }
+
+        return null;
+
+        static string? NameOf(string expression) => Sample.Parse(expression) switch
+        {
+            { Converters: [], Fetch: { Name: "cook" or "res.cook" or "scook" or "cookie" or "set-cookie", Arguments: [var name] } } =>
+                $"cook({name})",
+            { Converters: [], Fetch: { Name: "hdr", Arguments: [var name] } } => $"hdr({name})",
+            _ => null,
+        };
+    }
+
+    private static string? TranslateText(string expression, HaproxySection section, HaproxyFile file) =>
+        new FormatImport(section, file.FactsOf(section), section.Name, isResponse: false).TranslateKey(expression) is { } text
+        && (section.IsHttp || Sample.Parse(expression)!.Fetch.Name is "src" or "dst_port" or "ssl_fc_sni")
+            ? text
+            : null;
+
+    /// <summary>Returns the text to append. A condition that is not translated stays unconsumed, so that it is reported.</summary>
+    private static string TranslateCondition(Statement[] lines, HaproxySection section, HoconBlock backend, HaproxyFile file)
+    {
+        var words = SectionRuleImport.SplitCondition(lines[0].Words).When;
+        if (words.IsEmpty || !lines.All(line => SectionRuleImport.SplitCondition(line.Words).When.SequenceEqual(words)))
+            return "";
+        var criteria = new AclCriterionImport(file.FactsOf(section), section.Name, isResponse: false);
+        var when = new SectionAcls(section, criteria).ParseIfOrUnless(words, lines[0]);
+        var isAvailable = section.IsHttp || when.Acls.SelectMany(acl => acl.Lines).All(test => test.Criterion is "src" or "dst-port");
+        if (!when.IsExact || when == Formula.False || !isAvailable)
+            return "";
+        foreach (var line in lines)
+            line.Consume(line.Words.Length - words.Length, words.Length);
+        return when == Formula.True ? "" : $" if {new RuleWriter(backend).WriteCondition(when)}";
+    }
+
+    private static string TableOf(Statement line, HaproxySection section) => line[3] == "table" ? line[4] : section.Name;
 
     /// <summary>Clients start new TLS sessions at any time, so no application can depend on this key.</summary>
     private static bool IsTlsSessionId(string expression) => expression.EndsWith("payload_lv(43,1)", StringComparison.Ordinal);
 
     private static bool SticksIn(HaproxySection backend, string table) =>
-        backend.LinesOf("stick").Any(line => (line[3] == "table" ? line[4] : backend.Name) == table);
+        backend.LinesOf("stick").Any(line => TableOf(line, backend) == table);
 
     /// <summary><c>stick on dst</c> keeps all clients on one server, typically a database.</summary>
     private static void WriteSingleActiveServer(Statement stick, HoconBlock backend, ImportWarnings warnings)
@@ -70,16 +125,18 @@ internal static class StickImport
     private static string? TranslateKey(string expression, bool isHttp) =>
         Sample.Parse(expression) is not { Converters.IsEmpty: true, Fetch: var fetch } ? null : (fetch.Name, fetch.Arguments.Length) switch
         {
-            ("src", 0) => "on src",
-            ("hdr", 1) when isHttp => $"on hdr({fetch[0]})",
-            ("cook", 1) when isHttp => $"on cook({fetch[0]})",
+            ("src", 0) => "src",
+            ("hdr", 1) when isHttp => $"hdr({fetch[0]})",
+            ("cook", 1) when isHttp => $"cook({fetch[0]})",
             _ => null,
         };
 
-    private static void WriteTable(Statement line, HoconBlock table)
+    private static void WriteTable(Statement line, HoconBlock table, bool hasHashes)
     {
-        table.Set("type", line.ConsumeOption("type") is "string" ? "string" : "ip");
-        if (line.Words.IndexOf("len") is > 0 and var at && ParseSize(line[at + 1]) is { } length)
+        table.Set("type", line.ConsumeOption("type") is "string" || hasHashes ? "string" : "ip");
+        if (hasHashes)
+            line.ConsumeOption("len");
+        else if (line.Words.IndexOf("len") is > 0 and var at && ParseSize(line[at + 1]) is { } length)
             table.Set("len", $"{Math.Clamp(length, 1, 64)}", line.Consume(at, length <= 64 ? 2 : 0));
         if (ParseSize(line.ConsumeOption("size") ?? "") is { } size)
             table.Set("size", Math.Clamp(size, 8, 10_000_000).ToString(CultureInfo.InvariantCulture));

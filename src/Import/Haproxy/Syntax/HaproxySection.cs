@@ -151,7 +151,8 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
                     warnings.AddBlocker(head, "not imported: the section has no name.");
                     break;
                 case "frontend" or "backend" or "listen":
-                    sections.Add(new HaproxySection(EnsureUniqueName(head.Consume(2), taken, warnings), Merge(from, lines)));
+                    var proxy = new HaproxySection(EnsureUniqueName(head.Consume(2), taken, warnings), Merge(from, lines));
+                    sections.Add(head.Keyword == "listen" && !proxy.Binds.Any() ? proxy.ToBackend(warnings) : proxy);
                     break;
                 case "global" or "userlist" or "http-errors":
                     sections.Add(new HaproxySection(head.Consume(head.Keyword == "global" ? 1 : 2), lines));
@@ -163,6 +164,16 @@ internal sealed record HaproxySection(Statement Head, ImmutableArray<Statement> 
         }
 
         return sections.ToImmutable();
+    }
+
+    /// <summary>Without a bind, no client reaches the frontend part of a <c>listen</c> section.</summary>
+    private HaproxySection ToBackend(ImportWarnings warnings)
+    {
+        warnings.AddCosmetic(Head, Title, "the section has no bind, so it is imported as a backend.");
+        var lines = Lines.RemoveAll(line => line.Words
+            is ["use_backend" or "default_backend" or "monitor" or "monitor-net" or "rate-limit" or "ssl-f-use", ..]
+            or ["tcp-request", "connection" or "session", ..]);
+        return new HaproxySection(Head.Rewrite("backend", Name).Consume(), lines);
     }
 
     /// <summary><c>no option X</c> and <c>no log</c> cancel earlier lines, including those from <c>defaults</c>.</summary>
