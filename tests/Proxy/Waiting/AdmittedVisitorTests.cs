@@ -134,10 +134,12 @@ public sealed class AdmittedVisitorTests : IDisposable
         Assert.Equal(503, Navigate("/", "Cookie: user=bob").Status);
     }
 
-    [Fact]
-    public void Refreshes_count_against_no_rate_limit_unless_they_are_too_fast()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("%[hdr(X-Client)]%[path]")]
+    public void Refreshes_count_against_no_rate_limit_unless_they_are_too_fast(string? text)
     {
-        Limit(3);
+        Limit(3, text);
         Crowd();
         var pass = $"X-Client: 1|{Issue(0)}";
 
@@ -179,9 +181,9 @@ public sealed class AdmittedVisitorTests : IDisposable
             head.StartsWith(start, StringComparison.Ordinal) ? Response($"Location: {location}", status: 303) : others?.Invoke(head);
     }
 
-    private void Limit(int requests)
+    private void Limit(int requests, string? text = null)
     {
-        var key = new LimitKey(StickKey.Header, "X-Client");
+        var key = text is null ? new LimitKey(StickKey.Header, "X-Client") : new LimitKey(StickKey.Text, text);
         var limit = new LimitSettings("l", key, LimitCount.Requests, requests, TimeSpan.FromHours(1), new LimitAction.Deny(429));
         _site.Proxy.Plane.OpenFrontend(_site.Proxy.Frontend with { Limits = [limit] });
     }
