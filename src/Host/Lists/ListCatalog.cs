@@ -85,7 +85,8 @@ internal sealed class ListCatalog(FileSnapshot files)
     private static IEnumerable<(HttpCondition? Condition, RuleKind? Scope)> ListConditions(ProxyConfiguration configuration)
     {
         return configuration.Frontends.SelectMany(OfFrontend)
-            .Concat(configuration.Pools.Values.OrderBy(pool => pool.Name, StringComparer.Ordinal).SelectMany(pool => OfRules(pool.Http)));
+            .Concat(configuration.Pools.Values.OrderBy(pool => pool.Name, StringComparer.Ordinal).SelectMany(pool => OfRules(pool.Http)))
+            .Concat(configuration.Pools.Values.OrderBy(pool => pool.Name, StringComparer.Ordinal).Select(OfStick));
 
         static IEnumerable<(HttpCondition?, RuleKind?)> OfFrontend(FrontendSettings frontend) =>
         [
@@ -94,6 +95,9 @@ internal sealed class ListCatalog(FileSnapshot files)
             .. frontend.Limits.Select(limit => (limit.When, (RuleKind?)LimitScope(limit))),
             (frontend.Http?.MonitorFail, null),
         ];
+
+        static (HttpCondition?, RuleKind?) OfStick(ServerPool pool) =>
+            (pool.Balancing.Stick?.When, pool.Balancing.Stick is { NeedsHttp: true } ? RuleKind.Request : RuleKind.HttpConnection);
 
         static IEnumerable<(HttpCondition?, RuleKind?)> OfRules(HttpRuleSettings? http) =>
             http is null ? [] : Of(http.Rules, RuleKind.Request).Concat(Of(http.ResponseRules, RuleKind.Response));

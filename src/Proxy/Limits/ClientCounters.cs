@@ -8,16 +8,21 @@ namespace HaActors.Proxy.Limits;
 /// <summary>Reads and clears the rates of clients for an operator. The loops continue to count meanwhile.</summary>
 internal sealed class ClientCounters(RateTableRegistry tracked, LimitRegistry limits)
 {
-    /// <param name="key">An address, or null for all clients.</param>
+    private readonly KeyCounters _keys = new(tracked, limits);
+
+    /// <param name="key">An address or a text, or null for all clients.</param>
     public ImmutableArray<ClientCount> Read(ImmutableArray<CounterSource> sources, string? key)
     {
         var now = Environment.TickCount64;
         var wanted = key is null ? null : ParseAll([key]);
         return
         [
-            .. sources.SelectMany((source, i) => FindLimit(source) is { } limit ? ReadLimit(limit, i) : ReadTracked(source, i))
+            .. sources.SelectMany((source, i) => source.HasHashes ? _keys.Read(source, i, key, now) : ReadAddresses(source, i))
                 .Where(count => count.Rate + count.Open > 0),
         ];
+
+        IEnumerable<ClientCount> ReadAddresses(CounterSource source, int position) =>
+            FindLimit(source) is { } limit ? ReadLimit(limit, position) : ReadTracked(source, position);
 
         IEnumerable<ClientCount> ReadLimit(LimitTable limit, int position)
         {
@@ -50,7 +55,9 @@ internal sealed class ClientCounters(RateTableRegistry tracked, LimitRegistry li
         var addresses = ParseAll(keys).ConvertAll(address => address.GetAddressBytes());
         foreach (var source in sources)
         {
-            if (FindLimit(source) is { } limit)
+            if (source.HasHashes)
+                _keys.Clear(source, keys);
+            else if (FindLimit(source) is { } limit)
                 addresses.ForEach(each => limit.ClearRate(LimitSource.FromAddress(each, limit.Settings.Key), Environment.TickCount64));
             else if (source.Frontend is null)
                 addresses.ForEach(each => tracked.GetRates(source.Name, source.Period).Clear(each));

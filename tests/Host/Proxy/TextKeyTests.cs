@@ -1,3 +1,5 @@
+using HaActors.Host.Admin.StatsSocket;
+using HaActors.Net.Traffic;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;
@@ -58,6 +60,25 @@ public sealed class TextKeyTests : SiteProxyTest
             statuses.Add(await StatusAsync(url));
 
         Assert.Equal([200, 200, 429, 200, 200], statuses);
+    }
+
+    [Theory]
+    [InlineData("rules = [\"track keys 1h %[url_param(k)]\", \"deny 429 if { tracked-rate(keys) gt 1 }\"]")]
+    [InlineData("limits.keys { over = \"%[url_param(k)] http-req-rate 1/1h\", then = deny }")]
+    public async Task Operator_clears_a_key_by_its_text_or_by_its_listed_hash(string guard)
+    {
+        const string site = "\"a.test\".to = @A";
+        Configure(site, $"ha.frontends.sites-http.{guard}");
+        var source = Assert.Single(RateColumn.ListAll(Read(site, $"ha.frontends.sites-http.{guard}"))).Source;
+        foreach (var key in "aabb")
+            await GetAsync($"a.test/?k={key}");
+
+        Assert.Equal(2, Assert.Single(Plane.Clients.Read([source], "a")).Rate);
+        Plane.ClearTable(new ProxyQuery.ClearTable([source], null, ["a"], EmptiesStickTable: false));
+        var listed = Assert.Single(Plane.Clients.Read([source], null)).Key;
+        Assert.Equal((200, 429), (await StatusAsync("a.test/?k=a"), await StatusAsync("a.test/?k=b")));
+        Plane.ClearTable(new ProxyQuery.ClearTable([source], null, [listed], EmptiesStickTable: false));
+        Assert.Equal((429, 200), (await StatusAsync("a.test/?k=a"), await StatusAsync("a.test/?k=b")));
     }
 
     [Fact]

@@ -3,7 +3,7 @@ using HaActors.Net.Traffic;
 
 namespace HaActors.Host.Admin.StatsSocket;
 
-/// <summary>A rate per client address, as a data type of one of HAProxy's stick tables.</summary>
+/// <summary>A rate per client address or key, as a data type of one of HAProxy's stick tables.</summary>
 /// <param name="Type">HAProxy's name, such as <c>http_req_rate</c>.</param>
 /// <param name="CountsOpen">True if the source also has <c>conn_cur</c>.</param>
 /// <param name="Size">The number of clients that fit.</param>
@@ -22,10 +22,15 @@ internal sealed record RateColumn(string Table, string Type, CounterSource Sourc
             .Concat(settings.Backends.SelectMany(backend => backend.Http.Rules));
         var limits = from frontend in settings.Frontends
                      from limit in frontend.Limits
-                     where limit is { IsOfSite: false, Key.On: StickKey.Source, Count: not LimitCount.OpenConnections }
-                     let source = new CounterSource(limit.Name, limit.Period, frontend.Name)
+                     where limit is { IsOfSite: false, Key.On: StickKey.Source or StickKey.Text, Count: not LimitCount.OpenConnections }
+                     let source = new CounterSource(limit.Name, limit.Period, frontend.Name, limit.Key.On == StickKey.Text)
                      select new RateColumn(limit.Table ?? frontend.Name, TypeOf(limit.Count), source, CountsOpen: false, limit.Size);
-        return [.. OfRules(connections, areConnections: true).Concat(OfRules(requests, areConnections: false)).Concat(limits).Distinct()];
+        var keys = from track in requests.Select(rule => rule.Action).OfType<HttpAction.TrackKey>()
+                   let source = new CounterSource(track.Table, track.Period, Frontend: null, HasHashes: true)
+                   let table = track.Table is [_, .., '-', 's', 'c', >= '0' and <= '9'] ? track.Table[..^"-sc0".Length] : track.Table
+                   select new RateColumn(table, TypeOf(LimitCount.Requests), source, false, Proxy.Limits.RateTable.DefaultCapacity);
+        var addresses = OfRules(connections, areConnections: true).Concat(OfRules(requests, areConnections: false));
+        return [.. addresses.Concat(keys).Concat(limits).Distinct()];
     }
 
     private static IEnumerable<RateColumn> OfRules(IEnumerable<HttpRule> rules, bool areConnections) =>

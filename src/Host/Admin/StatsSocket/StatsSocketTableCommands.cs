@@ -58,7 +58,7 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
     ];
 
     private static string FormatHeader(Table table, List<Row> rates) =>
-        $"# table: {table.Name}, type: {table.Stick?.Type ?? "ip"}, size:{table.Stick?.Size ?? table.Rates.Max(rate => rate.Size)}, "
+        $"# table: {table.Name}, type: {table.KeyType}, size:{table.Stick?.Size ?? table.Rates.Max(rate => rate.Size)}, "
         + $"used:{Math.Max(table.Stick?.Used ?? 0, rates.Count)}\n";
 
     // The import replaces the characters that a name cannot have.
@@ -118,6 +118,8 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
 
     private sealed record Table(string Name, AdminMessages.StickTableRow? Stick, List<RateColumn> Rates)
     {
+        public string KeyType => Stick?.Type ?? (Rates.Exists(rate => rate.Source.HasHashes) ? "string" : "ip");
+
         public ImmutableArray<CounterSource> Sources => [.. Rates.Select(rate => rate.Source)];
 
         public HashSet<string> Types =>
