@@ -30,6 +30,4 @@ internal sealed class ChangesSince09(ConfigResult read) : ReleaseChanges("0.9", 
     ];
 
     private static bool IsRewrite(HttpAction action) => action is HttpAction.ReplacePath or HttpAction.SetPath;
-
-    private IEnumerable<string> Sites(Func<SiteSettings, bool> isAffected) => Services.Sites.Where(isAffected).Select(site => site.Name);
 }

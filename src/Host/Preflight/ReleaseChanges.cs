@@ -15,7 +15,9 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
 
     private const int MaxSubjects = 3;
 
-    protected NodeConfiguration Services => read.Settings!.Services;
+    protected HostSettings Settings => read.Settings!;
+
+    protected NodeConfiguration Services => Settings.Services;
 
     private string Previous => previous;
 
@@ -39,6 +41,8 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
 
     protected IEnumerable<string> Backends(Func<BackendSettings, bool> isAffected) =>
         Services.Backends.Where(isAffected).Select(backend => backend.Site ?? $"backend {backend.Name}");
+
+    protected IEnumerable<string> Sites(Func<SiteSettings, bool> isAffected) => Services.Sites.Where(isAffected).Select(site => site.Name);
 
     protected sealed record Change(IEnumerable<string> Subjects, string Text);
 }

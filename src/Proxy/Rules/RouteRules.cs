@@ -60,7 +60,6 @@ internal static partial class RouteRules
     {
         var route = settings.Route!;
         var rules = settings.Rules;
-        var namesProgram = settings is { Php: not null, Folder: null } && FileExtension().IsMatch(route.StrippedPrefix);
         var forwards = route.Target == RouteTarget.Servers;
         var inheritedCount = route.Own?.InheritedRuleCount ?? 0;
         return
@@ -70,7 +69,7 @@ internal static partial class RouteRules
             .. In(RoutePhase.RequestHeaders, forwards ? route.RequestHeaders.Select(ToRule) : []),
             .. In(RoutePhase.InheritedRules, rules.Take(inheritedCount)),
             .. In(RoutePhase.OwnRules, rules.Take(route.SiteRuleCount).Skip(inheritedCount)),
-            .. In(RoutePhase.Target, Rewrite(route, namesProgram).Concat(Target(route))),
+            .. In(RoutePhase.Target, Rewrite(route, NamesProgram(settings)).Concat(Target(route))),
             .. In(RoutePhase.BackendRules, rules.Skip(route.SiteRuleCount)),
         ];
 
@@ -88,6 +87,10 @@ internal static partial class RouteRules
         HttpAction.Deny or HttpAction.Return or HttpAction.ReturnFile or HttpAction.Redirect => !rule.IsMandatory,
         _ => false,
     };
+
+    /// <summary>True for a path such as /app/view.cgi, whose relative links are meant for the folder around it.</summary>
+    public static bool NamesProgram(HttpPoolSettings settings) =>
+        settings is { Php: not null, Folder: null, Route: { } route } && FileExtension().IsMatch(route.StrippedPrefix);
 
     // Neither /.hidden nor /v1.2 has one.
     [GeneratedRegex(@"[^/]\.[A-Za-z][^/.]*\z")]
@@ -132,7 +135,6 @@ internal static partial class RouteRules
             yield return (RoutePhase.Login, Phase("forward-auth", login));
     }
 
-    /// <param name="namesProgram">True for a path such as /app/view.cgi, whose relative links are meant for the folder around it.</param>
     private static IEnumerable<HttpRule> Rewrite(RouteSettings route, bool namesProgram)
     {
         if (route.StrippedPrefix.Length == 0 || route.IsInternal)

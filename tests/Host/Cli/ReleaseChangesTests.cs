@@ -8,6 +8,7 @@ public sealed class ReleaseChangesTests
     private const string Service = "ha.services.x { listen = 514, to = [10.9.0.6, 10.9.0.7], ";
     private const string Site = "ha.sites.x { https = off, ";
     private const string Proxied = Site + "to = \"a:80\", ";
+    private const string Program = " { fastcgi = \"10.9.0.5:9000\", fastcgi-env.SCRIPT_FILENAME = /a.cgi }";
 
     private const string Plain = """
         ha.node.interface = elsewhere0
@@ -44,12 +45,27 @@ public sealed class ReleaseChangesTests
     }
 
     [Theory]
+    [InlineData(Service + "protocol = mysql, check.user = a, ", "role = primary", "role = replica", "backend x: with Group")]
+    [InlineData(Service + "protocol = mysql, check.user = a, role = replica, ", "check.max-lag = 5s", "timeout = 1h", "backend x: a named")]
+    [InlineData(Service + "protocol = postgresql, patroni = on, ", "role = replica", "role = primary", "backend x: a replica")]
+    [InlineData(Plain + "ha.admin.haproxy-socket { bind = /run/a.sock, ", "level = admin", "level = operator", "ha.admin.*Ansible")]
+    [InlineData(Proxied, "maxconn = 8", "sticky = off", "x: a request whose client has left")]
+    [InlineData(Proxied, "paths.\"/a.cgi\"" + Program, "paths.\"/a\"" + Program, "x.*: browsers")]
+    [InlineData("ha.sites.\"x.example.com\" { to = \"a:80\", sticky = on, ", "https-redirect = off", "timeout = 9s", "x.*: the sticky")]
+    public void Change_since_010_is_named_only_for_what_it_affects(string entry, string affected, string unaffected, string change)
+    {
+        Assert.Matches($"since 0.10: {change}", Check($"{entry}{affected} }}", "--since", "0.10"));
+        Assert.DoesNotMatch($"since 0.10: {change}", Check($"{entry}{unaffected} }}", "--since", "0.10"));
+    }
+
+    [Theory]
     [InlineData("0.9", true)]
     [InlineData("0.10", false)]
     public void Steps_of_every_later_release_are_listed_without_a_warning(string since, bool skipsRelease)
     {
-        var output = Check(Site + "root = /srv, clean-urls = on }", "--since", since);
+        var output = Check(Site + "root = /srv, clean-urls = on, paths./a { to = \"a:80\", maxconn = 8 } }", "--since", since);
 
+        Assert.Contains("changed since 0.10: x", output);
         Assert.Equal(skipsRelease, output.Contains("changed since 0.9: x"));
         Assert.DoesNotContain("upgrade all nodes", output);
     }
