@@ -56,7 +56,7 @@ internal sealed class ConfigLoader(ConfigDraft? draft = null)
         }
 
         var full = Path.GetFullPath(file);
-        if (Read(draft?.Replaces == full ? draft.File : full, source) is not { } content)
+        if (Read(full, draft?.Replaces == full ? draft : null, source) is not { } content)
             return null;
 
         var text = new ConfigText(content, NameLines(file, content), []) { FullPath = full };
@@ -87,12 +87,13 @@ internal sealed class ConfigLoader(ConfigDraft? draft = null)
     }
 
     /// <summary>Invalid UTF-8 is not an error here, because it is harmless in a comment.</summary>
-    private string? Read(string full, string source)
+    private string? Read(string file, ConfigDraft? replacement, string source)
     {
         var isMain = _includeStack.Count == 0;
+        var full = replacement?.File ?? file;
         try
         {
-            var bytes = InputFile.ReadBytes(full, MaxLength - _bytesRead, allowsPipe: isMain);
+            var bytes = replacement?.Content ?? InputFile.ReadBytes(full, MaxLength - _bytesRead, allowsPipe: isMain);
             _bytesRead += bytes.Length;
             return FileText.DecodeUnicode(bytes);
         }

@@ -68,7 +68,8 @@ public static class PbmClient
         if (words is ["top"])
             return await new TopProgram(node, output).RunAsync(screen, error).ConfigureAwait(false);
         var isInteractive = screen is not null && (input != Console.In || !Console.IsInputRedirected);
-        var session = new Session(new NodeClient(node, output, error, screen) { Keyboard = isInteractive ? input : null }, output, error);
+        var client = new NodeClient(node, output, error, screen) { Keyboard = isInteractive ? input : null, OpenInput = () => input };
+        var session = new Session(client, output, error);
         if (words.Count > 0)
             return await session.RunAsync(words).ConfigureAwait(false);
 

@@ -10,6 +10,9 @@ public sealed class FrameStream(Stream stream) : IDisposable
     /// <summary>The limit on a request, equal to Linux's MAX_ARG_STRLEN of 128 KiB. Real command lines are far shorter.</summary>
     public const int MaxRequestBytes = 128 * 1024;
 
+    /// <summary>The limit for an administrator on the socket file, whose request may hold a shared file of 32 MiB in base64.</summary>
+    public const int MaxAdminRequestBytes = 64 * 1024 * 1024;
+
     /// <summary>The limit on a response. A table of 10000 servers is about 1 MiB.</summary>
     public const int MaxResponseBytes = 16 * 1024 * 1024;
 

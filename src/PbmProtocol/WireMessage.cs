@@ -13,6 +13,7 @@ namespace HaActors.PbmProtocol;
 [JsonDerivedType(typeof(RunCommand), "run")]
 [JsonDerivedType(typeof(UpgradeNode), "upgrade")]
 [JsonDerivedType(typeof(UpgradeCluster), "upgrade-cluster")]
+[JsonDerivedType(typeof(PreviewUpgrade), "preview-upgrade")]
 [JsonDerivedType(typeof(ReviewLibraries), "review-libraries")]
 [JsonDerivedType(typeof(LibraryState), "library-state")]
 [JsonDerivedType(typeof(Answer), "answer")]
@@ -47,7 +48,13 @@ public record UpgradeNode(IReadOnlyList<string> Program) : WireMessage;
 
 /// <summary>Upgrades the other members first. A node before 0.4 closes the connection.</summary>
 /// <param name="Release">The version and commit of the program, which is all that the other members receive.</param>
-public sealed record UpgradeCluster(IReadOnlyList<string> Program, string Release) : UpgradeNode(Program);
+public record UpgradeCluster(IReadOnlyList<string> Program, string Release) : UpgradeNode(Program);
+
+/// <summary>
+/// Only tests the program on all members. It is a message of its own, because a node before 0.11 would ignore a new property and upgrade.
+/// Such a node closes the connection.
+/// </summary>
+public sealed record PreviewUpgrade(IReadOnlyList<string> Program, string Release) : UpgradeCluster(Program, Release);
 
 /// <summary>
 /// Limits the life of the old workers that map a replaced library. The response is <see cref="LibraryState"/>, or a failed

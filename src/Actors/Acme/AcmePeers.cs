@@ -29,7 +29,7 @@ public sealed record AcmePeers(ImmutableDictionary<string, AcmeDigest?> Digests,
     public string? ReasonNotToOrder(TimeProvider time) => this switch
     {
         { IsUnauthenticated: true } => "the cluster has no key; create one with haactors cluster-key and restart the nodes",
-        { IsStarting: true } when time.GetElapsedTime(Since) < OrderDelay => "waiting for this node to start or join its cluster",
+        { IsStarting: true } when time.GetElapsedTime(Since) < OrderDelay => "waiting for this node to finish starting",
         _ when time.GetElapsedTime(Since) < OrderDelay => "waiting for a majority of the nodes",
         _ => null,
     };

@@ -1,4 +1,5 @@
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Management;
 using HaActors.Host.Common;
 using HaActors.Host.Upgrade;
 using HaActors.PbmProtocol;
@@ -39,7 +40,7 @@ internal sealed class LibraryUpgrade(ILibraryNode node, TimeProvider time, Rando
             // An upgrade also counts if only the return of the VIPs has failed.
             if (failure is null || state is { IsOutdated: false })
                 return Finish(state, failure);
-            if (state?.IsBlocked ?? NamesLastingFault(failure))
+            if (failure.Contains(PbmConnection.OwnerOnly) || (state?.IsBlocked ?? NamesLastingFault(failure)))
                 return Fail(failure, ExitStatus.BadConfiguration);
             if (failure.Contains(NodePause.RivalSuffix) || failure.Contains(UpgradeAgent.Busy))
                 lastRival = time.GetTimestamp();

@@ -6,17 +6,17 @@ using HaActors.Config.Tls;
 using HaActors.Config.Values;
 using HaActors.Host.Common;
 using HaActors.Host.Revisions;
+using HaActors.Host.State;
 using HaActors.Net.Certificates;
 using HaActors.Net.Files;
-using HaActors.Net.Native;
 
 namespace HaActors.Host.Cli;
 
 /// <summary><c>haactors certificate root</c> and <c>create-root</c>. They need no running node, and change no trust store.</summary>
 internal sealed class RootCertificateCommands(TextWriter output, TextWriter errors)
 {
-    public Command CreatePrint() =>
-        Create("root", "Prints the root that clients of sites with certificate = internal must trust, as PEM.", (ca, _) => Print(ca));
+    public Command CreatePrint() => Create(
+        "root", "Prints the root that clients of sites with certificate = internal must trust, as PEM.", (ca, _, _) => Print(ca));
 
     public Command CreateNew()
     {
@@ -27,7 +27,7 @@ internal sealed class RootCertificateCommands(TextWriter output, TextWriter erro
         };
         var command = Create(
             "create-root", "Creates the root for certificate = internal. Run it once per cluster.",
-            (ca, parsed) => Generate(ca, ParseConstraints(parsed.GetValue(permit) ?? [])));
+            (ca, parsed, state) => Generate(ca, ParseConstraints(parsed.GetValue(permit) ?? []), state));
         command.Add(permit);
         // A second name after --permit would otherwise become the file of the private key.
         command.Validators.Add(parsed =>
@@ -77,7 +77,7 @@ internal sealed class RootCertificateCommands(TextWriter output, TextWriter erro
         $"SHA-256 fingerprint: {root.Fingerprint}\n"
         + $"Valid from {root.NotBefore:u} until {root.NotAfter:u}, for {root.Constraints?.ToString() ?? "any name"}.";
 
-    private Command Create(string name, string description, Action<InternalCaReader, ParseResult> run)
+    private Command Create(string name, string description, Action<InternalCaReader, ParseResult, string> run)
     {
         var file = new Argument<string?>("FILE")
         {
@@ -94,7 +94,7 @@ internal sealed class RootCertificateCommands(TextWriter output, TextWriter erro
                 var ca = parsed.GetValue(file) is { } path
                     ? new InternalCaReader(new ConfigReadContext(), Path.GetFullPath(path), kept: null)
                     : Locate(Path.GetFullPath(parsed.GetRequiredValue(config)), parsed.GetRequiredValue(state));
-                run(ca, parsed);
+                run(ca, parsed, parsed.GetRequiredValue(state));
                 return ExitStatus.Success;
             }
             catch (Exception e) when (RevisionException.IsExpected(e) || e is InputFileException or ArgumentException)
@@ -119,7 +119,7 @@ internal sealed class RootCertificateCommands(TextWriter output, TextWriter erro
         errors.WriteLine(Describe(root));
     }
 
-    private void Generate(InternalCaReader ca, NameConstraints? constraints)
+    private void Generate(InternalCaReader ca, NameConstraints? constraints, string stateFolder)
     {
         if (ca.KeptText is not null || Path.Exists(ca.FileName))
         {
@@ -130,7 +130,7 @@ internal sealed class RootCertificateCommands(TextWriter output, TextWriter erro
         var text = InternalRoot.Generate(DateTime.UtcNow, constraints);
         try
         {
-            AtomicFile.WritePrivate(ca.FileName, Encoding.ASCII.GetBytes(text));
+            NodeAccountFile.Write(ca.FileName, Encoding.ASCII.GetBytes(text), stateFolder);
         }
         catch (Exception e) when (e is DirectoryNotFoundException or UnauthorizedAccessException)
         {

@@ -9,6 +9,10 @@ namespace HaActors.Host.Cli;
 /// <summary><c>haactors upgrade</c>: asks the running node to become this program, and waits for the result.</summary>
 internal static class UpgradeCommand
 {
+    /// <summary>The failure if the node closes the connection, because it does not know the request for a cluster.</summary>
+    public const string UnknownToNode =
+        "the running node is of a release without --all. Upgrade the nodes one by one (Rolling restart in docs/operations/upgrade.md)";
+
     // The limit between two lines of progress. It is longer than the upgrade of one node.
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
@@ -29,17 +33,22 @@ internal static class UpgradeCommand
             Description = "After a system update: upgrade only if the node uses a replaced library, and retry a refusal for a minute. "
                 + "Old workers that use one end within ten minutes. The exit status is 1 if the configuration prevents the upgrade.",
         };
+        var dryRun = new Option<bool>("--dry-run") { Description = "With --all: only test this version, and list the nodes that need it." };
+        var format = new Option<string>("--output", "-o") { Description = "With --all: the output format." };
+        format.AcceptOnlyFromAmong("text", "json");
         var command = new Command(
             "upgrade",
             "Replaces the program of the running node with this one. Listeners, VIPs and connections stay. If this program cannot start, "
                 + "the previous one continues and the exit status is 3.")
         {
-            all, libraries, socket,
+            all, dryRun, format, libraries, socket,
         };
         command.Validators.Add(parsed =>
         {
             if (parsed.GetValue(all) && parsed.GetValue(libraries))
                 parsed.AddError("--libraries applies to this node only, so it cannot be combined with --all");
+            if (!parsed.GetValue(all) && (parsed.GetValue(dryRun) || parsed.GetResult(format) is not null))
+                parsed.AddError("--dry-run and --output need --all");
         });
         command.SetAction(parsed =>
         {
@@ -49,10 +58,14 @@ internal static class UpgradeCommand
                 return new LibraryUpgrade(node, TimeProvider.System, Random.Shared, output, errors).RunAsync().GetAwaiter().GetResult();
             }
 
-            var request = new UpgradeNode(OwnProgram.Command);
-            if (parsed.GetValue(all))
-                request = new UpgradeCluster(OwnProgram.Command, OwnProgram.Release);
-            return RunAsync(parsed.GetValue(socket)!, request, output, errors).GetAwaiter().GetResult();
+            if (!parsed.GetValue(all))
+                return RunAsync(parsed.GetValue(socket)!, new UpgradeNode(OwnProgram.Command), output, errors).GetAwaiter().GetResult();
+            var cluster = new ClusterUpgradeCommand(parsed.GetValue(socket)!, output, errors)
+            {
+                IsDryRun = parsed.GetValue(dryRun),
+                PrintsJson = parsed.GetValue(format) == "json",
+            };
+            return cluster.RunAsync().GetAwaiter().GetResult();
         });
         return command;
     }
@@ -92,7 +105,7 @@ internal static class UpgradeCommand
         FrameStream node, UpgradeNode request, TextWriter output, TextWriter errors, CancellationTokenSource timeout)
     {
         var failure = request is UpgradeCluster
-            ? "the running node is of a release without --all. Upgrade the nodes one by one (Rolling restart in docs/operations/upgrade.md)"
+            ? UnknownToNode
             : "the running node is of a release that cannot be upgraded in place. Restart it: systemctl restart haactors";
         while (await node.ReadAsync(FrameStream.MaxResponseBytes, timeout.Token) is Answer answer)
         {

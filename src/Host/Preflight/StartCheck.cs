@@ -28,7 +28,7 @@ internal static class StartCheck
         }
 
         if (settings.Admin.Pbm.Endpoint is { } port && FindBindError(port, "ha.admin.pbm") is { } pbm)
-            yield return pbm;
+            yield return $"{pbm}. To run beside another node, set ha.admin.pbm.port to a free port, such as 9111";
         if (settings.Admin.Http?.Endpoint is { } pages && FindBindError(pages, "ha.admin.http.bind") is { } http)
             yield return http;
     }

@@ -64,7 +64,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         if (members is null)
             File.Delete(path);
         else
-            AtomicFile.WritePrivate(path, new MemberFormat().Encode(members));
+            NodeAccountFile.Write(path, new MemberFormat().Encode(members), folder);
     }
 
     public void Attach(MemberRoster members)

@@ -24,6 +24,9 @@ internal interface IRunningNode
 /// <param name="startCommand">See <see cref="OwnProgram.FindStartCommand"/>.</param>
 internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, NodePause pause, string[] startCommand, ILogger logger)
 {
+    /// <summary>Marks a refusal that a drain overcomes. The commands of later releases read it, so it must not change.</summary>
+    public const string NeedsDrain = "clients would be interrupted, because";
+
     private const string Stopping = "the node is stopping";
 
     private static readonly TimeSpan NotifyTimeout = TimeSpan.FromSeconds(10);
@@ -83,6 +86,14 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
             return null;
 
         var reload = await parts.Reloader.ReloadAsync();
+        // Shared keys in the node's file have no effect in either program, so they must not hold back a security update.
+        if (!reload.Ok && parts.Reloader.Loader.FindIgnoredEdits(parts.Reloader.Loaded).Message is { } ignored
+            && reload.Text.EndsWith(ignored, StringComparison.Ordinal))
+        {
+            await call.ReportAsync($"note: {ignored}");
+            reload = await parts.Reloader.ReloadAsync(parts.Reloader.Source);
+        }
+
         if (reload is { Ok: false, IsTransient: false })
             Libraries.OnUpgradeBlocked();
         if (!reload.Ok)
@@ -156,7 +167,7 @@ internal sealed partial class NodeUpgrader(NodeParts parts, IRunningNode node, N
         var name = parts.Reloader.Current.Services.Node.Name;
         return harm is null
             ? null
-            : $"clients would be interrupted, because {harm}. To upgrade anyway, run haactors node drain {name} --wait first, and "
+            : $"{NeedsDrain} {harm}. To upgrade anyway, run haactors node drain {name} --wait first, and "
                 + "undrain the node afterwards (Rolling restart in docs/operations/upgrade.md)";
     }
 

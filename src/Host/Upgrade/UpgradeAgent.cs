@@ -33,6 +33,8 @@ internal sealed partial class UpgradeAgent(
         }
         catch (Exception e) when (e is RevisionException or RejoiningException or TimeoutException or Akka.Actor.AskTimeoutException)
         {
+            if (call.IsDryRun)
+                return e.Message;
             LogStopped(logger, e.Message);
             return $"{e.Message}\nThe remaining nodes were not upgraded. Run the command again to continue.";
         }
@@ -105,9 +107,12 @@ internal sealed partial class UpgradeAgent(
         if (own.Failure is { } failure)
             throw new RevisionException($"{self}: {failure}");
 
-        await new ClusterUpgrade(rollouts.Network, members, call.Release!, call.ReportAsync, TimeProvider.System).UpgradePeersAsync(self);
-        await call.ReportAsync($"{self}: {(own.IsCurrent ? "already upgraded" : "upgrading")}");
-        return own.IsCurrent ? null : await upgrader.RunAsync(call);
+        var upgrade = new ClusterUpgrade(rollouts.Network, members, call.Release!, call.ReportAsync, TimeProvider.System)
+        {
+            IsDryRun = call.IsDryRun,
+        };
+        await upgrade.UpgradePeersAsync(self);
+        return await upgrade.AnnounceAsync(self, own) ? await upgrader.RunAsync(call) : null;
     }
 
     private async Task<IReadOnlyList<ClusterNode>> RequireAllMembersAsync(UpgradeCall call)

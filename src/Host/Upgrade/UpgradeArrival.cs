@@ -131,7 +131,9 @@ internal sealed partial class UpgradeArrival
         if (await pause.EndAsync() is { } pending)
             failure ??= $"the node runs {OwnProgram.Description}, but {pending}; see haactors status";
         onEnded(failure);
-        Reply(failure ?? $"Upgraded. The node runs {OwnProgram.Description}.", failure is null ? AnswerKind.Output : AnswerKind.Failed);
+        // Each installed version has a folder of its own.
+        var outcome = Handoff.PreviousCommand.AsSpan().StartsWith(OwnProgram.Command) ? "Restarted the same version in place" : "Upgraded";
+        Reply(failure ?? $"{outcome}. The node runs {OwnProgram.Description}.", failure is null ? AnswerKind.Output : AnswerKind.Failed);
     }
 
     /// <summary>Waits for <see cref="CompleteAsync"/>, then receives the pending signals. Call it on the main thread.</summary>

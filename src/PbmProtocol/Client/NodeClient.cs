@@ -19,6 +19,9 @@ public sealed class NodeClient(NodeAddress node, TextWriter output, TextWriter e
     /// <summary>The operator's terminal, from which the replies to questions are read. Null in a script.</summary>
     public TextReader? Keyboard { get; init; }
 
+    /// <summary>Opens standard input, for the file name <c>-</c>. Null leaves that name as it is.</summary>
+    public Func<TextReader>? OpenInput { get; init; }
+
     /// <summary>Replaces the node's message about an unknown command or switch. Null prints that message.</summary>
     public string? UnsupportedMessage { get; init; }
 
@@ -28,6 +31,8 @@ public sealed class NodeClient(NodeAddress node, TextWriter output, TextWriter e
     {
         try
         {
+            if (group == "config" && OpenInput is not null && arguments.Contains("-"))
+                arguments = PipedConfiguration.Insert(command, arguments, OpenInput());
             return await ExecuteAsync(new RunCommand(group, command, arguments)
             {
                 // The working directory may have been deleted.
@@ -40,6 +45,11 @@ public sealed class NodeClient(NodeAddress node, TextWriter output, TextWriter e
         {
             await error.WriteLineAsync(e.Message).ConfigureAwait(false);
             return PbmStatus.Unreachable;
+        }
+        catch (FormatException e)
+        {
+            await error.WriteLineAsync(e.Message).ConfigureAwait(false);
+            return PbmStatus.Usage;
         }
     }
 

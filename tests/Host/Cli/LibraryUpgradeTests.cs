@@ -1,4 +1,5 @@
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Management;
 using HaActors.Host.Cli;
 using HaActors.Host.Upgrade;
 using HaActors.PbmProtocol;
@@ -51,6 +52,7 @@ public sealed class LibraryUpgradeTests : ILibraryNode
     }
 
     [Theory]
+    [InlineData("haactors: " + PbmConnection.OwnerOnly, 1)]
     [InlineData("the configuration must be reloaded first, which failed: nothing was changed:\nakka: changing it requires a restart", 1)]
     [InlineData("/opt/haactors cannot take over (exit status 3):\nha.nonsense: unknown key", 1)]
     [InlineData("/opt/haactors cannot take over (exit status 3):\n" + UpgradeTrial.OtherFormatPrefix + "1", 3)]

@@ -44,15 +44,15 @@ public sealed class StartCheckTests
     }
 
     [Theory]
-    [InlineData("ha.cluster.port = ", "ha.cluster.port")]
-    [InlineData("ha.admin.pbm.port = ", "ha.admin.pbm")]
-    public void Port_in_use_is_reported_with_its_configuration_key(string line, string key)
+    [InlineData("ha.cluster.port = ", "ha.cluster.port", "")]
+    [InlineData("ha.admin.pbm.port = ", "ha.admin.pbm", ". To run beside another node, set ha.admin.pbm.port to a free port, such as 9111")]
+    public void Port_in_use_is_reported_with_its_configuration_key(string line, string key, string advice)
     {
         using var other = new TcpListener(IPAddress.Loopback, 0);
         other.Start();
         var endpoint = (IPEndPoint)other.LocalEndpoint;
         var message = Assert.Single(StartCheck.FindErrors(Settings(FreePorts() + line + endpoint.Port), Loopback, All));
-        Assert.Equal($"cannot listen on {endpoint} ({key}): another process listens there", message);
+        Assert.Equal($"cannot listen on {endpoint} ({key}): another process listens there{advice}", message);
     }
 
     [Fact]

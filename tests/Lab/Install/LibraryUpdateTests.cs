@@ -42,14 +42,14 @@ public sealed class LibraryUpdateTests(ITestOutputHelper output)
 
         WithoutFailures(First, () =>
         {
-            Assert.Contains("Upgraded.", Run(node, Update));
+            Assert.Contains("the same version in place", Run(node, Update));
             Assert.Contains("uses a replaced library, so its connections have 570 s", node.Run("journalctl -u haactors"));
             Assert.Contains("use no replaced library", Run(node, "NEEDRESTART_MODE=a needrestart"));
 
             Run(node, $"cp {Config} good.conf; echo 'ha.typo = 1' >>{Config}");
             Assert.Contains("keeps running with the old libraries", Run(node, Update));
             Poll.Until(() => node.Try("haactors status").Output.Contains("a library that was replaced"), WaitTimeout, "the problem");
-            Assert.Contains("Upgraded.", Run(node, $"cp good.conf {Config}; haactors upgrade --all"));
+            Assert.Contains("the same version in place", Run(node, $"cp good.conf {Config}; haactors upgrade --all"));
             Assert.DoesNotContain("a library that was replaced", node.Try("haactors status").Output);
         });
 
@@ -75,7 +75,7 @@ public sealed class LibraryUpdateTests(ITestOutputHelper output)
         WithoutFailures(Vip, () =>
         {
             Parallel.ForEach(nodes, node => Run(node, UpdateWithoutHook));
-            Parallel.ForEach(nodes, node => Assert.Contains("Upgraded.", Run(node, "needrestart -r a")));
+            Parallel.ForEach(nodes, node => Assert.Contains("the same version in place", Run(node, "needrestart -r a")));
 
             Run(lb2, UpdateWithoutHook);
             Assert.Matches("(?s)lb2: upgraded.*lb1: already upgraded", Run(lb1, "haactors upgrade --all"));

@@ -129,7 +129,7 @@ public sealed class UpgradeFailureTests
         var own = ConnectProbe.Start(LabSite.Client, node.Address, 80, LabFixture.ResponseTimeout);
         var upgraded = Upgrade(node);
         Assert.Equal((0, ""), (upgraded.Status, upgraded.Error));
-        Assert.Contains("Upgraded. The node runs haactors ", upgraded.Output);
+        Assert.Contains("Restarted the same version in place. The node runs haactors ", upgraded.Output);
         site.Await("the node has rejoined", () => LabSite.IsOneCluster([node, peer]));
         Assert.Equal(0, peer.Pbm("node", "undrain", node.Name).Status);
         site.Await("it has a VIP again", () => site.Lab.IsBalanced([node, peer]));

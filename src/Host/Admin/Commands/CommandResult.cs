@@ -19,6 +19,18 @@ public sealed record CommandResult(bool Ok, string Text)
     /// <summary>Whether a configuration differed from the active one, also in a dry run. Null for other commands.</summary>
     public bool? Differs { get; init; }
 
+    /// <summary>The lines of <see cref="ConfigDiff"/>, if a configuration was compared with the active one. Otherwise null.</summary>
+    public IReadOnlyList<string>? Changes { get; init; }
+
+    /// <summary>The addresses, frontends, ports and sites that a configuration removes. Null for other commands.</summary>
+    public IReadOnlyList<string>? Removed { get; init; }
+
+    /// <summary>True if a change has failed after its activation, so that the nodes return to the previous revision.</summary>
+    public bool IsRolledBack { get; init; }
+
+    /// <summary>Whether the draft of a node's own file takes effect only with a restart. Null for other commands.</summary>
+    public bool? NeedsRestart { get; init; }
+
     /// <summary>True for a failure that may not recur, because the node was busy or rejoining its cluster.</summary>
     public bool IsTransient { get; init; }
 

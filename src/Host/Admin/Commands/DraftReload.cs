@@ -25,23 +25,31 @@ internal sealed class DraftReload(Reloader reloader, ConfigDraft draft, Action<s
         if (FindNewIgnoredKeys(next) is [_, ..] shared)
             return Refuse($"{NameList.Format(shared)}: shared by all nodes; use haactors edit without --local");
 
+        var needsRestart = errors.Count > 0;
         if (IsDryRun)
-            return Preview(next);
-        return errors.Count == 0
-            ? await reloader.ReloadAsync(source)
-            : new CommandResult(true, string.Join('\n', errors.Append("The edit takes effect with: systemctl restart haactors")));
+            return Preview(next, needsRestart);
+        var lines = errors.Append("The edit takes effect with: systemctl restart haactors");
+        return needsRestart
+            ? new CommandResult(true, string.Join('\n', lines)) { NeedsRestart = true }
+            : await reloader.ReloadAsync(source);
     }
 
     private static CommandResult Refuse(string reason) => new(false, $"{reason}\n{CommandResult.NoChange.Text}");
 
-    private CommandResult Preview(ConfigResult next)
+    private CommandResult Preview(ConfigResult next, bool needsRestart)
     {
         if (ConfigDiff.Between(reloader.Loaded, next).ToList() is not [_, ..] differences)
             return CommandResult.NoChange;
         progress(string.Join("\n  ", differences.Prepend($"Changes on {reloader.Current.Services.Node.Name}:")));
         foreach (var warning in next.VariableWarnings)
             progress($"note: {warning}");
-        return new CommandResult(true, "The draft is valid.") { Changed = false };
+        return new CommandResult(true, "The draft is valid.")
+        {
+            Changed = false,
+            Differs = true,
+            Changes = differences,
+            NeedsRestart = needsRestart,
+        };
     }
 
     private List<string> FindNewIgnoredKeys(ConfigResult next) =>

@@ -10,7 +10,7 @@ internal sealed class AccessControl(PbmSettings settings)
     /// <summary>
     /// The effective user id of this process. The Uid line of proc_pid_status(5) lists the real, effective, saved and file system ids.
     /// </summary>
-    private static readonly uint OwnUser = uint.Parse(
+    public static readonly uint OwnUser = uint.Parse(
         File.ReadLines("/proc/self/status").First(line => line.StartsWith("Uid:", StringComparison.Ordinal)).Split('\t')[2],
         CultureInfo.InvariantCulture);
 

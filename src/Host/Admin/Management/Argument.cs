@@ -36,7 +36,7 @@ internal sealed record Argument(string Name, string Description, params string[]
     public string ValueName => Name switch
     {
         "timeout" or "expires" or "time" or "for" => "DURATION",
-        "last" or "count" or "weight" or "maxconn" => "NUMBER",
+        "last" or "count" or "weight" or "maxconn" or "wait-for-nodes" => "NUMBER",
         "to" or "if-revision" or "keep" => "REVISION",
         "lose" or "drain" or "join" => "NODE",
         "host" or "client" => "ADDRESS",

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using HaActors.Config;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
@@ -11,8 +12,14 @@ namespace HaActors.Host.Admin.Management;
 /// <summary>The <c>config</c> commands that change the configuration or show its history.</summary>
 internal static class ConfigPalette
 {
+    /// <summary>The value of <c>config fetch -into</c> that sends the file to the client, as lines of base64.</summary>
+    public const string IntoResponse = "-";
+
+    private const int MaxAwaitedNodes = 64;
+    private const int MaxBytesPerLine = 1 << 20;
+
     private static readonly Argument File =
-        WithShortSwitch("file", "The configuration, as a file on this node.") with { IsPositional = true };
+        WithShortSwitch("file", "The configuration, as a file on this node, or - for standard input.") with { IsPositional = true };
     private static readonly Argument Content = Optional("content", "The configuration as text without includes, instead of a file.");
     private static readonly Argument Publish =
         Optional("publish", "Take this file or folder whole from this node. Can be repeated.") with { IsRepeatable = true };
@@ -23,15 +30,18 @@ internal static class ConfigPalette
         Optional("allow-removal", "yes: remove services, or undo a change from another node, without a question or warning.", "no", "yes");
     private static readonly Argument AllowMinority =
         Optional("allow-minority", "yes: continue without a majority of the nodes, at the risk of a conflict.", "no", "yes");
+    private static readonly Argument WaitForNodes =
+        Optional("wait-for-nodes", "First wait until this many nodes are members, and fail after two minutes.");
     private static readonly Argument NamedFile =
         WithShortSwitch("file", "A file or folder that the configuration names.") with { IsPositional = true };
-    private static readonly Argument Into = Optional("into", "Write it to this path on the node instead.");
+    private static readonly Argument Into = Optional("into", "Write it to this path on the node instead; - prints it in base64.");
     private static readonly Argument Files =
         Optional("files", "yes: also restore the files that were published separately since, such as password files.", "no", "yes");
     private static readonly Argument KeepFiles =
         Optional("keep-files", "yes: restore only the text, and keep the current version of every file.", "no", "yes");
     private static readonly Argument Base = ForEdit("base", "The digest of the version from which the draft began.");
     private static readonly Argument Draft = ForEdit("draft", "A file to read in place of another.");
+    private static readonly Argument DraftContent = ForEdit("draft-content", "The draft in base64, if the node may not read its file.");
     private static readonly Argument Replaces = ForEdit("replaces", "The full path of that other file.");
     private static readonly Argument AllowRestart =
         ForEdit("allow-restart", "yes: accept a draft that needs a restart, without activating it.", "no", "yes");
@@ -44,6 +54,7 @@ internal static class ConfigPalette
                 DryRun,
                 AllowMinority,
                 Draft,
+                DraftContent,
                 Replaces,
                 AllowRestart,
             ],
@@ -53,7 +64,7 @@ internal static class ConfigPalette
         },
         new("config", "publish", PbmLevel.Admin,
             "Sends this node's changed files to all nodes, as a reload does. With FILE, replaces the cluster's version whatever it is.",
-            [NamedFile, DryRun, AllowMinority, Draft, Base],
+            [NamedFile, DryRun, AllowMinority, Draft, DraftContent, Base],
             PublishAsync),
         new("config", "fetch", PbmLevel.Admin, "Writes the cluster's version of a file, such as a password file, to its path on this node.",
             [NamedFile with { IsRequired = true, IsPositional = false }, Into],
@@ -79,15 +90,10 @@ internal static class ConfigPalette
                 AllowRemoval,
                 AllowMinority,
                 Optional("comment", "Shown in the history."),
+                WaitForNodes,
+                DraftContent,
             ],
-            run => CreateCoordinator(run).ApplyAsync(
-                () => LoadConfigText(run),
-                ReadChangeOptions(run) with
-                {
-                    AllowsRemoval = IsYes(run, AllowRemoval.Name),
-                    Comment = CommentOf(run),
-                    Published = ReadPublished(run),
-                }))
+            ApplyAsync)
         {
             ReplacesSettings = true,
             NeedsAuthentication = true,
@@ -137,6 +143,24 @@ internal static class ConfigPalette
     private static Argument ForEdit(string name, string description, params string[] values) =>
         Optional(name, $"For haactors edit. {description}", values) with { IsHidden = true };
 
+    private static async Task<CommandResult> ApplyAsync(Invocation run)
+    {
+        var options = ReadChangeOptions(run) with
+        {
+            AllowsRemoval = IsYes(run, AllowRemoval.Name),
+            Comment = CommentOf(run),
+            Published = ReadPublished(run),
+        };
+        if (run[WaitForNodes.Name] is { Length: > 0 } nodes)
+        {
+            if (!Endpoints.TryParseNumber(nodes, 1, MaxAwaitedNodes, out var count))
+                throw new RevisionException($"-{WaitForNodes.Name} {nodes}: must be a number from 1 to {MaxAwaitedNodes}");
+            await CreateCoordinator(run).MemberWait.RunAsync(count, run.Progress, run.Disconnected);
+        }
+
+        return await CreateCoordinator(run).ApplyAsync(() => LoadConfigText(run), options);
+    }
+
     private static Task<CommandResult> ReloadAsync(Invocation run)
     {
         var options = ReadPublishOptions(run);
@@ -154,7 +178,7 @@ internal static class ConfigPalette
         // A draft can run programs as root, even where config apply is off.
         if (!run.Node.Origin.IsOwner)
             throw new RevisionException("-draft: requires root or the node's account, using ha.admin.pbm.socket");
-        var draft = new ConfigDraft(run[Draft.Name], run[Replaces.Name]);
+        var draft = new ConfigDraft(run[Draft.Name], run[Replaces.Name]) { Content = ReadDraftContent(run, ConfigLoader.MaxLength) };
         if (!Path.IsPathRooted(draft.File) || !Path.IsPathRooted(draft.Replaces) || run["node"].Length > 0)
             throw new RevisionException("-draft and -replaces: must both be full paths, and cannot be combined with -node");
         return run.Console.ReloadAsync(reloader => new DraftReload(reloader, draft, run.Progress)
@@ -172,14 +196,34 @@ internal static class ConfigPalette
         // As for a rollback, an old file can bring deleted users back.
         if (!run.Node.Origin.IsAuthenticated)
             throw new RevisionException("-file: requires root or a member of ha.admin.pbm.group, using ha.admin.pbm.socket");
-        return run[Draft.Name].Length == 0
-            ? coordinator.Copies.ReplaceAsync(PathOf(run, NamedFile), options)
-            : coordinator.Copies.ReplaceWithDraftAsync(PathOf(run, NamedFile), PathOf(run, Draft), run[Base.Name], options);
+        if (run[Draft.Name].Length == 0)
+            return coordinator.Copies.ReplaceAsync(PathOf(run, NamedFile), options);
+        var content = ReadDraftContent(run, ConfigBundle.MaxFileBytes);
+        return coordinator.Copies.ReplaceWithDraftAsync(PathOf(run, NamedFile), PathOf(run, Draft), run[Base.Name], options, content);
     }
 
-    private static Task<CommandResult> FetchAsync(Invocation run) => run[Into.Name].Length == 0
-        ? CreateCoordinator(run).Copies.FetchAsync(PathOf(run, NamedFile), run.Progress)
-        : CreateCoordinator(run).Copies.FetchIntoAsync(PathOf(run, NamedFile), PathOf(run, Into), run.Progress);
+    private static async Task<CommandResult> FetchAsync(Invocation run)
+    {
+        var (copies, path) = (CreateCoordinator(run).Copies, PathOf(run, NamedFile));
+        if (run[Into.Name].Length == 0)
+            return await copies.FetchAsync(path, run.Progress);
+        if (run[Into.Name] != IntoResponse)
+            return await copies.FetchIntoAsync(path, PathOf(run, Into), run.Progress);
+        foreach (var chunk in (await copies.ReadAsync(path)).Chunk(MaxBytesPerLine))
+            run.Progress(Convert.ToBase64String(chunk));
+        return new CommandResult(true, "") { Changed = false };
+    }
+
+    /// <summary>Returns null if the node has to read the draft's file. White space stands for an empty draft.</summary>
+    private static byte[]? ReadDraftContent(Invocation run, int maxBytes)
+    {
+        var text = run[DraftContent.Name];
+        if (text.Length == 0)
+            return null;
+        return Base64.IsValid(text, out var length) && length <= maxBytes
+            ? Convert.FromBase64String(text)
+            : throw new RevisionException($"the draft must have at most {maxBytes >> 20} MB, and be sent in base64");
+    }
 
     private static string[] ReadPublished(Invocation run) => [.. run.Repeated[Publish.Name].Select(path => PathOf(run, Publish, path))];
 
@@ -214,10 +258,16 @@ internal static class ConfigPalette
 
     private static ConfigText LoadConfigText(Invocation run) => (run[File.Name], run[Content.Name]) switch
     {
-        ({ Length: > 0 } file, "") => ConfigLoader.Load(Path.Combine(run.Node.Origin.WorkingDirectory, file)),
+        ({ Length: > 0 } file, "") => LoadFile(run, Path.Combine(run.Node.Origin.WorkingDirectory, file)),
         ("", { Length: > 0 } content) => ConfigLoader.FromText(Content.Name, content),
         _ => throw new RevisionException("give either a file or -content"),
     };
+
+    private static ConfigText LoadFile(Invocation run, string file)
+    {
+        var content = run.Values.ContainsKey(DraftContent.Name) ? ReadDraftContent(run, ConfigLoader.MaxLength) : null;
+        return ConfigLoader.Load(file, content is null ? null : new ConfigDraft(file, Path.GetFullPath(file)) { Content = content });
+    }
 
     private static bool IsYes(Invocation run, string argument) => run[argument] is "yes" or "no"
         ? run[argument] == "yes"

@@ -39,7 +39,7 @@ internal static class Palettes
 
         .. ServerPalette.AddressCommands,
         Table.Of(GetVips.Instance, (VipTable reply) => reply.Rows).ByName(row => row.Name)
-            .Show("vip", "Shows the owner of each VIP, when and why it took over, and the failover order."),
+            .Show("vip", "Shows the owner of each VIP, when and why it took over, and the failover order. The state is this node's."),
         new("vip", "move", PbmLevel.Admin, "Switches a VIP to a node, as a manual failover. It stays there until it is released.",
             [Vip, Node],
             run => run.Console.MoveVipAsync(run["vip"], run["node"]))

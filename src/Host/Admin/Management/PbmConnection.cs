@@ -9,13 +9,14 @@ namespace HaActors.Host.Admin.Management;
 /// <param name="isGuest">True for an unprivileged account on the socket file.</param>
 internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGuest)
 {
+    public const string OwnerOnly = "an upgrade is restricted to root and the node's own account, using ha.admin.pbm.socket";
+
     /// <summary>
     /// The queue holds twice the longest burst of output, which is the 2,000 lines of <c>events tail</c>. A client that falls further
     /// behind is assumed to have stopped reading.
     /// </summary>
     private const int MaxQueuedLines = 4000;
 
-    private const string OwnerOnly = "an upgrade is restricted to root and the node's own account, using ha.admin.pbm.socket";
     private const string Starting = "the node is still starting; try again later";
 
     private const long Busy = long.MaxValue;
@@ -29,6 +30,9 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
 
     private readonly FrameStream _stream = new(socket);
     private readonly bool _isOwner = AccessControl.IsOwner(socket);
+
+    // Only the socket file authenticates a client. A root process on the TCP port may be a proxy or a tunnel for other users.
+    private readonly bool _isAuthenticated = socket.AddressFamily == AddressFamily.Unix && !isGuest;
     private long _idleSince = TimeProvider.System.GetTimestamp();
 
     public bool IsGuest => isGuest;
@@ -95,7 +99,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
 
     private async Task RespondAsync(UpgradeNode request)
     {
-        var failure = await UpgradeAsync([.. request.Program], (request as UpgradeCluster)?.Release);
+        var failure = await UpgradeAsync([.. request.Program], (request as UpgradeCluster)?.Release, isDryRun: request is PreviewUpgrade);
         await WriteAsync(new Answer(failure ?? "", Final: true, failure is null ? AnswerKind.Output : AnswerKind.Failed));
     }
 
@@ -107,7 +111,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
             await WriteAsync(new Answer(_isOwner ? Starting : OwnerOnly, Final: true, AnswerKind.Failed));
     }
 
-    private async Task<string?> UpgradeAsync(string[] program, string? release)
+    private async Task<string?> UpgradeAsync(string[] program, string? release, bool isDryRun)
     {
         if (!_isOwner)
             return OwnerOnly;
@@ -118,7 +122,7 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
 
         Volatile.Write(ref _idleSince, Busy);
         var call = new UpgradeCall(program, (int)socket.Handle, line => WriteAsync(new Answer(line, Final: false, AnswerKind.Output)));
-        var failure = await upgrade(call with { Release = release, IsForCluster = release is not null });
+        var failure = await upgrade(call with { Release = release, IsForCluster = release is not null, IsDryRun = isDryRun });
         Volatile.Write(ref _idleSince, TimeProvider.System.GetTimestamp());
         return failure;
     }
@@ -151,10 +155,8 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
 
     private async Task ExecuteAsync(PbmCommand command, RunCommand request, ChannelWriter<Answer> responses, CancellationToken disconnected)
     {
-        // Only the socket file authenticates a client. A root process on the TCP port may be a proxy or a tunnel for other users.
-        var isAuthenticated = socket.AddressFamily == AddressFamily.Unix && !isGuest;
-        var issuer = isAuthenticated ? $"pbm ({Caller.ReadAccount(socket)})" : "pbm";
-        var origin = new CommandOrigin(issuer, isAuthenticated, request.WorkingDirectory)
+        var issuer = _isAuthenticated ? $"pbm ({Caller.ReadAccount(socket)})" : "pbm";
+        var origin = new CommandOrigin(issuer, _isAuthenticated, request.WorkingDirectory)
         {
             IsInteractive = request.IsInteractive,
             IsOwner = _isOwner,
@@ -189,7 +191,8 @@ internal sealed class PbmConnection(Socket socket, PbmServer server, bool isGues
     {
         try
         {
-            return await _stream.ReadAsync(FrameStream.MaxRequestBytes, CancellationToken.None);
+            var maxBytes = _isAuthenticated ? FrameStream.MaxAdminRequestBytes : FrameStream.MaxRequestBytes;
+            return await _stream.ReadAsync(maxBytes, CancellationToken.None);
         }
         catch (Exception e) when (IsDisconnect(e))
         {

@@ -12,6 +12,9 @@ internal sealed record UpgradeCall(string[] Program, int Client, Func<string, Ta
     /// <summary>True to upgrade all members to <see cref="Release"/>.</summary>
     public bool IsForCluster { get; init; }
 
+    /// <summary>For a cluster: true to stop after the trials.</summary>
+    public bool IsDryRun { get; init; }
+
     /// <summary>Identifies the request if a peer has sent it.</summary>
     public Guid Attempt { get; init; }
 }

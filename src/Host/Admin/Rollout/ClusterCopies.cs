@@ -26,10 +26,13 @@ internal sealed class ClusterCopies(Reloader reloader, RolloutAgent agent, Rollo
             : new CommandResult(true, $"Wrote the cluster's version of {NameList.Format(written)}.") { Changed = true };
     }
 
+    /// <summary>Returns the cluster's version of one file.</summary>
+    public async Task<byte[]> ReadAsync(string path) => SelectOne(ReadHead(await coordinator.GetLatestHistoryAsync()), path);
+
     /// <summary>Writes the cluster's version of one file to another path.</summary>
     public async Task<CommandResult> FetchIntoAsync(string path, string target, Action<string> progress)
     {
-        var content = SelectOne(ReadHead(await coordinator.GetLatestHistoryAsync()), path);
+        var content = await ReadAsync(path);
         return new CommandResult(true, $"Wrote the cluster's version of {path} to {target}.")
         {
             Changed = TryWrite(target, content, progress),
@@ -46,9 +49,11 @@ internal sealed class ClusterCopies(Reloader reloader, RolloutAgent agent, Rollo
 
     /// <summary>Replaces the cluster's version with a draft, unless it has changed since the draft began.</summary>
     /// <param name="baseDigest">The digest of the version from which the draft began.</param>
-    public Task<CommandResult> ReplaceWithDraftAsync(string path, string draft, string baseDigest, RolloutOptions options) => PublishAsync(
+    /// <param name="content">Null to read the draft's file.</param>
+    public Task<CommandResult> ReplaceWithDraftAsync(
+        string path, string draft, string baseDigest, RolloutOptions options, byte[]? content = null) => PublishAsync(
         head => ConfigBundle.IdOf(SelectOne(head, path)) == baseDigest
-            ? new() { [path] = Read(draft) }
+            ? new() { [path] = content ?? Read(draft) }
             : throw new RevisionException($"the cluster's {path} was changed while you edited; run haactors edit again"),
         areOriginals: false,
         options);

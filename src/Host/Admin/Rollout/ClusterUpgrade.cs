@@ -11,6 +11,9 @@ namespace HaActors.Host.Admin.Rollout;
 internal sealed class ClusterUpgrade(
     IRolloutNetwork network, IReadOnlyList<ClusterNode> members, string release, Func<string, Task> reportAsync, TimeProvider time)
 {
+    // These follow a node's name in the progress. The command of every later release reads them, so they must not change.
+    public const string Upgrading = ": upgrading", Current = ": already upgraded", Pending = ": would be upgraded";
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     // As long as the other nodes wait for a paused one.
@@ -20,6 +23,17 @@ internal sealed class ClusterUpgrade(
 
     // These have no servers, so every release lists them as not served. They can be new, because an upgrade reloads the configuration.
     private static readonly string[] BuiltIn = [$"backend {SiteSettings.RedirectBackend}", $"backend {SiteSettings.UnknownBackend}"];
+
+    /// <summary>True to report what the trials have found, and upgrade nothing.</summary>
+    public bool IsDryRun { get; init; }
+
+    /// <summary>Reports the next step for a node. Returns true if the node is to be upgraded now.</summary>
+    public async Task<bool> AnnounceAsync(string node, UpgradeState trial)
+    {
+        var step = IsDryRun ? Pending : Upgrading;
+        await reportAsync(node + (trial.IsCurrent ? Current : step));
+        return !trial.IsCurrent && !IsDryRun;
+    }
 
     /// <summary>Tests the program on all peers, then upgrades them one at a time, beginning with those that have the fewest VIPs.</summary>
     public async Task UpgradePeersAsync(string self)
@@ -32,8 +46,7 @@ internal sealed class ClusterUpgrade(
         var before = await InspectAsync();
         foreach (var (peer, trial) in peers.Zip(trials).OrderBy(each => before[each.First].Vips))
         {
-            await reportAsync($"{peer.Name}: {(trial.IsCurrent ? "already upgraded" : "upgrading")}");
-            if (trial.IsCurrent)
+            if (!await AnnounceAsync(peer.Name, trial))
                 continue;
             if ((await AttemptAsync(peer, id => new UpgradeRequest.Run(id, release))).Failure is { } failure)
                 throw new RevisionException($"{peer.Name}: {failure}");

@@ -31,6 +31,8 @@ internal sealed class RolloutCoordinator(
 
     public ClusterCopies Copies => field ??= new(reloader, agent, this);
 
+    public MemberWait MemberWait => new(network, time);
+
     private RevisionStore Store => agent.Follower.Store;
 
     public IReadOnlyList<RevisionRow> GetHistory() => RevisionRow.List(Store.History, agent.Follower.Running);
@@ -329,6 +331,7 @@ internal sealed class RolloutCoordinator(
         {
             var outcome = run.HasActivated ? $"Rolled back to cluster revision {head.Number}." : Unchanged;
             result = new CommandResult(false, $"{e.Message}\n{outcome}") { Retry = RolloutAgent.RetryAfter(e) };
+            result = result with { IsRolledBack = run.HasActivated };
             if (run.Rejection is not null && options.IsInteractive)
                 result = WithQuestion(result, "Apply it although every request is rejected?", "-watch", "no", change);
             if (run.HasActivated)
@@ -336,6 +339,7 @@ internal sealed class RolloutCoordinator(
         }
 
         var unconfirmed = await run.EndAsync();
+        result = result with { Changes = run.Changes, Removed = run.Removed };
         result = result with { Unreached = [.. quorum.Nodes.Except(nodes).Select(each => each.Name).Union(run.Unconfirmed)] };
         if (result.Ok && minority is not null)
             result = result with { Warning = $"{result.Warning}\nIt cannot be applied now: {minority}".TrimStart() };
@@ -373,6 +377,7 @@ internal sealed class RolloutCoordinator(
         if (node.PredictOrphanedCommands(reloader.Current.Services, next).ToList() is { Count: > 0 } orphaned)
             options.Progress(FormatList("These operator commands lose their effect", orphaned));
         var removed = RemovedServices.Between(reloader.Current.Services, next);
+        run.Removed = removed.All;
         if (removed.All.Count > 0)
             options.Progress(FormatList("Removed", removed.All));
         var undone = change.StaleFile?.Description;

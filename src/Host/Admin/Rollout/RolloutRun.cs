@@ -29,6 +29,12 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
     /// <summary>Names the services that rejected every request after the change. Null if there were none.</summary>
     public string? Rejection { get; private set; }
 
+    /// <summary>The differences that the nodes have reported, each once.</summary>
+    public IReadOnlyList<string> Changes { get; private set; } = [];
+
+    /// <summary>The addresses, frontends, ports and sites that the change removes.</summary>
+    public IReadOnlyList<string> Removed { get; set; } = [];
+
     public MonitorWatch Monitors { get; } = new(progress);
 
     /// <summary>Keeps renewing the nodes' reservations for this rollout until the returned timer is disposed.</summary>
@@ -42,6 +48,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
         var results = await RequireAsync(nodes, request);
         RecordSaved(results);
         var changed = results.Where(each => each.Response.Text.Length > 0).ToList();
+        Changes = [.. changed.SelectMany(each => each.Response.Text.Split('\n')).Distinct()];
         foreach (var same in changed.GroupBy(each => each.Response.Text, each => each.Node))
             progress($"Changes on {string.Join(", ", same)}:\n  {same.Key.ReplaceLineEndings("\n  ")}");
         return changed.Count > 0;

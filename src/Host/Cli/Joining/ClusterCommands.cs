@@ -105,6 +105,7 @@ internal sealed class ClusterCommands(TextWriter output, TextWriter errors)
         return WithAction(command, async parsed =>
         {
             var node = FindLocalNode(ConfigOf(parsed));
+            await node.RequireDraftSupportAsync();
             var keyboard = Console.IsInputRedirected ? null : Console.In;
             var consent = new EditConsent(parsed.GetValue(allowRemoval) || keyboard is not null, parsed.GetValue(allowMinority));
             var target = (parsed.GetValue(file), parsed.GetValue(local)) switch

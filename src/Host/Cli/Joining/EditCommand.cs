@@ -28,7 +28,9 @@ internal sealed class EditCommand(EditTarget target, Action<string> edit, TextRe
 
     public async Task<int> RunAsync()
     {
-        var draft = Path.Combine(target.Folder, EditDraft.CreateName());
+        // In a folder of another account, that account could replace the draft with a link.
+        var folder = target.Folder ?? Directory.CreateTempSubdirectory("haactors-").FullName;
+        var draft = Path.Combine(folder, EditDraft.CreateName());
         AtomicFile.WritePrivate(draft, target.Content);
         var isDone = false;
         try
@@ -40,10 +42,12 @@ internal sealed class EditCommand(EditTarget target, Action<string> edit, TextRe
         }
         finally
         {
-            if (isDone || IsUnchanged(draft))
-                File.Delete(draft);
-            else
+            if (!isDone && !IsUnchanged(draft))
                 errors.WriteLine($"Your text is in {draft}.");
+            else if (target.Folder is null)
+                Directory.Delete(folder, recursive: true);
+            else
+                File.Delete(draft);
         }
     }
 

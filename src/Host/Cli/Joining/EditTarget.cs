@@ -10,8 +10,8 @@ namespace HaActors.Host.Cli.Joining;
 internal sealed record EditConsent(bool AllowsRemoval, bool AllowsMinority);
 
 /// <summary>The configuration that <c>haactors edit</c> changes.</summary>
-/// <param name="Folder">Holds the draft. The node may have its own /tmp, so this is a folder that it can read.</param>
-internal abstract record EditTarget(string Text, string Folder)
+/// <param name="Folder">Holds the draft. Null for a new private folder.</param>
+internal abstract record EditTarget(string Text, string? Folder)
 {
     /// <summary>Selects the cluster's revision or, for a single node that has none, its own file.</summary>
     public static async Task<EditTarget> OpenAsync(LocalNode node, string file, EditConsent consent, TextWriter output)
@@ -24,6 +24,7 @@ internal abstract record EditTarget(string Text, string Folder)
         var exported = history.Kind == AnswerKind.Output ? await node.QueryAsync("config", "export") + "\n" : "";
         if (!isAlone || ExportedText.Find(exported)?.Number > 0)
             return new ClusterRevision(node, exported, consent, output);
+        RequireOwner(node, "a node without a cluster revision keeps its configuration in its own file");
         var shared = ConfigLoader.Load(file).Paths.FirstOrDefault(path => Path.GetFileName(path) == "cluster.conf", file);
         return new OwnFile(node, Path.GetFullPath(shared), output);
     }
@@ -33,6 +34,7 @@ internal abstract record EditTarget(string Text, string Folder)
     {
         // Fail before the operator has typed anything if no node runs.
         await node.QueryAsync("config", "show");
+        RequireOwner(node, $"--local changes {file}");
         return new OwnFile(node, Path.GetFullPath(file), output) { AllowsRestart = true };
     }
 
@@ -53,8 +55,14 @@ internal abstract record EditTarget(string Text, string Folder)
     protected static Answer FailOnWarning(Answer preview) =>
         preview is { Kind: AnswerKind.Output, Warning: { } warning } ? new Answer(warning, Final: true, AnswerKind.Failed) : preview;
 
+    private static void RequireOwner(LocalNode node, string reason)
+    {
+        if (!node.SharesAccount && !Environment.IsPrivilegedProcess)
+            throw new RevisionException($"{reason}, which only root or the node's account may edit; run this command as root");
+    }
+
     private sealed record ClusterRevision(LocalNode Node, string Text, EditConsent Consent, TextWriter Output)
-        : EditTarget(Text, Path.GetDirectoryName(Node.SocketPath)!)
+        : EditTarget(Text, Node.DraftFolder)
     {
         public override bool NeedsPreview => false;
 
@@ -78,14 +86,14 @@ internal abstract record EditTarget(string Text, string Folder)
             if (latest != exported && current[latest.Header.Length..] != Text[exported.Header.Length..])
                 throw new RevisionException($"cluster revision {latest.Number} was applied while you edited; run haactors edit again");
             string[] guards = ["-if-revision", $"{latest.Number}", "-allow-removal", YesOrNo(Consent.AllowsRemoval)];
-            var result = await Node.RunAsync(
-                Output, ["config", "apply", "-file", draft, "-comment", EditDraft.Comment, .. guards, .. switches]);
+            var result = await Node.RunWithDraftAsync(
+                Output, draft, ["config", "apply", "-file", draft, "-comment", EditDraft.Comment, .. guards, .. switches]);
             return isPreview ? FailOnWarning(result) : result;
         }
     }
 
     private sealed record OwnFile(LocalNode Node, string Name, TextWriter Output)
-        : EditTarget(File.ReadAllText(Name), Path.GetDirectoryName(Node.SocketPath)!)
+        : EditTarget(File.ReadAllText(Name), Node.DraftFolder)
     {
         public bool AllowsRestart { get; init; }
 
@@ -118,8 +126,8 @@ internal abstract record EditTarget(string Text, string Folder)
         {
             if (await File.ReadAllTextAsync(Name) != Text)
                 throw new RevisionException($"{Name} was changed while you edited; run haactors edit again");
-            return await Node.RunAsync(
-                Output, ["config", "reload", "-draft", draft, "-replaces", Name, "-allow-restart", YesOrNo(AllowsRestart), .. switches]);
+            string[] reload = ["config", "reload", "-draft", draft, "-replaces", Name, "-allow-restart", YesOrNo(AllowsRestart)];
+            return await Node.RunWithDraftAsync(Output, draft, [.. reload, .. switches]);
         }
     }
 }

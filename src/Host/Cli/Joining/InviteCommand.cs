@@ -130,7 +130,7 @@ internal sealed class InviteCommand(string file, string stateFolder, TextWriter 
         using var extension = new FileExtension(file);
         extension.Append(additions);
         if (settings.Cluster.Key is null)
-            extension.CreateKey();
+            extension.CreateKey(stateFolder);
         await UpgradeAsync(node, self);
         extension.Keep();
         foreach (var line in additions)

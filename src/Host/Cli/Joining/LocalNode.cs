@@ -1,6 +1,8 @@
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
+using HaActors.Host.Admin.Management;
 using HaActors.Host.Revisions;
+using HaActors.Net.Native;
 using HaActors.PbmProtocol;
 
 namespace HaActors.Host.Cli.Joining;
@@ -14,6 +16,12 @@ internal sealed class LocalNode(string socketPath)
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     public string SocketPath => socketPath;
+
+    /// <summary>True if the node runs under the account of this process, so that each can read the other's private files.</summary>
+    public bool SharesAccount => FileOwner.Of(socketPath)?.User == AccessControl.OwnUser;
+
+    /// <summary>The socket's folder, which the node can read even if it has its own /tmp. Null for another account.</summary>
+    public string? DraftFolder => SharesAccount ? Path.GetDirectoryName(socketPath) : null;
 
     /// <inheritdoc cref="RunCommand.IsInteractive"/>
     public bool IsInteractive { get; init; }
@@ -43,6 +51,25 @@ internal sealed class LocalNode(string socketPath)
         }
 
         throw new RevisionException("the node closed the connection; see its log");
+    }
+
+    /// <summary>Runs a command that names a draft, and sends the draft along if the node cannot read it.</summary>
+    public async Task<Answer> RunWithDraftAsync(TextWriter progress, string draft, params string[] words)
+    {
+        if (SharesAccount)
+            return await RunAsync(progress, words);
+
+        // The space keeps the value of an empty draft from counting as omitted.
+        var content = Convert.ToBase64String(await File.ReadAllBytesAsync(draft)) + " ";
+        return await RunAsync(progress, [.. words, "-draft-content", content]);
+    }
+
+    /// <summary>Throws if the node can neither read this account's drafts nor receive them.</summary>
+    public async Task RequireDraftSupportAsync()
+    {
+        // Without a file, the command changes nothing. A node checks the switches before the caller's rights.
+        if (!SharesAccount && (await RunAsync(TextWriter.Null, "config", "apply", "-draft-content", " ")).Kind == AnswerKind.Usage)
+            throw new RevisionException("the node runs a release that only its own account can edit; run haactors upgrade as root first");
     }
 
     /// <exception cref="RevisionException">The command has failed.</exception>

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Admin.Management;
 using HaActors.Host.Revisions;
 using HaActors.PbmProtocol;
 
@@ -7,7 +8,7 @@ namespace HaActors.Host.Cli.Joining;
 
 /// <summary>For <c>haactors edit FILE</c>: the cluster's version of a file that the configuration names, in whatever encoding.</summary>
 internal sealed record SharedFileTarget(LocalNode Node, string Name, byte[] Original, bool AllowsMinority, TextWriter Output)
-    : EditTarget(Text: "", Path.GetDirectoryName(Node.SocketPath)!)
+    : EditTarget(Text: "", Node.DraftFolder)
 {
     public override byte[] Content => Original;
 
@@ -15,7 +16,10 @@ internal sealed record SharedFileTarget(LocalNode Node, string Name, byte[] Orig
 
     public static async Task<EditTarget> FetchAsync(LocalNode node, string name, bool allowsMinority, TextWriter output)
     {
-        var copy = Path.Combine(Path.GetDirectoryName(node.SocketPath)!, $"fetch-{RandomNumberGenerator.GetHexString(8, lowercase: true)}");
+        if (node.DraftFolder is not { } folder)
+            return new SharedFileTarget(node, name, await ReceiveAsync(node, name), allowsMinority, output);
+
+        var copy = Path.Combine(folder, $"fetch-{RandomNumberGenerator.GetHexString(8, lowercase: true)}");
         await node.QueryAsync("config", "fetch", "-file", name, "-into", copy);
         try
         {
@@ -32,12 +36,14 @@ internal sealed record SharedFileTarget(LocalNode Node, string Name, byte[] Orig
     public override async Task<Answer> ApplyAsync(string draft)
     {
         var result = await PublishAsync(draft);
-        if (result.Kind != AnswerKind.Output || !HasOriginalContent(Name) || HasOriginalContent(draft))
+        if (result.Kind != AnswerKind.Output || HasOriginalContent(draft))
             return result;
 
         // A machine that had the cluster's version keeps having it, so that tools such as htpasswd continue to work there.
         try
         {
+            if (!HasOriginalContent(Name))
+                return result;
             using var staged = new StagedFile(Name, await File.ReadAllBytesAsync(draft));
             staged.Commit();
             await Node.QueryAsync("config", "fetch", "-file", Name);
@@ -49,6 +55,15 @@ internal sealed record SharedFileTarget(LocalNode Node, string Name, byte[] Orig
         }
     }
 
+    private static async Task<byte[]> ReceiveAsync(LocalNode node, string name)
+    {
+        using var lines = new StringWriter();
+        var result = await node.RunAsync(lines, "config", "fetch", "-file", name, "-into", ConfigPalette.IntoResponse);
+        return result.Kind == AnswerKind.Output
+            ? [.. lines.ToString().Split('\n').SelectMany(Convert.FromBase64String)]
+            : throw new RevisionException(result.Text);
+    }
+
     private bool HasOriginalContent(string file) => File.Exists(file) && File.ReadAllBytes(file).AsSpan().SequenceEqual(Original);
 
     private async Task<Answer> PublishAsync(string draft, params string[] switches)
@@ -56,6 +71,6 @@ internal sealed record SharedFileTarget(LocalNode Node, string Name, byte[] Orig
         if (HasOriginalContent(draft))
             return new Answer(CommandResult.NoChange.Text, Final: true, AnswerKind.Output) { IsUnchanged = true };
         string[] guards = ["-base", ConfigBundle.IdOf(Original), "-allow-minority", YesOrNo(AllowsMinority)];
-        return await Node.RunAsync(Output, ["config", "publish", "-file", Name, "-draft", draft, .. guards, .. switches]);
+        return await Node.RunWithDraftAsync(Output, draft, ["config", "publish", "-file", Name, "-draft", draft, .. guards, .. switches]);
     }
 }

@@ -29,6 +29,8 @@ internal sealed class TargetNode(string? address, TextWriter output, TextWriter 
         var client = new NodeClient(Address, output, errors, screen)
         {
             Keyboard = screen is null || Console.IsInputRedirected ? null : Console.In,
+            // Unlike Console.In, this reader follows a byte order mark.
+            OpenInput = () => new StreamReader(Console.OpenStandardInput()),
             // The line has passed this program's table, so the node has another one.
             UnsupportedMessage = $"The node at {Address} runs another release, which lacks {command} or one of these arguments. "
                 + "haactors node show lists the releases, and haactors upgrade switches a node to the installed one.",

@@ -1,7 +1,7 @@
 using System.Text;
 using HaActors.Config.Credentials;
+using HaActors.Host.State;
 using HaActors.Net.Model;
-using HaActors.Net.Native;
 
 namespace HaActors.Host.Cli.Setup;
 
@@ -32,12 +32,13 @@ internal sealed class FileExtension(string file) : IDisposable
     }
 
     /// <summary>Creates cluster.key beside the file, unless it exists.</summary>
-    public void CreateKey()
+    /// <param name="stateFolder">Its owner gets the key. Empty for this account.</param>
+    public void CreateKey(string stateFolder = "")
     {
         var key = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(file))!, "cluster.key");
         if (File.Exists(key))
             return;
-        AtomicFile.WritePrivate(key, Encoding.UTF8.GetBytes(ClusterKey.GenerateFileText()));
+        NodeAccountFile.Write(key, Encoding.UTF8.GetBytes(ClusterKey.GenerateFileText()), stateFolder);
         _key = key;
     }
 

@@ -1,4 +1,5 @@
 using HaActors.Host.Admin.Rollout;
+using HaActors.Host.Cli;
 using HaActors.Host.Revisions;
 using HaActors.Tests.Fakes;
 
@@ -20,6 +21,36 @@ public sealed class UpgradeWatchTests
         Assert.Equal("lb2: no longer served: backend app", failure.Message);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Result_names_the_outdated_node_and_only_a_real_run_upgrades_it(bool isDryRun)
+    {
+        var pair = new Pair("backend sites-unknown");
+        var progress = new StringWriter();
+        var upgrade = new ClusterUpgrade(pair, pair.Members, "haactors 0.9.0", progress.WriteLineAsync, new ManualClock(DelayMode.Jump))
+        {
+            IsDryRun = isDryRun,
+        };
+
+        await upgrade.UpgradePeersAsync("lb1");
+        Assert.False(await upgrade.AnnounceAsync("lb1", new UpgradeState { IsCurrent = true }));
+
+        var result = UpgradeResult.From(progress.ToString(), failure: "");
+        Assert.Equal((true, true, "lb2", !isDryRun), (result.Ok, result.Differs, Assert.Single(result.Nodes), pair.WasUpgraded));
+    }
+
+    // The words of release 0.10.
+    [Theory]
+    [InlineData("lb2: clients would be interrupted, because all nodes serve main (spread). To upgrade anyway, run", true)]
+    [InlineData("not reachable: lb2. Use haactors node forget for a node that will not return.", false)]
+    public void Result_of_a_refusal_says_whether_a_drain_helps(string failure, bool needsDrain)
+    {
+        var result = UpgradeResult.From("Testing haactors 0.11.0 on lb1, lb2.\n", failure);
+
+        Assert.Equal((false, failure, needsDrain), (result.Ok, result.Message, result.NeedsDrain));
+    }
+
     private static Task UpgradeAsync(string unserved)
     {
         var pair = new Pair(unserved);
@@ -30,6 +61,8 @@ public sealed class UpgradeWatchTests
     private sealed class Pair(string unserved) : IRolloutNetwork
     {
         private UpgradeState _peer = new();
+
+        public bool WasUpgraded => _peer.Unserved.Length > 0;
 
         public IReadOnlyList<ClusterNode> Members { get; } = [new("lb1", "10.0.0.11:4053"), new("lb2", "10.0.0.12:4053")];
 
