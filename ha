@@ -2,6 +2,7 @@
 # Builds, tests and demonstrates HaActors. See README.md. When run as root, each command installs its missing dependencies.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+caller=$PWD
 cd "$root"
 artifacts=$root/artifacts
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_CLI_UI_LANGUAGE=en MSBUILDDISABLENODEREUSE=1
@@ -45,6 +46,8 @@ usage: ./ha COMMAND
                             the same with an RPM instead of the Debian package
   package image             builds a container image as an OCI archive, in artifacts/package
   package tool              builds packages for dotnet tool install, in artifacts/package
+  package repository [--key ID] [--into FOLDER] [PACKAGE...]
+                            adds the Debian packages to a signed apt repository, by default artifacts/repository
   docs [serve]              builds the manual as a web site in artifacts/docs/site; serve shows it on port 8080
   format [--check]          formats the source, or only checks it; both run the analyzers
 

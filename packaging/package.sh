@@ -1,4 +1,5 @@
 # Sourced by ./ha package. Builds a self-contained Debian or RPM package and a tar.gz with the same files, or .NET tool packages.
+if [ "${2:-}" = repository ]; then shift 2; . "$root/packaging/repository.sh"; exit; fi
 number=$(sed -n 's/.*<Version>\(.*\)<\/Version>.*/\1/p' Directory.Build.props)
 export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 
@@ -25,7 +26,7 @@ architecture=${2:-$(dpkg --print-architecture 2>/dev/null || uname -m)}
 case $architecture in
 amd64 | x86_64) architecture=amd64 runtime=linux-x64 machine=x86_64 ;;
 arm64 | aarch64) architecture=arm64 runtime=linux-arm64 machine=aarch64 ;;
-*) die "no package for $architecture: use amd64, arm64, rpm, image or tool" ;;
+*) die "no package for $architecture: use amd64, arm64, rpm, image, tool or repository" ;;
 esac
 programs=lib/haactors
 if [ $kind = image ]; then

@@ -45,7 +45,8 @@ prepare_release() {
     build_programs
     ! is_wanted Counterparts || . "$root/tests/Lab/Counterparts/install.sh"
     # A shallow clone lacks the commit. The upgrade tests then skip themselves.
-    if { is_wanted PreviousRelease || is_wanted ReleaseRoundTrip; } && git cat-file -e "$previous_release^{commit}" 2>/dev/null; then
+    if { is_wanted PreviousRelease || is_wanted ReleaseRoundTrip || is_wanted Install; } \
+        && git cat-file -e "$previous_release^{commit}" 2>/dev/null; then
         build_earlier "$previous_release"
         export HA_PREVIOUS_RELEASE=$earlier
     fi
@@ -58,7 +59,8 @@ prepare_release() {
     ! is_wanted KernelMatrix || . "$root/tests/Lab/Platforms/install.sh"
     ! is_wanted ManualSite || "$root/ha" docs
     if is_wanted Install; then
-        need_debian "the package tests" wget=wget debootstrap=debootstrap \
+        need_debian "the package tests" wget=wget debootstrap=debootstrap ansible-playbook=ansible-core ansible-lint=ansible-lint \
+            apt-ftparchive=apt-utils gpg=gnupg \
             /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
         build_package "$(dpkg --print-architecture)"
         HA_RPM_PAYLOAD=w1.gzdio "$root/ha" package rpm

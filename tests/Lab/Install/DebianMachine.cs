@@ -27,6 +27,9 @@ internal sealed class DebianMachine : IDisposable
     /// <summary>The path of root's home folder on the machine, as seen from outside.</summary>
     public string Home => PathOf("/root");
 
+    /// <summary>The process ID of its systemd, as seen from outside.</summary>
+    public string Init => _init;
+
     /// <param name="tree">See tree.sh.</param>
     /// <param name="host">The name of the lab host.</param>
     public static DebianMachine Boot(string tree, string host)
@@ -68,6 +71,9 @@ internal sealed class DebianMachine : IDisposable
     public Process Start(string command) =>
         Shell.Start(Path.Combine(LabNetwork.StateFolder, $"{_name}.log"), "nsenter", Enter($"exec {command}"));
 
+    /// <summary>Returns a path of the machine as seen from outside.</summary>
+    public string PathOf(string path) => $"/proc/{_init}/root{path}";
+
     public void Write(string path, string text) => File.WriteAllText(PathOf(path), text);
 
     /// <summary>Puts a file into a folder of the machine.</summary>
@@ -93,8 +99,6 @@ internal sealed class DebianMachine : IDisposable
         string[] delete = ["/sys/fs/cgroup", "-depth", "-type", "d", "-regex", $@".*/{_name}\(/.*\)?", "-delete"];
         Poll.Until(() => Shell.Try("find", delete).Status == 0, $"{_name} has ended");
     }
-
-    private string PathOf(string path) => $"/proc/{_init}/root{path}";
 
     private string[] Enter(string commands) =>
     [

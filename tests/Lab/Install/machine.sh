@@ -36,6 +36,9 @@ mount --bind proc/sys proc/sys
 mount --bind proc/sys/net proc/sys/net
 # The machine must not change kernel-wide settings.
 mount -o remount,bind,ro proc/sys
+# Ansible recognizes a reboot by this file.
+cat /proc/sys/kernel/random/uuid >"$folder/boot_id"
+mount --bind "$folder/boot_id" proc/sys/kernel/random/boot_id
 mount -t sysfs -o ro sysfs sys
 if [ "$MACHINE_GROUPS" = /sys/fs/cgroup/systemd ]; then
     mount -t tmpfs groups sys/fs/cgroup

@@ -31,7 +31,7 @@ cp "$package" "$folder/package.deb"
 download() {
     chroot "$folder" apt-get install -qq -y --download-only /package.deb curl nano \
         && chroot "$folder" apt-get install -qq -y --download-only --no-install-recommends --reinstall \
-            keepalived haproxy rpm firewalld netbase needrestart '?installed?name(^libssl3)'
+            keepalived haproxy rpm firewalld netbase needrestart python3 python3-apt '?installed?name(^libssl3)'
 }
 download || { chroot "$folder" apt-get update -qq; download; }
 rm "$folder/package.deb"
