@@ -61,6 +61,12 @@ def find_running_version(process):
     return match[1] if match else "unpackaged"
 
 
+def find_first_missing(path):
+    """Returns the path, or the uppermost of its folders that is missing too."""
+    folder = os.path.dirname(path)
+    return path if not folder or os.path.lexists(folder) else find_first_missing(folder)
+
+
 def survey(host, address, ansible_host, *files):
     properties = run("systemctl", "show", "haactors", "--property=MainPID,ActiveState,UnitFileState,User") or ""
     unit = dict(line.split("=", 1) for line in properties.splitlines())
@@ -81,6 +87,7 @@ def survey(host, address, ansible_host, *files):
     nodes = [{"name": row["name"], "ip": row["address"].rpartition(":")[0].strip("[]"), "status": row["status"], "drained": row["drained"]}
              for row in nodes]
     history = run("haactors", "config", "history", "-o", "json") if running and not is_ours else None
+    missing = [file for file in files if not os.path.lexists(file)]
     return {
         "host": host,
         "address": address,
@@ -97,7 +104,8 @@ def survey(host, address, ansible_host, *files):
         "nodes": nodes,
         # Only for a foreign file. -1 if the node does not accept config apply.
         "revision": -1 if history is None else max((row["revision"] for row in json.loads(history)), default=0),
-        "missing": [file for file in files if not os.path.lexists(file)],
+        "missing": missing,
+        "missing_roots": sorted(set(map(find_first_missing, missing))),
     }
 
 

@@ -53,7 +53,7 @@
       ansible.builtin.file:
         path: "{{ item }}"
         state: absent
-      loop: "{{ haactors_own.missing }}"
+      loop: "{{ haactors_own.missing_roots }}"
 
     - name: Report why the cluster is not adopted
       ansible.builtin.fail:
