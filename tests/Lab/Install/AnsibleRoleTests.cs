@@ -152,7 +152,7 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
 
     private static void Deploy(AnsibleSite site)
     {
-        const string ListDrained = "haactors lb show -o json | grep drain | grep -o 10.0.0.2. | uniq";
+        const string ListDrained = "haactors lb show -o json | grep drain | grep -o 10[.]0[.]0[.]2. | uniq";
         site.Write("release.yml", $"- {{ shell: '{ListDrained} >>/srv/order', delegate_to: lb1 }}");
         const string Variables = "haactors_group=lb haactors_servers=web haactors_tasks=release.yml";
 

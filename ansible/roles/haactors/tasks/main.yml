@@ -7,6 +7,21 @@
   changed_when: false
   check_mode: false
 
+# With run_once or any_errors_fatal, an unreachable host would end the play despite ignore_unreachable.
+- name: Survey the hosts that the play leaves out
+  ansible.builtin.command:
+    argv: >-
+      {{ haactors_survey_command + [item, hostvars[item].haactors_address | default(''), hostvars[item].ansible_host | default(item)] }}
+  delegate_to: "{{ item }}"
+  loop: "{{ groups[haactors_group] | default([]) | difference(ansible_play_batch) }}"
+  register: haactors_other_surveys
+  when: inventory_hostname == ansible_play_batch[0]
+  any_errors_fatal: false
+  ignore_unreachable: true
+  changed_when: false
+  failed_when: false
+  check_mode: false
+
 - name: Bring the cluster to the wanted state
   any_errors_fatal: true
   block:

@@ -1,16 +1,4 @@
 ---
-- name: Survey the hosts that the play leaves out
-  ansible.builtin.command:
-    argv: >-
-      {{ haactors_survey_command + [item, hostvars[item].haactors_address | default(''), hostvars[item].ansible_host | default(item)] }}
-  delegate_to: "{{ item }}"
-  loop: "{{ groups[haactors_group] | default([]) | difference(ansible_play_batch) }}"
-  register: haactors_other_surveys
-  run_once: true # noqa run-once[task]
-  ignore_unreachable: true
-  changed_when: false
-  check_mode: false
-
 - name: Find the repository's newest version
   ansible.builtin.command:
     argv: [sh, -c, "{{ lookup('ansible.builtin.file', role_path + '/files/newest_version.sh') }}", sh, "{{ haactors_repository }}"]
@@ -24,8 +12,9 @@
 - name: Collect the surveys
   ansible.builtin.set_fact:
     haactors_hosts: >-
-      {{ (ansible_play_batch | map('extract', hostvars, 'haactors_survey') | list + haactors_other_surveys.results | default([]))
-         | selectattr('stdout', 'defined') | map(attribute='stdout') | map('from_json') | list }}
+      {{ (ansible_play_batch | map('extract', hostvars, 'haactors_survey') | list
+          + hostvars[ansible_play_batch[0]].haactors_other_surveys.results | default([]))
+         | selectattr('rc', 'defined') | selectattr('rc', 'eq', 0) | map(attribute='stdout') | map('from_json') | list }}
     haactors_package_version: >-
       {{ lookup('ansible.builtin.pipe', [ansible_playbook_python, role_path + '/files/package_version.py',
            lookup('ansible.builtin.first_found', haactors_package)] | map('quote') | join(' ')) if haactors_package else '' }}
