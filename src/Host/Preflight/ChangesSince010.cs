@@ -1,7 +1,6 @@
 using HaActors.Config;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
-using HaActors.PbmProtocol;
 using HaActors.Proxy.Rules;
 
 namespace HaActors.Host.Preflight;
