@@ -14,30 +14,21 @@ public sealed class DocumentedCommandsTests : IDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("haactors-test-");
 
+    public static TheoryData<string> MailCommands => [.. Commands.Where(command => !IsOwn(command))];
+
+    public static TheoryData<string> OwnCommands => [.. Commands.Where(IsOwn)];
+
     // AlertServicesTests gives untrusted text to the real Apprise.
-    public static TheoryData<string> Commands =>
-        [.. ManualPages.All.SelectMany(CommandsOf).Distinct().Where(command => !command.Contains("apprise", StringComparison.Ordinal))];
+    private static IEnumerable<string> Commands =>
+        ManualPages.All.SelectMany(CommandsOf).Distinct().Where(command => !command.Contains("apprise", StringComparison.Ordinal));
 
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
-    [MemberData(nameof(Commands))]
+    [MemberData(nameof(MailCommands))]
     public void Documented_mail_command_passes_untrusted_text_literally_and_on_one_line(string command)
     {
-        var mail = Path.Combine(_folder.FullName, "mail");
-        File.WriteAllText(mail, "#!/bin/sh\ncat >body\nfor word; do printf '%s\\n' \"$word\"; done >words\n");
-        File.SetUnixFileMode(mail, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        var start = new ProcessStartInfo("/bin/sh", ["-c", command, "sh", "INSTANCE", "web", "MASTER", "254"])
-        {
-            WorkingDirectory = _folder.FullName,
-        };
-        start.Environment["PATH"] = $"{_folder.FullName}:/usr/bin:/bin";
-        foreach (var name in new[] { "HA_NODE", "HA_VIP", "HA_BACKEND", "HA_SERVER" })
-            start.Environment[name] = "n1";
-        foreach (var name in new[] { "HA_DETAIL", "HA_CAUSE" })
-            start.Environment[name] = Hostile;
-        using (var shell = Process.Start(start)!)
-            shell.WaitForExit();
+        Run(command, program: "mail", server: "n1");
 
         var line = Assert.Single(File.ReadAllLines(Path.Combine(_folder.FullName, "body")));
         Assert.EndsWith(Hostile, line);
@@ -45,6 +36,18 @@ public sealed class DocumentedCommandsTests : IDisposable
         Assert.Equal(["-s", "root"], File.ReadAllLines(Path.Combine(_folder.FullName, "words")).Where((_, index) => index != 1));
         Assert.Equal(["body", "mail", "words"], _folder.GetFiles().Select(file => file.Name).Order());
     }
+
+    [Theory]
+    [MemberData(nameof(OwnCommands))]
+    public void Documented_haactors_command_passes_the_server_as_one_argument(string command)
+    {
+        Run(command, program: "haactors", server: Hostile);
+
+        Assert.Contains(Hostile, File.ReadAllLines(Path.Combine(_folder.FullName, "words")));
+        Assert.Equal(["body", "haactors", "words"], _folder.GetFiles().Select(file => file.Name).Order());
+    }
+
+    private static bool IsOwn(string command) => command.StartsWith("haactors ", StringComparison.Ordinal);
 
     /// <summary>The arguments of /bin/sh -c in the configuration examples of a page.</summary>
     private static IEnumerable<string> CommandsOf(string page)
@@ -55,5 +58,27 @@ public sealed class DocumentedCommandsTests : IDisposable
             foreach (var (path, _) in written.Where(value => value.Value == "-c"))
                 yield return written[path.Replace("[1]", "[2]", StringComparison.Ordinal)];
         }
+    }
+
+    /// <summary>Runs a command with a stand-in for its program, which writes its input and its arguments to files.</summary>
+    private void Run(string command, string program, string server)
+    {
+        var path = Path.Combine(_folder.FullName, program);
+        File.WriteAllText(path, "#!/bin/sh\ncat >body\nfor word; do printf '%s\\n' \"$word\"; done >words\n");
+        File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        var start = new ProcessStartInfo("/bin/sh", ["-c", command, "sh", "INSTANCE", "web", "MASTER", "254"])
+        {
+            WorkingDirectory = _folder.FullName,
+            RedirectStandardInput = true,
+        };
+        start.Environment["PATH"] = $"{_folder.FullName}:/usr/bin:/bin";
+        foreach (var name in new[] { "HA_NODE", "HA_VIP", "HA_BACKEND" })
+            start.Environment[name] = "n1";
+        start.Environment["HA_SERVER"] = server;
+        foreach (var name in new[] { "HA_DETAIL", "HA_CAUSE" })
+            start.Environment[name] = Hostile;
+        using var shell = Process.Start(start)!;
+        shell.StandardInput.Close();
+        shell.WaitForExit();
     }
 }
