@@ -127,6 +127,7 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
         site.Boot("lb2");
         site["lb1"].Run("haactors config export | haactors config apply - --dry-run --wait-for-nodes 2");
         site.Play(0, "--limit", "lb3");
+        Assert.Equal("10.0.0.9", site["lb3"].Run($"cat {Generated}").Trim());
         site.ExpectCluster("lb1", "lb2", "lb3");
     }
 

@@ -8,6 +8,15 @@
 - name: Apply the configuration to all nodes
   when: not ansible_check_mode or haactors_own.running | length > 0
   block:
+    - name: Fetch the shared files that this node lacks
+      ansible.builtin.command:
+        argv: [python3, -c, "{{ lookup('ansible.builtin.file', role_path + '/files/fetch_missing.py') }}"]
+        stdin: "{{ haactors_shared_text }}"
+      register: haactors_fetched
+      when: haactors_running | length > 0 and not ansible_check_mode
+      no_log: true
+      changed_when: haactors_fetched.stdout | length > 0
+
     - name: Run haactors config apply
       ansible.builtin.command:
         argv: >-
