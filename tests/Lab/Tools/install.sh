@@ -13,7 +13,7 @@ if [ ! -d "$artifacts/tools" ]; then
         trap 'rm -rf "$work"' EXIT
         cd "$work"
         apt-get -qq -o APT::Sandbox::User=root download collectd-core fail2ban monitoring-plugins-contrib munin-common munin-node \
-            munin-plugins-core netdata-plugins-python zabbix-agent || exit
+            munin-plugins-core munin-plugins-extra netdata-plugins-python zabbix-agent || exit
         for package in *.deb; do dpkg-deb -x "$package" tree || exit; done
         mv tree "$artifacts/tools"
     ) || die "could not download the monitoring programs"
