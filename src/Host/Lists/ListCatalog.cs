@@ -84,9 +84,11 @@ internal sealed class ListCatalog(FileSnapshot files)
 
     private static IEnumerable<(HttpCondition? Condition, RuleKind? Scope)> ListConditions(ProxyConfiguration configuration)
     {
+        var pools = configuration.Pools.Values.OrderBy(pool => pool.Name, StringComparer.Ordinal).ToList();
         return configuration.Frontends.SelectMany(OfFrontend)
-            .Concat(configuration.Pools.Values.OrderBy(pool => pool.Name, StringComparer.Ordinal).SelectMany(pool => OfRules(pool.Http)))
-            .Concat(configuration.Pools.Values.OrderBy(pool => pool.Name, StringComparer.Ordinal).Select(OfStick));
+            .Concat(pools.SelectMany(pool => OfRules(pool.Http)))
+            .Concat(pools.Select(OfStick))
+            .Concat(pools.Select(pool => (pool.Http.Route?.WaitingRoom?.Admitted, (RuleKind?)RuleKind.Request)));
 
         static IEnumerable<(HttpCondition?, RuleKind?)> OfFrontend(FrontendSettings frontend) =>
         [

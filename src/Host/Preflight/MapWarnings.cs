@@ -17,10 +17,7 @@ internal static class MapWarnings
                 foreach (var frontend in services.Frontends)
                     RuleMaps.Read(frontend);
                 foreach (var backend in services.Backends)
-                {
-                    RuleMaps.Read([.. backend.Http.Rules, .. backend.Http.ResponseRules]);
-                    RuleMaps.Read(backend.Balancing.Stick);
-                }
+                    RuleMaps.Read(backend.Http, backend.Balancing.Stick);
             });
             return [.. maps.Contents.Keys.Select(FindWarning).OfType<string>()];
         }

@@ -55,8 +55,7 @@ internal static class SettingsFiles
     {
         if (pool.Tls is { Verify: true } tls)
             ReadAll(tls.CaFile, tls.CrlFile);
-        RuleMaps.Read([.. pool.Http.Rules, .. pool.Http.ResponseRules], maps);
-        RuleMaps.Read(pool.Balancing.Stick, maps);
+        RuleMaps.Read(pool.Http, pool.Balancing.Stick, maps);
     });
 
     private static void ReadFor(string key, Action read)

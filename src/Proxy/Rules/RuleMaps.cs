@@ -18,15 +18,18 @@ internal static class RuleMaps
             Add(TextFormat.Parse(limit.Key.Name).Converters, found);
     }
 
-    public static void Read(StickSettings? stick, List<MapUse>? found = null)
+    /// <summary>Reads the maps of a backend.</summary>
+    public static void Read(HttpPoolSettings http, StickSettings? stick, List<MapUse>? found = null)
     {
+        Read([.. http.Rules, .. http.ResponseRules], found);
+        Read(http.Route?.WaitingRoom?.Admitted, found);
         if (stick is { On: StickKey.Text })
             Add(TextFormat.Parse(stick.Name).Converters, found);
         Read(stick?.When, found);
     }
 
     // Parsing a text reads its maps.
-    public static void Read(HttpRule[] rules, List<MapUse>? found = null)
+    private static void Read(HttpRule[] rules, List<MapUse>? found)
     {
         foreach (var rule in rules)
         {
