@@ -34,9 +34,8 @@ internal static partial class Secrets
             "headers" when value.IndexOf(':', StringComparison.Ordinal) is >= 0 and var colon => $"{value[..colon]}: {Hidden}",
             "headers" => Hidden,
             "script" when !value.StartsWith("expect ", StringComparison.Ordinal) => $"{value.Split(' ')[0]} {Hidden}",
-            // Authentication rules contain no secret. They are handled separately because the general case would mistake the name of an
-            // htpasswd file for the name of a secret and hide the rest of the rule.
-            "rules" when AuthRulePattern().IsMatch(value) => RuleSecrets.Hide(path, value, onlyKnownSecrets),
+            // The general case would mistake the name of an htpasswd file or of a table for that of a secret, and hide the rest of the rule.
+            "rules" when NamingRulePattern().IsMatch(value) => RuleSecrets.Hide(path, value, onlyKnownSecrets),
             // Any query parameter may be a credential. So may the value of the option -p, which is the password for programs such as mysql.
             _ when !onlyKnownSecrets && (ConfigSchema.IsUri(names) || IsUrl(value)) =>
                 HideInText(QueryValuePattern().Replace(value, Hidden)),
@@ -81,8 +80,8 @@ internal static partial class Secrets
             ? $"{path[..at]}[{index + 1}]"
             : "";
 
-    [GeneratedRegex(@"^\s*(?:basic[-_]auth\s+[^\s:]+|forward[-_]auth\s+\S+\s+[^\s?]+)(?:\s|$)")]
-    private static partial Regex AuthRulePattern();
+    [GeneratedRegex(@"^\s*(?:basic[-_]auth\s+[^\s:]+|forward[-_]auth\s+\S+\s+[^\s?]+|track\s+\S+)(?:\s|$)")]
+    private static partial Regex NamingRulePattern();
 
     [GeneratedRegex("pass(?:word|wd|phrase)|secret|token|credential|secure-cookie|api-?key", RegexOptions.IgnoreCase)]
     private static partial Regex SecretNamePattern();

@@ -45,11 +45,14 @@ internal static partial class RuleSecrets
         var words = RuleTokenizer.Scan(line);
         if (words.Length < 2)
             return [];
-        return list.Groups["acl"].Success
-            ? FindInAcl(words, onlyKnownSecrets)
-            : list.Groups["condition"].Success ? FindInCondition(words, onlyKnownSecrets)
-            : FindInRule(words, onlyKnownSecrets, isResponse: list.Groups["response"].Success)
-                .Concat(FindInCondition(words, onlyKnownSecrets));
+        if (list.Groups["acl"].Success)
+            return FindInAcl(words, onlyKnownSecrets);
+        if (list.Groups["condition"].Success)
+            return FindInCondition(words, onlyKnownSecrets);
+        if (list.Groups["keyed"].Success)
+            return FindInCondition(words[RuleTokenizer.FindCondition(words)..], onlyKnownSecrets);
+        return FindInRule(words, onlyKnownSecrets, isResponse: list.Groups["response"].Success)
+            .Concat(FindInCondition(words, onlyKnownSecrets));
     }
 
     // Finds the possible credentials in conditions. Conditions with missing or misplaced braces are included, because an error message
@@ -110,13 +113,14 @@ internal static partial class RuleSecrets
     private static int EndIndexOf(Match word) => word.Index + word.Length;
 
     [GeneratedRegex(
-        @"\.(?:(?<acl>acls\.[^\[]+)|(?<condition>if|monitor-fail|connection-rules)|(?<response>response-)?rules)(?:\[\d+\])?\z")]
+        @"\.(?:(?<acl>acls\.[^\[]+|waiting-room-admit)|(?<condition>if|monitor-fail|connection-rules)|(?<keyed>stick|rate-limit)"
+        + @"|(?<response>response-)?rules)(?:\[\d+\])?\z")]
     private static partial Regex ListPathPattern();
 
     [GeneratedRegex(@"^[!({]*(?:re[qs]\.|first\.)?(?:f?hdr|cook|var|url|query)[\w-]*\(")]
     private static partial Regex SecretConditionPattern();
 
-    [GeneratedRegex(@"^(?:nbsrv|src[-_](?:rate|conns)|percent|.*hdr[-_]cnt)\z")]
+    [GeneratedRegex(@"^(?:nbsrv|src[-_](?:rate|conns)|tracked[-_]rate|percent|.*hdr[-_]cnt)\z")]
     private static partial Regex NumericConditionPattern();
 
     [GeneratedRegex(@"^(?:set|replace)[-_](?:path|query)\z")]
