@@ -13,7 +13,7 @@ public sealed record StickSettings(StickKey On, string Name, int Size, TimeSpan 
     /// <summary>True if a response that sets the cookie or header creates an entry (HAProxy <c>stick store-response</c>).</summary>
     public bool Learns { get; init; }
 
-    /// <summary>True if requests create and move no entries (HAProxy <c>stick match</c>).</summary>
+    /// <summary>True if requests create no entries (HAProxy <c>stick match</c>).</summary>
     public bool OnlyMatches { get; init; }
 
     /// <summary>The connections or requests that stick; null for all.</summary>

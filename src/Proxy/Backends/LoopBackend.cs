@@ -176,10 +176,12 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
 
     /// <summary>Like <see cref="FindByName"/>, but looks up a key in the stick table, which must exist.</summary>
     /// <param name="needsRefresh">True if calling <see cref="StoreStickEntry"/> with the same server would update the entry.</param>
-    public LoopServer? FindByStickKey(ReadOnlySpan<byte> key, out bool needsRefresh)
+    /// <param name="hasEntry">True if the table has the key, even if its server is not in the pool.</param>
+    public LoopServer? FindByStickKey(ReadOnlySpan<byte> key, out bool needsRefresh, out bool hasEntry)
     {
         var number = Stick!.Find(key, StickTable.UnixNow, out needsRefresh);
-        if (number < 0)
+        hasEntry = number >= 0;
+        if (!hasEntry)
             return null;
         foreach (var server in _pool)
         {

@@ -14,7 +14,7 @@ internal sealed class StickLookup
     private readonly byte[] _key = new byte[StickKeyCodec.MaxKeyLength];
     private int _length;        // 0 if there is no key
     private bool _needsRefresh;        // the entry must be written again, even for the same server
-    private bool _onlyMatches;
+    private bool _mayStore;
 
     /// <summary>The server stored for the key, or null.</summary>
     public LoopServer? Server { get; private set; }
@@ -28,7 +28,6 @@ internal sealed class StickLookup
             return;
         var settings = table.Settings;
         var key = _key.AsSpan(0, table.KeyLength);
-        _onlyMatches = settings.OnlyMatches;
         if (settings.On == StickKey.Source)
         {
             var client = message.Source;
@@ -66,7 +65,7 @@ internal sealed class StickLookup
     /// <summary>Stores the server that was used, if the entry is missing, different or due for a refresh.</summary>
     public void RecordServer(LoopServer server)
     {
-        if (_length == 0 || (ReferenceEquals(Server, server) ? !_needsRefresh : _onlyMatches))
+        if (_length == 0 || !_mayStore || (!_needsRefresh && ReferenceEquals(Server, server)))
             return;
         (_needsRefresh, Server) = (false, server);
         server.Backend.StoreStickEntry(_key.AsSpan(0, _length), server);
@@ -75,7 +74,9 @@ internal sealed class StickLookup
     private void LookUp(LoopBackend backend, ReadOnlySpan<byte> key)
     {
         _length = key.Length;
-        Server = backend.FindByStickKey(key, out _needsRefresh);
+        Server = backend.FindByStickKey(key, out _needsRefresh, out var hasEntry);
+        // A learned entry moves with its client, because PHP adopts an unknown session without setting its cookie again.
+        _mayStore = hasEntry || !backend.Stick!.Settings.OnlyMatches;
     }
 
     // A browser sends a cookie several times if it was also set for another path or a parent domain. The first known one counts.

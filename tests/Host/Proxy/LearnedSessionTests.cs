@@ -29,6 +29,19 @@ public sealed class LearnedSessionTests : SiteProxyTest
         Assert.All(ReadEntries(), entry => Assert.DoesNotContain(Id[..9], entry.Key));
     }
 
+    [Fact]
+    public async Task Session_moves_once_when_its_server_is_lost_although_no_server_sets_it_again()
+    {
+        Configure($"\"a.test\" {{ {Pair}, session-cookie = SID }}");
+        var first = (await GetAsync($"a.test/?h=Set-Cookie:SID={Id}")).Body[..1];
+        var stored = Assert.Single(ReadEntries()).Server;
+
+        await (first == "A" ? A : B).DisposeAsync();
+
+        Assert.Equal(first == "A" ? "B" : "A", await FindServersAsync("/", $"Cookie: SID={Id}"));
+        Assert.NotEqual(stored, Assert.Single(ReadEntries()).Server);
+    }
+
     [Theory]
     [InlineData("learn cook(SID)", "AB", 0)]
     [InlineData("on cook(SID) learn", "[AB]", 1)]
