@@ -36,6 +36,9 @@ public sealed record AddressMask(int Length4, int? Length6)
     internal bool TryApply(scoped ref HeadWriter writer, int start)
     {
         var text = writer.Written[start..];
+        // As in HAProxy, an IPv4 address may have a port. Azure's gateways send it in X-Forwarded-For.
+        if (text.Count((byte)':') == 1)
+            text = text[..text.IndexOf((byte)':')];
         Span<byte> address = stackalloc byte[text.Contains((byte)':') ? 16 : 4];
         var isAddress = AddressText.TryRead(text, address);
         writer.KeepRange(start, 0, 0);

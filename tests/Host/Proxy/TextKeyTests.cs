@@ -42,6 +42,7 @@ public sealed class TextKeyTests : SiteProxyTest
     [InlineData("%[hdr(X-Key)]", "X-Key: a", "X-Key: a\r\nX-Key: b", 429)]
     [InlineData("%[hdr(X-Forwarded-For)]", "X-Forwarded-For: 192.0.2.1", "X-Forwarded-For: 192.0.2.1\r\nX-Forwarded-For: 192.0.2.2", 200)]
     [InlineData("%[hdr(X-Real-IP),ipmask(24,48)]", "X-Real-IP: 192.0.2.1", "X-Real-IP: 192.0.2.2", 429)]
+    [InlineData("%[hdr(X-Real-IP),ipmask(32,128)]", "X-Real-IP: 192.0.2.1:5000", "X-Real-IP: 192.0.2.1:5001", 429)]
     public async Task Each_cookie_and_header_line_counts(string key, string first, string second, int status)
     {
         Configure($"\"a.test\" {{ to = @A, rate-limit = \"1/1h by {key}\" }}");
