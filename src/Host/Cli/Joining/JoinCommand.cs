@@ -63,7 +63,7 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
             throw new RevisionException($"{address}: must be the IP address that haactors invite has printed");
         if (Name.Length > 0 && !Names.IsNodeName(Name))
             throw new RevisionException($"--name {Name}: {Names.NodeRule}");
-        using var staged = new StagedFiles(files);
+        using var staged = new StagedFiles(files) { Owner = ServiceAccount.Find(files.StateFolder) };
         if (FolderLock.IsHeld(files.StateFolder))
             throw new RevisionException("a node is running here, and would lose its configuration. Stop it first: systemctl stop haactors");
 

@@ -37,6 +37,9 @@ internal sealed class StagedFiles : IDisposable
         _signals = Array.ConvertAll(signals, signal => PosixSignalRegistration.Create(signal, _ => Delete()));
     }
 
+    /// <summary>Null to leave the files to the calling account.</summary>
+    public ServiceAccount? Owner { get; init; }
+
     private string[] Folders => [_staged.Folder, _staged.StateFolder];
 
     /// <summary>Writes the files, and reads them exactly as the node will.</summary>
@@ -50,6 +53,8 @@ internal sealed class StagedFiles : IDisposable
         AtomicFile.WritePrivate(_staged.Config, Encoding.UTF8.GetBytes(nodeFile));
         StoredState.WriteMembers(_staged.StateFolder, members);
         WriteRevision(offer);
+        // An unknown account must stop the join before the cluster has confirmed it.
+        Owner?.Give(_staged.Key, _staged.Config);
         using var loader = new NodeLoader(ConfigSource.FromFile(_staged.Config), name => RevisionStore.Open(_staged.StateFolder, name))
         {
             MemberFolder = _staged.StateFolder,
@@ -63,6 +68,7 @@ internal sealed class StagedFiles : IDisposable
         using var scope = _lock.EnterScope();
         ThrowIfInterrupted();
         WriteRevision(final);
+        Owner?.Give(_staged.StateFolder);
         return _target.ReplaceWith(_staged, now);
     }
 
