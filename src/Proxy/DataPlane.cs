@@ -230,8 +230,10 @@ public sealed partial class DataPlane : IDisposable
     public void SetStopping(bool isStopping) => ChangeUnlessDisposed(() => _loops.Post((loop, _) =>
     {
         loop.Frontends.IsNodeStopping = isStopping;
-        if (isStopping)
-            loop.Frontends.Idle.OnDrain();
+        if (!isStopping)
+            return;
+        loop.Frontends.Idle.OnDrain();
+        loop.Layers.Get<AbandonedRequests>().Kill(new SessionFilter());
     }));
 
     public void SetDrainingAddresses(ImmutableArray<IPAddress> addresses)
@@ -256,9 +258,11 @@ public sealed partial class DataPlane : IDisposable
         {
             var killed = 0;
             if (!_disposed)
-                _loops.Run((loop, _) => Interlocked.Add(ref killed, loop.Frontends.KillSessions(filter, outcome)));
+                _loops.Run((loop, _) => Interlocked.Add(ref killed, KillOn(loop)));
             return killed;
         }
+
+        int KillOn(EventLoop loop) => loop.Frontends.KillSessions(filter, outcome) + loop.Layers.Get<AbandonedRequests>().Kill(filter);
     }
 
     public void CloseIdleStreams() => ChangeUnlessDisposed(() => _loops.Run((loop, _) => loop.Frontends.CloseIdleStreams()));
@@ -269,8 +273,14 @@ public sealed partial class DataPlane : IDisposable
         {
             var found = new ConcurrentBag<SessionInfo>();
             if (!_disposed)
-                _loops.Run((loop, _) => loop.Frontends.ListSessions(filter, max, found));
+                _loops.Run((loop, _) => ListOn(loop));
             return [.. found.OrderBy(session => session.Id).Take(max)];
+
+            void ListOn(EventLoop loop)
+            {
+                loop.Frontends.ListSessions(filter, max, found);
+                loop.Layers.Get<AbandonedRequests>().List(filter, max, found);
+            }
         }
     }
 

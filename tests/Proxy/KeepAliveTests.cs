@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Model;
+using HaActors.Proxy.Tests.Http;
 using HaActors.Tests.Shared;
 using static HaActors.Proxy.Tests.ProxyFixture;
 
@@ -48,6 +49,18 @@ public sealed class KeepAliveTests
 
         Poll.Until(() => HasKeepAliveTimer(client), TestTimeout);
         Assert.InRange(Convert.ToInt64(ReadTimer(client)![1], 16), 1, 60 * TicksPerSecond);
+    }
+
+    [Fact]
+    public void Request_that_keeps_its_slot_without_a_client_probes_its_server()
+    {
+        using var proxy = new HttpProxyFixture(maxConnections: 1);
+        var (client, server) = proxy.StartRequest(HttpProxyFixture.Get);
+        Assert.False(HasKeepAliveTimer(server));
+
+        client.Abort();
+
+        Poll.Until(() => HasKeepAliveTimer(server), TestTimeout);
     }
 
     /// <summary>Whether the proxy's end of a connection has the timer.</summary>

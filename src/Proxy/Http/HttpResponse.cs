@@ -526,7 +526,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         new ScriptFinisher(Loop, upload, accounting.DescribeOrigin(Context.Id.GetOrCreate()))
         {
             Timeouts = Context.Frontend.Settings.Timeouts,
-            AwaitsResponse = isAbandoned,
+            Unanswered = isAbandoned ? FormerClient.Of(session) : null,
         }.TakeOver(exchange);
 
     /// <param name="server">Null if a stage responds in place of a server.</param>

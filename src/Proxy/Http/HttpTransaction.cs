@@ -232,7 +232,7 @@ internal sealed class HttpTransaction : IExchangeOwner
             if (outcome == SessionOutcome.ServerTimeout)
                 Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(Request, Response, Exchange);
             if (outcome == SessionOutcome.ServerTimeout && HasServerWholeRequest)
-                Client.Loop.Layers.Get<AbandonedRequests>().TakeOver(Exchange);
+                Client.Loop.Layers.Get<AbandonedRequests>().TakeOver(Exchange, FormerClient.Of(_session));
             Exchange.Release();
             SendReplacement(status, outcome);
             return;
@@ -278,7 +278,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         _session.UntrackRequest();
         Exchange.CountBytes(Request.Body.TakeByteCount(), Response.Body.TakeByteCount());
         if (keepsSlot)
-            Client.Loop.Layers.Get<AbandonedRequests>().TakeOver(Exchange);
+            Client.Loop.Layers.Get<AbandonedRequests>().TakeOver(Exchange, FormerClient.Of(_session));
         Exchange.Release();
         // As in HAProxy, an abort during an upload is logged in the data phase.
         if (outcome == SessionOutcome.ClientReset && phase == SessionPhase.Response && !Request.Body.IsAllRead)

@@ -53,8 +53,8 @@ internal sealed class ScriptFinisher(EventLoop loop, Pump? upload, RequestOrigin
 
     public required TrafficTimeouts Timeouts { get; init; }
 
-    /// <summary>True while the script has not responded. After the upload, it then becomes an <see cref="AbandonedRequest"/>.</summary>
-    public bool AwaitsResponse { get; set; }
+    /// <summary>Set while the script has not responded. After the upload, it then becomes an <see cref="AbandonedRequest"/>.</summary>
+    public FormerClient? Unanswered { get; set; }
 
     /// <summary>False while closing the connection would cut the body short. A Unix socket keeps what was sent to it.</summary>
     public static bool IsDelivered(Pump upload, ServerConnection server) =>
@@ -84,9 +84,10 @@ internal sealed class ScriptFinisher(EventLoop loop, Pump? upload, RequestOrigin
             ScheduleResume();
         var hasEnded = result is not (ReceiveResult.Bytes or ReceiveResult.Nothing);
         var isDelivered = upload is not null && IsDelivered(upload, server);
-        AwaitsResponse &= result == ReceiveResult.Nothing;
-        if (isDelivered && AwaitsResponse)
-            loop.Layers.Get<AbandonedRequests>().TakeOver(_exchange);
+        if (result != ReceiveResult.Nothing)
+            Unanswered = null;
+        if (isDelivered && Unanswered is { } client)
+            loop.Layers.Get<AbandonedRequests>().TakeOver(_exchange, client);
         if (hasEnded || loop.Now >= _deadline || isDelivered)
             End();
     }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http2;
@@ -44,6 +45,32 @@ public sealed class AbandonedRequestTests : IDisposable
         clock.Advance(TestTimeout - TimeSpan.FromSeconds(1));
         Assert.Equal(1, _proxy.S1.Sessions);
         clock.Advance(2000);
+        Assert.Equal(0, _proxy.S1.Sessions);
+    }
+
+    [Fact]
+    public void Operator_can_list_the_request_and_free_its_slot()
+    {
+        Abandon(Get);
+        var listed = Assert.Single(_proxy.Plane.ListSessions(new SessionFilter(Server: "s1"), max: 10));
+        Assert.Equal((SessionPhase.Response, true), (listed.Phase, IPAddress.IsLoopback(listed.Client.Address)));
+        Assert.Equal(0, _proxy.Plane.KillSessions(new SessionFilter(Backend: "other")));
+
+        Assert.Equal(1, _proxy.Plane.KillSessions(new SessionFilter(listed.Id, listed.Frontend, listed.Backend)));
+
+        Assert.Equal(0, _proxy.S1.Sessions);
+    }
+
+    [Fact]
+    public void Stopping_node_keeps_no_slot()
+    {
+        Abandon(Get);
+
+        _proxy.Plane.SetStopping(true);
+        WaitUntil(() => _proxy.S1.Sessions == 0, "the slot to be free");
+        _proxy.StartRequest(Get).Client.Abort();
+
+        _proxy.NextLogLine();
         Assert.Equal(0, _proxy.S1.Sessions);
     }
 
