@@ -10,12 +10,8 @@ using static HaActors.Config.Syntax.BlockBuilder;
 namespace HaActors.Config.Sites;
 
 /// <summary>Reads the route of a site or of one of its paths. A path inherits from the path or site that encloses it.</summary>
-/// <param name="needsTls">
-/// False if the site is also served over HTTP. Its sticky cookie is then never Secure, because a browser would neither send nor replace
-/// such a cookie there.
-/// </param>
 internal sealed partial class RouteReader(
-    string host, PathKey path, ConfigObject block, Section section, bool needsTls, RouteReader? parent)
+    string host, PathKey path, ConfigObject block, Section section, CookieSecurity cookies, RouteReader? parent)
 {
     private const string EmptyScriptsRule = "must not be empty in a path, because that lets every script run. "
         + "To run none, give the path only a root; to run all, write [\"/*.php\", \"/*\"]";
@@ -116,12 +112,12 @@ internal sealed partial class RouteReader(
 
     public static bool HasTarget(ConfigObject block) => Targets.Keys.Any(key => block.Find(key) is not null);
 
-    public RouteReader CreateChild(PathKey key, ConfigObject keys) => new(host, key, keys, section.DefaultsFor(keys), needsTls, this);
+    public RouteReader CreateChild(PathKey key, ConfigObject keys) => new(host, key, keys, section.DefaultsFor(keys), cookies, this);
 
     /// <param name="before">This route, or the result of the entries that apply before this one.</param>
     /// <param name="keys">Those of all these entries.</param>
     public RouteReader MergeWith(RouteReader before, RouteReader entry, ConfigObject keys) =>
-        new(host, new PathKey($"{before.Path.Text} {entry.Path.Text}"), keys, section.DefaultsFor(keys), needsTls, this)
+        new(host, new PathKey($"{before.Path.Text} {entry.Path.Text}"), keys, section.DefaultsFor(keys), cookies, this)
         {
             Role = PathRole.Merged,
             Sources = before == this || before.Role == PathRole.Merged ? [.. before.Sources, entry] : [before, entry],
@@ -337,7 +333,7 @@ internal sealed partial class RouteReader(
         if (!section.GetBool("sticky"))
             return;
         backend.Set("cookie", new BlockBuilder(block).Set("name", $"ha-{Names.ShortHash(Owner.Name)}")
-            .Set("indirect", "on").Set("nocache", "on").Set("httponly", "on").Set("secure", needsTls ? "on" : "off"));
+            .Set("indirect", "on").Set("nocache", "on").Set("httponly", "on").Set("secure", cookies.IsSecure(overrides) ? "on" : "off"));
     }
 
     private void AddSessionCookie(BlockBuilder backend, ConfigScalar name, ConfigObject? overrides)

@@ -22,7 +22,7 @@ internal static class SiteReader
         foreach (var (name, value) in ha.GetBlock("sites")?.Fields ?? [])
         {
             if (value is ConfigObject block && IsSite(name, block))
-                sites.Add(ReadSite(name, block, defaults, access));
+                sites.Add(ReadSite(name, block, defaults, access, ha.Find("backend-defaults") as ConfigObject));
             else
                 ha.Reading.Fail(value, "must be a host name in quotes with a block: \"www.example.com\" { to = \"10.0.0.21:8080\" }");
         }
@@ -44,7 +44,7 @@ internal static class SiteReader
     private static bool IsSite(string key, ConfigObject block) => key.AsSpan().ContainsAny(".:*") || key == "localhost"
         || RouteReader.HasTarget(block) || block.Find("paths") is not null || block.Find("name") is ConfigScalar;
 
-    private static Site ReadSite(string name, ConfigObject block, Section defaults, AccessReader access)
+    private static Site ReadSite(string name, ConfigObject block, Section defaults, AccessReader access, ConfigObject? backendDefaults)
     {
         var section = defaults.DefaultsFor(block);
         var ownName = section.Find("name") is null ? null : section.GetScalar("name");
@@ -76,7 +76,8 @@ internal static class SiteReader
             section.Reading.Fail(ownNames, "is set by the site; add names with aliases = [\"www.example.com\"]");
         var frontend = TargetReader.ReadName(section, "frontend-name");
         var plainHttp = PlainHttpCheck.ReadKey(section, canRedirect: usesTls && frontend is null && !hosts[0].Text.Contains(':'));
-        var whole = new RouteReader(hosts[0].Text, PathKey.WholeSite, block, section, usesTls && plainHttp is null, parent: null);
+        var cookies = new CookieSecurity(usesTls, AlsoServesHttp: plainHttp is not null, backendDefaults);
+        var whole = new RouteReader(hosts[0].Text, PathKey.WholeSite, block, section, cookies, parent: null);
         // A wildcard may exist only for its certificate.
         var routes = ReadPaths(section, whole, needsTarget: !usesTls || address.Host.Text is not ['*', '.', ..]);
         var site = new Site([.. hosts], usesTls, [.. routes.Select(route => route.Read(defaults, access))], frontend, plainHttp)

@@ -55,6 +55,17 @@ public sealed class PlainHttpTests : SiteProxyTest, IDisposable
         Assert.All(responses, response => Assert.Contains($"; HttpOnly{(isSecure ? "; Secure" : "")}\r\n", response));
     }
 
+    [Theory]
+    [InlineData("backend.cookie.same-site = none", "")]
+    [InlineData("", "ha.site-defaults.backend.cookie.same-site = none")]
+    [InlineData("", "ha.backend-defaults.cookie.same-site = none")]
+    public async Task Sticky_cookie_for_other_sites_stays_secure_because_browsers_require_it(string keys, string defaults)
+    {
+        Configure($"\"a.test\" {{ to = @A, sticky = on, https-redirect = off\n{keys} }}", $"{UseTls()}\n{defaults}");
+
+        Assert.Contains("; Secure; SameSite=None\r\n", await GetSecureAsync("/"));
+    }
+
     [Fact]
     public async Task Client_of_a_trusted_proxy_is_not_redirected()
     {
