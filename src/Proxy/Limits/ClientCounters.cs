@@ -26,15 +26,15 @@ internal sealed class ClientCounters(RateTableRegistry tracked, LimitRegistry li
 
         IEnumerable<ClientCount> ReadLimit(LimitTable limit, int position)
         {
-            var (counters, by) = (limit.Counters, limit.Settings.Key);
-            var last = counters.ListLastCounts(now);
+            var by = limit.Settings.Key;
+            var last = limit.ListLastCounts(now);
             var clients = wanted?.Select(address => LimitSource.FromAddress(address.GetAddressBytes(), by).Number) ?? last.Keys;
             return clients.Select(client => new ClientCount(
                 position,
                 Networks.Format(Networks.FromUInt128(client, by.Length4, by.Length6)),
-                counters.GetClusterTotal(client, now),
+                limit.GetCount(new LimitSource(client, 0), now),
                 Open: 0,
-                Math.Max(0, last.GetValueOrDefault(client) + (long)limit.Settings.Period.TotalMilliseconds - now)));
+                limit.GetLifetime(last, client, now)));
         }
 
         IEnumerable<ClientCount> ReadTracked(CounterSource source, int position)

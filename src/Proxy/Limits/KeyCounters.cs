@@ -22,12 +22,11 @@ internal sealed class KeyCounters(RateTableRegistry tracked, LimitRegistry limit
                    select Describe(number, rates.GetRate(bytes, now), rates.GetLifetime(bytes, now));
         }
 
-        if (limits.Find(source.Frontend, source.Name)?.Counters is not { } counters)
+        if (limits.Find(source.Frontend, source.Name) is not { } limit)
             return [];
-        var last = counters.ListLastCounts(now);
+        var last = limit.ListLastCounts(now);
         return from number in wanted ?? [.. last.Keys]
-               let lifetime = last.GetValueOrDefault(number) + (long)source.Period.TotalMilliseconds - now
-               select Describe(number, counters.GetClusterTotal(number, now), Math.Max(0, lifetime));
+               select Describe(number, limit.GetCount(new LimitSource(number, 0), now), limit.GetLifetime(last, number, now));
 
         ClientCount Describe(UInt128 number, long rate, long lifetime) =>
             new(position, key ?? $"{new KeyHash(number, 0)}", rate, Open: 0, lifetime);

@@ -76,10 +76,19 @@ internal sealed class LimitTable
 
     public void ClearRate(in LimitSource source, long now) => Counters.ClearRate(source.Number ^ _site, now);
 
+    /// <summary>The source's count, summed over all nodes.</summary>
+    public long GetCount(in LimitSource source, long now) => Counters.GetClusterTotal(source.Number ^ _site, now);
+
+    /// <summary>Returns the time of each source's last count. Empty for a site, whose sources are mixed with other sites'.</summary>
+    public Dictionary<UInt128, long> ListLastCounts(long now) => Settings.IsOfSite ? [] : Counters.ListLastCounts(now);
+
+    /// <summary>Returns the milliseconds until a source's rate is zero, or the whole period if its last count is not listed.</summary>
+    public long GetLifetime(Dictionary<UInt128, long> lastCounts, UInt128 source, long now) =>
+        Math.Max(0, lastCounts.GetValueOrDefault(source, now) + (long)Settings.Period.TotalMilliseconds - now);
+
     /// <summary>True if the source exceeds the limit, summed over all nodes.</summary>
     /// <param name="uncounted">An amount to add to the counted one.</param>
-    public bool IsExceeded(in LimitSource source, long now, int uncounted = 0) =>
-        Counters.GetClusterTotal(source.Number ^ _site, now) + uncounted > Settings.Max;
+    public bool IsExceeded(in LimitSource source, long now, int uncounted = 0) => GetCount(source, now) + uncounted > Settings.Max;
 
     /// <summary>Counts a refusal.</summary>
     /// <returns>True if this is the client's first refusal in the current report interval, so it should be logged.</returns>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using HaActors.Host.Admin.StatsSocket;
 using HaActors.Net.Traffic;
 using HaActors.Tests.Shared;
@@ -80,6 +81,23 @@ public sealed class TextKeyTests : SiteProxyTest
         Assert.Equal((200, 429), (await StatusAsync("a.test/?k=a"), await StatusAsync("a.test/?k=b")));
         Plane.ClearTable(new ProxyQuery.ClearTable([source], null, [listed], EmptiesStickTable: false));
         Assert.Equal((429, 200), (await StatusAsync("a.test/?k=a"), await StatusAsync("a.test/?k=b")));
+    }
+
+    [Theory]
+    [InlineData("1/1h", "127.0.0.1")]
+    [InlineData("1/1h by %[url_param(k)]", "a")]
+    public async Task Operator_clears_the_rate_of_a_site_by_its_key(string limit, string key)
+    {
+        var sites = $"\"a.test\" {{ to = @A, rate-limit = \"{limit}\" }}, \"b.test\" {{ to = @A, rate-limit = \"{limit}\" }}";
+        Configure(sites);
+        ImmutableArray<CounterSource> sources = [.. RateColumn.ListAll(Read(sites)).Select(column => column.Source)];
+        Assert.Equal((200, 429), (await StatusAsync("a.test/?k=a"), await StatusAsync("a.test/?k=a")));
+
+        Assert.Equal(2, Assert.Single(Plane.Clients.Read(sources, key)).Rate);
+        Assert.Empty(Plane.Clients.Read(sources, key: null));
+        Plane.ClearTable(new ProxyQuery.ClearTable(sources, null, [key], EmptiesStickTable: false));
+
+        Assert.Equal(200, await StatusAsync("a.test/?k=a"));
     }
 
     [Fact]

@@ -14,6 +14,9 @@ internal sealed record RateColumn(string Table, string Type, CounterSource Sourc
     // The import gives the connection counters of a table their own table, with this suffix.
     private const string ConnectionSuffix = "-conns";
 
+    /// <summary>True for the limit of a site, whose clients cannot be listed.</summary>
+    public bool NeedsKey { get; init; }
+
     /// <summary>Lists the rates that rules track and that limits count.</summary>
     public static List<RateColumn> ListAll(NodeConfiguration settings)
     {
@@ -22,9 +25,12 @@ internal sealed record RateColumn(string Table, string Type, CounterSource Sourc
             .Concat(settings.Backends.SelectMany(backend => backend.Http.Rules));
         var limits = from frontend in settings.Frontends
                      from limit in frontend.Limits
-                     where limit is { IsOfSite: false, Key.On: StickKey.Source or StickKey.Text, Count: not LimitCount.OpenConnections }
+                     where limit is { Key.On: StickKey.Source or StickKey.Text, Count: not LimitCount.OpenConnections }
                      let source = new CounterSource(limit.Name, limit.Period, frontend.Name, limit.Key.On == StickKey.Text)
-                     select new RateColumn(limit.Table ?? frontend.Name, TypeOf(limit.Count), source, CountsOpen: false, limit.Size);
+                     select new RateColumn(limit.Table ?? frontend.Name, TypeOf(limit.Count), source, CountsOpen: false, limit.Size)
+                     {
+                         NeedsKey = limit.IsOfSite,
+                     };
         var keys = from track in requests.Select(rule => rule.Action).OfType<HttpAction.TrackKey>()
                    let source = new CounterSource(track.Table, track.Period, Frontend: null, HasHashes: true)
                    let table = track.Table is [_, .., '-', 's', 'c', >= '0' and <= '9'] ? track.Table[..^"-sc0".Length] : track.Table

@@ -28,7 +28,8 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
         if (selection.Key is not null && rows.Count == 0)
             return "";
         var lines = rows.Select((row, i) => $"0x{i + 1:x}: key={row.Key} use=0 exp={row.ExpiresMs} {row.Text}\n");
-        return FormatHeader(table, rates) + string.Concat(lines) + (warning is null ? "" : $"# {warning}\n");
+        string?[] notes = [warning, DescribeUnlisted(table, selection)];
+        return FormatHeader(table, rates) + string.Concat(lines.Concat(notes.OfType<string>().Select(note => $"# {note}\n")));
     }
 
     public async Task<string> ClearAsync(string[] words, StatsSocketSessionState session)
@@ -47,8 +48,15 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
         var query = new ProxyQuery.ClearTable(table.Sources, table.Stick?.Backend, [.. rows.Select(row => row.Key)], clearsAll);
         if (!await source.RequiredWorker.AskAsync(query))
             throw new StatsSocketCommandException("This node has no worker at the moment.");
+        if (DescribeUnlisted(table, selection) is { } unlisted)
+            return $"{unlisted}\n";
         return warning is null ? "" : $"Only the first {RowLimitedReply.MaxRows} stick entries were searched.\n";
     }
+
+    private static string? DescribeUnlisted(Table table, TableSelection selection) =>
+        selection.Key is null && table.Rates.Exists(rate => rate.NeedsKey)
+            ? "The rates of a site's rate-limit are shown and cleared only with: key KEY."
+            : null;
 
     private static List<Row> Select(IEnumerable<Row> rows, TableSelection selection) =>
     [
