@@ -78,6 +78,26 @@ internal sealed class RuntimeLists(Action<WorkerRequest.Command> send, Func<stri
     public ImmutableArray<HeldList> Hold() =>
         [.. _inherited, .. _catalog.Live.Where(list => list.DiffersFromFile).Select(list => list.Hold())];
 
+    /// <summary>Resumes the changes of an earlier <see cref="Hold"/> for the lists that have that version of their files again.</summary>
+    /// <returns>The number of those lists.</returns>
+    public int Resume(IEnumerable<HeldList> changes)
+    {
+        var resumed = 0;
+        foreach (var held in changes)
+        {
+            if (_catalog.Find(held.Name) is not { IsLive: false } list)
+                continue;
+            list.TryLoadContent();
+            list.Continue(held);
+            if (!list.IsLive)
+                continue;
+            Publish(list, delta: null);
+            resumed++;
+        }
+
+        return resumed;
+    }
+
     /// <summary>Gives all lists the content of their files again.</summary>
     /// <returns>False if none was changed.</returns>
     public bool EndChanges()

@@ -43,6 +43,28 @@ public sealed class ChangedListTests : WorkerTest
     }
 
     [Fact]
+    public async Task Change_resumes_only_with_its_own_version_of_the_file()
+    {
+        var access = (IListAccess)Proxy;
+        var list = Files.Write("a.lst", "/a\n");
+        var rule = $"return 200 text/plain listed if {{ path -f {list} }}";
+        ConfigureRules(rule);
+        await AddAsync(list, "/b");
+        var held = await access.RunAsync(lists => lists.Hold());
+        File.WriteAllText(list, "/c\n");
+        ConfigureRules(rule);
+        await access.RunAsync(lists => lists.Resume(held));
+        Assert.Equal("app", await GetAsync("/b"));
+
+        File.WriteAllText(list, "/a\n");
+        ConfigureRules(rule);
+        await access.RunAsync(lists => lists.Resume(held));
+
+        Assert.Equal(("listed", "app"), (await GetAsync("/b"), await GetAsync("/c")));
+        Assert.Equal([list], _reported);
+    }
+
+    [Fact]
     public async Task Change_begins_from_the_loaded_content_although_a_script_has_written_the_file()
     {
         var list = Files.Write("a.lst", "/a\n");

@@ -85,6 +85,46 @@ public sealed class PairToolTests
         }
     }
 
+    [SkippableFact]
+    public void Rollback_resumes_the_changes_of_a_list_whose_file_the_deployment_had_replaced()
+    {
+        using var cluster = LabCluster.Numbered(Programs.Folder, 2);
+        using var hosts = LabFixture.Hosts(cluster);
+        var first = cluster.Nodes[0];
+        var list = TwinProxies.Write("blocked.lst", "192.0.2.1\n");
+        Programs.Serve("h1", "web1", $"{ServerAddress}:{ServerPort}");
+        Start(cluster, $$"""
+            ha.backends.app { check.type = tcp, servers.web1.address = "{{ServerAddress}}:{{ServerPort}}" }
+            ha.backends.app.rules = ["deny 403 if { src -f {{list}} }"]
+            """);
+        var text = File.ReadAllText(cluster.SharedConfig) + "\nha.frontends.www.timeout-client = 9m\n";
+        Run(first, "config", "apply", "-watch", "no", "-file", TwinProxies.Write("next.conf", text));
+        Array.ForEach(cluster.Nodes, node => SocketOf(node).Send($"add acl {list} 127.0.0.1"));
+        File.AppendAllText(list, "192.0.2.2\n");
+        var broken = TwinProxies.Write("next.conf", text.Replace($":{ServerPort}", ":1", StringComparison.Ordinal));
+        var apply = first.BuildPbmArguments(["config", "apply", "-file", broken]);
+
+        var (_, output, error) = Shell.TryWithin(TimeSpan.FromMinutes(3), "ip", apply);
+
+        Assert.Contains("Rolled back", output + error);
+        Assert.All(cluster.Nodes, node => Assert.Equal("403", Get(node).Split(' ')[1]));
+    }
+
+    [SkippableFact]
+    public void List_that_another_key_also_reads_is_not_changed_in_part()
+    {
+        using var cluster = LabCluster.Numbered(Programs.Folder, 1);
+        using var hosts = LabFixture.Hosts(cluster);
+        var list = TwinProxies.Write("blocked.lst", "192.0.2.1\n");
+        Start(cluster, $$"""
+            ha.backends.app.rules = ["deny 403 if { src -f {{list}} }", "return 200 text/plain one"]
+            ha.sites.":8080" { respond = two, deny = ["{{list}}"] }
+            """);
+
+        Assert.StartsWith("This file is also used by ha.sites.:8080.deny", SocketOf(cluster.Nodes[0]).Send($"add acl {list} 127.0.0.1"));
+        Assert.Equal("200", Get(cluster.Nodes[0]).Split(' ')[1]);
+    }
+
     private static Twin SocketOf(LabNode node) => new(node.Name, Port: 80);
 
     private static void Start(LabCluster cluster, string backend)

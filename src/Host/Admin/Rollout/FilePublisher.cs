@@ -11,6 +11,8 @@ internal sealed class FilePublisher(
 {
     public const string Busy = "is publishing changed files; try again";
 
+    public const string ListsEnded = "the changes of lists through the socket have ended";
+
     // Below the timeouts of a rollout request and of systemctl reload.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(40);
 
@@ -33,9 +35,8 @@ internal sealed class FilePublisher(
         var result = await ReloadAndPublishAsync(reloadOwnFile, options);
         if (!result.Ok || reloader.Lists is not { HasChanges: true } access || !await access.RunAsync(lists => lists.EndChanges()))
             return result;
-        const string Ended = "the changes of lists through the socket have ended";
-        reloader.Log(new CommandResult(true, Ended));
-        return result with { Text = result.Changed == false ? Ended : $"{result.Text}\n{Ended}", Changed = true };
+        reloader.Log(new CommandResult(true, ListsEnded));
+        return result with { Text = result.Changed == false ? ListsEnded : $"{result.Text}\n{ListsEnded}", Changed = true };
     }
 
     private async Task<CommandResult> ReloadAndPublishAsync(Func<Task<CommandResult>> reloadOwnFile, RolloutOptions options)

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using HaActors.Actors.Model;
 using HaActors.Config;
 using HaActors.Host.Admin.Commands;
+using HaActors.Host.Lists;
 using HaActors.Host.Preflight;
 using HaActors.Host.Common;
 using HaActors.Host.Revisions;
@@ -129,7 +131,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
                 return;
             var expired = EndTrial();
             var before = Follower.Running;
-            if (await Follower.FollowAsync(comparison, expired?.Before) is null && (expired is not null || Follower.Running != before))
+            if (await FollowAfterAsync(expired, comparison) is null && (expired is not null || Follower.Running != before))
             {
                 var cause = expired is null ? "caught up" : $"{expired.Coordinator.Name} did not finish its rollout";
                 node.RecordEvent($"{cause}; running cluster revision {Store.History.Head.Number}");
@@ -259,6 +261,8 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         var previous = reloader.Current.Services;
         var passing = await FindPassingMonitorsAsync(previous);
         trial.Before = reloader.Loaded;
+        if (reloader.Lists is { HasChanges: true } access)
+            trial.ListChanges = await access.RunAsync(lists => lists.Hold());
         reloader.Loader.TrialBundle = trial.Bundle;
         EnsureSuccess(await reloader.ReloadAsync(Follower.SourceOf(trial.Bundle)));
         trial.Monitors = new MonitorTrial(previous, reloader.Current.Services, passing);
@@ -295,8 +299,17 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
     private async Task EndAsync(End request)
     {
         // The peers are not queried here, because an unreachable one would delay a rollback.
-        if (_trial?.Id == request.Rollout && await Follower.FollowAsync(comparison: null, EndTrial()!.Before) is { } error)
+        if (_trial?.Id == request.Rollout && await FollowAfterAsync(EndTrial(), comparison: null) is { } error)
             throw new RevisionException(error);
+    }
+
+    /// <summary>Runs the head, and returns an error or null. A rollback also resumes the changes of lists through the socket.</summary>
+    private async Task<string?> FollowAfterAsync(PendingRollout? trial, HistoryComparison? comparison)
+    {
+        var error = await Follower.FollowAsync(comparison, trial?.Before);
+        if (trial is { ListChanges.IsEmpty: false } && Store.History.Head.Bundle != trial.Bundle)
+            await reloader.Lists!.RunAsync(lists => lists.Resume(trial.ListChanges));
+        return error;
     }
 
     private PendingRollout? EndTrial()
@@ -369,5 +382,8 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         /// The configuration that was active before this rollout's configuration was activated. Null until that activation.
         /// </summary>
         public ConfigResult? Before { get; set; }
+
+        /// <summary>The lists that scripts had changed at that time.</summary>
+        public ImmutableArray<HeldList> ListChanges { get; set; } = [];
     }
 }

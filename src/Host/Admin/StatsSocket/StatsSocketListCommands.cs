@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using HaActors.Config;
 using HaActors.Host.Lists;
 using HaActors.Host.Revisions;
@@ -11,8 +12,10 @@ namespace HaActors.Host.Admin.StatsSocket;
 /// The commands for lists (<c>acl</c>) or for maps, with HAProxy's replies. All need the level admin, because a list can hold keys. The
 /// replies are not logged, for the same reason.
 /// </summary>
-internal sealed class StatsSocketListCommands(StatsSocketContext source, bool forMaps)
+internal sealed partial class StatsSocketListCommands(StatsSocketContext source, bool forMaps)
 {
+    private const string ReloadAdvice = "Change the file and reload.";
+
     private string Noun => forMaps ? "map" : "ACL";
 
     private string Unknown => $"Unknown {Noun} identifier. Please use #<id> or <file>.";
@@ -51,6 +54,9 @@ internal sealed class StatsSocketListCommands(StatsSocketContext source, bool fo
         var entry = MapEntry.Parse(line.Trim(), isLegacy: false);
         return (entry.Key, entry.Value);
     }
+
+    [GeneratedRegex(@"^ha\.clients\.|^ha\.(?:sites|site-defaults|services)\b(?!.*\.acls\.).*\.(?:allow|deny)(?:\[\d+\])?\z")]
+    private static partial Regex UnchangeableKeyPattern();
 
     private static bool IsPathOf(string name, string path) =>
         path == name || (name[0] != '/' && path.EndsWith($"/{name.Replace("./", "", StringComparison.Ordinal)}", StringComparison.Ordinal));
@@ -125,6 +131,8 @@ internal sealed class StatsSocketListCommands(StatsSocketContext source, bool fo
     {
         // Some rules may read the file although others have a copy. The change would then have only a part of its effect.
         RefuseCopied(list.Name);
+        if (ListKeysOf(list.Name).FirstOrDefault(key => UnchangeableKeyPattern().IsMatch(key)) is { } other)
+            throw new StatsSocketCommandException($"This file is also used by {other}, which the socket cannot change. {ReloadAdvice}");
         change(lists, list);
         return "";
     });
@@ -151,11 +159,14 @@ internal sealed class StatsSocketListCommands(StatsSocketContext source, bool fo
         if (found is [var only] && HasKind(only))
             return only;
         RefuseCopied(name);
-        var key = source.RequiredConsole.Loaded.Files.FirstOrDefault(file => IsPathOf(name, FileCopies.ShowOriginalPaths(file.File))).Key;
+        var key = ListKeysOf(name).FirstOrDefault();
         throw new StatsSocketCommandException(found.Count > 0 || key is null
             ? Unknown
-            : $"{Unknown}\nOnly the files of conditions and maps can be changed here, not that of {key}. Change the file and reload.");
+            : $"{Unknown}\nOnly the files of conditions and maps can be changed here, not that of {key}. {ReloadAdvice}");
     }
+
+    private IEnumerable<string> ListKeysOf(string name) =>
+        from file in source.RequiredConsole.Loaded.Files where IsPathOf(name, FileCopies.ShowOriginalPaths(file.File)) select file.Key;
 
     private void RefuseCopied(string name)
     {

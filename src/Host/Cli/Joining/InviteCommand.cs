@@ -4,6 +4,7 @@ using HaActors.Config.Nodes;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
 using HaActors.Host.Admin.Management;
+using HaActors.Host.Admin.Rollout;
 using HaActors.Host.Cli.Setup;
 using HaActors.Host.Common;
 using HaActors.Host.Joining;
@@ -96,10 +97,15 @@ internal sealed class InviteCommand(string file, string stateFolder, TextWriter 
         : throw new RevisionException($"--vip {text}: must be an address with a prefix length, such as 10.0.0.100/24");
 
     // The files are ahead of the node after init, or after an invite that was interrupted.
-    private static async Task<bool> IsReadyAsync(LocalNode node, Enrollment self) =>
-        (await node.RunAsync(TextWriter.Null, "config", "reload")).Kind == AnswerKind.Output
-        && (await node.RunAsync(TextWriter.Null, "config", "history")).Kind == AnswerKind.Output
-        && (await node.QueryAsync("node", "show", "-o", "json")).Contains(self.Address, StringComparison.Ordinal);
+    private async Task<bool> IsReadyAsync(LocalNode node, Enrollment self)
+    {
+        var reload = await node.RunAsync(TextWriter.Null, "config", "reload");
+        if (reload.Text.Contains(FilePublisher.ListsEnded, StringComparison.Ordinal))
+            errors.WriteLine($"note: invite has reloaded the node, so {FilePublisher.ListsEnded}");
+        return reload.Kind == AnswerKind.Output
+            && (await node.RunAsync(TextWriter.Null, "config", "history")).Kind == AnswerKind.Output
+            && (await node.QueryAsync("node", "show", "-o", "json")).Contains(self.Address, StringComparison.Ordinal);
+    }
 
     /// <summary>The VIP, which is configuration, and an override for each line of the file that rules out a cluster.</summary>
     private IEnumerable<string> ListAdditions(HostSettings settings, ConfigObject own, List<string> vips, Enrollment self)
