@@ -46,6 +46,10 @@ public sealed class HaproxyKeyTests
     public void Guard_that_cannot_be_exact_closes_the_frontend(string lines) =>
         Assert.Contains(Review(Web + lines), blocker => blocker.Contains("refuses every client", StringComparison.Ordinal));
 
+    [Fact]
+    public void Counter_that_no_rule_reads_does_not_prevent_the_switch() =>
+        Assert.Empty(Review($"{Web}{Rates}http-request track-sc1 path if {{ req.body_size gt 1000 }}"));
+
     [Theory]
     [InlineData("status 410 content-type text/plain string gone hdr A b", "(?s)^HTTP/1.1 410 .*A: b.*gone$")]
     [InlineData("status 404 default-errorfiles", "(?s)^HTTP/1.1 404 .*<h1>404")]

@@ -175,6 +175,8 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         // An earlier rule that sets a part of the key may have been dropped.
         if (keyed is null || !full.IsExact || facts.StaleSamples.Overlaps(StaleSample.PartsCopiedBy(["set-var(key)", action[1]])))
             facts.Rates.KeyedLines.Remove(line);
+        if (keyed is not null && !full.IsExact)
+            imported = new ImportedAction(ActionKind.Cosmetic, "its condition is not supported. Rules that read this counter fail closed.");
         // A track action may also count connections, which needs another rule. In mode http, HAProxy's content and request rules count each
         // request as a connection.
         if (full != Formula.False && facts.Rates.ToConnectionRule(action, section.Name) is { } connections)
