@@ -34,7 +34,7 @@ internal static partial class Secrets
             "headers" when value.IndexOf(':', StringComparison.Ordinal) is >= 0 and var colon => $"{value[..colon]}: {Hidden}",
             "headers" => Hidden,
             "script" when !value.StartsWith("expect ", StringComparison.Ordinal) => $"{value.Split(' ')[0]} {Hidden}",
-            // The general case would mistake the name of an htpasswd file or of a table for that of a secret, and hide the rest of the rule.
+            // The general case would mistake the name of an htpasswd file or a table for that of a secret, and hide the rest of the rule.
             "rules" when NamingRulePattern().IsMatch(value) => RuleSecrets.Hide(path, value, onlyKnownSecrets),
             // Any query parameter may be a credential. So may the value of the option -p, which is the password for programs such as mysql.
             _ when !onlyKnownSecrets && (ConfigSchema.IsUri(names) || IsUrl(value)) =>

@@ -63,6 +63,8 @@ internal static class ServerErrorPageReader
         var text = FileText.Decode(bytes);
         if (text.Trim() is "" or ['H', 'T', 'T', 'P', '/', ..])
             reading.Fail(file, "must be an HTML page, without a status line or headers");
+        if (text.Contains("%[unique-id]", StringComparison.Ordinal))
+            reading.Warnings.Add($"{file.Path}: %[unique-id] is sent as text, because only error-files replace it ({file.Source})");
         return [.. Encoding.UTF8.GetBytes(text)];
     }
 }

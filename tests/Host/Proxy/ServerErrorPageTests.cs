@@ -121,5 +121,15 @@ public sealed class ServerErrorPageTests : SiteProxyTest, IDisposable
     public void Invalid_setting_is_refused_with_the_reason(string keys, string reason) =>
         Assert.Contains(reason, TestConfig.ReadSingleError(TextOf($"\"a.test\" {{ to = @A, {keys} }}")).Rule);
 
+    [Fact]
+    public void Request_id_in_a_page_gets_a_warning()
+    {
+        var page = Files.Write("id.html", "<p>Quote %[unique-id]");
+
+        var read = TestConfig.Text(TextOf($"\"a.test\" {{ to = @A, server-error-pages.500 = \"{page}\" }}"));
+
+        Assert.Contains(read.Warnings, warning => warning.Contains("%[unique-id] is sent as text", StringComparison.Ordinal));
+    }
+
     private void Serve(string keys) => Configure($"\"a.test\" {{ to = \"{_app.Endpoint}\"\n{keys}\n}}");
 }
