@@ -31,8 +31,8 @@ internal sealed record Alert(AlertEvent Event, string Node, DateTimeOffset Time,
     /// <summary>The causes of earlier messages that have not ended.</summary>
     public IReadOnlyList<AlertEntry> StillOpen { get; init; } = [];
 
-    /// <summary>True if the target may have an incident for a warning about this outage's cause. See <see cref="Escalation"/>.</summary>
-    public bool ReplacesWarning { get; init; }
+    /// <summary>True to only resolve the incident of a warning about this outage's cause. See <see cref="Escalation"/>.</summary>
+    public bool EndsWarning { get; init; }
 
     public string EventName => Event.ToString().ToLowerInvariant();
 

@@ -69,8 +69,8 @@ internal sealed class AlertCommands(NodeConsole console, AlertTable table)
         var targets = AlertChannels.ListTargets(console.Settings.Alerts).ToList();
         var view = AlertView.From(await console.GetStatusAsync());
         var entries = table.Read();
-        view = new SiteCauses().Split(view, entries.Values, new(entries.Values, table.Now));
-        view = DegradedSites.AddCauses(view, targets, entries);
+        var split = new SiteCauses().Split(view, entries.Values, new(entries.Values, table.Now));
+        view = DegradedSites.AddCauses(split, view.Status, targets, entries);
         var rows = ListRows(view.Causes, table, targets).ToList();
         return console.Render(rows, format) with { Warning = targets.Count == 0 ? "ha.alerts has no target, so nothing is sent." : null };
     });

@@ -20,6 +20,7 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
 
     private readonly long _created = table.Now;
     private readonly RetrySchedule _retries = new(time);
+    private readonly HashSet<(string Key, long Stamp)> _escalated = [];
     private Dictionary<(string Key, long Stamp), long> _firstSeen = [];
     private Task<FailedMessage?>? _attempt;
 
@@ -34,6 +35,7 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
             return;
         var owed = table.Read().Values.Where(target.Awaits).OrderBy(entry => entry.Stamp).ToList();
         _retries.Retain(owed);
+        _escalated.IntersectWith(owed.Select(VersionOf));
         if (_attempt?.Result is { } failed)
             OnFailure(target, failed);
         else if (_attempt is not null || owed.Count == 0)
@@ -72,11 +74,8 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
             // A receiver closes an alert by its key, so the recovery of the target's last site must have that of the shared alert.
             var ended = Array.ConvertAll(message, entry => target.FindEndedBy(entry, known));
             var shown = message.Zip(ended, (entry, shared) => target.Adapt(entry) with { Key = (shared ?? entry).Key });
-            var alert = Alert.Create(node, time.GetUtcNow(), [.. shown], known) with
-            {
-                ReplacesWarning = message[0] is { State: AlertState.Open, IsBad: true } && message[0].Unpaged.Contains(target.Name),
-            };
-            if (await AlertAttempt.RunAsync(cancel => target.Send(alert, cancel)) is { } failure)
+            var alert = Alert.Create(node, time.GetUtcNow(), [.. shown], known);
+            if ((await EndWarningAsync(target, message[0], alert) ?? await AttemptAsync(target, alert)) is { } failure)
                 return new(message[0], failure);
 
             table.Accept(message, target.Name);
@@ -86,6 +85,21 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
 
         return null;
     }
+
+    // Only once for each outage. A trigger that seemed to fail may have arrived, and another resolution would close its incident.
+    private async Task<AlertFailure?> EndWarningAsync(AlertTarget target, AlertEntry entry, Alert alert)
+    {
+        var followsWarning = entry is { State: AlertState.Open, IsBad: true } && entry.Unpaged.Contains(target.Name);
+        if (!followsWarning || _escalated.Contains(VersionOf(entry)))
+            return null;
+        var failure = await AttemptAsync(target, alert with { EndsWarning = true });
+        if (failure is null)
+            _escalated.Add(VersionOf(entry));
+        return failure;
+    }
+
+    private static Task<AlertFailure?> AttemptAsync(AlertTarget target, Alert alert) =>
+        AlertAttempt.RunAsync(cancel => target.Send(alert, cancel));
 
     private void OnSuccess(string target)
     {

@@ -27,10 +27,12 @@ internal static class DegradedSites
             : key;
 
     /// <summary>Returns the view with a cause for each such warning.</summary>
-    public static AlertView AddCauses(AlertView view, IEnumerable<AlertTarget> targets, Dictionary<string, AlertEntry> entries)
+    /// <param name="status">From before <see cref="SiteCauses.Split"/>, which can take a site out of its server's finding.</param>
+    public static AlertView AddCauses(
+        AlertView view, StatusReport? status, IEnumerable<AlertTarget> targets, Dictionary<string, AlertEntry> entries)
     {
         // The failed requests of visitors do not mean that a server is lost.
-        var findings = (view.Status?.Findings ?? view.Causes)
+        var findings = (status?.Findings ?? view.Causes)
             .Where(finding => finding is { Level: >= StatusLevel.Warning, Problem: not ProblemKind.OnlyErrors, IsUnconfirmed: false })
             .ToLookup(finding => finding.Key);
         var warnings = from cause in view.Causes

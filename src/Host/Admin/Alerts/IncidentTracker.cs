@@ -73,7 +73,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         }
 
         var silences = new Silences(_entries.Values, table.Now);
-        _view = DegradedSites.AddCauses(_siteCauses.Split(_view, _entries.Values, silences), audience.Targets, _entries);
+        _view = DegradedSites.AddCauses(_siteCauses.Split(_view, _entries.Values, silences), _view.Status, audience.Targets, _entries);
         UpdateHistories();
         List<AlertEntry> notices = isCutOff ? [] : [.. Notices];
         var muted = notices.FindAll(notice => silences.Covers(notice) || settings.MinLevel == AlertLevel.Bad);

@@ -17,12 +17,10 @@ internal static class PagerDutyEvents
         var entry = alert.Entries.Single();
 
         // An incident that stayed open as a warning would keep the next outage from paging.
-        var hasEnded = alert.Event == AlertEvent.Recovery || (entry.Reason == AlertReason.Eased && target.MinLevel == AlertLevel.Bad);
+        var hasEnded = alert.Event == AlertEvent.Recovery || alert.EndsWarning
+            || (entry.Reason == AlertReason.Eased && target.MinLevel == AlertLevel.Bad);
         if (!hasEnded)
         {
-            // PagerDuty pages only for a new incident.
-            if (alert.ReplacesWarning)
-                await client.SendAsync(new Uri(target.PagerDutyUrl), CreateEvent(target, entry, "resolve"), cancel);
             var trigger = CreateEvent(target, entry, "trigger");
             trigger["client"] = "HaActors";
             trigger["payload"] = CreatePayload(alert);

@@ -1,4 +1,5 @@
 using HaActors.Actors.Findings;
+using HaActors.Actors.Messages;
 using HaActors.Host.Admin.Alerts;
 using HaActors.Net.Model.Alerts;
 
@@ -66,6 +67,20 @@ public sealed class DegradedSitesTests : AlertScenario
 
         Assert.Equal(["WARNING", "CRITICAL"], LabelsOf("team"));
         Assert.Equal(["CRITICAL"], LabelsOf("pager"));
+    }
+
+    [Fact]
+    public void Warning_stays_open_while_its_site_has_an_outage_under_another_key()
+    {
+        Run(60, Mixed);
+        var status = new StatusReport(new Observations(new StatusMessages.ServiceReport([], [])), [Failing("shop", "staging")]);
+        var shop = Failing("shop") with { Key = "site shop on server a:80" };
+        var split = new AlertView([Failing("staging"), shop], [], (_, _, _, _) => Outcome.Lasts);
+        var team = new AlertTarget("team", (_, _) => Task.CompletedTask) { Filter = new(AlertLevel.Warning, ["shop"]) };
+
+        var causes = DegradedSites.AddCauses(split, status, [team], Table.Read()).Causes;
+
+        Assert.Contains(causes, cause => cause.Key == "degraded team on server a:80");
     }
 
     [Theory]

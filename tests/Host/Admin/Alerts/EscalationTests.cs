@@ -62,6 +62,19 @@ public sealed class EscalationTests : AlertScenario, IAsyncLifetime
     }
 
     [Fact]
+    public void Repeated_trigger_does_not_resolve_the_outage_that_has_arrived()
+    {
+        Cluster.Stop("h2");
+        RunAcknowledging(60, Server);
+        _pager.LosesTriggerResponses = true;
+
+        RunAcknowledging(180, Outage);
+
+        Assert.True(_pager.Requests.Count(action => action == "trigger") > 2);
+        Assert.Equal([Opened, Resolved, Opened], _pager.Log);
+    }
+
+    [Fact]
     public void Pager_that_is_added_while_an_outage_has_eased_is_paged_by_its_return()
     {
         Cluster.Targets[0] = "webhook";

@@ -35,6 +35,9 @@ internal sealed class PagerDutyStandIn : IAsyncDisposable
     /// <summary>Selects the events that get status 400.</summary>
     public Func<string, bool> RejectsKey { get; set; } = _ => false;
 
+    /// <summary>True if a trigger takes effect, but its sender gets an error, as after a timeout.</summary>
+    public bool LosesTriggerResponses { get; set; }
+
     /// <summary>The calls that the rate limit still allows.</summary>
     public int Allowance { get; set; } = 120;
 
@@ -61,7 +64,7 @@ internal sealed class PagerDutyStandIn : IAsyncDisposable
         if (action == "resolve" && Open.Remove(id))
             Log.Add($"resolved {id}");
         Acknowledged.IntersectWith(Open.Keys);
-        return (202, """{"status":"success"}""");
+        return LosesTriggerResponses && action == "trigger" ? (504, "Gateway Timeout") : (202, """{"status":"success"}""");
     }
 
     private static string? FindError(JsonNode json)
