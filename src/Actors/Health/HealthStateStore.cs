@@ -56,8 +56,13 @@ public sealed class HealthStateStore
     /// <summary>True while a result is still that of the previous program, or a server is about to go down.</summary>
     public bool HasUnconfirmedResults => _results.Values.Any(result => _imported.Contains(result) || result.State == HealthState.GoingDown);
 
-    /// <summary>Stores a check result.</summary>
-    public void Set(ServerSettings server, HealthMessages.ServerChecked result) => _results.Set(result.Backend, server, result);
+    /// <summary>Stores a check result. One that lacks the server's replication channels keeps those of the previous result.</summary>
+    public void Set(ServerSettings server, HealthMessages.ServerChecked result)
+    {
+        if (Get(result.Backend, server)?.Last is { } before && (before.Upstreams ?? before.AsPrimary?.Last.Upstreams) is not null)
+            result = result with { Last = KeepUpstreams(result.Last, before) };
+        _results.Set(result.Backend, server, result);
+    }
 
     /// <summary>Returns the server's last check result, or null.</summary>
     public HealthMessages.ServerChecked? Get(string backend, ServerSettings server) => _results.Get(backend, server);
@@ -126,6 +131,14 @@ public sealed class HealthStateStore
         HealthState.Standby => new HealthCounter(HealthState.Standby, 0),
         HealthState.Down or HealthState.GoingUp => new HealthCounter(HealthState.Down, 0),
         _ => HealthCounter.Initial,
+    };
+
+    private static ProbeResult KeepUpstreams(ProbeResult result, ProbeResult before) => result with
+    {
+        Upstreams = result.Upstreams ?? before.Upstreams,
+        AsPrimary = (result.AsPrimary, before.AsPrimary) is ({ } check, { } earlier)
+            ? check with { Last = KeepUpstreams(check.Last, earlier.Last) }
+            : result.AsPrimary,
     };
 
     private PerServerStore<T> CreateStore<T>(Func<BackendSettings, ServerSettings, bool> needsValue)

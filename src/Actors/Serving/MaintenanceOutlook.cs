@@ -37,8 +37,15 @@ internal sealed class MaintenanceOutlook(
     private HealthMessages.BackendChanged Change(HealthMessages.BackendChanged backend) => backend with
     {
         Failed = backend.Failed || !KeepsServer(settings.Node.Name, backend.Backend),
-        Servers = [.. backend.Servers.Select(each => IsAffected(backend.Backend, each) ? each with { Admin = AdminState.Drain } : each)],
+        Servers = [.. backend.Servers.Select(server => Change(backend.Backend, server))],
     };
+
+    private HealthMessages.BackendServer Change(string backend, HealthMessages.BackendServer server)
+    {
+        if (IsAffected(backend, server))
+            return server with { Admin = AdminState.Drain };
+        return server.Last.IsHeldBack ? server with { State = HealthState.Up } : server;
+    }
 
     private bool IsAffected(string backend, HealthMessages.BackendServer server) =>
         planned.Servers.Contains(new ServerName(backend, server.Server));

@@ -43,6 +43,21 @@ public sealed class HealthStateStoreTests
     }
 
     [Fact]
+    public void Replication_channels_of_a_server_that_is_down_reach_the_next_program()
+    {
+        var replica = new ProbeResult(ProbeCode.L7ROLE, "", default) { Upstreams = "uuid1" };
+        var failure = new ProbeResult(ProbeCode.L4CON, "", default);
+        var next = new HealthStateStore();
+
+        foreach (var last in new[] { replica, failure, failure })
+            _store.Set(Polled, new("app", "s1", HealthState.Down, last with { AsPrimary = new(HealthState.Down, last) }, default));
+        next.Import(_store.Export());
+
+        var known = next.Get("app", Polled)!.Last;
+        Assert.Equal((ProbeCode.L4CON, "uuid1", "uuid1"), (known.Code, known.Upstreams, known.AsPrimary!.Last.Upstreams));
+    }
+
+    [Fact]
     public void Late_reply_of_the_agent_at_a_former_address_is_not_routed()
     {
         var reply = new HealthMessages.AgentStateChanged("app", "s1", Maintenance) { Address = Polled.Address };

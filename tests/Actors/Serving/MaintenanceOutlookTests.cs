@@ -27,6 +27,10 @@ public sealed class MaintenanceOutlookTests
         Assert.Equal(isDown, Predict(Healthy, DrainOfFirst, second) == EntryState.Down);
 
     [Fact]
+    public void Backend_with_a_server_that_is_held_back_does_not_become_empty() =>
+        Assert.False(Survey(Healthy, DrainOfFirst, "held").Backends.Single(backend => backend.Name == "a").IsEmpty);
+
+    [Fact]
     public void Remaining_server_counts_only_if_the_owner_reaches_it()
     {
         var report = new ClusterMessages.HealthReport("h2", 1, 1, "a", [new("s2", "down", "L4TOUT", "", 1, 0)]);
@@ -45,7 +49,10 @@ public sealed class MaintenanceOutlookTests
         Assert.Equal(state, Predict(Healthy.Failing("h1", failing), move, "up"));
     }
 
-    private static EntryState Predict(ClusterSnapshot snapshot, StatusMessages.Maintenance planned, string second)
+    private static EntryState Predict(ClusterSnapshot snapshot, StatusMessages.Maintenance planned, string second) =>
+        Survey(snapshot, planned, second).Sites[0].State;
+
+    private static StatusMessages.ServiceReport Survey(ClusterSnapshot snapshot, StatusMessages.Maintenance planned, string second)
     {
         var first = new HealthMessages.BackendServer("s1", "10.0.0.21:80", 100, HealthState.Up, default, default);
         var other = first with
@@ -54,7 +61,7 @@ public sealed class MaintenanceOutlookTests
             Address = "10.0.0.22:80",
             State = second switch
             {
-                "spare" or "replica" => HealthState.Standby,
+                "spare" or "replica" or "held" => HealthState.Standby,
                 "down" or "donor" => HealthState.Down,
                 _ => HealthState.Up,
             },
@@ -62,10 +69,11 @@ public sealed class MaintenanceOutlookTests
             {
                 Standing = second == "spare" ? PrimaryStanding.Spare : PrimaryStanding.None,
                 IsLastResort = second == "donor",
+                IsHeldBack = second == "held",
             },
             Admin = second == "drained" ? AdminState.Drain : AdminState.Ready,
         };
         var own = new Dictionary<string, HealthMessages.BackendChanged> { ["a"] = new("a", false, [first, other]) };
-        return new MaintenanceOutlook(SampleSites.Settings, snapshot, own, planned).CreateSurvey(snapshot.Owners()).Build().Sites[0].State;
+        return new MaintenanceOutlook(SampleSites.Settings, snapshot, own, planned).CreateSurvey(snapshot.Owners()).Build();
     }
 }

@@ -34,7 +34,8 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
     public void UpdateOutsider(BackendSettings backend, string? server) => Report(ProblemKind.OutsideGroup, server is null
         ? null
         : $"Backend {name} does not use {TitleOf(backend, server)}, which is writable outside its MySQL group. Start the group. To use "
-            + "this server alone, bootstrap the group on it, or restart it without group_replication_group_name.");
+            + "this server alone, bootstrap the group on it, or restart it without group_replication_group_name. If another "
+            + "server replicates from it, the check needs REPLICATION CLIENT to see that.");
 
     /// <param name="primary">See <see cref="ReadOrder.Fallback"/>.</param>
     public void UpdateFallback(BackendSettings backend, string? primary) => Report(ProblemKind.ReadFallback, primary is null

@@ -80,7 +80,7 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
 
     private static string DescribeUnknownLag(ReplicationState state) => state switch
     {
-        { FollowsOtherSource: true } => "no replication connection leads to the primary; list any relay in this backend",
+        { FollowsOtherSource: true } => "no running replication leads to the primary; a relay must run, and be listed in this backend",
         { LacksGroupGrant: true } => $"replication is not running, or the account lacks {GroupGrant}",
         _ => "replication is not running",
     };

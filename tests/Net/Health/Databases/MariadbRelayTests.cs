@@ -12,7 +12,7 @@ namespace HaActors.Net.Tests.Health.Databases;
 public sealed class MariadbRelayTests : IDisposable
 {
     private const string Current = "L7OK replica";
-    private const string Unrelated = "L7STS no replication connection leads to the primary; list any relay in this backend";
+    private const string Unrelated = "L7STS no running replication leads to the primary; a relay must run, and be listed in this backend";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
