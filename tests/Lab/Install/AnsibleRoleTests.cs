@@ -79,7 +79,12 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
         Assert.Contains("10.0.0.21:8080 -> 10.0.0.21:9", preview);
         ExpectNoSecret(site, preview);
 
+        var users = site.Variables["haactors_files"]![0]!;
+        var before = $"{users["content"]}";
+        users["content"] = $"{before}carol:{Hash}\n";
         Assert.Matches("(?s)no longer served: site api.example.com.*Rolled back to cluster revision 1", site.Play(2));
+        users["content"] = before;
+        Assert.All([site["lb1"], site["lb2"]], machine => Assert.Equal(before, machine.Run($"cat {Users}")));
         Poll.Until(() => AnsibleSite.StatusOf("api.example.com") == "200", "the site is served again");
         Assert.Equal(1, site.ExpectCluster("lb1", "lb2"));
     }

@@ -29,6 +29,17 @@
       failed_when: false
       check_mode: false
 
+    # The next reload would publish them. The cluster lacks a file that is new, and that one stays.
+    - name: Restore the files of a change that has failed
+      ansible.builtin.command:
+        argv: [haactors, config, fetch, "{{ item.1 }}"]
+      delegate_to: "{{ item.0 }}"
+      loop: "{{ ansible_play_batch | product(haactors_published) | list }}"
+      when: haactors_applied.rc != 0 and not ansible_check_mode
+      register: haactors_restored
+      changed_when: haactors_restored.rc == 0
+      failed_when: false
+
     - name: Report the result of the configuration
       vars:
         haactors_result: "{{ haactors_applied.stdout | default('{}', true) | from_json }}"

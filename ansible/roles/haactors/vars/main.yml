@@ -36,9 +36,10 @@ haactors_apply_command: >-
      + (['--allow-removal'] if haactors_allow_removal | bool else []) }}
 
 haactors_paths: "{{ haactors_files | map(attribute='dest') | list }}"
-haactors_publish_arguments: >-
-  {{ ['--publish'] | product(haactors_paths
-       | difference(haactors_files | selectattr('publish', 'defined') | rejectattr('publish') | map(attribute='dest') | list)) | flatten }}
+haactors_published: >-
+  {{ haactors_paths
+     | difference(haactors_files | selectattr('publish', 'defined') | rejectattr('publish') | map(attribute='dest') | list) }}
+haactors_publish_arguments: "{{ ['--publish'] | product(haactors_published) | flatten }}"
 
 # Unlike a plain reload, this one publishes no changed files. They go out with the configuration.
 haactors_reload_command: >-
