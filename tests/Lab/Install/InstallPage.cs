@@ -11,7 +11,8 @@ internal sealed partial class InstallPage
     {
         foreach (var section in files.SelectMany(file => Heading().Split(File.ReadAllText(file))))
         {
-            var commands = string.Concat(Block().Matches(section).Select(match => match.Groups[1].Value));
+            var untagged = Block().Matches(section).Where(match => match.Groups["tag"].Length == 0);
+            var commands = string.Concat(untagged.Select(match => match.Groups["text"].Value));
             if (commands.Length > 0)
                 _commands.Add(section.Split('\n')[0], commands);
         }
@@ -28,7 +29,7 @@ internal sealed partial class InstallPage
     [GeneratedRegex("^##+ ", RegexOptions.Multiline)]
     private static partial Regex Heading();
 
-    /// <summary>Matches command blocks. Configuration blocks have a language tag and do not match.</summary>
-    [GeneratedRegex("^```\n(.*?)^```$", RegexOptions.Multiline | RegexOptions.Singleline)]
+    /// <summary>Configuration, and the commands that other tests run, have a language tag.</summary>
+    [GeneratedRegex("^```(?<tag>[a-z]*)\n(?<text>.*?)^```$", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Block();
 }

@@ -55,6 +55,8 @@ public sealed class ToolComparisonTests
             Poll.Until(() => Scrape(twin).Length > 0);
         }
 
+        // Unlike the socket, the page has the counters of the last second.
+        Poll.Until(() => RunCollectd(twins.Node).Contains("app 4", StringComparison.Ordinal));
         Assert.Contains("app 4", twins.Compare("collectd", RunCollectd));
         Assert.Contains("SET 'idle'", twins.Compare("Netdata, socket", twin => RunNetdata(twin, $"socket: '{twin.SocketPath}'")));
         Assert.Contains("SET 'idle'", twins.Compare("Netdata, page", twin => RunNetdata(twin, $"url: '{twin.StatsUrl};csv;norefresh'")));
