@@ -1,6 +1,3 @@
-using HaActors.Lab.Network;
-using HaActors.Tests.Shared;
-
 namespace HaActors.Lab.Tests.Install;
 
 /// <summary>Root sets up a pair whose units have <c>User=</c>.</summary>
