@@ -51,6 +51,23 @@ public sealed class HaproxyKeyTests
         Assert.Empty(Review($"{Web}{Rates}http-request track-sc1 path if {{ req.body_size gt 1000 }}"));
 
     [Theory]
+    [InlineData("track-sc0 url_param(k) table web if { req.body_size lt 9 }", Deny, true)]
+    [InlineData("track-sc0 path,sha1 table web", Deny, true)]
+    [InlineData("track-sc1 url_param(k) table web", Deny, true)]
+    [InlineData("track-sc0 url_param(k) table web", Deny, false)]
+    [InlineData("track-sc1 url_param(k) table web", "", false)]
+    [InlineData("track-sc0 url_param(k) table web if { req.body_size lt 9 }", "", false)]
+    public void Count_that_the_rule_of_another_frontend_misses_prevents_the_switch(string track, string reader, bool isMissed)
+    {
+        var other = $"frontend other\nmode http\nbind *:81\ndefault_backend web\nhttp-request {track}\n";
+        var own = $"{Web}{Rates}http-request track-sc0 url_param(k){reader}\n";
+
+        Assert.All(
+            [Review(other + own), Review(own + other)],
+            blockers => Assert.Equal(isMissed, blockers.Any(text => text.Contains("miss these requests", StringComparison.Ordinal))));
+    }
+
+    [Theory]
     [InlineData("status 410 content-type text/plain string gone hdr A b", "(?s)^HTTP/1.1 410 .*A: b.*gone$")]
     [InlineData("status 404 default-errorfiles", "(?s)^HTTP/1.1 404 .*<h1>404")]
     [InlineData("status 404 errorfile PAGE", "(?s)^HTTP/1.1 404 .*text/x.*Cache-Control: no-cache.*\r\n\r\n<p>own\n$")]

@@ -64,7 +64,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     public string? ToAclCriterion(SampleCall fetch, string section, bool isHttp)
     {
         if (isHttp && Find(fetch, section, isSource: false) is (var keys, "http_req_rate", var lines) && lines.All(KeyedLines.Contains))
-            return $"tracked-rate({KeyTableName(keys, _tracks.First(track => ReferenceEquals(track.Line, lines[0])).Counter)})";
+            return $"tracked-rate({KeyTableName(keys, CounterOf(lines[0]))})";
         if (Find(fetch, section) is not var (table, counterType, _)
             || (counterType is not ("conn_rate" or "conn_cur") && !(counterType == "http_req_rate" && isHttp)))
         {
@@ -75,6 +75,24 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
             return StoresCounter(table, counterType) ? $"src-conns({ConnectionTableName(table)})" : null;
         return PeriodOf(table, counterType) is { } period
             ? $"src-rate({(counterType == "conn_rate" ? ConnectionTableName(table) : ImportNames.Sanitize(table))},{period})"
+            : null;
+    }
+
+    /// <summary>
+    /// Returns the table of a tracking line if a condition reads it through other lines, and so misses this line's requests.
+    /// </summary>
+    public string? FindTableThatMisses(Statement line)
+    {
+        var (_, counter, table, _, _, _) = Array.Find(_tracks, track => ReferenceEquals(track.Line, line));
+        var readers = from section in sections
+                      from word in section.Lines.SelectMany(other => other.Words)
+                      where word.Contains("_http_req_rate", StringComparison.Ordinal)
+                      let found = Sample.Parse(word) is { } sample ? Find(sample.Fetch, section.Name, isSource: false) : null
+                      where found?.Table == table
+                      select found?.Tracks;
+        return readers.Any(lines => lines?.Any(other => ReferenceEquals(other, line)) == false
+            && (!KeyedLines.Contains(line) || CounterOf(lines[0]) != counter))
+            ? table
             : null;
     }
 
@@ -154,6 +172,8 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
             && period <= TimeSpan.FromHours(1)
                 ? ImportDurations.Format(period)
                 : null;
+
+    private string CounterOf(Statement line) => _tracks.First(track => ReferenceEquals(track.Line, line)).Counter;
 
     private static string CounterOf(string word) => word.Replace("track-sc", "").Trim('(', ')');
 

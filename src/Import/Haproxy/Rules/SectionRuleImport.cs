@@ -175,6 +175,14 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         // An earlier rule that sets a part of the key may have been dropped.
         if (keyed is null || !full.IsExact || facts.StaleSamples.Overlaps(StaleSample.PartsCopiedBy(["set-var(key)", action[1]])))
             facts.Rates.KeyedLines.Remove(line);
+        if (action is [var track, ..] && track.StartsWith("track-sc", StringComparison.Ordinal) && full != Formula.False
+            && facts.Rates.FindTableThatMisses(line) is { } table)
+        {
+            warnings.AddLoss(
+                line, $"rules that read the table {table} through another track-sc line miss these requests. Only supported lines with "
+                + "the same counter number share a table.");
+        }
+
         if (keyed is not null && !full.IsExact)
             imported = new ImportedAction(ActionKind.Cosmetic, "its condition is not supported. Rules that read this counter fail closed.");
         // A track action may also count connections, which needs another rule. In mode http, HAProxy's content and request rules count each
