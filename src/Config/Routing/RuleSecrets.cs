@@ -46,11 +46,12 @@ internal static partial class RuleSecrets
         if (words.Length < 2)
             return [];
         if (list.Groups["acl"].Success)
-            return FindInAcl(words, onlyKnownSecrets);
-        if (list.Groups["condition"].Success)
-            return FindInCondition(words, onlyKnownSecrets);
-        if (list.Groups["keyed"].Success)
+            return FindInAcl(words, onlyKnownSecrets).Concat(FindInCondition(words, onlyKnownSecrets));
+        // An error may quote the condition without the key that precedes it.
+        if (list.Groups["keyed"].Success && words[0].Value is "on" or "learn" or [>= '0' and <= '9', ..])
             return FindInCondition(words[RuleTokenizer.FindCondition(words)..], onlyKnownSecrets);
+        if (list.Groups["keyed"].Success || list.Groups["condition"].Success)
+            return FindInCondition(words, onlyKnownSecrets);
         return FindInRule(words, onlyKnownSecrets, isResponse: list.Groups["response"].Success)
             .Concat(FindInCondition(words, onlyKnownSecrets));
     }
