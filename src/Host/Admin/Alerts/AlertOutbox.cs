@@ -75,7 +75,10 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
             var ended = Array.ConvertAll(message, entry => target.FindEndedBy(entry, known));
             var shown = message.Zip(ended, (entry, shared) => target.Adapt(entry) with { Key = (shared ?? entry).Key });
             var alert = Alert.Create(node, time.GetUtcNow(), [.. shown], known);
-            if ((await EndWarningAsync(target, message[0], alert) ?? await AttemptAsync(target, alert)) is { } failure)
+
+            // The trigger goes out even if the resolution fails. Both are then repeated, since an acknowledged warning would hide it.
+            var unresolved = await EndWarningAsync(target, message[0], alert);
+            if ((await AttemptAsync(target, alert) ?? unresolved) is { } failure)
                 return new(message[0], failure);
 
             table.Accept(message, target.Name);

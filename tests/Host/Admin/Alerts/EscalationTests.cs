@@ -62,6 +62,23 @@ public sealed class EscalationTests : AlertScenario, IAsyncLifetime
     }
 
     [Fact]
+    public void Failing_resolution_holds_back_no_trigger_and_is_repeated()
+    {
+        Cluster.Stop("h2");
+        RunAcknowledging(60, Server);
+        _pager.FailsResolutions = true;
+        _pager.Requests.Clear();
+        RunAcknowledging(60, Outage);
+        Assert.Equal(["resolve", "trigger"], _pager.Requests.Take(2));
+
+        _pager.FailsResolutions = false;
+        RunAcknowledging(120, Outage);
+
+        Assert.Equal(["warning", "critical"], _pager.Pages);
+        Assert.Equal([Opened, Resolved, Opened], _pager.Log);
+    }
+
+    [Fact]
     public void Repeated_trigger_does_not_resolve_the_outage_that_has_arrived()
     {
         Cluster.Stop("h2");

@@ -38,6 +38,9 @@ internal sealed class PagerDutyStandIn : IAsyncDisposable
     /// <summary>True if a trigger takes effect, but its sender gets an error, as after a timeout.</summary>
     public bool LosesTriggerResponses { get; set; }
 
+    /// <summary>True if each resolution gets status 500, and has no effect.</summary>
+    public bool FailsResolutions { get; set; }
+
     /// <summary>The calls that the rate limit still allows.</summary>
     public int Allowance { get; set; } = 120;
 
@@ -55,6 +58,8 @@ internal sealed class PagerDutyStandIn : IAsyncDisposable
             return (429, "Request Limit Exceeded");
         if ((body.Length > MaxBytes || RejectsKey(id) ? "invalid event" : FindError(json)) is { } error)
             return (400, error);
+        if (FailsResolutions && action == "resolve")
+            return (500, "Internal Server Error");
 
         var severity = $"{json["payload"]?["severity"]}";
         if (action == "trigger" && !Acknowledged.Contains(id))
