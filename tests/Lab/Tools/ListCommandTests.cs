@@ -138,6 +138,24 @@ public sealed partial class ListCommandTests
         Assert.Equal("200 one /", Request(5, 1));
     }
 
+    [SkippableFact]
+    public void Rate_of_a_site_is_cleared_only_by_key_beside_a_limit_of_its_frontend()
+    {
+        using var twins = new TwinProxies();
+        twins.Start($"    default_backend one\n{Backends}", """
+            ha.sites."a.test" { respond = "up", https = off, rate-limit = "1/1h" }
+            ha.frontends.sites-http.limits.all { over = "src http-req-rate 1000/1m", then = "deny 429" }
+            """);
+        var site = twins.Node with { Port = 80 };
+        Assert.Equal(("200 up", "429"), (site.Get(2), site.Get(2)));
+
+        Assert.DoesNotContain("http_req_rate(3600000)", site.Send("show table sites-http"));
+        site.Send("clear table sites-http");
+        Assert.Equal("429", site.Get(2));
+        site.Send("clear table sites-http key 127.0.0.2");
+        Assert.Equal("200 up", site.Get(2));
+    }
+
     private static string CreateCommand(Random random)
     {
         var (kind, name, keys) = random.GetItems(Lists, 1)[0];

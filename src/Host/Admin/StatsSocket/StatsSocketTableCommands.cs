@@ -45,7 +45,8 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
         var clearsAll = selection is { Key: null, Filters: [] };
         var (sticking, warning) = clearsAll ? (new List<Row>(), null) : await ReadStickEntriesAsync(table, selection.Key);
         var rows = Select(sticking.Concat(await ReadRatesAsync(table, selection.Key)), selection);
-        var query = new ProxyQuery.ClearTable(table.Sources, table.Stick?.Backend, [.. rows.Select(row => row.Key)], clearsAll);
+        var sources = table.Restrict(selection.Key).Sources;
+        var query = new ProxyQuery.ClearTable(sources, table.Stick?.Backend, [.. rows.Select(row => row.Key)], clearsAll);
         if (!await source.RequiredWorker.AskAsync(query))
             throw new StatsSocketCommandException("This node has no worker at the moment.");
         if (DescribeUnlisted(table, selection) is { } unlisted)
@@ -87,6 +88,7 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
 
     private async Task<List<Row>> ReadRatesAsync(Table table, string? key = null)
     {
+        table = table.Restrict(key);
         if (table.Rates.Count == 0)
             return [];
         var counts = await source.RequiredWorker.AskAsync(new ProxyQuery.ReadClientCounts(table.Sources, key));
@@ -135,6 +137,9 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
             .. Rates.Select(rate => rate.Type), .. Rates.Where(rate => rate.CountsOpen).Select(_ => RateColumn.OpenType),
             .. Enumerable.Repeat(ServerType, Stick is null ? 0 : 1),
         ];
+
+        /// <summary>Leaves out the rates that a command without a key cannot reach.</summary>
+        public Table Restrict(string? key) => key is null ? this with { Rates = Rates.FindAll(rate => !rate.NeedsKey) } : this;
     }
 
     private sealed record Value(string Type, string Label, long Number, string Suffix = "");
