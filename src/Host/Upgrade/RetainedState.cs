@@ -2,6 +2,8 @@ using System.Text.Json;
 using HaActors.Actors;
 using HaActors.Actors.Model;
 using HaActors.Host.State;
+using HaActors.Net.Health.Databases;
+using HaActors.Net.Health.Factory;
 using HaActors.Net.Names;
 
 namespace HaActors.Host.Upgrade;
@@ -15,12 +17,18 @@ namespace HaActors.Host.Upgrade;
 /// <param name="Discovered">Likewise.</param>
 internal sealed record RetainedState(string Health, ResolvedName[] Names, byte[] Templates, byte[] Discovered, SharedTicketKey[] TicketKeys)
 {
+    /// <summary>Null if the previous program is older than 0.11.</summary>
+    public ReplicaFreshness[]? Replicas { get; init; }
+
     public static RetainedState Capture(NodeServices services, HostNames names) => new(
         services.HealthStates.Export(),
         names.Export(),
         new TemplateFormat().Encode(names.Templates.GetUsedAssignments()),
         new DiscoveryFormat().Encode([.. services.Discovered.All]),
-        [.. services.TicketKeys.Export()]);
+        [.. services.TicketKeys.Export()])
+    {
+        Replicas = (services.Probes as ProbeFactory)?.ExportReplicas(),
+    };
 
     /// <summary>Call it before the actors start. The names are imported earlier, before their first lookup.</summary>
     /// <exception cref="JsonException">The state is of another format.</exception>
@@ -33,5 +41,6 @@ internal sealed record RetainedState(string Health, ResolvedName[] Names, byte[]
         foreach (var list in new DiscoveryFormat().Decode(Discovered))
             services.Discovered.Set(list);
         services.TicketKeys.Merge(TicketKeys);
+        (services.Probes as ProbeFactory)?.ImportReplicas(Replicas ?? []);
     }
 }

@@ -14,11 +14,26 @@ internal sealed class PrimaryPositions(TimeProvider time)
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(10);
 
     private readonly Lock _lock = new();
-    private readonly long _start = time.GetTimestamp();
     private readonly Dictionary<(string Backend, string Server), History> _primaries = [];
-    private readonly Dictionary<(string Backend, string Server), Freshness> _replicas = [];
+    private readonly Dictionary<(string Backend, string Server), ReplicaFreshness> _replicas = [];
 
-    private TimeSpan Now => time.GetElapsedTime(_start);
+    // The monotonic clock continues across an upgrade in place.
+    private TimeSpan Now => time.GetElapsedTime(0);
+
+    public ReplicaFreshness[] ExportReplicas()
+    {
+        lock (_lock)
+            return [.. _replicas.Values];
+    }
+
+    public void ImportReplicas(IEnumerable<ReplicaFreshness> replicas)
+    {
+        lock (_lock)
+        {
+            foreach (var replica in replicas)
+                _replicas[(replica.Backend, replica.Server)] = replica;
+        }
+    }
 
     /// <param name="position">Null if this check found no usable position.</param>
     public void Record(string backend, string server, LogPosition? position, CheckSettings check)
@@ -52,7 +67,7 @@ internal sealed class PrimaryPositions(TimeProvider time)
 
             var reported = TimeSpan.FromSeconds(seconds);
             var lag = CompareWithPrimary(backend, replica.Position, bound < reported ? bound.Value : reported);
-            _replicas[(backend, server)] = new Freshness(Now - lag, maxLag);
+            _replicas[(backend, server)] = new ReplicaFreshness(backend, server, Now - lag, maxLag);
             return lag;
         }
     }
@@ -94,9 +109,6 @@ internal sealed class PrimaryPositions(TimeProvider time)
         foreach (var (key, _) in _replicas.Where(each => Now > each.Value.CurrentAt + each.Value.MaxLag))
             _replicas.Remove(key);
     }
-
-    /// <param name="CurrentAt">The replica has all that the primary had at this time.</param>
-    private sealed record Freshness(TimeSpan CurrentAt, TimeSpan MaxLag);
 
     private readonly record struct Sample(long Offset, TimeSpan At);
 

@@ -35,6 +35,11 @@ public sealed class ProbeFactory(IHostNames? names = null, TimeProvider? time = 
     /// <summary>For monitors: returns the query that a template of PHP's fallback gives a request. Only the proxy knows them.</summary>
     public Func<string, PageProbeSettings, string>? ExpandQuery { get; init; }
 
+    public ReplicaFreshness[] ExportReplicas() => _positions.ExportReplicas();
+
+    /// <summary>Adds the result of <see cref="ExportReplicas"/> in the previous program.</summary>
+    public void ImportReplicas(IEnumerable<ReplicaFreshness> replicas) => _positions.ImportReplicas(replicas);
+
     // The server's host name is passed to a check program unresolved, because the program decides where to connect.
     public IProbe Create(string backend, CheckSettings check, ServerSettings server) => check.Probe is ProgramProbeSettings program
         ? new ProgramProbe(backend, check, program, server, _time)

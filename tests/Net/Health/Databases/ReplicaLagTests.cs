@@ -1,3 +1,4 @@
+using System.Text.Json;
 using HaActors.Net.Health;
 using HaActors.Net.Health.Databases;
 using HaActors.Net.Model.Checks;
@@ -59,6 +60,21 @@ public sealed class ReplicaLagTests
         Assert.False(ReplicaPasses(100, reportedLag: 0));
         RunPrimary("b", 100);
         Assert.True(ReplicaPasses(100, reportedLag: 0));
+    }
+
+    [Fact]
+    public void Replica_without_its_source_keeps_the_rest_of_its_time_across_an_upgrade()
+    {
+        Assert.True(ReplicaPasses(100, reportedLag: 0));
+        _clock.AdvanceSeconds(3);
+        var upgraded = new PrimaryPositions(_clock);
+
+        upgraded.ImportReplicas(JsonSerializer.Deserialize<ReplicaFreshness[]>(JsonSerializer.Serialize(_positions.ExportReplicas()))!);
+
+        var role = new RoleCheck("db", "r", Check, upgraded, _clock);
+        Assert.Equal(ProbeCode.L7OK, role.Evaluate(PostgresqlReplication.Parse("replica 100 "), new ProbeProgress()).Code);
+        _clock.AdvanceSeconds(3);
+        Assert.NotEqual(ProbeCode.L7OK, role.Evaluate(PostgresqlReplication.Parse("replica 100 "), new ProbeProgress()).Code);
     }
 
     [Theory]
