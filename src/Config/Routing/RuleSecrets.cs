@@ -47,9 +47,13 @@ internal static partial class RuleSecrets
             return [];
         if (list.Groups["acl"].Success)
             return FindInAcl(words, onlyKnownSecrets).Concat(FindInCondition(words, onlyKnownSecrets));
-        // An error may quote the condition without the key that precedes it.
+        // An error may quote the condition without the key that precedes it, or with a misspelled "if".
         if (list.Groups["keyed"].Success && words[0].Value is "on" or "learn" or [>= '0' and <= '9', ..])
-            return FindInCondition(words[RuleTokenizer.FindCondition(words)..], onlyKnownSecrets);
+        {
+            var key = words[..RuleTokenizer.FindCondition(words)].TakeWhile(word => !word.Value.Contains('{', StringComparison.Ordinal));
+            return FindInCondition(words[key.Count()..], onlyKnownSecrets);
+        }
+
         if (list.Groups["keyed"].Success || list.Groups["condition"].Success)
             return FindInCondition(words, onlyKnownSecrets);
         return FindInRule(words, onlyKnownSecrets, isResponse: list.Groups["response"].Success)

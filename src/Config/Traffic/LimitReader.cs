@@ -66,6 +66,7 @@ internal static class LimitReader
             section.Reading.Fail(table, Names.EntryRule);
         var over = section.GetScalar("over") is { } line ? ReadThreshold(acls.WithoutSkippedFiles(line), acls) : null;
         var then = Parse(section, "then", ParseAction);
+        var condition = section.Find("if") is null ? null : section.GetScalar("if");
         if (over is null || then is null)
             return null;
         var limit = over with { Name = name, Then = then, ThenText = section.GetText("then"), Size = size, Table = table?.Text };
@@ -73,16 +74,16 @@ internal static class LimitReader
             section.Reading.Fail(section.GetScalar(then is LimitAction.Deny ? "then" : "over")!, "needs mode = http");
         if (limit.Key.On != StickKey.Source && then is LimitAction.Ban)
             section.Reading.Fail(section.GetScalar("then")!, "needs a limit on src: only addresses can be banned");
-        return section.Find("if") is null ? limit : limit with { When = ReadCondition(section, acls, limit) };
+        return condition is null ? limit : limit with { When = ReadCondition(section, condition, acls, limit) };
     }
 
     // The default size of a limit's table, which is the same as the size of the tables that rate conditions in rules use.
     private static int DefaultTableSize =>
         new LimitSettings("", new LimitKey(StickKey.Source), default, 0, default, new LimitAction.Log()).Size;
 
-    private static HttpCondition? ReadCondition(Section section, AclReader acls, LimitSettings limit)
+    private static HttpCondition? ReadCondition(Section section, ConfigScalar text, AclReader acls, LimitSettings limit)
     {
-        if (section.GetScalar("if") is not { } text || acls.ParseCondition(text.Text, text) is not { } when)
+        if (acls.ParseCondition(text.Text, text) is not { } when)
             return null;
         try
         {

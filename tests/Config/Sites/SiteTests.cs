@@ -121,6 +121,7 @@ public sealed class SiteTests
     [InlineData("paths.\"~(\".to = \"a:80\"", "Invalid pattern")]
     [InlineData("headers.Content-Length = 5", "the proxy manages")]
     [InlineData("rate-limit = 5", "100/10s")]
+    [InlineData("rate-limit = \"3/1x if { method POST }\"", "1x")]
     [InlineData("paths.api.to = \"a:80\"", "must be a path")]
     [InlineData("paths.\"/a\".https = off", "unknown key")]
     [InlineData("proxy_pass = a", "this form: to = [")]
