@@ -9,7 +9,7 @@ need_debian "the counterpart tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpc
     /usr/lib/galera/libgalera_smm.so=galera-4 wsrep_sst_mariabackup=mariadb-server mariabackup=mariadb-backup socat=socat \
     /usr/share/mediawiki/index.php=mediawiki '/usr/lib/php/*/sqlite3.so=php-sqlite3' /usr/share/dokuwiki/doku.php=dokuwiki \
     /usr/share/phpmyadmin/index.php=phpmyadmin gnutls-cli=gnutls-bin \
-    /usr/sbin/fcgiwrap=fcgiwrap /usr/lib/cgit/cgit.cgi=cgit /usr/share/gitweb/gitweb.cgi=gitweb /usr/share/perl5/CGI.pm=libcgi-pm-perl \
+    /usr/sbin/fcgiwrap=fcgiwrap /usr/lib/cgit/cgit.cgi=cgit /etc/gitweb.conf=gitweb /usr/share/perl5/CGI.pm=libcgi-pm-perl \
     /usr/sbin/smokeping=smokeping /usr/share/doc/ruby-railties=ruby-railties puma=puma \
     named=bind9 nsupdate=bind9-dnsutils jq=jq certutil=libnss3-tools /usr/sbin/pgbouncer=pgbouncer \
     || die "the counterpart tests need these packages"
