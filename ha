@@ -12,8 +12,8 @@ build_options=(-c Release -v minimal -tl:off -p:RunAnalyzers=false -p:HaReportSt
 # numbers are hexadecimal.
 short_run=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableWriteXorExecute=0)
 # A rolling upgrade must work from these commits.
-previous_release=95ec91fd
-oldest_release=05b7b42a
+previous_release=816c7775
+oldest_release=95ec91fd
 
 usage() {
     cat <<'TEXT'

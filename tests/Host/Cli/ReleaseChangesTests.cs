@@ -19,7 +19,7 @@ public sealed class ReleaseChangesTests
 
     [Fact]
     public void Unaffected_file_gets_only_the_pointer_to_the_changelog() =>
-        Assert.Contains("CHANGELOG.md", Assert.Single(Check(Plain, "--since", "0.9").Split('\n'), line => line.Contains("since 0.")));
+        Assert.Contains("CHANGELOG.md", Assert.Single(Check(Plain, "--since", "0.10").Split('\n'), line => line.Contains("since 0.")));
 
     [Theory]
     [InlineData("0.3")]
@@ -28,21 +28,9 @@ public sealed class ReleaseChangesTests
     [InlineData("0.6")]
     [InlineData("0.7")]
     [InlineData("0.8")]
+    [InlineData("0.9")]
     public void Older_release_is_sent_to_the_oldest_supported_one(string release) =>
-        Assert.Contains("to 0.9 first", Check(Plain, "--since", release));
-
-    [Theory]
-    [InlineData(Site + "root = /srv, ", "clean-urls = on", "clean-urls = off", "x: a page")]
-    [InlineData(Site + "root = /srv, ", "rules = [\"set-path /a\"]", "compress = on", "x: after a rewrite")]
-    [InlineData(Site + "root = /srv, ", "fallback = index.html", "compress = on", "x: the fallback")]
-    [InlineData(Proxied, "monitor = /", "health = /", "x: config apply")]
-    [InlineData(Proxied + "monitor = /, ", "sticky = off", "monitor-expect-status = 200", "x: .*redirects")]
-    [InlineData(Service + "protocol = mysql, check.user = a, ", "role = primary", "timeout = 1h", "backend x: with Group")]
-    public void Change_since_09_is_named_only_for_what_it_affects(string entry, string affected, string unaffected, string change)
-    {
-        Assert.Matches($"since 0.9: {change}", Check($"{entry}{affected} }}", "--since", "0.9"));
-        Assert.DoesNotMatch($"since 0.9: {change}", Check($"{entry}{unaffected} }}", "--since", "0.9"));
-    }
+        Assert.Contains("to 0.10 first", Check(Plain, "--since", release));
 
     [Theory]
     [InlineData(Service + "protocol = mysql, check.user = a, ", "role = primary", "role = replica", "backend x: with Group")]
@@ -59,14 +47,13 @@ public sealed class ReleaseChangesTests
     }
 
     [Theory]
-    [InlineData("0.9", true)]
-    [InlineData("0.10", false)]
+    [InlineData("0.10", true)]
+    [InlineData("0.11", false)]
     public void Steps_of_every_later_release_are_listed_without_a_warning(string since, bool skipsRelease)
     {
         var output = Check(Site + "root = /srv, clean-urls = on, paths./a { to = \"a:80\", maxconn = 8 } }", "--since", since);
 
-        Assert.Contains("changed since 0.10: x", output);
-        Assert.Equal(skipsRelease, output.Contains("changed since 0.9: x"));
+        Assert.Equal(skipsRelease, output.Contains("changed since 0.10: x"));
         Assert.DoesNotContain("upgrade all nodes", output);
     }
 
