@@ -9,7 +9,7 @@
   vars:
     haactors_node: "{{ haactors_via | default(groups[haactors_group | default('haactors')][0]) }}"
     haactors_target: "{{ haactors_server | default(hostvars[inventory_hostname].ansible_host | default(inventory_hostname)) }}"
-    haactors_pattern: "{{ haactors_target | regex_escape }}(:[0-9]+)?$"
+    haactors_pattern: "\\[?{{ haactors_target | regex_escape }}]?(:[0-9]+)?$"
     haactors_all: "{{ haactors_table.stdout | default('[]', true) | from_json }}"
     haactors_this: "{{ haactors_all | selectattr('address', 'match', haactors_pattern) | list }}"
   tasks:

@@ -34,7 +34,7 @@
 
 - name: Refuse what is invalid or unsafe
   vars:
-    haactors_faults: "{{ lookup('ansible.builtin.template', role_path + '/templates/faults.j2') | trim }}"
+    haactors_faults: "{{ lookup('ansible.builtin.template', role_path + '/templates/faults.j2') | default('', true) | trim }}"
   ansible.builtin.fail:
     msg: "{{ haactors_faults.splitlines() + ['Nothing was changed.'] }}"
   when: haactors_faults | length > 0
