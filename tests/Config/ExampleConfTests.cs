@@ -36,6 +36,7 @@ public sealed class ExampleConfTests
     [InlineData("0.8")]
     [InlineData("0.9")]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     public void Examples_of_an_earlier_release_still_load(string release) => Assert.All(
         Directory.GetFiles(Path.Combine(Folder(), "../tests/Config/Releases", release)).Where(file => !file.EndsWith("/cluster.conf")),
         file => Assert.Empty(TestConfig.File(file).Errors));

@@ -19,6 +19,7 @@ public sealed class ReleasedDefaultsTests
     [InlineData("0.8")]
     [InlineData("0.9")]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     public void Default_changes_only_with_an_upgrade_step(string release)
     {
         var record = PathOf($"{release}.txt");

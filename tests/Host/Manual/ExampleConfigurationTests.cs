@@ -44,6 +44,7 @@ public sealed partial class ExampleConfigurationTests : IDisposable
     [InlineData("tests/Host/Manual/Releases/0.8.md")]
     [InlineData("tests/Host/Manual/Releases/0.9.md")]
     [InlineData("tests/Host/Manual/Releases/0.10.md")]
+    [InlineData("tests/Host/Manual/Releases/0.11.md")]
     public void Every_example_is_valid(string page) =>
         Assert.All(ManualPages.Blocks(page, "hocon"), example => Assert.True(Check(example, out var errors), errors));
 

@@ -47,6 +47,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8")]
     [InlineData("0.9")]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     public void Bans_are_kept(string release)
     {
         using var state = Open(release);
@@ -68,6 +69,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     [InlineData("0.9", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     [InlineData("0.10", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
+    [InlineData("0.11", "address-state 10.93.0.23:8080=drain", "server app/s3=s3 10.93.0.22:8081", "server-state app/s1=maint")]
     public void Operator_commands_and_servers_are_kept(string release, params string[] commands)
     {
         using var state = Open(release);
@@ -91,6 +93,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8")]
     [InlineData("0.9")]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     public void Acme_account_and_certificate_are_found_for_the_same_configuration(string release)
     {
         using var state = Open(release);
@@ -105,7 +108,7 @@ public sealed class ReleasedStateTests : IDisposable
 
         var certificate = table.Find<AcmeCertificate>(acme.Id)!;
         Assert.Equal(new(_certificate.ExportCertificatePem(), Key), certificate.Pem);
-        // The nodes of 0.4 to 0.10 were stopped before they had replaced the entry of their first order.
+        // The nodes of 0.4 to 0.11 were stopped before they had replaced the entry of their first order.
         Assert.Equal(release is "0.2" or "0.3" ? certificate.Stamp : 0, table.Find<AcmeRenewal>(acme.Id)!.Replaces);
         Assert.Equal(Key, table.Find<AcmeAccount>(acme.AccountId)!.Key);
         Assert.Contains("/my-account/", table.Find<AcmeAccount>(acme.AccountId)!.Url);
@@ -121,6 +124,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8", "e3049f1da514", "5d3b9c8c366e")]
     [InlineData("0.9", "f7b1dffa0085", "6373f3958a88")]
     [InlineData("0.10", "a1723b7c8f8d", "470198366d97")]
+    [InlineData("0.11", "565d09d77001", "213d4e23e167")]
     public void Revisions_have_an_ancestry_and_load_with_their_files(string release, string first, string second)
     {
         using var state = Open(release);
@@ -148,6 +152,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8")]
     [InlineData("0.9")]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     public void Members_are_kept(string release)
     {
         using var state = Open(release);
@@ -165,6 +170,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8")]
     [InlineData("0.9")]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     public void Stale_primaries_are_kept(string release)
     {
         using var state = Open(release);
@@ -180,6 +186,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8")]
     [InlineData("0.9")]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     public void Served_VIPs_are_kept(string release)
     {
         using var state = Open(release);
@@ -195,6 +202,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8", 6)]
     [InlineData("0.9", 7)]
     [InlineData("0.10", 6)]
+    [InlineData("0.11", 6)]
     public void Alerts_are_kept_with_their_deliveries_and_silences(string release, int delivered)
     {
         using var state = Open(release);
@@ -213,6 +221,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8", "5624e14a2391")]
     [InlineData("0.9", "5624e14a2391")]
     [InlineData("0.10", "5624e14a2391")]
+    [InlineData("0.11", "5624e14a2391")]
     public void Root_fingerprint_is_kept(string release, string fingerprint)
     {
         using var state = Open(release);
@@ -227,6 +236,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8")]
     [InlineData("0.9")]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     public void Node_keeps_its_name_and_the_versions_of_its_files(string release)
     {
         using var state = Open(release);
@@ -246,6 +256,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8", 1_798_911_099_885, "2 Catalog", "2 Run", "2 Warning", "4 Outage", "4 Edit", "1 Silence")]
     [InlineData("0.9", 1_798_965_135_735, "2 Catalog", "2 Run", "4 Edit", "6 Outage", "2 Warning", "1 Silence")]
     [InlineData("0.10", 1_799_036_804_884, "2 Catalog", "2 Run", "2 Warning", "5 Outage", "4 Edit", "1 Silence")]
+    [InlineData("0.11", 1_799_075_951_832, "2 Catalog", "2 Run", "4 Edit", "1 Silence", "2 Warning", "5 Outage")]
     public void Incidents_are_kept_with_their_kinds_and_sites(string release, long start, params string[] kinds)
     {
         using var state = Open(release);
@@ -262,6 +273,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8")]
     [InlineData("0.9")]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     public void Original_content_of_an_allow_list_is_kept(string release)
     {
         using var state = Open(release);
@@ -274,6 +286,7 @@ public sealed class ReleasedStateTests : IDisposable
     [InlineData("0.8")]
     [InlineData("0.9")]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     public void Revision_at_which_an_allow_list_was_seen_is_kept(string release)
     {
         using var state = Open(release);
@@ -297,6 +310,7 @@ public sealed class ReleasedStateTests : IDisposable
 
     [Theory]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     public void Delivery_to_a_named_target_is_kept(string release)
     {
         using var state = Open(release);

@@ -21,7 +21,7 @@ public sealed class ReleaseContractTests
     /// <summary>The release whose list is written instead of checked.</summary>
     private static readonly string? Recorded = Environment.GetEnvironmentVariable("HA_RECORD_CONTRACT");
 
-    public static TheoryData<string> Releases => ["0.1", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10"];
+    public static TheoryData<string> Releases => ["0.1", "0.3", "0.4", "0.5", "0.6", "0.7", "0.8", "0.9", "0.10", "0.11"];
 
     [Theory]
     [MemberData(nameof(Releases))]
@@ -31,7 +31,7 @@ public sealed class ReleaseContractTests
 
     [SkippableFact]
     [Trait("Tier", "Gate")]
-    public void Running_node_shows_every_route_JSON_key_metric_and_generated_name_of_the_latest_release() => CheckRunningNode("0.10");
+    public void Running_node_shows_every_route_JSON_key_metric_and_generated_name_of_the_latest_release() => CheckRunningNode("0.11");
 
     [SkippableTheory]
     [InlineData("0.1")]
@@ -42,6 +42,7 @@ public sealed class ReleaseContractTests
     [InlineData("0.7")]
     [InlineData("0.8")]
     [InlineData("0.9")]
+    [InlineData("0.10")]
     public void Running_node_shows_the_names_of_earlier_releases(string release) => CheckRunningNode(release);
 
     /// <summary>The backup is that of a node whose files were all in /srv. Its keys were made for this test.</summary>
@@ -54,6 +55,7 @@ public sealed class ReleaseContractTests
     [InlineData("0.8")]
     [InlineData("0.9")]
     [InlineData("0.10")]
+    [InlineData("0.11")]
     [Trait("Tier", "Gate")]
     public void Backup_of_a_release_is_restored_with_its_revision(string release)
     {
