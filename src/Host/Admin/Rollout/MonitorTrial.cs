@@ -16,7 +16,7 @@ internal sealed record WatchedMonitor(MonitorReading Reading)
 /// <summary>What a node's monitors say about a change. The property names are part of the JSON wire format.</summary>
 /// <param name="Suspected">The sites whose outstanding requests may still confirm a failure that stops the rollout.</param>
 /// <param name="Failures">Describes the failures, by site.</param>
-/// <param name="Unreached">Lists the changed sites without a result.</param>
+/// <param name="Unreached">Lists the changed sites without a result, except new ones.</param>
 internal sealed record MonitorReport(string[] Suspected, Dictionary<string, string> Failures, string Unreached, int UnreachedCount)
 {
     /// <summary>How many sites have failed, including those that <see cref="Failures"/> omits.</summary>
@@ -38,12 +38,16 @@ internal sealed class MonitorTrial
     private readonly HashSet<string> _guarded;
     private readonly HashSet<string> _excused = [];
 
+    // A rollback would repair none of them.
+    private readonly HashSet<string> _added;
+
     /// <param name="passing">The sites whose monitor passed before the change.</param>
     public MonitorTrial(NodeConfiguration previous, NodeConfiguration next, HashSet<string> passing)
     {
         var sites = ChangedSites.ListMonitored(previous, next);
         var before = previous.Sites.ToDictionary(site => site.Name, site => site.Monitor);
         Changed = [.. sites.Select(site => site.Name)];
+        _added = [.. Changed.Except(before.Keys)];
         _guarded = [.. sites.Where(site => IsSame(before.GetValueOrDefault(site.Name), site.Monitor!)).Select(site => site.Name)];
         _guarded.IntersectWith(passing);
 
@@ -73,7 +77,7 @@ internal sealed class MonitorTrial
         var readings = monitors.Where(each => Changed.Contains(each.Key)).Select(each => (Site: each.Key, each.Value.Reading)).ToList();
         var failed = readings.FindAll(each => each.Reading.Failure.Length > 0);
         var unreached = readings.Where(each => each.Reading is { Progress: < MonitorProgress.Passed, Failure: "" })
-            .Select(each => each.Site).ToList();
+            .Select(each => each.Site).Except(_added).ToList();
         var failures = failed.Take(MaxFailures).ToDictionary(each => each.Site, each => each.Reading.Failure);
         return new([.. suspected.Take(MaxNames)], failures, NameList.Format(unreached, MaxUnreached), unreached.Count)
         {

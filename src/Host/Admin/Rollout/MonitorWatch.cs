@@ -54,11 +54,12 @@ internal sealed class MonitorWatch(Action<string> progress)
 
     /// <summary>Call it whenever a watch would otherwise end. Returns true if it must continue.</summary>
     /// <param name="elapsed">Since the start of that watch.</param>
-    public bool Extends(TimeSpan elapsed)
+    /// <param name="awaitsTurns">False to skip the first extension.</param>
+    public bool Extends(TimeSpan elapsed, bool awaitsTurns)
     {
         var step = elapsed - _lastCall;
         _lastCall = elapsed;
-        return (_awaited is null && AwaitsTurns(elapsed, step)) || AwaitsFailures(step);
+        return (awaitsTurns && _awaited is null && AwaitsTurns(elapsed, step)) || AwaitsFailures(step);
     }
 
     private bool AwaitsTurns(TimeSpan elapsed, TimeSpan step)

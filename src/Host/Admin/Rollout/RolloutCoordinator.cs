@@ -393,7 +393,7 @@ internal sealed class RolloutCoordinator(
 
         var changes = ConfigChanges.Between(reloader.Loaded.Written, read.Written);
         var watch = options.Watches ? GetWatchDuration(settings, read, changes) : (TimeSpan?)null;
-        await run.ActivateAsync(watch, toleratesRejection: changes.ChangesAccess && !options.IsInteractive);
+        await run.ActivateAsync(watch, toleratesRejection: changes.ChangesAccess && !options.IsInteractive, isUrgent: change.IsRollback);
         var conflicts = watch is null ? [] : await node.FindVipConflictsAsync();
         var result = await CommitAsync(run, self, quorum, change, settings.History);
         var losses = options.AllowsRemoval

@@ -69,7 +69,8 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
     /// </summary>
     /// <param name="watch">Null skips the watch.</param>
     /// <param name="toleratesRejection">True to continue if a service rejects every request, but has no other fault.</param>
-    public async Task ActivateAsync(TimeSpan? watch, bool toleratesRejection)
+    /// <param name="isUrgent">True to await the monitors' turns only after the last node, because any node may have the clients.</param>
+    public async Task ActivateAsync(TimeSpan? watch, bool toleratesRejection, bool isUrgent)
     {
         foreach (var (index, node) in nodes.Index())
         {
@@ -77,7 +78,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
             await RequireAsync([node], new Activate(Id));
             progress($"{node.Name}: activated ({index + 1} of {nodes.Count})");
             if (watch is { } duration)
-                await WatchServicesAsync(duration, toleratesRejection);
+                await WatchServicesAsync(duration, toleratesRejection, awaitsTurns: !isUrgent || index == nodes.Count - 1);
         }
     }
 
@@ -111,7 +112,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
         return [.. ErrorsOf(results)];
     }
 
-    private async Task WatchServicesAsync(TimeSpan duration, bool toleratesRejection)
+    private async Task WatchServicesAsync(TimeSpan duration, bool toleratesRejection, bool awaitsTurns)
     {
         var start = time.GetTimestamp();
         var end = duration;
@@ -127,7 +128,7 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
             {
                 if (elapsed < duration)
                     continue;
-                if (!Monitors.Extends(elapsed))
+                if (!Monitors.Extends(elapsed, awaitsTurns))
                     return;
                 end = elapsed;
                 continue;

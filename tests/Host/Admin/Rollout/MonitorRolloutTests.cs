@@ -91,6 +91,40 @@ public sealed class MonitorRolloutTests : IDisposable
         Assert.Contains("run config rollback if one fails", result.Warning);
     }
 
+    [Theory]
+    [InlineData(true, 0, 10)]
+    [InlineData(false, 45, 55)]
+    public async Task Only_an_apply_waits_for_turns_before_the_second_node(bool isRollback, int min, int max)
+    {
+        await ChangeAsync(Moved, new(new(MonitorProgress.Passed)));
+        var start = _cluster.Clock.Elapsed;
+        double? activatedAfter = null;
+        _cluster.MonitorOf = node =>
+        {
+            var seconds = (_cluster.Clock.Elapsed - start).TotalSeconds;
+            if (node.Weight == 2 && node == _cluster.Nodes[1])
+                activatedAfter ??= seconds;
+            return new(new(node.Weight == 2 && seconds < 45 ? MonitorProgress.Waiting : MonitorProgress.Passed));
+        };
+
+        var coordinator = _cluster.Nodes[0].Coordinator;
+        var result = await (isRollback ? coordinator.RollBackAsync(null, _cluster.Options) : _cluster.ApplyAsync(2, Site("")));
+
+        Assert.Equal((true, null), (result.Ok, result.Warning));
+        Assert.InRange(activatedAfter!.Value, min, max);
+    }
+
+    [Fact]
+    public async Task New_site_without_a_result_is_no_reason_for_a_rollback()
+    {
+        await _cluster.ApplyAsync(2);
+        _cluster.MonitorOf = _ => new(new(MonitorProgress.Waiting));
+
+        var result = await _cluster.ApplyAsync(3, Site(""));
+
+        Assert.Equal((true, null), (result.Ok, result.Warning));
+    }
+
     [Fact]
     public async Task Failure_of_a_site_with_a_late_turn_has_its_own_minute()
     {
