@@ -14,6 +14,8 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
 
     public IEnumerable<Finding> Find() => FindByServers().Concat(FindByFrontend());
 
+    private static bool AreSlow(List<RequestFailure> failures) => failures.TrueForAll(failure => failure.Share is { IsSlow: true });
+
     private static string DescribeEvidence(List<RequestFailure> failures)
     {
         var nodes = NameList.Format(failures.Select(failure => failure.Node).Order(StringComparer.Ordinal));
@@ -26,6 +28,7 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
             RequestVerdict.Unconfirmed when probe is not null => $"no probe has passed since one failed on {nodes}",
             RequestVerdict.Unconfirmed => $"the last ones {result} on {nodes}. Send a request to confirm the recovery",
             _ when probe is not null => $"{probe.TrimEnd('.')}, also for a probe, on {nodes}",
+            _ when AreSlow(failures) => $"the clients left before the responses arrived on {nodes}",
             _ when shares.Count == 0 => $"many recent ones failed on {nodes}",
             _ => $"{shares.Max(share => share.Percent)}% {result} on {nodes}",
         };
@@ -36,6 +39,8 @@ internal sealed class RequestFindings(StatusMessages.ServiceReport service, Back
         var (level, kind, cause) = failures[0].Verdict switch
         {
             RequestVerdict.Failing => (StatusLevel.Bad, ProblemKind.FailedRequests.GetName(), $"requests to {target} fail"),
+            RequestVerdict.Doubtful when AreSlow(failures) =>
+                (StatusLevel.Warning, ProblemKind.OnlyErrors.GetName(), $"requests to {target} are slow"),
             RequestVerdict.Doubtful => (StatusLevel.Warning, ProblemKind.OnlyErrors.GetName(), $"requests to {target} fail"),
             _ => (StatusLevel.Warning, FindingKinds.Unconfirmed, $"no requests to {target} since they failed"),
         };

@@ -33,7 +33,7 @@ internal readonly record struct OutageClock(ClockState State, long Start, long L
         var known = isProven || IsRunning || seen.Streak.HasBrokenPath ? seen.Visits.Lost + seen.Visits.Repeated : 0;
         var hasFailed = CountsAsVisitor(seen.Probe) || known + CountLikeProbe(seen) + seen.Outages > 0;
         var hasSucceeded = seen.Probe.HasServedPage || seen.Probe.Event == ProbeEvent.Recovered
-            || (seen.HasRecovered && !seen.Probe.IsDown);
+            || ((seen.HasRecovered || seen.Visits.Slow > 0) && !seen.Probe.IsDown);
         var unprovenSince = seen.Visits.Good > 0 && !seen.Probe.IsFailing ? Start : LastFailureAt;
 
         var next = this;

@@ -186,7 +186,8 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
          where each.Value.Verdict is not null
          let isMonitored = map.IsMonitored(each.Key)
          where verdict == (isMonitored ? RequestVerdict.Doubtful : each.Value.Verdict)
-         let share = isMonitored ? new FailureShare(each.Value.Share.Percent, each.Value.Share.Status) : each.Value.Share
+         let own = each.Value.Share
+         let share = isMonitored ? new FailureShare(own.Percent, own.Status) { IsSlow = own.IsSlow } : own
          select (RequestProblems.SubjectOfBackend(each.Key), (Describe(map, each.Key), share))).ToDictionary();
 
     private VisitHistory AddReading(BackendSettings backend, ExchangeCounters read, bool servesPages, long now, TimeSpan delay)

@@ -27,6 +27,16 @@ internal readonly struct VisitCounts(ExchangeCounters before, ExchangeCounters n
 
     public long Waiting { get; } = now.WaitingVisits;
 
+    public long PromptWaiting { get; } = now.PromptWaitingVisits;
+
+    public long Slow { get; } = now.SlowVisits - before.SlowVisits;
+
+    public long Awaited { get; } = now.AwaitedVisits - before.AwaitedVisits;
+
+    public long AwaitedMilliseconds { get; } = now.AwaitedMilliseconds - before.AwaitedMilliseconds;
+
+    public long NewFailures { get; } = now.NewFailures - before.NewFailures;
+
     public long Lost { get; } = now.LostVisits - before.LostVisits;
 
     public long BrokenPaths { get; } = now.BrokenPaths - before.BrokenPaths;

@@ -21,6 +21,9 @@ internal readonly record struct VisitEvidence(long Now, VisitCounts Visits, int 
 
     /// <summary>The share of <see cref="LastingErrors"/>; null if there are none.</summary>
     public required int? ErrorPercent { get; init; }
+
+    /// <summary>See <see cref="SlowResponses"/>.</summary>
+    public bool IsTooSlow { get; init; }
 }
 
 /// <summary>The state of a <see cref="LossStreak"/>.</summary>

@@ -18,6 +18,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
     private readonly LossStreak _ownStreak = new();     // ignores the pages of other paths
     private readonly FailureQuota _quota = new();
     private readonly LastingErrors _errors = new();
+    private readonly SlowResponses _slow = new();
     private ExchangeCounters _previous = first;
     private OutageClock _clock = OutageClock.Initial;
     private VisitFinding? _finding;
@@ -70,6 +71,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
         _streak.Add(visits, servesOtherPages, now);
         _ownStreak.Add(visits, servesOtherPages: false, now);
         _errors.Add(visits, probe, now);
+        _slow.Add(visits, now);
         var hasRecovered = wasFailing && !_quota.IsExceeded && !_streak.IsOutage;
         if (probe.Event == ProbeEvent.Recovered || now - _lastFailureAt > _idleLimit)
             Clear();
@@ -84,6 +86,7 @@ internal sealed class VisitHistory(ExchangeCounters first, bool resemblesVisit)
             LosesEveryVisit = _ownStreak.IsConfirmed(delay),
             Quota = _quota.IsExceeded ? new(_quota.Percent, _quota.FirstFailureAt, _quota.LastFailureAt) : null,
             ErrorPercent = _errors.IsFound ? _errors.Percent : null,
+            IsTooSlow = _slow.IsFound,
         };
     }
 

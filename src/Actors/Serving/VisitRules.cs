@@ -34,6 +34,7 @@ internal static class VisitRules
             { Quota: { } quota } when IsCurrent(quota.LastFailureAt) => Outage(quota.Percent),
             { Streak: { IsLong: true, HasBrokenPath: false } } or { LosesEveryVisit: true } => Warning(100),
             { ErrorPercent: { } percent } => Warning(seen.Streak.IsLong ? 100 : percent),
+            { IsTooSlow: true } => new(RequestVerdict.Doubtful, new(100, 0) { IsSlow = true }),
             _ => null,
         };
 

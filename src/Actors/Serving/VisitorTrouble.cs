@@ -41,7 +41,10 @@ internal sealed class VisitorTrouble
 
     public void Add(VisitCounts visits, long now)
     {
-        var hasResponse = visits.All > visits.Abandoned;
+        // A slow response ends a stall. It does not outweigh a failed probe, because some servers respond with 200 to a cancellation.
+        if (visits.Slow > 0)
+            _firstAbandonedAt = null;
+        var hasResponse = visits.All > visits.Abandoned || visits.Slow > 0;
         _silentSince = visits.Waiting == 0 || hasResponse ? null : _silentSince ?? now;
         Overdue = now - _silentSince >= OverdueSeconds ? visits.Waiting : 0;
         Failed += visits.Failed;

@@ -33,6 +33,9 @@ public sealed record FailureShare(int Percent, int Status)
     /// <summary>True while neither a probe nor their duration confirms the failures. Their end then needs no proof.</summary>
     public bool IsBrief { get; init; }
 
+    /// <summary>True if the servers respond, but only after the clients have left.</summary>
+    public bool IsSlow { get; init; }
+
     /// <summary>For how long clients had been failing when the problem was raised.</summary>
     public int LeadSeconds { get; init; }
 

@@ -46,6 +46,9 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
     /// <summary>True if that stream belongs to the program of a backend with <c>fastcgi-env</c> instead.</summary>
     public bool IsProgram { get; init; }
 
+    /// <summary>True for requests that have not ended. The count is then their current number.</summary>
+    public bool IsWaiting { get; init; }
+
     /// <summary>If set, <see cref="FailureCount.Message"/> has the explanation.</summary>
     public RefusalKind Refusal { get; init; }
 
@@ -66,6 +69,8 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
         _ when Refusal == RefusalKind.InternalRedirect => ("internal-redirect", ""),
         _ when Refusal == RefusalKind.Listing => ("listing-failed", ""),
         _ when IsDenied => ("denied", "A rule or limit rejected the request."),
+        _ when IsWaiting => ("waiting", "This many requests were waiting, and none had got a response for 8 s. They may be long polls."),
+        SessionOutcome.ClientReset when Status == 0 => ("abandoned", "The client left after waiting at least 1 s for the response."),
         _ when IsLogin => ("login-service", $"The login service failed. {(this with { IsLogin = false, Server = "-" }).Explain().Reason}"),
         SessionOutcome.NoServer when Backend.Length == 0 =>
             ("no-backend", "No rule selected a backend, and the frontend has no default backend."),

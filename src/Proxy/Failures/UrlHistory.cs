@@ -14,6 +14,9 @@ internal sealed class UrlHistory
     private readonly int[] _urls = new int[1 << 15];
     private readonly int[] _lastFailureOfBackend = new int[1 << 10];
 
+    // Unlike the flag Failing, it also covers URLs that have never worked, and abandoned requests.
+    private readonly int[] _troubled = new int[1 << 12];
+
     public PathHistory Paths { get; } = new();
 
     /// <param name="requestLine">With or without the HTTP version.</param>
@@ -48,6 +51,22 @@ internal sealed class UrlHistory
         EntryOf(url) = url | Flags;
         return !isRepeat;
     }
+
+    /// <summary>Returns false if the previous request for the URL has failed or was lost too.</summary>
+    public bool BeginTrouble(int url)
+    {
+        var isNew = TroubleOf(url) != url;
+        TroubleOf(url) = url;
+        return isNew;
+    }
+
+    public void EndTrouble(int url)
+    {
+        if (TroubleOf(url) == url)
+            TroubleOf(url) = 0;
+    }
+
+    private ref int TroubleOf(int url) => ref _troubled[url & (_troubled.Length - 1)];
 
     private ref int EntryOf(int url) => ref _urls[url & (_urls.Length - 1)];
 }

@@ -33,13 +33,21 @@ internal readonly record struct VisitTarget(int Url, int Path, bool IsHomePage, 
     }
 
     /// <param name="isStale">True if the cache has replaced a failure.</param>
-    public void CountSuccess(CounterCell counters, int status, bool isStale)
+    public void CountSuccess(CounterCell counters, UrlHistory urls, int status, bool isStale)
     {
+        urls.EndTrouble(Url);
         counters.Add(isStale ? ExchangeCounter.StaleVisits : ExchangeCounter.GoodVisits, 1);
         if (!IsAsset && status is (>= 200 and < 300) or NotModified)
             counters.Add(ExchangeCounter.GoodPages, 1);
         if (IsHomePage)
             counters.Add(ExchangeCounter.HomeResponses, 1);
+    }
+
+    /// <summary>Counts a 5xx response, or one that the server did not complete.</summary>
+    public void CountFailure(CounterCell counters, UrlHistory urls)
+    {
+        counters.Add(ExchangeCounter.FailedVisits, 1);
+        CountTrouble(counters, urls);
     }
 
     /// <summary>Counts what a 5xx response proves.</summary>
@@ -69,8 +77,16 @@ internal readonly record struct VisitTarget(int Url, int Path, bool IsHomePage, 
     public void CountAbandonment(CounterCell counters, UrlHistory urls, long now)
     {
         counters.Add(ExchangeCounter.AbandonedVisits, 1);
-        if (urls.Paths.ShouldBePrompt(Path, now))
-            CountLoss(counters, urls);
+        if (!urls.Paths.ShouldBePrompt(Path, now))
+            return;
+        CountLoss(counters, urls);
+        CountTrouble(counters, urls);
+    }
+
+    private void CountTrouble(CounterCell counters, UrlHistory urls)
+    {
+        if (urls.BeginTrouble(Url))
+            counters.Add(ExchangeCounter.NewFailures, 1);
     }
 
     private void CountLoss(CounterCell counters, UrlHistory urls)

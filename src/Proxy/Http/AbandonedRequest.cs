@@ -6,6 +6,7 @@ using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Failures;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Preface;
 using HaActors.Proxy.Relay;
@@ -30,7 +31,7 @@ internal sealed class AbandonedRequests(EventLoop loop) : IDisposable
     /// HTTP/2 stream is left to its reset, because that is the only way to notify its server. A node that is draining or stopping keeps
     /// none, because it would wait for them.
     /// </summary>
-    public void TakeOver(Exchange exchange, in FormerClient client)
+    public void TakeOver(Exchange exchange, in FormerClient client, in AwaitedVisit visit = default)
     {
         if (exchange is not { State: ExchangeState.Open, HasSlot: true, Connection: { IsStream: false } connection }
             || connection.Server.MaxConnections == ServerLoad.NoLimit || _running.Count == MaxCount || loop.Frontends.IsNodeStopping)
@@ -40,7 +41,7 @@ internal sealed class AbandonedRequests(EventLoop loop) : IDisposable
 
         var deadline = connection.LastActive + exchange.ServerTimeout();
         if (loop.Now < deadline)
-            new AbandonedRequest(loop, _running, client) { Timeouts = exchange.Session.Timeouts }.TakeOver(exchange, deadline);
+            new AbandonedRequest(loop, _running, client) { Timeouts = exchange.Session.Timeouts }.TakeOver(exchange, deadline, visit);
     }
 
     /// <summary>Adds those that match the filter to a list of sessions, because the servers' counts include them.</summary>
@@ -72,6 +73,7 @@ internal sealed class AbandonedRequest(EventLoop loop, HashSet<AbandonedRequest>
     private PendingInput _pending = new(loop);
     private ClientEndpoints _endpoints;
     private Exchange _exchange = null!;
+    private AwaitedVisit _visit;
     private long _sentAt;
     private long _deadline;
     private bool _isScheduled;
@@ -83,8 +85,10 @@ internal sealed class AbandonedRequest(EventLoop loop, HashSet<AbandonedRequest>
 
     public required TrafficTimeouts Timeouts { get; init; }
 
-    public void TakeOver(Exchange exchange, long deadline)
+    public void TakeOver(Exchange exchange, long deadline, in AwaitedVisit visit)
     {
+        _visit = visit;
+        visit.Begin(loop.Now);
         _exchange = new Exchange(this, this, reuse: null);
         running.Add(this);
         _exchange.TakeOver(exchange);
@@ -164,6 +168,9 @@ internal sealed class AbandonedRequest(EventLoop loop, HashSet<AbandonedRequest>
             _pending.Store(head.Length, available - head.Length, isUnread: true);
             return false;
         }
+
+        if (error == HeadError.None)
+            _visit.OnResponse(head.Status, loop.Now);
 
         // The close may have caused an error, so the response says nothing about the server's health.
         if (error == HeadError.None && head.Status < 500)

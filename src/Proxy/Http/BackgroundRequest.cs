@@ -4,6 +4,7 @@ using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Failures;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
@@ -35,7 +36,7 @@ internal sealed class BackgroundRequests(EventLoop loop) : IDisposable
     }
 
     /// <summary>Continues a request whose client no longer waits, if its interceptor still wants the response and there is room.</summary>
-    public void TakeOver(HttpRequest request, HttpResponse response, Exchange exchange)
+    public void TakeOver(HttpRequest request, HttpResponse response, Exchange exchange, in AwaitedVisit visit = default)
     {
         var canContinue = exchange is { State: ExchangeState.Open, Connection.IsPrivate: false }
             && request.Upstream.State == PumpState.Finished && !response.HasPartialHead && _running.Count < MaxCount;
@@ -43,7 +44,7 @@ internal sealed class BackgroundRequests(EventLoop loop) : IDisposable
             return;
         exchange.CountBytes(0, response.Body.TakeByteCount());
         var continued = new BackgroundRequest(loop, [], receiver, _running) { Timeouts = request.Context.Frontend.Settings.Timeouts };
-        continued.TakeOver(response, exchange);
+        continued.TakeOver(response, exchange, visit);
     }
 
     public void Dispose()
@@ -65,6 +66,7 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
     private PendingInput _pending = new(loop);
     private ClientEndpoints _endpoints;
     private Exchange _exchange = null!;
+    private AwaitedVisit _visit;
     private bool _hasBegun;
     private bool _hasHead;
     private bool _keepsAlive;
@@ -95,8 +97,10 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
             RequestTraits.Of(request.Head, request.Bytes, isRepeatable: false));
     }
 
-    public void TakeOver(HttpResponse response, Exchange exchange)
+    public void TakeOver(HttpResponse response, Exchange exchange, in AwaitedVisit visit)
     {
+        _visit = visit;
+        visit.Begin(loop.Now);
         running.Add(this);
         _exchange = new Exchange(this, this, new ConnectionReuse());
         _exchange.TakeOver(exchange);
@@ -209,6 +213,7 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
         _pending.Clear();
         Server.Server.RecordResponse(head.Status);
         _exchange.Failover?.OnResponse(head.Status);
+        _visit.OnResponse(head.Status, loop.Now);
         receiver.OnHead(head, bytes);
         _body.Begin(head.Body, head.ContentLength, Server, null);
         _body.SetOutput(BodyKind.UntilClose, NoFilters);

@@ -269,7 +269,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         _phase = TransactionPhase.Ended;
         Request.Unread.Clear();
         if (outcome == SessionOutcome.ClientReset && Request.Context?.Interceptor is not null)
-            Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(Request, Response, Exchange);
+            Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(Request, Response, Exchange, Accounting.Awaited);
         var isAbandoned = outcome == SessionOutcome.ClientReset && phase == SessionPhase.Response && !Response.HasPartialHead;
         var keepsSlot = isAbandoned && HasServerWholeRequest;
         Response.FinishUpload(isAbandoned);
@@ -278,7 +278,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         _session.UntrackRequest();
         Exchange.CountBytes(Request.Body.TakeByteCount(), Response.Body.TakeByteCount());
         if (keepsSlot)
-            Client.Loop.Layers.Get<AbandonedRequests>().TakeOver(Exchange, FormerClient.Of(_session));
+            Client.Loop.Layers.Get<AbandonedRequests>().TakeOver(Exchange, FormerClient.Of(_session), Accounting.Awaited);
         Exchange.Release();
         // As in HAProxy, an abort during an upload is logged in the data phase.
         if (outcome == SessionOutcome.ClientReset && phase == SessionPhase.Response && !Request.Body.IsAllRead)

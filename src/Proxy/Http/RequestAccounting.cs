@@ -30,6 +30,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     private TopKey _path;
     private VisitTarget _target;
     private CounterCell? _waitingAt;    // the counters of the route, until its server responds
+    private bool _expectsPromptResponse;
     private bool _isOpen;
     private byte _versionCounter;
     private long _headAt;
@@ -73,6 +74,11 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     /// <summary>The status of the response before any rule has replaced it.</summary>
     public int ServerStatus => _statusBeforeRule == 0 ? _record.Status : _statusBeforeRule;
 
+    /// <summary>The request's visit, for the object that reads the response after the client has left.</summary>
+    public AwaitedVisit Awaited => IsAbandoned ? new(_waitingAt, _headAt) : default;
+
+    private bool IsAbandoned => _waitingAt is not null && _record.Status < 0 && Loop.Now - _headAt >= MinAbandonedMilliseconds;
+
     private long SentBytes => Output?.SentBytes ?? 0;
 
     private EventLoop Loop => session.Client.Loop;
@@ -108,6 +114,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     {
         _waitingAt = Route?.Counters;
         _waitingAt?.Add(ExchangeCounter.WaitingVisits, 1);
+        _expectsPromptResponse = Loop.Messages.Urls.Paths.ShouldBePrompt(_target.Path, Loop.Now);
+        if (_expectsPromptResponse)
+            _waitingAt?.Add(ExchangeCounter.PromptWaitingVisits, 1);
     }
 
     /// <summary>Records the server's response head.</summary>
@@ -183,6 +192,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         var isFailure = FailureRecorder.IsFailure(backendStatus, backendOutcome) && !IsWaitingPage;
         if (isFailure && Refusal is null or { Kind: RefusalKind.File or RefusalKind.Link })
             RecordFailure(backendStatus, backendOutcome, isDenied);
+        else if (!isFailure && IsAbandoned)
+            RecordFailure(0, SessionOutcome.ClientReset, isDenied: false);
         if (exchange.Errors is { Text.IsEmpty: false } errors)
             RecordPhpMessage(backendStatus, errors);
         if (_headAt >= 0)
@@ -239,6 +250,8 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
     private void EndWait()
     {
         _waitingAt?.Add(ExchangeCounter.WaitingVisits, -1);
+        if (_expectsPromptResponse)
+            _waitingAt?.Add(ExchangeCounter.PromptWaitingVisits, -1);
         _waitingAt = null;
     }
 
@@ -322,7 +335,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         route.Counters.Add(ExchangeCounter.Visits, 1);
         if (HasFailed(outcome))
         {
-            route.Counters.Add(ExchangeCounter.FailedVisits, 1);
+            _target.CountFailure(route.Counters, urls);
             var status = _record.Status >= 500 ? _record.Status : 0;
             route.Counters.Set(ExchangeCounter.LastFailure, (Loop.Now * ExchangeCounter.StatusRange) + status);
             if (!isSuccess)
@@ -330,9 +343,9 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
         }
         else if (isSuccess)
         {
-            _target.CountSuccess(route.Counters, _record.Status, isStale: _replacedStatus >= 500);
+            _target.CountSuccess(route.Counters, urls, _record.Status, isStale: _replacedStatus >= 500);
         }
-        else if (_waitingAt is not null && _record.Status < 0 && Loop.Now - _headAt >= MinAbandonedMilliseconds)
+        else if (IsAbandoned)
         {
             _target.CountAbandonment(route.Counters, urls, Loop.Now);
         }

@@ -48,6 +48,26 @@ public sealed class AbandonedRequestTests : IDisposable
         Assert.Equal(0, _proxy.S1.Sessions);
     }
 
+    [Theory]
+    [InlineData(2000, Ok, 1)]
+    [InlineData(2000, "HTTP/1.1 500 Error\r\nContent-Length: 0\r\n\r\n", 0)]
+    [InlineData(0, Ok, 0)]
+    public void Success_for_a_client_that_has_waited_counts_as_slow(int waited, string response, int slow)
+    {
+        var clock = new LoopClock(_proxy.Plane);
+        var (client, server) = _proxy.StartRequest(Get);
+        clock.Advance(waited);
+        client.Abort();
+        _proxy.NextLogLine();
+
+        server.SendText(response);
+
+        WaitUntil(() => _proxy.S1.Sessions == 0, "the slot to be free");
+        var counts = _proxy.Plane.ReadCounters().Backends[0].Exchanges;
+        Assert.Equal((slow, 0, 0), (counts.SlowVisits, counts.GoodVisits, counts.WaitingVisits));
+        Assert.Equal(waited > 0 ? ["abandoned"] : [], _proxy.Plane.TakeFailures().Select(failure => failure.Explain().Cause));
+    }
+
     [Fact]
     public void Operator_can_list_the_request_and_free_its_slot()
     {

@@ -22,6 +22,7 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
     private readonly FailureTable _table;
     private readonly TopTables _top;
     private readonly PhpMessageLog _phpMessages;
+    private readonly WaitingRequests _waiting;
     private readonly IDataPlane _plane;
     private readonly ReplicationContext _context;
     private Task _poll = Task.CompletedTask;
@@ -35,6 +36,7 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
         (_table, _plane) = (new FailureTable(context.Node, context.Time), plane);
         _top = new TopTables(settings, context.Time);
         _phpMessages = new PhpMessageLog(context.Time);
+        _waiting = new WaitingRequests(context.Time);
         _context = context;
         Receive<Poll>(_ => OnPoll());
         Receive<TopMessages.GetRanking>(query => Sender.Tell(new TopMessages.NodeRanking(context.Node, _top.Rank(query))));
@@ -83,6 +85,8 @@ internal sealed class DiagnosisActor : ReplicatedTableActor<FailureGroup>
 
     private void OnPoll()
     {
+        if (_waiting.Find(_plane.Counters.Backends) is [_, ..] waiting)
+            Publish([.. waiting.Select(_table.Add)]);
         if (!_poll.IsCompleted)
             return;
 

@@ -28,7 +28,7 @@ internal sealed class FailureTable(string self, TimeProvider time)
             self,
             key,
             reason,
-            (previous?.Count ?? 0) + failures.Count,
+            kind.IsWaiting ? failures.Count : (previous?.Count ?? 0) + failures.Count,
             [request, .. previous?.Latest.Take(MaxRequestsPerGroup - 1) ?? []]);
         Merge(group);
         return group;

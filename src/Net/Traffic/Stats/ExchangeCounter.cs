@@ -59,7 +59,12 @@ internal static class ExchangeCounter
     public const int BrokenPaths = Visits + 13;
     public const int PolledFailures = Visits + 14;
     public const int QueueTimeouts = Visits + 15;
-    public const int Count = Visits + 16;
+    public const int NewFailures = Visits + 16;
+    public const int PromptWaitingVisits = Visits + 17;
+    public const int AwaitedVisits = Visits + 18;
+    public const int AwaitedMilliseconds = Visits + 19;
+    public const int SlowVisits = Visits + 20;
+    public const int Count = Visits + 21;
 
     public const int StatusRange = 1000;
 

@@ -102,9 +102,29 @@ public sealed record ExchangeCounters
     [Counter(CounterKind.Total, Cell = ExchangeCounter.PolledFailures)]
     public long PolledFailures { get; init; }
 
+    /// <summary>The failed and lost visits whose URL was not failing already.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.NewFailures)]
+    public long NewFailures { get; init; }
+
+    /// <summary>Those of <see cref="AbandonedVisits"/> that may become <see cref="SlowVisits"/>.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.AwaitedVisits)]
+    public long AwaitedVisits { get; init; }
+
+    /// <summary>The sum of the times that <see cref="AwaitedVisits"/> had left for that.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.AwaitedMilliseconds)]
+    public long AwaitedMilliseconds { get; init; }
+
+    /// <summary>Abandoned visits for which a response below 400 has then arrived, within 10 s of their start.</summary>
+    [Counter(CounterKind.Total, Cell = ExchangeCounter.SlowVisits)]
+    public long SlowVisits { get; init; }
+
     /// <summary>Visits that wait for the response of a server.</summary>
     [Counter(CounterKind.Gauge, Cell = ExchangeCounter.WaitingVisits)]
     public long WaitingVisits { get; init; }
+
+    /// <summary>Those of <see cref="WaitingVisits"/> whose path has responded promptly before, unlike a long poll.</summary>
+    [Counter(CounterKind.Gauge, Cell = ExchangeCounter.PromptWaitingVisits)]
+    public long PromptWaitingVisits { get; init; }
 
     /// <summary>The status of the last failed visit; 0 if that was not a 5xx response.</summary>
     [Counter(CounterKind.Setting)]
