@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using HaActors.Config.Checks;
+using HaActors.Config.Mailboxes;
 using HaActors.Config.Nodes;
 using HaActors.Config.Routing;
 using HaActors.Config.Services;
@@ -210,7 +211,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             Replication = ReplicationReader.Read(ha.GetSection("replication")),
         };
         services = IdentityHeaders.CopyToBackends(new SiteBinder(services, withSites, interfaces, reading).Bind(sites));
-        services = new ServiceBinder(services, interfaces).Bind(tcpServices);
+        services = MailboxReader.Add(new ServiceBinder(services, interfaces).Bind(tcpServices), ha);
         services = services with { Alerts = AlertReader.Read(ha.GetSection("alerts"), services) };
         var log = LogReader.Read(ha.GetSection("log"));
         // Both logs share stdout, and a reader of JSON lines cannot parse text between them.

@@ -18,6 +18,7 @@ using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
 using HaActors.Proxy.Rules;
+using HaActors.Proxy.SocketMap;
 using HaActors.Proxy.Stages;
 using HaActors.Proxy.Tcp;
 
@@ -79,6 +80,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
             TcpSessions = new(loop, MemoryCost.Session, () => new TcpSession(loop)),
             HttpSessions = new(loop, MemoryCost.Session, () => new HttpSession(loop)),
             StreamSessions = new(loop, MemoryCost.Session, () => new StreamSession(loop)),
+            SocketMapSessions = new(loop, SocketMapSession.Size, () => new SocketMapSession(loop)),
             Idle = new IdleClients(loop, _loops),
         });
         _loops.Add(loop);

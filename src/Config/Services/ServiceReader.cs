@@ -17,7 +17,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
     private static readonly string[] OwnKeys =
     [
         "protocol", "listen", "keep-port", "to", "to-nodes", "backup", "certificate", "key", "acme", "health", "role", "patroni",
-        "backend-name",
+        "backend-name", "balance",
     ];
 
     // The keys that identify a server, and the password that only such a server may get.
@@ -79,6 +79,11 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
             : item;
 
     private static IEnumerable<int> PortsOf(ConfigScalar item) => Endpoints.ParseBinds(ToBind(item).Text).Select(bind => bind.Port);
+
+    /// <summary>True if the service has <c>balance = user</c>, in any of the places where that key can be written.</summary>
+    private bool RoutesByUser(string name) =>
+        (ha.Find(["backends", ReadBackendName(name), "balance"]) ?? block.Find("balance") ?? Inherit("backend")?.Find("balance"))
+            is ConfigScalar { Text: "user" };
 
     private bool HasServerPorts()
     {
@@ -214,15 +219,17 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         if (servers is ConfigList list)
             servers = list with { Items = [.. list.Items.Select(item => ServerPorts.AddPort(item, port))] };
         var backend = new BlockBuilder(block).Set("servers", servers).Set("check", CreateCheck(name, protocol));
-        TargetReader.AddNodes(backend, block);
+        var routesByUser = RoutesByUser(name);
+        TargetReader.AddNodes(backend, block, prefersLocal: !routesByUser);
         backend.Set("keep-port", block.Find("keep-port"));
         // The hash makes all nodes agree from the first connection on. The table keeps a client's server when the usable servers change.
         if (keepsPort)
             backend.Set("balance", "source").Set("stick", "on src").Set("stick-table", new BlockBuilder(block).Set("type", "ip"));
         if (protocol.UsesUdp)
-            return SiteEntries.Customize(backend.Set("balance", "source").Build(), Inherit("backend"), defaults: null);
+            return Customize(backend.Set("balance", "source"));
 
-        SetDefault(backend, "backend-defaults", "server-failover", "on");
+        if (!routesByUser)
+            SetDefault(backend, "backend-defaults", "server-failover", "on");
         // A mail client opens several connections to one mailbox.
         if (protocol.Check is "imap" or "pop3")
             SetDefault(backend, "backend-defaults", "balance", "source");
@@ -235,7 +242,17 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
             backend.Set("server-defaults", server);
         }
 
-        return SiteEntries.Customize(backend.Build(), Inherit("backend"), defaults: null);
+        return Customize(backend);
+    }
+
+    private ConfigObject Customize(BlockBuilder backend)
+    {
+        var customized = SiteEntries.Customize(backend.Build(), Inherit("backend"), defaults: null);
+        if (block.Find("balance") is not { } balance)
+            return customized;
+        if (block.Find(["backend", "balance"]) is { } repeated)
+            Reading.Fail(repeated, $"cannot be combined with {balance.Path}; write it once");
+        return From(customized).Set("balance", balance).Build();
     }
 
     private ConfigValue? CreateCheck(string name, ServiceProtocol protocol)

@@ -35,10 +35,10 @@ internal static class TargetReader
     }
 
     /// <summary>Adds the keys that <c>to-nodes</c> stands for, if the block has it.</summary>
-    public static void AddNodes(BlockBuilder backend, ConfigObject owner)
+    public static void AddNodes(BlockBuilder backend, ConfigObject owner, bool prefersLocal = true)
     {
         if (owner.Find("to-nodes") is { } port)
-            backend.Set("discovery", new BlockBuilder(port).Set("nodes", port)).Set("prefer-local", "on");
+            backend.Set("discovery", new BlockBuilder(port).Set("nodes", port)).Set("prefer-local", prefersLocal ? "on" : "off");
     }
 
     /// <summary>Reads the name that replaces the generated one of a frontend or backend. Returns null if there is none.</summary>

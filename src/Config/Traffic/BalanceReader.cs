@@ -18,6 +18,7 @@ internal static partial class BalanceReader
         ["random"] = BalanceAlgorithm.Random,
         ["source"] = BalanceAlgorithm.Source,
         ["uri"] = BalanceAlgorithm.Uri,
+        ["user"] = BalanceAlgorithm.User,
     };
 
     /// <summary>Reads the algorithm. The header name is empty unless the algorithm is <see cref="BalanceAlgorithm.Header"/>.</summary>

@@ -20,7 +20,7 @@ internal sealed class BindValidator(ConfigValidationContext context)
             Reserve(pages, "ha.admin.http.bind", Format(pages));
         // A disabled frontend may share a port with an enabled one, so that an operator can prepare to switch from one to the other.
         var binds = context.Services.Frontends.Where(frontend => !frontend.Disabled)
-            .SelectMany(f => f.Binds.Select(b => (Key: b, Path: $"ha.frontends.{f.Name}.bind", Value: Format(b)))).ToList();
+            .SelectMany(f => f.Binds.Select(b => (Key: b, Path: PathOf(f), Value: Format(b)))).ToList();
         foreach (var (bind, path, value) in binds)
             RequireFree(bind, path, value);
         context.MustBeUnique(binds, other => $"is already bound by {other}");
@@ -76,6 +76,9 @@ internal sealed class BindValidator(ConfigValidationContext context)
         foreach (var other in _reserved.Where(other => other.Endpoint.Overlaps(endpoint)))
             context.Fail(path, value, $"{other.Endpoint} is already used by {other.Path}");
     }
+
+    private static string PathOf(FrontendSettings frontend) =>
+        frontend.SocketMap is null ? $"ha.frontends.{frontend.Name}.bind" : "ha.mailboxes.socketmap.listen";
 
     private static string Format(IPEndPoint bind) => bind.Address.Equals(IPAddress.Any) ? $"*:{bind.Port}" : bind.ToString();
 }

@@ -27,6 +27,9 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
     /// <summary>Whether the key is set directly, not inherited from defaults.</summary>
     public bool IsSetExplicitly(string path) => FindValueOrParent(path).Path == path;
 
+    /// <summary>Like <see cref="IsSetExplicitly"/>, but also true if the entry has the key from its service.</summary>
+    public bool IsWrittenInEntry(string path) => root.Find(path.Split('.')) is not null;
+
     /// <summary>
     /// Reports an invalid value at its source. A value from a block of defaults is reported once, however many entries inherit it.
     /// </summary>

@@ -15,6 +15,7 @@ internal static class HaConfigValidator
         new VipValidator(context).Validate();
         new VipAddressValidator(context).Validate();
         new BackendValidator(context).Validate();
+        new MailboxValidator(context).Validate();
         new FrontendValidator(context).Validate();
         new KernelModeValidator(context).Validate();
         new AcmeValidator(context).Validate();

@@ -59,6 +59,9 @@ public sealed record HeldWorker(int Id, int Generation, bool IsRetired, int Outp
     /// <summary>False for a worker of a release before 0.10, which does not know that request.</summary>
     public bool ClosesIdleStreams { get; init; }
 
+    /// <summary>False for a worker of release 0.11 or earlier, which does not know the requests about mail users.</summary>
+    public bool PlacesUsers { get; init; }
+
     /// <inheritdoc cref="WorkerProcess.Deadline"/>
     public long? Deadline { get; init; }
 }

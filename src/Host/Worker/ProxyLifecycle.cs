@@ -42,6 +42,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
             EndedCounters = inherited?.EndedCounters,
         };
         OldLoad = new OldWorkerLoad(control, Workers);
+        Placement = new PlacementState(Workers);
         Listeners = new ListenerState(_options.Loops, inherited?.Listeners ?? [], logger);
         Lists = new RuntimeLists(request => Workers.Current?.Apply(request), SettingsFiles.ReadList, inherited?.Lists ?? []);
         Configuration = new ConfigurationState(Listeners, _broker.Grants, Lists);
@@ -68,6 +69,8 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
     public WorkerSet Workers { get; }
 
     public OldWorkerLoad OldLoad { get; }
+
+    public PlacementState Placement { get; }
 
     public StandbyBroker Standby { get; }
 
@@ -131,7 +134,11 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         return Workers.Current is null ? TryStartWorker()?.Message : null;
     }
 
-    public void RetireOld() => OldLoad.Start(Workers.RetireOld());
+    public void RetireOld()
+    {
+        OldLoad.Start(Workers.RetireOld());
+        Placement.CloseUnrouted(Configuration.Active);
+    }
 
     public void RetireInherited()
     {
@@ -207,6 +214,7 @@ internal sealed partial class ProxyLifecycle : IProxyWorker, IDisposable
         if (Configuration.HasStickTables)
             Workers.CopyStickEntries(worker);
         OldLoad.SendTo(worker);
+        Placement.Replay(worker);
         // Last, because the worker then accepts clients.
         Listeners.Replay(worker);
         // Unlike the commands, this call fails if the worker has ended meanwhile.

@@ -53,6 +53,9 @@ internal sealed partial class WorkerProcess : IDisposable
     /// <inheritdoc cref="HeldWorker.ClosesIdleStreams"/>
     public bool ClosesIdleStreams { get; private init; } = true;
 
+    /// <inheritdoc cref="HeldWorker.PlacesUsers"/>
+    public bool PlacesUsers { get; private init; } = true;
+
     /// <summary>The <see cref="Environment.TickCount64"/> at which an old worker is stopped despite its sessions; null for never.</summary>
     public long? Deadline { get; set; }
 
@@ -109,6 +112,7 @@ internal sealed partial class WorkerProcess : IDisposable
             Build = held.Build,
             HasTransparentSockets = held.HasTransparentSockets,
             ClosesIdleStreams = held.ClosesIdleStreams,
+            PlacesUsers = held.PlacesUsers,
             Deadline = held.Deadline,
         };
 
@@ -146,6 +150,7 @@ internal sealed partial class WorkerProcess : IDisposable
         Build = Build,
         HasTransparentSockets = HasTransparentSockets,
         ClosesIdleStreams = ClosesIdleStreams,
+        PlacesUsers = PlacesUsers,
         Deadline = Deadline,
     };
 

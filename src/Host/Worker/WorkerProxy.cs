@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Net;
 using HaActors.Host.Lists;
 using HaActors.Net.Certificates;
+using HaActors.Net.Mailboxes;
 using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Steering.Flows;
@@ -181,6 +182,10 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
     public Task CloseIdleStreamsAsync() =>
         AskAllAsync(worker => worker.ClosesIdleStreams && worker.CallOr(false, new WorkerRequest.CloseIdleStreams()));
 
+    public Task<int> SetPlacementAsync(PlacementOrder? order) => _control.RunAsync(() => _proxy.Placement.SetAsync(order)).Unwrap();
+
+    public Task<int> CountMisplacedAsync(PlacementOrder order) => _control.RunAsync(() => _proxy.Placement.CountAsync(order)).Unwrap();
+
     public async Task<ImmutableArray<SessionInfo>> ListSessionsAsync(SessionFilter filter, int max)
     {
         var lists = await AskAllAsync(worker => worker.CallOr([], new WorkerRequest.ListSessions(Translate(filter, worker), max))
@@ -279,6 +284,7 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
             Guard.ApplyLists(next.Clients);
         foreach (var backend in next.Pools.Keys)
             UpdateOldWorkers(previous, backend);
+        _proxy.Placement.CloseUnrouted(next);
         OnListenersChanged();
         return failures;
     }

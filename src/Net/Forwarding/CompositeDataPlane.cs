@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using HaActors.Net.Mailboxes;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
@@ -111,6 +112,10 @@ public sealed class CompositeDataPlane(IDataPlane proxy, KernelForwarding kernel
     }
 
     public Task CloseIdleStreamsAsync() => proxy.CloseIdleStreamsAsync();
+
+    public Task<int> SetPlacementAsync(PlacementOrder? order) => proxy.SetPlacementAsync(order);
+
+    public Task<int> CountMisplacedAsync(PlacementOrder order) => proxy.CountMisplacedAsync(order);
 
     public void MoveUdpFlows(string backend, string server) => kernel.MoveUdpFlows(backend, server);
 

@@ -41,6 +41,9 @@ public sealed record NodeConfiguration(
     /// <summary>Bounds on the tables that nodes share.</summary>
     public ReplicationSettings Replication { get; init; } = new();
 
+    /// <summary>Null unless a backend has <c>balance = user</c>.</summary>
+    public MailboxSettings? Mailboxes { get; init; }
+
     public AlertSettings Alerts { get; init; } = AlertSettings.None;
 
     /// <summary>The <c>ha.track</c> entries: local resources that VIPs may depend on in addition to their interface.</summary>

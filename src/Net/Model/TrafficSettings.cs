@@ -38,6 +38,9 @@ public enum BalanceAlgorithm
 
     /// <summary>By hash of a query parameter, and by round robin for requests without it; mode http.</summary>
     UrlParameter,
+
+    /// <summary>By the name with which an IMAP or POP3 client logs in; see <see cref="MailboxSettings"/>.</summary>
+    User,
 }
 
 /// <summary>A <c>ha.frontends.NAME</c> entry: where to listen, and which backend receives the connections.</summary>
@@ -68,6 +71,9 @@ public sealed record FrontendSettings(
 
     /// <summary>Set in mode kernel, where Linux forwards connections without the proxy; otherwise null.</summary>
     public KernelSettings? Kernel { get; init; }
+
+    /// <summary>Set if the frontend answers Postfix's lookups itself; otherwise null.</summary>
+    public SocketMapSettings? SocketMap { get; init; }
 
     /// <summary>All listen endpoints, formatted for display.</summary>
     public IEnumerable<string> Endpoints => [.. Binds.FormatRanges(), .. (Kernel?.UdpBinds ?? []).FormatRanges().Select(x => $"udp {x}")];

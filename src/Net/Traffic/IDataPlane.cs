@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using HaActors.Net.Mailboxes;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
@@ -55,6 +56,14 @@ public interface IDataPlane : IDisposable
     void MoveUdpFlows(string backend, string server)
     {
     }
+
+    /// <summary>Routes mail users by a placement, and closes the sessions that it puts on another server, in all workers.</summary>
+    /// <param name="order">Null if routing by user is turned off.</param>
+    /// <returns>The number of sessions closed.</returns>
+    Task<int> SetPlacementAsync(PlacementOrder? order);
+
+    /// <summary>Returns the number of sessions that <see cref="SetPlacementAsync"/> would close.</summary>
+    Task<int> CountMisplacedAsync(PlacementOrder order);
 
     /// <summary>Lists the matching open sessions.</summary>
     /// <param name="max">The maximum number to return.</param>

@@ -33,6 +33,8 @@ internal sealed class BackendLoopState(EventLoop loop) : IDisposable
     /// <summary>Returns a backend of the configuration that is being compiled. Sessions use only the references that it returned.</summary>
     public Func<string, LoopBackend> Get { get; set; } = name => new LoopBackend(loop, name);
 
+    public UserRouter Users { get; } = new();
+
     /// <summary>A backend without a name or servers.</summary>
     public LoopBackend None { get; } = new(loop, "");
 

@@ -140,7 +140,9 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
 
         foreach (var removed in former.Where(server => !server.InPool))
         {
-            RequeueWaiters(removed);
+            // The backend's queue leads to any server, and a mail user must not get another.
+            if (pool.Balance != BalanceAlgorithm.User)
+                RequeueWaiters(removed);
             removed.StopReuse();
         }
 
@@ -205,6 +207,18 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         foreach (var server in _pool)
         {
             if (value.SequenceEqual(server.Cookie))
+                return server;
+        }
+
+        return null;
+    }
+
+    /// <summary>Like <see cref="FindByName"/>, but matches the server's host.</summary>
+    public LoopServer? FindByHost(string host)
+    {
+        foreach (var server in _pool)
+        {
+            if (host.Equals(server.Settings!.Host, StringComparison.OrdinalIgnoreCase))
                 return server;
         }
 

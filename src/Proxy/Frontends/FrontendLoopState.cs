@@ -26,6 +26,8 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
     /// <summary>The requests of clients that multiplex them on one connection.</summary>
     public required LoopPool<Session> StreamSessions { get; init; }
 
+    public required LoopPool<Session> SocketMapSessions { get; init; }
+
     public LoadShedder Shedder => field ??= new LoadShedder(loop, Pools);
 
     public required IdleClients Idle { get; init; }
@@ -48,7 +50,15 @@ internal sealed class FrontendLoopState(EventLoop loop, SessionLog? log) : IDisp
     /// <summary>Includes the objects that are not in use.</summary>
     public IEnumerable<Session> Sessions => Pools.SelectMany(pool => pool.All);
 
-    private List<LoopPool<Session>> Pools => field ??= [TcpSessions, HttpSessions, StreamSessions];
+    private List<LoopPool<Session>> Pools => field ??= [TcpSessions, HttpSessions, StreamSessions, SocketMapSessions];
+
+    /// <summary>The pool for the connections that a frontend accepts.</summary>
+    public LoopPool<Session> PoolFor(LoopFrontend frontend)
+    {
+        if (frontend.Http is not null)
+            return HttpSessions;
+        return frontend.Settings.SocketMap is null ? TcpSessions : SocketMapSessions;
+    }
 
     /// <summary>Creates the pool for another kind of session, which can then be listed, killed and evicted.</summary>
     public LoopPool<Session> AddPool(int size, Func<Session> create)

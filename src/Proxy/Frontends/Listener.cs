@@ -132,7 +132,7 @@ internal sealed class Listener(EventLoop loop, LoopFrontend frontend, int fd) : 
 
     private void StartSession(int client, in SocketName source)
     {
-        var session = frontend.Http is null ? loop.Frontends.TcpSessions.Rent() : loop.Frontends.HttpSessions.Rent();
+        var session = loop.Frontends.PoolFor(frontend).Rent();
         try
         {
             session.Start(frontend, client, source);

@@ -57,6 +57,9 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     /// <summary>Mode tcp: whether the client sent data during inspection, and whether that data was a TLS ClientHello.</summary>
     public (bool Exist, bool IsClientHello) FirstBytes { get; protected set; }
 
+    /// <summary>With <c>balance = user</c>: the login name by which the session's server was chosen. Empty while it has none.</summary>
+    public virtual ReadOnlySpan<byte> RoutedName => default;
+
     /// <summary>True if a connection rule with the action <c>accept</c> has matched.</summary>
     public bool IsAcceptedByRule { get; set; }
 
@@ -188,6 +191,7 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
         CurrentPhase is not null
         && (filter.Id is null || filter.Id == Id)
         && (filter.Frontend is null || filter.Frontend == Frontend.Name)
+        && (filter.SkipsRoutedByUser != true || (Exchange.Backend ?? Frontend.Backend).Settings.Balance != BalanceAlgorithm.User)
         && (filter.Backend is not null
             ? BelongsTo(filter.Backend, filter.Server)
             : filter.Server is null || Exchange.Server?.Name == filter.Server);

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json.Serialization;
 using HaActors.Net.Certificates;
 using HaActors.Net.Files;
+using HaActors.Net.Mailboxes;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
@@ -18,7 +19,8 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 /// <remarks>
 /// After an upgrade, the node sends these requests to workers of the previous release: ConfigureLog, KillSessions, ListSessions,
 /// ReadStickEntries, ReadCounts, TakeChangedCounts, ReadCounters, ResetPeaks, PurgeCache, Retire and Stop. They and their replies may gain
-/// only numbers and nullable properties. The same holds for WatchServers, CloseIdleStreams and the requests about QUIC.
+/// only numbers and nullable properties. The same holds for WatchServers, CloseIdleStreams, SetPlacement, CountMisplaced and the requests
+/// about QUIC.
 /// </remarks>
 [JsonDerivedType(typeof(Start), nameof(Start))]
 [JsonDerivedType(typeof(Apply), nameof(Apply))]
@@ -40,6 +42,8 @@ internal abstract record WorkerRequest<T> : WorkerRequest;
 [JsonDerivedType(typeof(ConfigureLog), nameof(ConfigureLog))]
 [JsonDerivedType(typeof(KillSessions), nameof(KillSessions))]
 [JsonDerivedType(typeof(CloseIdleStreams), nameof(CloseIdleStreams))]
+[JsonDerivedType(typeof(SetPlacement), nameof(SetPlacement))]
+[JsonDerivedType(typeof(CountMisplaced), nameof(CountMisplaced))]
 [JsonDerivedType(typeof(ListSessions), nameof(ListSessions))]
 [JsonDerivedType(typeof(TakeStickChanges), nameof(TakeStickChanges))]
 [JsonDerivedType(typeof(ReadStickEntries), nameof(ReadStickEntries))]
@@ -120,6 +124,10 @@ internal abstract record WorkerRequest
     internal sealed record KillSessions(SessionFilter Filter, SessionOutcome Outcome) : WorkerRequest<int>;
 
     internal sealed record CloseIdleStreams : Command;
+
+    internal sealed record SetPlacement(PlacementOrder? Order) : WorkerRequest<int>;
+
+    internal sealed record CountMisplaced(PlacementOrder Order) : WorkerRequest<int>;
 
     internal sealed record ListSessions(SessionFilter Filter, int Max) : WorkerRequest<ImmutableArray<SessionInfo>>;
 

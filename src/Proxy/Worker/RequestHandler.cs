@@ -77,6 +77,8 @@ internal sealed class RequestHandler : IDisposable
         Start => new WorkerStarted(
             _sandbox, new(_memory.Source, _memory.Bytes, _memory.Budget), _plane.ReadResources(), _plane.ReadCounters().Descriptors),
         KillSessions kill => _plane.KillSessions(kill.Filter, kill.Outcome),
+        SetPlacement set => _plane.SetPlacement(set.Order),
+        CountMisplaced count => _plane.CountMisplaced(count.Order),
         ListSessions list => _plane.ListSessions(list.Filter, list.Max),
         CountQuicConnections => _plane.CountQuicConnections(),
         TakeStickChanges take => _plane.TakeStickChanges(take.Max).ToImmutableArray(),

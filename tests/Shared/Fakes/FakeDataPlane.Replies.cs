@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using HaActors.Net.Mailboxes;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
@@ -47,6 +48,17 @@ public sealed partial class FakeDataPlane : IDataPlane, ILimitRegistry
     public int IdleStreamCloses { get; private set; }
 
     public Task CloseIdleStreamsAsync() => ReplyAsync(++IdleStreamCloses);
+
+    /// <summary>The last order of <see cref="SetPlacementAsync"/>.</summary>
+    public PlacementOrder? Placement { get; private set; }
+
+    public Task<int> SetPlacementAsync(PlacementOrder? order)
+    {
+        Placement = order;
+        return ReplyAsync(0);
+    }
+
+    public Task<int> CountMisplacedAsync(PlacementOrder order) => ReplyAsync(0);
 
     public Task<ImmutableArray<SessionInfo>> ListSessionsAsync(SessionFilter filter, int max) => ReplyAsync(ListSessions(filter, max));
 

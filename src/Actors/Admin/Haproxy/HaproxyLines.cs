@@ -29,6 +29,7 @@ public static class HaproxyLines
         .Add(BalanceAlgorithm.Random, "random")
         .Add(BalanceAlgorithm.Source, "source")
         .Add(BalanceAlgorithm.Uri, "uri")
+        .Add(BalanceAlgorithm.User, "hash")
         .Add(BalanceAlgorithm.UrlParameter, "url_param")
         .Add(BalanceAlgorithm.Header, "hdr");
 

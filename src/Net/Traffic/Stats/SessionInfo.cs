@@ -5,7 +5,11 @@ namespace HaActors.Net.Traffic.Stats;
 /// <summary>Selects sessions. A null field matches any value.</summary>
 /// <param name="Id">See <see cref="SessionInfo.Id"/>.</param>
 /// <param name="Server">A server of <paramref name="Backend"/>, or of any backend if that is null.</param>
-public sealed record SessionFilter(long? Id = null, string? Frontend = null, string? Backend = null, string? Server = null);
+public sealed record SessionFilter(long? Id = null, string? Frontend = null, string? Backend = null, string? Server = null)
+{
+    /// <summary>True to skip the sessions that began with <c>balance = user</c>. A worker that ignores this property has none.</summary>
+    public bool? SkipsRoutedByUser { get; init; }
+}
 
 /// <summary>One open session.</summary>
 /// <param name="Id">Unique in the process.</param>

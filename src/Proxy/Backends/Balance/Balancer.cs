@@ -38,6 +38,7 @@ internal abstract class Balancer
             new HashBalancer(servers, table!, pool.Balancing.HashBalanceFactor),
         BalanceAlgorithm.UrlParameter =>
             new ParameterBalancer(new HashBalancer(servers, table!, pool.Balancing.HashBalanceFactor), new RoundRobin(servers)),
+        BalanceAlgorithm.User => new NoChoice(),
         _ => throw new ArgumentOutOfRangeException(nameof(pool), pool.Balance, "no such algorithm"),
     };
 

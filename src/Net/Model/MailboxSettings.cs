@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+
+namespace HaActors.Net.Model;
+
+/// <summary>The <c>ha.mailboxes</c> block, with the servers of the backends that have <c>balance = user</c>.</summary>
+/// <param name="Backends">Those backends. They all have the same hosts.</param>
+/// <param name="CheckedBy">The one whose health check decides for the hosts.</param>
+public sealed record MailboxSettings(MailboxRules Rules, ImmutableArray<string> Backends, string CheckedBy);
+
+/// <summary>Where the mailboxes are.</summary>
+public enum MailStorage
+{
+    /// <summary>On each server's own disk, so no user ever moves by itself.</summary>
+    Local,
+
+    /// <summary>Every server can open every mailbox.</summary>
+    Shared,
+}
+
+/// <summary>The part of a configuration from which a user's server is computed. Nodes exchange and store it.</summary>
+/// <param name="Hosts">In ordinal order. Empty with <c>to-nodes</c>, where the members of the cluster are the hosts.</param>
+public sealed record MailboxRules(MailStorage Storage, ImmutableArray<MailHost> Hosts)
+{
+    /// <summary>The map stores a host in one byte, and a node's report lists all hosts.</summary>
+    public const int MaxHosts = 128;
+
+    /// <summary>Appended to a name without <c>@</c>. In lower case; empty for none.</summary>
+    public string DefaultDomain { get; init; } = "";
+
+    /// <summary>One ASCII character, at which a master user's name begins; empty for none.</summary>
+    public string MasterSeparator { get; init; } = "";
+
+    /// <summary>With local storage, the host of the users outside the map; otherwise empty.</summary>
+    public string DefaultServer { get; init; } = "";
+
+    /// <summary>The hosts that <see cref="Map"/> refers to, in ordinal order.</summary>
+    public ImmutableArray<string> MapHosts { get; init; } = [];
+
+    /// <summary>The map file in the format of <c>UserMap</c>. Never modified.</summary>
+    public byte[] Map { get; init; } = [];
+
+    /// <summary>Rules for shared storage, with equal weights and no map.</summary>
+    public static MailboxRules Shared(params string[] hosts) =>
+        new(MailStorage.Shared, [.. hosts.Order(StringComparer.Ordinal).Select(host => new MailHost(host, Weight: 100))]);
+}
+
+/// <summary>A machine with a mail server. Rules have only its name and weight; a placement also has its state.</summary>
+/// <param name="Name">The <see cref="ServerSettings.Host"/> of its servers, in lower case.</param>
+/// <param name="Weight">0-256. With 0 it gets only the users that the map sends there.</param>
+public sealed record MailHost(string Name, int Weight)
+{
+    /// <summary>True from when all nodes have found it down for long enough, until one has found it up for long enough.</summary>
+    public bool IsFailed { get; init; }
+
+    /// <summary>True if one of its servers is drained or in maintenance. It gets no logins.</summary>
+    public bool IsDrained { get; init; }
+
+    /// <summary>True if its users have moved to the other hosts.</summary>
+    public bool IsOut { get; init; }
+}
+
+/// <summary>The <c>ha.mailboxes.socketmap</c> block, for the frontend that answers Postfix's lookups.</summary>
+/// <param name="Domains">In lower case and ordinal order.</param>
+/// <param name="Delimiters">The characters that begin the tag of an address.</param>
+public sealed record SocketMapSettings(ImmutableArray<string> Domains, string Delimiters, int LmtpPort)
+{
+    /// <summary>The name of that frontend.</summary>
+    public const string Frontend = "socketmap";
+}
