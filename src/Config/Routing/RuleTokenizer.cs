@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using HaActors.Config.Values;
+using HaActors.Net.Model;
 
 namespace HaActors.Config.Routing;
 
@@ -48,9 +49,9 @@ internal static partial class RuleTokenizer
     /// <summary>Parses the period of a rate counter.</summary>
     /// <exception cref="FormatException">The text is not a duration, or is out of range.</exception>
     public static TimeSpan ParsePeriod(string text) =>
-        Durations.TryParse(text, out var period) && period >= TimeSpan.FromSeconds(1) && period <= TimeSpan.FromHours(1)
+        Durations.TryParse(text, out var period) && period >= TimeSpan.FromSeconds(1) && period <= LimitSettings.MaxPeriod
             ? period
-            : throw new FormatException($"{text}: must be a duration with a unit, 1s-1h");
+            : throw new FormatException($"{text}: must be a duration with a unit, 1s-24h");
 
     /// <summary>The parts of <c>NAME(ARGUMENT)</c>; the argument is null where there are no parentheses.</summary>
     public static (string Name, string? Argument) SplitCall(string word)

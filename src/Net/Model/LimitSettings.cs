@@ -7,11 +7,14 @@ namespace HaActors.Net.Model;
 /// </summary>
 /// <param name="Key">What identifies a source.</param>
 /// <param name="Max">The highest allowed count, 0-1000000000000.</param>
-/// <param name="Period">The counting period, 1 s-1 h; zero with <see cref="LimitCount.OpenConnections"/>.</param>
+/// <param name="Period">The counting period, 1 s-24 h; zero with <see cref="LimitCount.OpenConnections"/>.</param>
 public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, long Max, TimeSpan Period, LimitAction Then)
 {
     /// <summary>The maximum number of limits per frontend, without those of sites. A session tracks them in a 32-bit mask.</summary>
     public const int MaxPerFrontend = 32;
+
+    /// <summary>The longest period of a rate, in limits and in rules.</summary>
+    public static readonly TimeSpan MaxPeriod = TimeSpan.FromHours(24);
 
     /// <summary>
     /// The maximum number of tracked sources, 64-10000000, at 70 bytes each. When the table is full, the least active sources are evicted.

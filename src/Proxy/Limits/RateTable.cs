@@ -6,7 +6,7 @@ namespace HaActors.Proxy.Limits;
 /// Counts each client's requests, or any other amount, per period across all loops (HAProxy <c>stick-table … store http_req_rate</c>).
 /// Lock-free and allocation-free. If there are too many clients, the least active are evicted.
 /// </summary>
-/// <param name="period">1 s-1 h.</param>
+/// <param name="period">1 s-24 h.</param>
 /// <param name="clients">The capacity; each client takes 44 bytes.</param>
 internal sealed partial class RateTable(TimeSpan period, int clients = RateTable.DefaultCapacity)
 {

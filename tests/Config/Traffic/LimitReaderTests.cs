@@ -33,6 +33,7 @@ public sealed class LimitReaderTests
     [InlineData("hdr(X-Key) http-req-rate 100/1m", LimitCount.Requests, 100, 60)]
     [InlineData("cook(id) http-req-rate 100/1m", LimitCount.Requests, 100, 60)]
     [InlineData("src http-err-rate 0/1h", LimitCount.Errors, 0, 3600)]
+    [InlineData("src http-req-rate 1000/24h", LimitCount.Requests, 1000, 86400)]
     [InlineData("src bytes-out-rate 1000000000000/1s", LimitCount.BytesOut, 1_000_000_000_000, 1)]
     public void Haproxy_counter_names_are_accepted(string over, LimitCount count, long max, int seconds)
     {

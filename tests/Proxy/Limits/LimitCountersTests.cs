@@ -9,6 +9,7 @@ public sealed class LimitCountersTests
 {
     private const long Period = 10_000;
     private const long Start = 100 * Period;
+    private const long Day = TimeSpan.MillisecondsPerDay;
     private const uint Client = 7;
 
     private static readonly LimitSettings Rate = new(
@@ -26,6 +27,31 @@ public sealed class LimitCountersTests
 
         Assert.Equal(3, counters.GetClusterTotal(Client, Start + offset + Period - 1));
         Assert.Equal(0, counters.GetClusterTotal(Client, Start + offset + Period));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(Day - 1)]
+    public void Daily_count_lasts_one_day_also_on_a_peer_that_joins_late(long start)
+    {
+        var daily = Rate with { Period = TimeSpan.FromDays(1) };
+        var (here, there) = (New(daily), New(daily));
+        here.Add(Client, start, 3);
+
+        Merge(there, here.ReadAll(() => start + Day - 10), 0);
+
+        Assert.Equal((3, 3), (here.GetClusterTotal(Client, start + Day - 1), there.GetClusterTotal(Client, 9)));
+        Assert.Equal((0, 0), (here.GetClusterTotal(Client, start + Day), there.GetClusterTotal(Client, 10)));
+    }
+
+    [Fact]
+    public void Daily_count_of_many_bytes_decays_without_overflow()
+    {
+        var counters = New(Rate with { Count = LimitCount.BytesOut, Period = TimeSpan.FromDays(1) });
+        counters.Add(Client, 0, 500_000_000_000);
+        counters.Add(Client, Day - 2, 500_000_000_000);
+
+        Assert.Equal(500_000_000_000, counters.GetClusterTotal(Client, Day + (Day / 2) - 1));
     }
 
     [Fact]

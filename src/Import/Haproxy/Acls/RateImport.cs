@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using HaActors.Import.Haproxy.Syntax;
+using HaActors.Net.Model;
 
 namespace HaActors.Import.Haproxy.Acls;
 
@@ -169,7 +170,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         StoredCounters(table).FirstOrDefault(word => word.StartsWith(rate + "(", StringComparison.Ordinal)) is { } stored
             && ImportDurations.TryParse(stored[(rate.Length + 1)..].TrimEnd(')'), 1) is { } period
             && period >= TimeSpan.FromSeconds(1)
-            && period <= TimeSpan.FromHours(1)
+            && period <= LimitSettings.MaxPeriod
                 ? ImportDurations.Format(period)
                 : null;
 

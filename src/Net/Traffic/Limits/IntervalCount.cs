@@ -5,8 +5,11 @@ namespace HaActors.Net.Traffic.Limits;
 /// </summary>
 internal readonly record struct IntervalCount(long Amount, long First, long Last)
 {
-    /// <summary>The largest amount, 1 TB. Multiplied by a span of up to two hours, it still fits a long.</summary>
+    /// <summary>The largest amount, 1 TB.</summary>
     public const long MaxAmount = (1L << 40) - 1;
+
+    // Multiplied by a span of up to two days, this amount still fits a long.
+    private const long MaxSmallAmount = 1L << 35;
 
     /// <summary>
     /// Estimates how much of the amount was counted after the given time, assuming that the increments were evenly spaced. The estimate is
@@ -19,6 +22,8 @@ internal readonly record struct IntervalCount(long Amount, long First, long Last
         if (Last <= time || Amount == 0)
             return 0;
         var length = Last - First;
+        if (Amount > MaxSmallAmount)
+            return (long)((((Int128)(Last - time) * (Amount - 1)) + length - 1) / length);
         return (((Last - time) * (Amount - 1)) + length - 1) / length;
     }
 }

@@ -23,8 +23,8 @@ public sealed record LimitCountBatch(
 
     private const int RecordBytes = 32;
 
-    // The maximum age of a count in milliseconds: two counting windows of the longest allowed period, which is one hour.
-    private const long MaxAge = 2 * 60 * 60 * 1000;
+    // The maximum age of a count in milliseconds: two counting windows of the longest allowed period, which is one day.
+    private const long MaxAge = 2 * TimeSpan.MillisecondsPerDay;
 
     internal static byte[] Pack(List<(UInt128 Source, IntervalCount Span)> counts, long now)
     {
