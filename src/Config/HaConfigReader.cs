@@ -248,6 +248,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         reading.Warnings.UnionWith(IgnoredDefaults.FindWarnings(asWritten, services));
         reading.Warnings.UnionWith(UnguardedNames.FindWarnings(services));
         reading.Warnings.UnionWith(RuleNotes.FindWarnings(services));
+        reading.Warnings.UnionWith(AbandonWarnings.Find(asWritten, services));
         reading.Warnings.UnionWith(PatternMemory.FindWarnings(services));
         reading.Warnings.UnionWith(InternalPaths.FindWarnings(services));
         PlainHttpCheck.Run(sites, services, reading);

@@ -233,7 +233,7 @@ public sealed partial class DataPlane : IDisposable
         if (!isStopping)
             return;
         loop.Frontends.Idle.OnDrain();
-        loop.Layers.Get<AbandonedRequests>().Kill(new SessionFilter());
+        loop.Layers.Get<HeldSlots>().Kill(new SessionFilter());
     }));
 
     public void SetDrainingAddresses(ImmutableArray<IPAddress> addresses)
@@ -262,7 +262,7 @@ public sealed partial class DataPlane : IDisposable
             return killed;
         }
 
-        int KillOn(EventLoop loop) => loop.Frontends.KillSessions(filter, outcome) + loop.Layers.Get<AbandonedRequests>().Kill(filter);
+        int KillOn(EventLoop loop) => loop.Frontends.KillSessions(filter, outcome) + loop.Layers.Get<HeldSlots>().Kill(filter);
     }
 
     public void CloseIdleStreams() => ChangeUnlessDisposed(() => _loops.Run((loop, _) => loop.Frontends.CloseIdleStreams()));
@@ -279,7 +279,7 @@ public sealed partial class DataPlane : IDisposable
             void ListOn(EventLoop loop)
             {
                 loop.Frontends.ListSessions(filter, max, found);
-                loop.Layers.Get<AbandonedRequests>().List(filter, max, found);
+                loop.Layers.Get<HeldSlots>().List(filter, max, found);
             }
         }
     }

@@ -74,7 +74,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
         loop.Layers.Add(new RedirectResponder(loop, new FileLoader(Files, Broker)));
         loop.Layers.Add(new BackgroundRequests(loop));
         loop.Layers.Add(new ScriptFinishers());
-        loop.Layers.Add(new AbandonedRequests(loop));
+        loop.Layers.Add(new HeldSlots(loop));
         loop.Layers.Add(new FrontendLoopState(loop, log)
         {
             TcpSessions = new(loop, MemoryCost.Session, () => new TcpSession(loop)),

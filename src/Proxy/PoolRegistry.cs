@@ -6,6 +6,7 @@ using HaActors.Proxy.Backends;
 using HaActors.Proxy.Cache;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Frontends;
+using HaActors.Proxy.Http;
 using HaActors.Proxy.Stick;
 
 namespace HaActors.Proxy;
@@ -125,6 +126,9 @@ internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches, StickT
 
         var plan = backend.SetServers(servers, shared, isRetired: false);
         shared.SetFailoverServers(plan);
+        shared.SetDrained(servers.Drained);
         changes.Add(loop => backend.Loops[loop.Index].ReplacePool(plan));
+        if (!servers.Drained.IsEmpty)
+            changes.Add(loop => loop.Layers.Get<HeldSlots>().OnDrain());
     }
 }

@@ -97,6 +97,7 @@ public sealed class KeyLimitsTests
         { "ha.frontend-defaults.max-body-size", "0|100MiB|2 GB|1024G", "-1|1025GiB|1.5M|10s|M|99999999999999999999" },
         { "ha.backend-defaults.buffer-requests", "on|off", "1MiB" },
         { "ha.backend-defaults.buffer-responses", "on|off", "1MiB" },
+        { "ha.backend-defaults.abandoned-requests", "half-close|close|keep-open", "on|wait" },
         { "ha.backend-defaults.x-accel-buffering", "on|off", "1MiB" },
         { "ha.backend-defaults.request-buffer-size", "1KiB|1GiB", "1023|1025MiB|on" },
         { "ha.frontend-defaults.timeout-http-keep-alive", "10ms|24h", "9ms|25h" },

@@ -93,7 +93,7 @@ public static partial class AdminMessages
     /// <summary>One open session of this node.</summary>
     /// <param name="Client">Address and port.</param>
     /// <param name="Server">Empty if none is assigned yet.</param>
-    /// <param name="Phase">request, queue, connect, answer, data or last.</param>
+    /// <param name="Phase">request, queue, connect, answer, data or last; abandoned if the client has left.</param>
     /// <param name="Age">In seconds.</param>
     /// <param name="BytesIn">Bytes received from the client.</param>
     [BriefColumns("id client backend server phase age")]

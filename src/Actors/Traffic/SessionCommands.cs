@@ -17,7 +17,7 @@ internal sealed class SessionCommands(IDataPlane plane, ILoggingAdapter log)
             session.Frontend,
             session.Backend,
             session.Server,
-            DisplayText.Format(session.Phase),
+            session.IsAbandoned ? "abandoned" : DisplayText.Format(session.Phase),
             Math.Round(session.Age.TotalSeconds, 1),
             session.BytesIn,
             session.BytesOut));

@@ -35,7 +35,7 @@ internal sealed partial class RouteReader(
         ("fallback", "root"), ("buffer-requests", "to"), ("link-targets", "root"), ("php-root", "php"), ("php-env", "php"),
         ("php-scripts", "php"), ("buffer-responses", "to"), ("x-accel-buffering", "to"), ("fastcgi-env", "fastcgi"),
         ("listing", "root"), ("unhide", "root"),
-        ("maxconn", "to"), ("waiting-room", "to"), ("waiting-room-page", "to"), ("waiting-room-admit", "to"),
+        ("maxconn", "to"), ("waiting-room", "to"), ("waiting-room-page", "to"), ("waiting-room-admit", "to"), ("abandoned-requests", "to"),
         ("session-cookie", "to"), (ServerErrorPageReader.PagesKey, "to"), (ServerErrorPageReader.ClientsKey, "to"),
     ];
 
@@ -48,13 +48,14 @@ internal sealed partial class RouteReader(
     private static readonly string[] PoolKeys =
         ["to", "to-nodes", "php", "fastcgi", "health", "sticky", "session-cookie", "cache", "timeout", "maxconn"];
 
-    private static readonly string[] BufferingKeys = ["buffer-requests", "buffer-responses", "x-accel-buffering"];
+    // The keys that a backend has under the same name.
+    private static readonly string[] CopiedKeys = ["buffer-requests", "buffer-responses", "x-accel-buffering", "abandoned-requests"];
 
     // The keys of a backend that do not affect how its servers are used.
     private static readonly string[] RequestKeys =
     [
         "rules", "response-rules", "acls", "max-body-size", "compression", "buffer-requests", "request-buffer-size", "buffer-responses",
-        "status-probe", "x-accel-buffering", ServerErrorPageReader.PagesKey, ServerErrorPageReader.ClientsKey,
+        "status-probe", "x-accel-buffering", "abandoned-requests", ServerErrorPageReader.PagesKey, ServerErrorPageReader.ClientsKey,
     ];
 
     public bool Responds => Target is not null || block.Find("rules") is not null;
@@ -322,7 +323,7 @@ internal sealed partial class RouteReader(
             backend.Set("timeout-server", section.Find("timeout"));
         if (!ReferenceConf.IsDefault(section.Find("maxconn")))
             backend.Set("server-defaults", new BlockBuilder(block).Set("maxconn", section.Find("maxconn")));
-        foreach (var key in BufferingKeys.Where(key => !ReferenceConf.IsDefault(section.Find(key))))
+        foreach (var key in CopiedKeys.Where(key => !ReferenceConf.IsDefault(section.Find(key))))
             backend.Set(key, section.Find(key));
         var check = new BlockBuilder(block).Set("type", "tcp");
         if (section.GetScalar("health") is { Text.Length: > 0 } uri)

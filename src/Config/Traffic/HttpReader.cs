@@ -28,6 +28,9 @@ internal static class HttpReader
 
     private static readonly Dictionary<string, HttpReuse> Reuses = new() { ["safe"] = HttpReuse.Safe, ["always"] = HttpReuse.Always };
 
+    private static readonly Dictionary<string, AbandonAction> AbandonActions =
+        new() { ["half-close"] = AbandonAction.HalfClose, ["close"] = AbandonAction.Close, ["keep-open"] = AbandonAction.KeepOpen };
+
     private static readonly Dictionary<string, ContentCoding> Codings =
         new() { ["gzip"] = ContentCoding.Gzip, ["br"] = ContentCoding.Brotli };
 
@@ -92,6 +95,7 @@ internal static class HttpReader
             && section.GetText("proto") != "fastcgi",
         BuffersResponses = ReadWrittenBool(section, "buffer-responses"),
         FollowsBufferingHeader = ReadWrittenBool(section, "x-accel-buffering"),
+        OnAbandoned = section.GetChoice("abandoned-requests", AbandonActions),
         IdleTimeout = section.GetDuration("pool-purge-delay", MinTimeout, MaxTimeout),
         MaxIdle = section.GetInt("pool-max-conn", 0, 100_000),
         RetryStatuses = ReadRetryStatuses(section),

@@ -206,7 +206,7 @@ internal sealed class BackendValidator(ConfigValidationContext context)
             string[] httpKeys =
             [
                 "rules", "response-rules", "error-files", "compression", "retry-on", "cache", "buffer-requests", "buffer-responses",
-                "x-accel-buffering", "server-error-pages", "server-error-pages-for",
+                "x-accel-buffering", "server-error-pages", "server-error-pages-for", "abandoned-requests",
             ];
             foreach (var key in httpKeys.Where(key => context.IsSetExplicitly(PathOf(backend, key)) && !HttpFrontendsOf(backend).Any()))
                 context.Fail(PathOf(backend, key), "…", $"needs mode = http; frontend {frontend.Name} has mode tcp");

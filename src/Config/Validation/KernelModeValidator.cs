@@ -28,7 +28,7 @@ internal sealed class KernelModeValidator(ConfigValidationContext context)
         "redispatch", "tls", "abortonclose", "tcpka", "proto", "http-reuse", "http-server-close", "acls", "rules", "response-rules",
         "error-files", "compression", "forwarded-for", "forwarded-proto", "forwarded", "pool-purge-delay", "pool-max-conn", "cookie",
         "cache", "server-failover", "buffer-requests", "request-buffer-size", "buffer-responses", "x-accel-buffering",
-        "server-error-pages", "server-error-pages-for",
+        "server-error-pages", "server-error-pages-for", "abandoned-requests",
     ];
 
     private static readonly string[] ServerKeys = ["maxconn", "send-proxy", "cookie"];

@@ -33,9 +33,6 @@ internal sealed class ChangesSince010(ConfigResult read) : ReleaseChanges("0.10"
             "the sticky cookie has no Secure attribute, so that it holds over HTTP; backend.cookie.secure = on keeps it"),
     ];
 
-    private bool IsHttp(BackendSettings backend) =>
-        backend.Site is not null || Services.Frontends.Any(frontend => frontend.Http is not null && frontend.Backend == backend.Name);
-
     private IEnumerable<BackendSettings> BackendsOf(SiteSettings site) =>
         Services.Backends.Where(backend => site.Backends.Contains(backend.Name));
 }

@@ -1,4 +1,5 @@
 using HaActors.Config;
+using HaActors.Net.Model;
 
 namespace HaActors.Host.Preflight;
 
@@ -7,5 +8,12 @@ internal sealed class ChangesSince011(ConfigResult read) : ReleaseChanges("0.11"
 {
     protected override Change[] ListChanges() =>
     [
+        new(
+            Backends(FreesEventStreams),
+            "a closed event stream now frees its slot at once; if each occupies a worker, write abandoned-requests = keep-open"),
     ];
+
+    private bool FreesEventStreams(BackendSettings backend) =>
+        backend.Http is { Php: null, OnAbandoned: AbandonAction.HalfClose } && IsHttp(backend)
+        && backend.Servers.Append(backend.ServerDefaults).Any(server => server.MaxConnections > 0);
 }

@@ -44,5 +44,8 @@ internal abstract class ReleaseChanges(string previous, ConfigResult read)
 
     protected IEnumerable<string> Sites(Func<SiteSettings, bool> isAffected) => Services.Sites.Where(isAffected).Select(site => site.Name);
 
+    protected bool IsHttp(BackendSettings backend) =>
+        backend.Site is not null || Services.Frontends.Any(frontend => frontend.Http is not null && frontend.Backend == backend.Name);
+
     protected sealed record Change(IEnumerable<string> Subjects, string Text);
 }

@@ -132,6 +132,9 @@ public sealed record HttpPoolSettings : HttpRuleSettings
     /// </summary>
     public bool? FollowsBufferingHeader { get; init; }
 
+    /// <summary>Applies only to servers with <c>maxconn</c>. The connection to any other server is closed at once.</summary>
+    public AbandonAction OnAbandoned { get; init; }
+
     /// <summary>Each connection to a server carries one request (HAProxy <c>option http-server-close</c>).</summary>
     public bool ServerClose { get; init; }
 
@@ -166,6 +169,19 @@ public sealed record HttpPoolSettings : HttpRuleSettings
 /// <summary>An entry of <c>server-error-pages</c>, for a range of statuses within 400-599.</summary>
 /// <param name="Content">HTML in UTF-8. Empty to keep the server's body.</param>
 public sealed record ServerErrorPage(int First, int Last, ImmutableArray<byte> Content);
+
+/// <summary>What happens to the server connection of a request whose client leaves before the response.</summary>
+public enum AbandonAction
+{
+    /// <summary>Its sending side is closed. The request keeps its slot until the server responds or closes.</summary>
+    HalfClose,
+
+    /// <summary>It is closed, and the slot is free at once.</summary>
+    Close,
+
+    /// <summary>It stays open and keeps its slot until the server responds, so the server does not learn that the client left.</summary>
+    KeepOpen,
+}
 
 /// <summary>Which requests may use an idle connection to a server (HAProxy <c>http-reuse</c>).</summary>
 public enum HttpReuse

@@ -34,6 +34,9 @@ public sealed record ServerPool : BackendPolicy
     /// <summary>The names of the servers that are missing only because they await their first lookup or check.</summary>
     public ImmutableArray<string> Undecided { get; init; } = [];
 
+    /// <summary>The names of the servers that are draining, in maintenance or without weight.</summary>
+    public ImmutableArray<string> Drained { get; init; } = [];
+
     /// <summary>All servers of the backend, including unusable ones. The data plane may discard the state of any other server.</summary>
     public ImmutableArray<ServerSettings> Members { get; init; } = [];
 
@@ -92,7 +95,7 @@ public sealed record ServerPool : BackendPolicy
     public bool Equals(ServerPool? other) =>
         base.Equals(other) && Servers.SequenceEqual(other.Servers) && BoundOnly.SequenceEqual(other.BoundOnly)
         && Unresponsive.SequenceEqual(other.Unresponsive) && Revision == other.Revision && Members.SequenceEqual(other.Members)
-        && Undecided.SequenceEqual(other.Undecided) && IsPaused == other.IsPaused
+        && Undecided.SequenceEqual(other.Undecided) && Drained.SequenceEqual(other.Drained) && IsPaused == other.IsPaused
         && Restarting.SequenceEqual(other.Restarting) && AwaitsRestart == other.AwaitsRestart && SelectsByRole == other.SelectsByRole;
 
     public override int GetHashCode() => HashCode.Combine(Name, Servers.Length);

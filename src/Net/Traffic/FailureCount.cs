@@ -16,6 +16,9 @@ public sealed record FailureCount(FailureKind Kind, long Count, string RequestId
     /// <summary>With <c>keep-port</c>, the port of the latest failure; otherwise 0. A port scan must not add a kind for each.</summary>
     public int KeptPort { get; init; }
 
+    /// <summary>For a queue timeout, the slots of the backend that abandoned requests held at the latest failure.</summary>
+    public int AbandonedSlots { get; init; }
+
     /// <summary>Like <see cref="FailureKind.Explain"/>, with the message.</summary>
     public (string Cause, string Reason) Explain()
     {
@@ -24,6 +27,8 @@ public sealed record FailureCount(FailureKind Kind, long Count, string RequestId
             reason = $"{(Kind.IsProgram ? "The program" : "PHP")} last reported: {last}";
         else if (Message is not null)
             reason = PrintableText.From(Message);
+        else if (AbandonedSlots > 0)
+            reason += $" Abandoned requests, whose clients had left, held {AbandonedSlots} of the slots. See haactors lb sessions.";
         return (cause, string.Concat(reason.EnumerateRunes().Take(MaxShownLength)));
     }
 

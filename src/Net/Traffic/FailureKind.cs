@@ -78,7 +78,7 @@ public readonly record struct FailureKind(string Frontend, string Backend, strin
         SessionOutcome.ConnectFailed => ("connect-failed", "The server refused the connection or was unreachable."),
         SessionOutcome.ConnectTimeout => ("connect-timeout", "The server did not accept the connection within timeout-connect."),
         SessionOutcome.QueueTimeout => ("queue-timeout", "All servers stayed at their maxconn until timeout-queue expired."),
-        SessionOutcome.ServerTimeout => ("server-timeout", "The server sent nothing for timeout-server."),
+        SessionOutcome.ServerTimeout => ("server-timeout", "The server sent nothing for timeout-server. In a site, that key is timeout."),
         SessionOutcome.ServerReset => ("server-reset", "The server closed or reset the connection prematurely."),
         SessionOutcome.ServerDown when Server.Length == 0 =>
             ("folder", "The backend's folder is missing, cannot be read or does not respond. The status has the cause."),

@@ -99,6 +99,15 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         return queued;
     }
 
+    /// <summary>Returns the slots that abandoned requests hold on the servers, across all loops.</summary>
+    public int CountAbandoned()
+    {
+        var count = 0;
+        foreach (var server in _pool)
+            count += server.Load.Abandoned;
+        return count;
+    }
+
     /// <summary>
     /// Replaces the servers for new sessions and dispatches queued sessions if slots are now free. Existing sessions keep their server.
     /// </summary>

@@ -19,6 +19,7 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     private const int TurnsPerReservedTurn = 4;
 
     private int _turns;
+    private int _abandoned;
     private long _open;
     private long _inactive;
     private long _pages;
@@ -75,6 +76,12 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     /// <summary>Those of the <see cref="Active"/> slots that wait for a page.</summary>
     public long Pages => Volatile.Read(ref _pages);
 
+    /// <summary>The slots of requests whose clients have left.</summary>
+    public int Abandoned => Volatile.Read(ref _abandoned);
+
+    /// <summary>See <see cref="Net.Model.ServerPool.Drained"/>. Set before the loops receive that pool.</summary>
+    public bool IsDrained { get; set; }
+
     /// <summary>The peak number of slots in use.</summary>
     public long Peak => Volatile.Read(ref _peak);
 
@@ -107,6 +114,8 @@ internal sealed class ServerLoad(int loops, StrongBox<bool> isBackendUsed)
     }
 
     public void Release() => Interlocked.Decrement(ref _open);
+
+    public void CountAbandoned(int change) => Interlocked.Add(ref _abandoned, change);
 
     /// <summary>Counts a slot that is handed to a waiter. Returns true if waiters without a pass come first this time.</summary>
     public bool TakeReservedTurn() => Interlocked.Increment(ref _turns) % TurnsPerReservedTurn == 0;

@@ -79,6 +79,14 @@ internal sealed class SharedBackend(string name, ImmutableArray<EventLoop> loops
         [.. plan.Servers.Where(server => plan.Failover is not null && !server.OnlyBound).Select(server => server.Load.Record)],
         Environment.TickCount64);
 
+    /// <summary>Sets <see cref="ServerLoad.IsDrained"/>, which the sessions of all configurations share.</summary>
+    public void SetDrained(ImmutableArray<string> drained)
+    {
+        var names = drained.ToHashSet();
+        foreach (var (server, shared) in _servers)
+            shared.Load.IsDrained = names.Contains(server);
+    }
+
     /// <summary>Replaces the sessions that old workers have on the servers. Returns true if they have changed.</summary>
     public bool SetOldSessions(IEnumerable<(string Server, long Sessions)> sessions)
     {

@@ -35,11 +35,12 @@ internal sealed class FailureRecorder
     /// <param name="id">Empty in mode tcp.</param>
     /// <param name="message">See <see cref="FailureCount.Message"/>.</param>
     /// <param name="keptPort">See <see cref="FailureCount.KeptPort"/>.</param>
-    public void Record(in FailureKind kind, Guid id, in RequestExcerpt request, string? message = null, int keptPort = 0)
+    /// <param name="abandoned">See <see cref="FailureCount.AbandonedSlots"/>.</param>
+    public void Record(in FailureKind kind, Guid id, in RequestExcerpt request, string? message = null, int keptPort = 0, int abandoned = 0)
     {
         var hasRoom = _entries.Count < MaxKinds || _entries.ContainsKey(kind);
         ref var entry = ref CollectionsMarshal.GetValueRefOrAddDefault(_entries, hasRoom ? kind : FailureKind.Other, out _);
-        entry = new Entry(entry.Count + 1, id, request, hasRoom ? message : null, hasRoom ? keptPort : 0);
+        entry = new Entry(entry.Count + 1, id, request, hasRoom ? message : null, hasRoom ? keptPort : 0, hasRoom ? abandoned : 0);
     }
 
     /// <summary>Keeps the error stream of a request. That allocates, so above a limit the request is only counted.</summary>
@@ -62,7 +63,8 @@ internal sealed class FailureRecorder
         {
             Message = entry.Message,
             KeptPort = entry.KeptPort,
+            AbandonedSlots = entry.Abandoned,
         };
 
-    private readonly record struct Entry(long Count, Guid Id, RequestExcerpt Request, string? Message, int KeptPort = 0);
+    private readonly record struct Entry(long Count, Guid Id, RequestExcerpt Request, string? Message, int KeptPort = 0, int Abandoned = 0);
 }

@@ -217,6 +217,14 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
     /// <summary>Counts the current request as an open connection of its client until <see cref="UntrackRequest"/>.</summary>
     public void TrackRequest(OpenConnections open) => _trackedRequest.Add(open, Source.AddressBytes);
 
+    /// <summary>Hands the counts of the current request to the caller, which must release them.</summary>
+    public TrackedTables TakeTrackedRequest()
+    {
+        var tracked = _trackedRequest;
+        _trackedRequest = default;
+        return tracked;
+    }
+
     public void UntrackRequest()
     {
         if (!_trackedRequest.IsEmpty)

@@ -5,6 +5,7 @@ using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Failures;
+using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Log;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
@@ -36,15 +37,16 @@ internal sealed class BackgroundRequests(EventLoop loop) : IDisposable
     }
 
     /// <summary>Continues a request whose client no longer waits, if its interceptor still wants the response and there is room.</summary>
-    public void TakeOver(HttpRequest request, HttpResponse response, Exchange exchange, in AwaitedVisit visit = default)
+    public void TakeOver(Session session, HttpRequest request, HttpResponse response, Exchange exchange, in AwaitedVisit visit = default)
     {
         var canContinue = exchange is { State: ExchangeState.Open, Connection.IsPrivate: false }
-            && request.Upstream.State == PumpState.Finished && !response.HasPartialHead && _running.Count < MaxCount;
+            && request.Upstream.State == PumpState.Finished && !response.HasPartialHead && _running.Count < MaxCount
+            && loop.Layers.Get<HeldSlots>().CanHold(exchange.Server!, isRead: true) && !BrowserContent.RequestsEvents(request.Context!);
         if (!canContinue || request.Context!.Interceptor!.Detach() is not { } receiver)
             return;
         exchange.CountBytes(0, response.Body.TakeByteCount());
         var continued = new BackgroundRequest(loop, [], receiver, _running) { Timeouts = request.Context.Frontend.Settings.Timeouts };
-        continued.TakeOver(response, exchange, visit);
+        continued.TakeOver(response, exchange, new FormerClient(session), visit);
     }
 
     public void Dispose()
@@ -61,12 +63,14 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
 {
     private static readonly BodyFilterChain NoFilters = new();
 
+    private readonly HeldSlots _slots = loop.Layers.Get<HeldSlots>();
     private readonly Pump _request = new();
     private readonly Pump _body = new();
     private PendingInput _pending = new(loop);
     private ClientEndpoints _endpoints;
     private Exchange _exchange = null!;
     private AwaitedVisit _visit;
+    private HeldSlot? _slot;    // set if the client has left
     private bool _hasBegun;
     private bool _hasHead;
     private bool _keepsAlive;
@@ -97,11 +101,12 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
             RequestTraits.Of(request.Head, request.Bytes, isRepeatable: false));
     }
 
-    public void TakeOver(HttpResponse response, Exchange exchange, in AwaitedVisit visit)
+    public void TakeOver(HttpResponse response, Exchange exchange, FormerClient client, in AwaitedVisit visit)
     {
         _visit = visit;
         visit.Begin(loop.Now);
         running.Add(this);
+        _slot = _slots.Add(exchange, client, isRead: true, End);
         _exchange = new Exchange(this, this, new ConnectionReuse());
         _exchange.TakeOver(exchange);
         _request.BeginContent(default, Server);
@@ -166,6 +171,8 @@ internal sealed class BackgroundRequest(EventLoop loop, byte[] message, IRespons
         loop.Wheel.Cancel(this);
         _pending.Clear();
         _request.Release();
+        if (_slot is not null)
+            _slots.Remove(_slot);
         _exchange.Release();
         receiver.Release();
     }

@@ -11,6 +11,25 @@ internal static class BrowserContent
     /// <summary>True for a browser's navigation, which is never a long poll.</summary>
     public static bool RequestsPage(RequestContext request) => IsHtml(Find(request.Head, request.Bytes, "accept"u8));
 
+    /// <summary>True for a GET that accepts nothing but server-sent events, as that of <c>EventSource</c>.</summary>
+    public static bool RequestsEvents(RequestContext request)
+    {
+        var isAccepted = false;
+        foreach (ref readonly var field in request.Head.Fields)
+        {
+            if (!MessageHead.IsNamed(request.Bytes, field, "accept"u8))
+                continue;
+            var value = request.Head.GetValue(request.Bytes, field);
+            var parameters = value.IndexOf((byte)';');
+            var type = HeadSyntax.Trim(parameters < 0 ? value : value[..parameters]);
+            if (value.Contains((byte)',') || !Ascii.EqualsIgnoreCase(type, "text/event-stream"u8))
+                return false;
+            isAccepted = true;
+        }
+
+        return isAccepted && request.Head.Method == RequestMethod.Get;
+    }
+
     /// <summary>True for a GET whose response a browser shows in its window, so that it follows a refresh.</summary>
     public static bool IsNavigation(RequestContext request)
     {

@@ -526,7 +526,8 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         new ScriptFinisher(Loop, upload, accounting.DescribeOrigin(Context.Id.GetOrCreate()))
         {
             Timeouts = Context.Frontend.Settings.Timeouts,
-            Unanswered = isAbandoned ? FormerClient.Of(session) : null,
+            Former = isAbandoned ? new FormerClient(session) : null,
+            Abandonment = isAbandoned ? Abandonment.Of(request, exchange) : Abandonment.Closing,
         }.TakeOver(exchange);
 
     /// <param name="server">Null if a stage responds in place of a server.</param>

@@ -3,6 +3,7 @@ using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Compressors;
 using HaActors.Proxy.Core;
+using HaActors.Proxy.Failures;
 using HaActors.Proxy.Folders;
 using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Messages;
@@ -230,9 +231,9 @@ internal sealed class HttpTransaction : IExchangeOwner
         if (status >= 500 && Request.Context?.Interceptor?.TryReplaceFailure() == true)
         {
             if (outcome == SessionOutcome.ServerTimeout)
-                Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(Request, Response, Exchange);
+                Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(_session, Request, Response, Exchange);
             if (outcome == SessionOutcome.ServerTimeout && HasServerWholeRequest)
-                Client.Loop.Layers.Get<AbandonedRequests>().TakeOver(Exchange, FormerClient.Of(_session));
+                KeepSlot(Abandonment.Of(Request, Exchange));
             Exchange.Release();
             SendReplacement(status, outcome);
             return;
@@ -269,16 +270,15 @@ internal sealed class HttpTransaction : IExchangeOwner
         _phase = TransactionPhase.Ended;
         Request.Unread.Clear();
         if (outcome == SessionOutcome.ClientReset && Request.Context?.Interceptor is not null)
-            Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(Request, Response, Exchange, Accounting.Awaited);
+            Client.Loop.Layers.Get<BackgroundRequests>().TakeOver(_session, Request, Response, Exchange, Accounting.Awaited);
         var isAbandoned = outcome == SessionOutcome.ClientReset && phase == SessionPhase.Response && !Response.HasPartialHead;
-        var keepsSlot = isAbandoned && HasServerWholeRequest;
+        var abandonment = isAbandoned && HasServerWholeRequest ? Abandonment.Of(Request, Exchange) : Abandonment.Closing;
         Response.FinishUpload(isAbandoned);
         Response.Release();
         ReleaseRequest();
-        _session.UntrackRequest();
         Exchange.CountBytes(Request.Body.TakeByteCount(), Response.Body.TakeByteCount());
-        if (keepsSlot)
-            Client.Loop.Layers.Get<AbandonedRequests>().TakeOver(Exchange, FormerClient.Of(_session), Accounting.Awaited);
+        KeepSlot(abandonment, Accounting.Awaited);
+        _session.UntrackRequest();
         Exchange.Release();
         // As in HAProxy, an abort during an upload is logged in the data phase.
         if (outcome == SessionOutcome.ClientReset && phase == SessionPhase.Response && !Request.Body.IsAllRead)
@@ -303,6 +303,12 @@ internal sealed class HttpTransaction : IExchangeOwner
             _attempts.OnServerClosed();
         else
             _attempts.OnServerWriteFailed();
+    }
+
+    private void KeepSlot(Abandonment abandonment, in AwaitedVisit visit = default)
+    {
+        if (abandonment.KeepsSlot(Exchange))
+            AbandonedRequest.Start(Exchange, new FormerClient(_session), abandonment, visit);
     }
 
     /// <summary>True if the server should learn that nobody waits for its response. HTTP/2 clients reset their stream instead.</summary>

@@ -53,8 +53,11 @@ internal sealed class ScriptFinisher(EventLoop loop, Pump? upload, RequestOrigin
 
     public required TrafficTimeouts Timeouts { get; init; }
 
-    /// <summary>Set while the script has not responded. After the upload, it then becomes an <see cref="AbandonedRequest"/>.</summary>
-    public FormerClient? Unanswered { get; set; }
+    /// <summary>Set if the client has left before the response.</summary>
+    public FormerClient? Former { get; set; }
+
+    /// <summary>Applies after the upload, unless the script has responded by then.</summary>
+    public required Abandonment Abandonment { get; set; }
 
     /// <summary>False while closing the connection would cut the body short. A Unix socket keeps what was sent to it.</summary>
     public static bool IsDelivered(Pump upload, ServerConnection server) =>
@@ -85,9 +88,13 @@ internal sealed class ScriptFinisher(EventLoop loop, Pump? upload, RequestOrigin
         var hasEnded = result is not (ReceiveResult.Bytes or ReceiveResult.Nothing);
         var isDelivered = upload is not null && IsDelivered(upload, server);
         if (result != ReceiveResult.Nothing)
-            Unanswered = null;
-        if (isDelivered && Unanswered is { } client)
-            loop.Layers.Get<AbandonedRequests>().TakeOver(_exchange, client);
+            Abandonment = Abandonment.Closing;
+        if (isDelivered && Abandonment.KeepsSlot(_exchange))
+        {
+            AbandonedRequest.Start(_exchange, Former!, Abandonment);
+            Former = null;
+        }
+
         if (hasEnded || loop.Now >= _deadline || isDelivered)
             End();
     }
@@ -112,6 +119,7 @@ internal sealed class ScriptFinisher(EventLoop loop, Pump? upload, RequestOrigin
         upload?.Release();
         upload?.Buffer?.Clear();
         _output.Clear();
+        Former?.Untrack();
         _exchange.Release();
         if (_exchange.Errors is not { Text.IsEmpty: false } errors)
             return;

@@ -81,6 +81,9 @@ internal class HttpRules(HttpRuleSettings settings, RuleEnvironment environment,
     /// <summary>See <see cref="HttpPoolSettings.FollowsBufferingHeader"/>.</summary>
     public bool FollowsBufferingHeader { get; } = settings is HttpPoolSettings pool && (pool.FollowsBufferingHeader ?? pool.Php is null);
 
+    /// <summary>See <see cref="HttpPoolSettings.OnAbandoned"/>.</summary>
+    public AbandonAction OnAbandoned { get; } = (settings as HttpPoolSettings)?.OnAbandoned ?? default;
+
     /// <summary>The folder that a backend serves, or null.</summary>
     public StaticFolder? Folder { get; } = (settings as HttpPoolSettings)?.Folder;
 

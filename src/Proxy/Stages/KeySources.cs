@@ -20,7 +20,7 @@ internal static class KeySources
     private static readonly string[] ServerKeys =
     [
         "health", "sticky", "cache", "timeout", "request-headers", "buffer-requests", "buffer-responses", "x-accel-buffering",
-        "maxconn", "waiting-room", "waiting-room-page", "waiting-room-admit",
+        "maxconn", "waiting-room", "waiting-room-page", "waiting-room-admit", "abandoned-requests",
         "session-cookie", "server-error-pages", "server-error-pages-for",
     ];
 

@@ -47,6 +47,14 @@ public sealed class ReleaseChangesTests
     }
 
     [Theory]
+    [InlineData(Proxied + "maxconn = 8, ", "log = on", "abandoned-requests = keep-open", "x: a closed event stream")]
+    public void Change_of_a_site_since_011_is_named_only_for_what_it_affects(string entry, string affected, string other, string change)
+    {
+        Assert.Matches($"since 0.11: {change}", Check($"{entry}{affected} }}", "--since", "0.11"));
+        Assert.DoesNotMatch($"since 0.11: {change}", Check($"{entry}{other} }}", "--since", "0.11"));
+    }
+
+    [Theory]
     [InlineData("0.10", true)]
     [InlineData("0.11", false)]
     public void Steps_of_every_later_release_are_listed_without_a_warning(string since, bool skipsRelease)

@@ -64,6 +64,7 @@ internal sealed record KeyGuide(string Page, string Example)
         ["forward-auth-headers"] = Site("web/logins.md#login-services", To, Login, "forward-auth-headers = [Remote-User]"),
         ["timeout"] = Site("web/recipes.md", To, "timeout = 5m"),
         ["maxconn"] = Site("web/crawlers-and-crowds.md#find-the-number-of-workers", To, "maxconn = 8"),
+        ["abandoned-requests"] = Site("web/crawlers-and-crowds.md#clients-that-leave", To, "maxconn = 8", "abandoned-requests = keep-open"),
         ["waiting-room"] = Site("web/crawlers-and-crowds.md", To, "maxconn = 8", "waiting-room = on"),
         ["waiting-room-page"] = Site(
             "web/crawlers-and-crowds.md#use-your-own-page", To, "maxconn = 8", "waiting-room = on",

@@ -37,6 +37,7 @@ public static class PoolBuilder
             SelectsByRole = backend.Servers.Any(server => backend.CheckOf(server)?.Probe.Role is not null),
             Unresponsive = [.. all.Where(IsUnresponsive).Select(server => server.Settings.Name)],
             Undecided = [.. all.Where(IsUndecided).Select(server => server.Settings.Name)],
+            Drained = [.. all.Where(IsDrained).Select(server => server.Settings.Name)],
             BoundOnly =
             [
                 .. usable.Except<ServerCandidate>(chosen, ReferenceEqualityComparer.Instance)
@@ -48,6 +49,9 @@ public static class PoolBuilder
     private static bool IsUnresponsive(ServerCandidate server) =>
         server is { State: HealthState.Down, IsSlow: false, IsOwnLinkDown: false }
         && server.CheckCode is not (null or ProbeCode.L7STS or ProbeCode.L7RSP);
+
+    private static bool IsDrained(ServerCandidate server) => ServerConditions.Of(server.State, server.Admin, server.Weight)
+        is ServerCondition.Draining or ServerCondition.Maintenance or ServerCondition.NoWeight;
 
     private static bool IsUndecided(ServerCandidate server) =>
         server.Admin == AdminState.Ready && server is { State: HealthState.Starting } or { State: HealthState.Up, Address: null };

@@ -24,4 +24,8 @@ public sealed record SessionInfo(
     SessionPhase Phase,
     TimeSpan Age,
     long BytesIn,
-    long BytesOut);
+    long BytesOut)
+{
+    /// <summary>True for a request that still holds a server's slot after its client has left.</summary>
+    public bool IsAbandoned { get; init; }
+}

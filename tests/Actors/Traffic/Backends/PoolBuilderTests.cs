@@ -21,6 +21,18 @@ public sealed class PoolBuilderTests
     public void Health_state_determines_whether_a_server_is_in_the_pool(HealthState state, bool usable) =>
         Assert.Equal(usable ? "a" : "", Pool(false, Server("a", Other, state: state)));
 
+    [Theory]
+    [InlineData(HealthState.Up, AdminState.Drain, 1, true)]
+    [InlineData(HealthState.Down, AdminState.Maint, 1, true)]
+    [InlineData(HealthState.Up, AdminState.Ready, 0, true)]
+    [InlineData(HealthState.Down, AdminState.Ready, 1, false)]
+    public void Only_a_server_that_was_taken_out_of_service_is_drained(HealthState state, AdminState admin, int weight, bool isDrained)
+    {
+        var server = new ServerCandidate(new ServerSettings("a", "10.0.0.1", 80, 1, Backup: false), state, Other, admin, weight);
+
+        Assert.Equal(isDrained, PoolBuilder.Build(Samples.Backend, [server], Own).Drained.Contains("a"));
+    }
+
     [Fact]
     public void Usable_backups_with_the_best_priority_share_the_traffic()
     {
