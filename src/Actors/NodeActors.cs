@@ -12,7 +12,9 @@ using HaActors.Actors.Gossip;
 using HaActors.Actors.Guardian;
 using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
+using HaActors.Actors.Mailboxes;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Actors.Monitoring;
 using HaActors.Actors.Placement;
 using HaActors.Actors.Providers;
@@ -114,6 +116,7 @@ internal static class NodeActors
             .Receives<Membership>()
             .Receives<GossipMessages.NodeRemoved>()
             .Receives<GossipMessages.NodeStopping>()
+            .Receives<MailboxReport>()
             .Receives<GossipMessages.FlappingChanged>()
             .Receives<GossipMessages.PlanMade>()
             .Receives<VipMessages.VipStateChanged>()
@@ -258,6 +261,13 @@ internal static class NodeActors
 
         yield return new ChildSpec("purges", settings => PurgeActor.Props(Replication(settings), services.Purges, services.DataPlane))
             .Handles<IPurgeQuery>()
+            .Receives<ClusterSnapshot>();
+
+        yield return new ChildSpec("mailboxes", _ => MailboxActor.Props(active, services.Mail))
+            .Handles<IMailboxQuery>()
+            .Receives<TrafficMessages.ListenersReady>()
+            .Receives<HealthMessages.BackendChanged>()
+            .Receives<OverrideTable>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec("tracks", _ => TrackActor.Props(services.Tracks))

@@ -6,6 +6,7 @@ using HaActors.Actors.Cluster;
 using HaActors.Actors.Gossip;
 using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
+using HaActors.Actors.Mailboxes;
 using HaActors.Actors.Model;
 using HaActors.Actors.Monitoring;
 using HaActors.Actors.Serving;
@@ -77,6 +78,11 @@ public sealed record NodeServices(
 
     /// <summary>The subset of these services that the gossip actor uses.</summary>
     public GossipServices Gossip => new(Memory, Intent, new ReportSources(Redundancy, LocalStatus, Outside, Spread, Moves), Time);
+
+    /// <summary>The subset of these services that the placement of mail users uses.</summary>
+    public MailboxServices Mail => new(Mailboxes, DataPlane, Overrides, Problems, Time);
+
+    public MailboxState Mailboxes { get; init; } = new(StoredMailboxes.None, store: null);
 
     /// <summary>The health check results so far.</summary>
     public HealthStateStore HealthStates { get; } = new();

@@ -17,6 +17,8 @@ internal sealed class ServerCommands(NodeConfiguration configured, NodeConfigura
         var (backend, name) = (command.Backend, command.Server.Name);
         if (BackendOf(configured, backend) is not { } settings)
             return RefuseUnknownBackend(backend);
+        if (settings.Balance == BalanceAlgorithm.User)
+            return RefuseRoutedByUser(backend);
         if (Find(effective, backend, name) is not null && !IsAdded(backend, name))
             return RefuseNotAdded(backend, name, "Choose another name.");
         if (RuntimeServerValidator.Validate(configured, settings, command.Server.ToSettings(settings.ServerDefaults)) is { } error)
@@ -77,6 +79,8 @@ internal sealed class ServerCommands(NodeConfiguration configured, NodeConfigura
         }
         if (BackendOf(configured, backend) is not { } settings)
             return RefuseUnknownBackend(backend);
+        if (settings.Balance == BalanceAlgorithm.User)
+            return RefuseRoutedByUser(backend);
         if (server is null || target is null)
             return IntentCommand.Refused($"The configuration of backend {backend} has no server {name}.");
 
@@ -116,6 +120,9 @@ internal sealed class ServerCommands(NodeConfiguration configured, NodeConfigura
 
     private IntentCommand RefuseNotAdded(string backend, string name, string advice) => IntentCommand.Refused(
         $"{backend}/{name} is defined by the {(Find(configured, backend, name) is null ? "discovery source" : "configuration")}. {advice}");
+
+    private static IntentCommand RefuseRoutedByUser(string backend) =>
+        IntentCommand.Refused($"{backend} has balance = user, so its servers change only in the configuration.");
 
     private IntentCommand RefuseUnknownBackend(string backend) =>
         IntentCommand.Refused($"Unknown backend {backend}. Backends: {string.Join(", ", configured.Backends.Select(each => each.Title))}");

@@ -25,6 +25,11 @@ internal static class TrafficCommandValidator
             return $"{kind} {command.Backend} has no server {command.Server}; available: {List(servers)}";
         }
 
+        var byUser = map.SelectServers(command.Backend, command.Server).Select(each => each.Backend)
+            .FirstOrDefault(backend => map.FindBackend(backend)?.Balance == BalanceAlgorithm.User);
+        if (byUser is not null && command.Weight >= 0)
+            return $"{byUser} has balance = user, so its weights change only in the configuration; to empty a server, drain it";
+
         return command.State is null && command.Weight is null ? "specify --state ready|drain|maint or --weight 0-256" : null;
     }
 

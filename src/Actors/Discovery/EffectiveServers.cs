@@ -17,7 +17,13 @@ internal static class EffectiveServers
 
         bool IsDynamic(BackendSettings backend) => backend.Discovery is not null || NamesOf(backend).Any(intent.Servers.Contains);
 
-        static string[] NamesOf(BackendSettings backend) => backend.SharesServersOf is { } pool ? [backend.Name, pool] : [backend.Name];
+        // Commands from before balance = user must not change the hosts of mail users.
+        static string[] NamesOf(BackendSettings backend) => backend switch
+        {
+            { Balance: BalanceAlgorithm.User } => [],
+            { SharesServersOf: { } pool } => [backend.Name, pool],
+            _ => [backend.Name],
+        };
 
         BackendSettings Combine(BackendSettings backend)
         {

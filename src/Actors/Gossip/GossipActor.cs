@@ -119,6 +119,7 @@ internal sealed class GossipActor : ReceiveActor, IWithTimers, IWithUnboundedSta
         Receive<TrackMessages.TrackChanged>(OnTrackChanged);
         Receive<GossipMessages.NodeRemoved>(OnNodeRemoved);
         Receive<GossipMessages.FlappingChanged>(changed => UpdateLocalState(_facts with { Flapping = changed.Nodes }));
+        Receive<MailboxReport>(report => UpdateLocalState(_facts with { Mailboxes = report }));
         Receive<GossipMessages.NodeStopping>(_ => UpdateLocalState(_facts with { Drained = true }));
         // Report this change immediately, because clients of spread VIPs are delayed until the peers know about it.
         Receive<SpreadMessages.SpreadMembersChanged>(_ => ReportToPeers());

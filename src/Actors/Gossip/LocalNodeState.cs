@@ -33,6 +33,8 @@ public sealed record LocalNodeState(
     /// <summary>The nodes that this node has seen fail too often, sorted.</summary>
     public ImmutableArray<string> Flapping { get; init; } = [];
 
+    public MailboxReport Mailboxes { get; init; } = MailboxReport.Starting;
+
     /// <summary>The state of a node that has just started.</summary>
     public static LocalNodeState Initial(NodeConfiguration settings) => new(
         settings,
@@ -73,6 +75,7 @@ public sealed record LocalNodeState(
         new ClusterMessages.NodeWire(wire.LateWakeUps, Math.Round(wire.LargestLateness.TotalMilliseconds, 1)))
         {
             Flapping = Flapping,
+            Mailboxes = Settings.Mailboxes is null ? null : Mailboxes,
             PlanOrigin = plan.Origin,
             PlanMadeAt = plan.MadeAt,
             EmptyBackends = [.. Backends.Values.Where(backend => backend.Failed).Select(backend => backend.Backend)],

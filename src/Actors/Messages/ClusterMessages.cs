@@ -76,6 +76,10 @@ public static class ClusterMessages
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public ImmutableArray<StalePrimary>? StalePrimaries { get; init; }
 
+        /// <summary>Null unless a service of the node has <c>balance = user</c>.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public MailboxReport? Mailboxes { get; init; }
+
         /// <summary>VIPs that the node sees owned by a router outside the cluster. Null if there are none.</summary>
         public ImmutableArray<ForeignVip>? Foreign { get; init; }
 

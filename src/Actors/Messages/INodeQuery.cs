@@ -59,5 +59,8 @@ public interface IBarrierQuery : INodeQuery;
 /// <summary>Handled by the alert actor.</summary>
 public interface IAlertQuery : INodeQuery;
 
+/// <summary>Handled by the mailbox actor.</summary>
+public interface IMailboxQuery : INodeQuery;
+
 /// <summary>Handled by the incident actor.</summary>
 public interface IIncidentQuery : INodeQuery;

@@ -56,6 +56,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
     private const string TablePage = "RP1";
     private const string TableAck = "RA1";
     private const string MoveUdpFlows = "MU1";
+    private const string GetMailRules = "GM1";
+    private const string MailRules = "MR1";
     private const string GetRanking = "GR1";
     private const string NodeRanking = "RK1";
     private const string BarrierApply = "BA1";
@@ -93,6 +95,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         ReplicationMessages.Page => TablePage,
         ReplicationMessages.Ack => TableAck,
         ServerMessages.MoveUdpFlows => MoveUdpFlows,
+        MailboxMessages.GetRules => GetMailRules,
+        MailboxMessages.RulesPage => MailRules,
         TopMessages.GetRanking => GetRanking,
         TopMessages.NodeRanking => NodeRanking,
         BarrierMessages.Apply => BarrierApply,
@@ -114,6 +118,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         ReplicationMessages.Page page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.Page),
         ReplicationMessages.Ack ack => JsonSerializer.SerializeToUtf8Bytes(ack, WireJson.Default.Ack),
         ServerMessages.MoveUdpFlows move => JsonSerializer.SerializeToUtf8Bytes(move, WireJson.Default.MoveUdpFlows),
+        MailboxMessages.GetRules request => JsonSerializer.SerializeToUtf8Bytes(request, WireJson.Default.GetRules),
+        MailboxMessages.RulesPage page => JsonSerializer.SerializeToUtf8Bytes(page, WireJson.Default.RulesPage),
         TopMessages.GetRanking query => JsonSerializer.SerializeToUtf8Bytes(query, WireJson.Default.GetRanking),
         TopMessages.NodeRanking ranking => JsonSerializer.SerializeToUtf8Bytes(ranking, WireJson.Default.NodeRanking),
         ClusterMessages.AskCluster asker => JsonSerializer.SerializeToUtf8Bytes(asker, WireJson.Default.AskCluster),
@@ -151,6 +157,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
             TablePage => Read(bytes, manifest, WireJson.Default.Page, _ => true),
             TableAck => Read(bytes, manifest, WireJson.Default.Ack, _ => true),
             MoveUdpFlows => Read(bytes, manifest, WireJson.Default.MoveUdpFlows, _ => true),
+            GetMailRules => Read(bytes, manifest, WireJson.Default.GetRules, request => request.Offset >= 0),
+            MailRules => Read(bytes, manifest, WireJson.Default.RulesPage, _ => true),
             GetRanking =>
                 Read(bytes, manifest, WireJson.Default.GetRanking, query => Enum.IsDefined(query.Subject) && Enum.IsDefined(query.Order)),
             NodeRanking => Read(bytes, manifest, WireJson.Default.NodeRanking, ranking => HasNoNulls(ranking.Entries)),
@@ -200,6 +208,7 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
         && (report.Observed is not { } wire
             || (HasNoNulls(wire.Addresses) && HasNoNulls(wire.Silent) && HasNoNulls(wire.Lossy) && HasNoNulls(wire.Rivals)))
         && report.Catalog?.IsValid != false
+        && report.Mailboxes?.IsValid() != false
         && (report.Routes is not { } routes || HasNoNulls(routes))
         && (report.Relay is not { } relay || HasNoNulls(relay))
         && HasNoNulls(report.Connections ?? [])
@@ -259,6 +268,8 @@ public sealed class ClusterMessageSerializer(ExtendedActorSystem? system) : Seri
 [JsonSerializable(typeof(ReplicationMessages.Page))]
 [JsonSerializable(typeof(ReplicationMessages.Ack))]
 [JsonSerializable(typeof(ServerMessages.MoveUdpFlows))]
+[JsonSerializable(typeof(MailboxMessages.GetRules))]
+[JsonSerializable(typeof(MailboxMessages.RulesPage))]
 [JsonSerializable(typeof(TopMessages.GetRanking))]
 [JsonSerializable(typeof(TopMessages.NodeRanking))]
 [JsonSerializable(typeof(ClusterMessages.AskCluster))]

@@ -35,6 +35,7 @@ internal static partial class MailboxReader
             return settings;
         }
 
+        section.Reading.Warnings.UnionWith(FindBypasses(settings, backends[0]));
         return settings with
         {
             Mailboxes = new MailboxSettings(rules, [.. backends.Select(backend => backend.Name)], checkedBy),
@@ -42,6 +43,15 @@ internal static partial class MailboxReader
             Frontends = socketMap is null ? settings.Frontends : settings.Frontends.Add(socketMap),
         };
     }
+
+    private static IEnumerable<string> FindBypasses(NodeConfiguration settings, BackendSettings routed) =>
+        from frontend in settings.Frontends
+        where frontend is { ServiceProtocol: "imap" or "imaps" or "pop3" or "pop3s", Disabled: false }
+        join backend in settings.Backends on frontend.Backend equals backend.Name
+        where backend.Balance != BalanceAlgorithm.User
+        where (backend.Discovery, routed.Discovery) is (NodeDiscovery, NodeDiscovery)
+            || HostNames.Of(backend).IntersectBy(HostNames.Of(routed).Select(host => host.Name), host => host.Name).Any()
+        select $"ha.services.{frontend.Name}: lacks balance = user, so its clients can open a mailbox on a second server of {routed.Name}";
 
     /// <summary>Turns off what general defaults may have turned on. The validator refuses what is written for the backend.</summary>
     private static BackendSettings WithoutDiversions(BackendSettings backend) => backend with
@@ -61,7 +71,7 @@ internal static partial class MailboxReader
         {
             DefaultDomain = ReadDomain(section),
             MasterSeparator = section.GetMatchingText("master-separator", Separator(), "must be one punctuation mark, except @ . - and _"),
-            DefaultServer = ReadDefaultServer(section, hosts, isStorageValid ? storage : null),
+            DefaultServer = ReadDefaultServer(section, hosts, isUsed && isStorageValid ? storage : null),
         };
         return section.GetScalar("map") is { Text.Length: > 0 } file ? UserMapReader.Read(section.Reading, file, rules, hosts) : rules;
     }
@@ -76,7 +86,7 @@ internal static partial class MailboxReader
         return "";
     }
 
-    /// <param name="storage">Null if it is not known.</param>
+    /// <param name="storage">Null if it is not known, or not used.</param>
     private static string ReadDefaultServer(Section section, HostNames hosts, MailStorage? storage)
     {
         var server = section.GetScalar("default-server");

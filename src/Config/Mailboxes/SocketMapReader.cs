@@ -40,7 +40,7 @@ internal static partial class SocketMapReader
         Require(section, "allow", "the addresses or networks of the Postfix machines, because a lookup shows where a user's mail is");
         Require(section, "domains", "the domains whose mail these servers store. Postfix also looks up senders and outgoing mail");
         if (settings.Frontends.Any(other => other.Name == SocketMapSettings.Frontend))
-            section.Reading.Fail(section.Path, null, $"needs the frontend name {SocketMapSettings.Frontend}; rename the other", section.Source);
+            section.Reading.Fail(section.Path, null, "has the name of another frontend; rename that one", section.Source);
         var others = allowed.IsEmpty ? null : new HttpCondition.Not(new HttpCondition.Source(allowed));
         return new FrontendSettings(SocketMapSettings.Frontend, binds, backend, MaxConnections, new(IdleTime, IdleTime, IdleTime))
         {

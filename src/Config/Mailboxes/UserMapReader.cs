@@ -36,7 +36,7 @@ internal sealed class UserMapReader(MailboxRules rules, HostNames hosts)
 
         if (reader._entries.Count <= UserMap.MaxEntries && reader._entries.Values.Distinct().Count() <= MailboxRules.MaxHosts)
             return rules.WithMap(reader._entries);
-        reading.Fail(file, $"must have at most {UserMap.MaxEntries} entries and {MailboxRules.MaxHosts} hosts; list whole domains as @DOMAIN");
+        reading.Fail(file, $"must have at most {UserMap.MaxEntries} entries and {MailboxRules.MaxHosts} hosts; use @DOMAIN");
         return rules;
     }
 

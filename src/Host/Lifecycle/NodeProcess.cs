@@ -130,6 +130,7 @@ internal static partial class NodeProcess
                 Wire = wire,
                 Routes = routes,
                 BanStore = banFile,
+                Mailboxes = state.OpenMailboxes(),
                 Intent = state.OpenIntent(reloader.Current.Cluster.Name),
                 Logs = logs,
                 IsUpgraded = arrival is not null,

@@ -2,6 +2,7 @@ using System.Text.Json;
 using HaActors.Actors.Alerts;
 using HaActors.Actors.Health;
 using HaActors.Actors.Intent;
+using HaActors.Actors.Mailboxes;
 using HaActors.Actors.Model;
 using HaActors.Config.Nodes;
 using HaActors.Net.Discovery;
@@ -21,9 +22,10 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     private const string IntentFile = "intent.json", BanFile = "bans", DiscoveryFile = "discovery.json", TemplateFile = "templates";
     private const string MemberFile = Enrollment.FileName, PrimaryFile = "primaries.json", AlertFile = "alerts.json";
     private const string RootFile = "root-fingerprint", VipFile = "vips.json", IncidentFile = "incidents.json";
+    private const string MailFile = "mailboxes.json";
 
     public static readonly string[] FileNames =
-        [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile, RootFile, VipFile, IncidentFile];
+        [IntentFile, BanFile, DiscoveryFile, TemplateFile, MemberFile, PrimaryFile, AlertFile, RootFile, VipFile, IncidentFile, MailFile];
 
     // Combines the frequent changes of discovery and name resolution into one write.
     private static readonly TimeSpan SaveDelay = TimeSpan.FromSeconds(1);
@@ -44,6 +46,7 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
         TryDecode(Path.Combine(folder, TemplateFile), new TemplateFormat()),
         TryDecode(Path.Combine(folder, MemberFile), new MemberFormat()),
         TryDecode(Path.Combine(folder, PrimaryFile), new StalePrimaryFormat()),
+        TryDecode(Path.Combine(folder, MailFile), new MailboxFormat()),
         TryDecode(Path.Combine(folder, VipFile), new ServedVipFormat()),
         TryDecode(Path.Combine(folder, RootFile), new RootFingerprintFormat()),
     }.OfType<string>();
@@ -84,6 +87,12 @@ internal sealed partial class StoredState(string? folder, NodeProblems problems,
     public StateFile<IReadOnlyCollection<Ban>>? OpenBans() => Open(BanFile, new BanFormat());
 
     public StateFile<string>? OpenRootFingerprint() => Open(RootFile, new RootFingerprintFormat());
+
+    public MailboxState OpenMailboxes()
+    {
+        var file = Open(MailFile, new MailboxFormat());
+        return new MailboxState(file?.Load() ?? StoredMailboxes.None, file);
+    }
 
     public DiscoveredServers OpenDiscoveredServers()
     {

@@ -3,13 +3,26 @@ using HaActors.Net.Model;
 
 namespace HaActors.Net.Mailboxes;
 
+/// <summary>The rules of one node's configuration.</summary>
+/// <param name="Digest">See <see cref="RulesCodec"/>.</param>
+/// <param name="Stamp">When they replaced other rules on that node, in Unix milliseconds; 0 for its first rules.</param>
+public sealed record RulesOffer(string Digest, long Stamp, string Node)
+{
+    public bool IsValid() => Stamp is >= 0 and < MailboxPlacement.MaxCounter && RulesCodec.IsPlainName(Digest) && Node.Length > 0;
+}
+
 /// <summary>The cluster's decision on where mail users are: which rules count, and which hosts are in service.</summary>
 /// <param name="Version">A node only ever adopts a higher one.</param>
 /// <param name="Author">The node that made the decision.</param>
-/// <param name="Rules">The digest of the rules; see <see cref="RulesCodec"/>.</param>
 /// <param name="Hosts">In ordinal order.</param>
-public sealed record MailboxPlacement(long Version, string Author, string Rules, ImmutableArray<MailHost> Hosts)
+public sealed record MailboxPlacement(long Version, string Author, RulesOffer Rules, ImmutableArray<MailHost> Hosts)
 {
+    /// <summary>Keeps a damaged version or stamp from overflowing.</summary>
+    internal const long MaxCounter = 1L << 62;
+
+    /// <summary>Validates a placement from a peer or a file.</summary>
+    public bool IsValid() => Version is > 0 and < MaxCounter && Rules.IsValid() && RulesCodec.AreValid(Hosts);
+
     public MailHost? FindHost(string name)
     {
         foreach (var host in Hosts)
@@ -35,5 +48,5 @@ public sealed record PlacementOrder(MailboxRules Rules, MailboxPlacement Placeme
 {
     /// <summary>An order in which all hosts of the rules are in service, and no login waits.</summary>
     public static PlacementOrder Settled(MailboxRules rules) =>
-        new(rules, new MailboxPlacement(Version: 1, Author: "", RulesCodec.Digest(rules), rules.Hosts), IsSettled: true);
+        new(rules, new(Version: 1, Author: "", new(RulesCodec.Digest(rules), Stamp: 0, Node: ""), rules.Hosts), IsSettled: true);
 }

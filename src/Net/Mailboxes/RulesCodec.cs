@@ -77,7 +77,8 @@ public static class RulesCodec
         && rules.MapHosts.Append(rules.DefaultDomain).Append(rules.DefaultServer).All(IsPlainName)
         && UserMap.IsValid(rules);
 
-    private static bool IsPlainName(string name) =>
+    /// <summary>True for a text that is safe in a reply to Postfix and in a message, such as a host.</summary>
+    public static bool IsPlainName(string name) =>
         name.Length <= UserName.MaxLength && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_' or ':');
 
     private static ImmutableArray<T> ReadList<T>(BinaryReader reader, Func<T> read) =>

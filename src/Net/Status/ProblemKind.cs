@@ -38,6 +38,7 @@ public enum ProblemKind
     BlockedWriter,
     OutsideGroup,
     ReadFallback,
+    MailPlacement,
 
     /// <summary>Subject: the frontend's name.</summary>
     Listen,

@@ -78,6 +78,7 @@ public static class ProblemKinds
         new(ProblemKind.BlockedWriter, "health show", SubjectKind.Backend),
         new(ProblemKind.OutsideGroup, "health show", SubjectKind.Backend),
         new(ProblemKind.ReadFallback, "lb show", SubjectKind.Backend),
+        new(ProblemKind.MailPlacement, "node show") { Timing = AlertTiming.Slow },
         new(ProblemKind.Listen, "check", SubjectKind.Frontend) { BlocksClients = true },
         new(ProblemKind.Http3, "check", SubjectKind.Frontend),
         new(ProblemKind.Forwarding, "check", SubjectKind.Frontend) { BlocksClients = true },

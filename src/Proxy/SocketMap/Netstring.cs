@@ -20,7 +20,9 @@ internal static class Netstring
         var digits = input.IndexOfAnyExceptInRange((byte)'0', (byte)'9');
         if (digits < 0)
             return input.Length > MaxDigits ? -1 : 0;
-        if (digits > MaxDigits || input[digits] != ':' || !Utf8Parser.TryParse(input[..digits], out int length, out _) || length > MaxLength)
+        if (digits > MaxDigits || input[digits] != ':')
+            return -1;
+        if (!Utf8Parser.TryParse(input[..digits], out int length, out _) || length > MaxLength)
             return -1;
 
         var comma = digits + 1 + length;

@@ -1,6 +1,7 @@
 using HaActors.Actors.Common;
 using HaActors.Config;
 using HaActors.Host.Revisions;
+using HaActors.Net.Model;
 
 namespace HaActors.Host.Admin.Commands;
 
@@ -11,6 +12,9 @@ internal sealed class DraftReload(Reloader reloader, ConfigDraft draft, Action<s
 
     /// <summary>True to accept, without activating it, a valid draft that needs a restart.</summary>
     public bool AllowsRestart { get; init; }
+
+    /// <summary>Returns the sessions of mail users that this node would close, or null if it cannot tell.</summary>
+    public Func<MailboxSettings, Task<int?>> CountClosures { get; init; } = _ => Task.FromResult<int?>(null);
 
     public async Task<CommandResult> RunAsync()
     {
@@ -27,7 +31,7 @@ internal sealed class DraftReload(Reloader reloader, ConfigDraft draft, Action<s
 
         var needsRestart = errors.Count > 0;
         if (IsDryRun)
-            return Preview(next, needsRestart);
+            return await PreviewAsync(next, needsRestart);
         var lines = errors.Append("The edit takes effect with: systemctl restart haactors");
         return needsRestart
             ? new CommandResult(true, string.Join('\n', lines)) { NeedsRestart = true }
@@ -36,11 +40,13 @@ internal sealed class DraftReload(Reloader reloader, ConfigDraft draft, Action<s
 
     private static CommandResult Refuse(string reason) => new(false, $"{reason}\n{CommandResult.NoChange.Text}");
 
-    private CommandResult Preview(ConfigResult next, bool needsRestart)
+    private async Task<CommandResult> PreviewAsync(ConfigResult next, bool needsRestart)
     {
         if (ConfigDiff.Between(reloader.Loaded, next).ToList() is not [_, ..] differences)
             return CommandResult.NoChange;
         progress(string.Join("\n  ", differences.Prepend($"Changes on {reloader.Current.Services.Node.Name}:")));
+        if (next.Settings?.Services.Mailboxes is { } mailboxes && await CountClosures(mailboxes) is { } count)
+            progress($"The change closes {MailboxConsole.FormatSessions(count)} on this node.");
         foreach (var warning in next.VariableWarnings)
             progress($"note: {warning}");
         return new CommandResult(true, "The draft is valid.")

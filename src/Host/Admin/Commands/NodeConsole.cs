@@ -382,7 +382,7 @@ internal sealed class NodeConsole(GuardianLink guardian, TimeSpan limit, Reloade
     /// </param>
     public Task<CommandResult> ApplyChangeAsync(string subject, INodeQuery command, string? eventText = null) => ExecuteAsync(async () =>
     {
-        var result = await Ask<AdminMessages.ChangeResult>(command);
+        var result = await new MailboxConsole(this).ApplyAsync(command);
         if (result.Accepted)
             RecordEvent(subject, eventText ?? result.Text);
         // The command actor runs the barrier itself, while it replicates the change.

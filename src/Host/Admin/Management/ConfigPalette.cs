@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using HaActors.Actors.Messages;
 using HaActors.Config;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
@@ -185,6 +186,7 @@ internal static class ConfigPalette
         {
             IsDryRun = IsYes(run, DryRun.Name),
             AllowsRestart = IsYes(run, AllowRestart.Name),
+            CountClosures = next => MailboxConsole.CountClosuresAsync(run.Console.Ask<MailboxMessages.SessionCount>, next),
         }.RunAsync());
     }
 

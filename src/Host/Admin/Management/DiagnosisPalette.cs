@@ -34,6 +34,10 @@ internal static class DiagnosisPalette
             run => new RouteConsole(run.Console).TraceAsync(
                 run["url"], run["frontend"], run["method"], run["client"], run["header"], run.Output))
         { PageName = "route" },
+        new("lb", "user", PbmLevel.Operator, "Shows the server of a mail user with balance = user, and the reason.",
+            [Required("name", "A login name."), Output],
+            run => new MailboxConsole(run.Console).ShowUserAsync(run["name"], run.Output))
+        { RowType = typeof(MailboxMessages.UserRow) },
         new("lb", "frontends", PbmLevel.Operator, "Shows the ports, host names, certificates and rules of each frontend.",
             [Output],
             run => new RouteConsole(run.Console).ShowFrontendsAsync(run.Output))

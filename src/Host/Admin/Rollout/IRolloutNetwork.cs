@@ -28,6 +28,9 @@ internal interface IRolloutNode
     /// <summary>Describes each VIP that would change its owner under the new settings.</summary>
     Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next);
 
+    /// <summary>Returns the sessions of mail users that this node would close under the new settings; null if it cannot tell.</summary>
+    Task<int?> PredictClosuresAsync(MailboxSettings next);
+
     /// <summary>Describes each operator command that would lose its effect under the new settings.</summary>
     IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next);
 

@@ -175,6 +175,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         Prepare prepare => await RunExclusiveAsync(() => PrepareAsync(prepare)) with
         {
             Text = RenewLease(prepare.Rollout).Differences,
+            MailClosures = RenewLease(prepare.Rollout).MailClosures,
             IsUnsaved = !Store.IsDurable,
         },
         Renew renew => new() { Text = RenewLease(renew.Rollout).Bundle },
@@ -217,8 +218,16 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
             }
         }
 
-        return new() { Text = FormatDiff(next), Error = reloader.Loader.FindIgnoredEdits(next).Message };
+        return new()
+        {
+            Text = FormatDiff(next),
+            Error = reloader.Loader.FindIgnoredEdits(next).Message,
+            MailClosures = await PredictClosuresAsync(next),
+        };
     }
+
+    private async Task<int?> PredictClosuresAsync(ConfigResult next) =>
+        next.Settings?.Services.Mailboxes is { } mailboxes ? await node.PredictClosuresAsync(mailboxes) : null;
 
     private async Task PrepareAsync(Prepare request)
     {
@@ -250,6 +259,7 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         var current = reloader.Current.Services;
         RevisionException.ThrowIfAny(MissingPrograms.FindWarnings(next.Settings!.Services).Except(MissingPrograms.FindWarnings(current)));
         trial.Differences = FormatDiff(next);
+        trial.MailClosures = await PredictClosuresAsync(next);
         trial.Served =
             [.. (await node.GetServiceStatesAsync(current)).Where(each => each.Value == ServiceState.Served).Select(each => each.Key)];
     }
@@ -368,6 +378,8 @@ internal sealed class RolloutAgent(Reloader reloader, IRolloutNetwork network, I
         public bool IsPublication { get; init; }
 
         public string Differences { get; set; } = "";
+
+        public int? MailClosures { get; set; }
 
         /// <summary>The names of the VIPs, frontends and backends that were working before the rollout changed any node.</summary>
         public HashSet<string> Served { get; set; } = [];

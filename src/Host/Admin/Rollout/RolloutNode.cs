@@ -13,6 +13,9 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
+    // A silent worker must not fail a rollout.
+    private static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(3);
+
     public async Task<ClusterRoster> GetRosterAsync(NodeConfiguration settings)
     {
         List<ClusterNode> expected = [.. (await GetNodesAsync()).Rows.Select(row => new ClusterNode(row.Name, row.Address))];
@@ -45,6 +48,9 @@ internal sealed class RolloutNode(GuardianLink guardian, NodeServices services) 
             ? $"{move.Vip}: (new) -> {move.To} ({move.Reason}), or another eligible node"
             : $"{move.Vip}: {move.From} -> {move.To} ({move.Reason})";
     }
+
+    public Task<int?> PredictClosuresAsync(MailboxSettings next) =>
+        MailboxConsole.CountClosuresAsync(query => guardian.AskAsync<MailboxMessages.SessionCount>(query, CountTimeout), next);
 
     public IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next) =>
         OrphanedCommands.Predict(current, next, services.Intent.Current);

@@ -138,6 +138,10 @@ internal sealed record RolloutResponse
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MonitorReport? Monitors { get; init; }
 
+    /// <summary>The sessions of mail users that the change would close on the node. Null if it has no such count.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? MailClosures { get; init; }
+
     public Retry ReadRetry() => Retry ?? Error switch
     {
         not null when Release05Texts.IsPublicationInTheWay(Error) => Revisions.Retry.AfterPublication,

@@ -1,3 +1,4 @@
+using HaActors.Host.Admin.Commands;
 using HaActors.Host.Common;
 using HaActors.Host.Revisions;
 using static HaActors.Host.Admin.Rollout.RolloutRequest;
@@ -51,6 +52,8 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
         Changes = [.. changed.SelectMany(each => each.Response.Text.Split('\n')).Distinct()];
         foreach (var same in changed.GroupBy(each => each.Response.Text, each => each.Node))
             progress($"Changes on {string.Join(", ", same)}:\n  {same.Key.ReplaceLineEndings("\n  ")}");
+        if (changed.Count > 0 && results.Any(each => each.Response.MailClosures is not null))
+            progress(DescribeClosures(results));
         return changed.Count > 0;
     }
 
@@ -140,6 +143,13 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
             if (!worst.IsRejection || !toleratesRejection)
                 throw new RevisionException($"{node}: no longer served: {worst.Text}");
         }
+    }
+
+    private static string DescribeClosures((string Node, RolloutResponse Response)[] results)
+    {
+        var uncounted = results.Where(each => each.Response.MailClosures is null).Select(each => each.Node).ToList();
+        var sessions = MailboxConsole.FormatSessions(results.Sum(each => (long)(each.Response.MailClosures ?? 0)));
+        return $"The change closes {sessions}{(uncounted.Count == 0 ? "" : $", not counting {string.Join(", ", uncounted)}")}.";
     }
 
     private void RecordSaved(IEnumerable<(string Node, RolloutResponse Response)> results) =>

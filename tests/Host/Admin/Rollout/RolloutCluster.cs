@@ -105,6 +105,8 @@ internal sealed class RolloutCluster : IDisposable
 
         public bool IsDiskFull { get; set; }
 
+        public int? MailClosures { get; set; }
+
         /// <summary>The names of the seeds for <see cref="WriteOwnFile"/>.</summary>
         public IReadOnlyList<string> Seeds { get; set; }
 
@@ -196,6 +198,8 @@ internal sealed class RolloutCluster : IDisposable
             settings.Sites.Where(site => site.Monitor is not null).ToDictionary(site => site.Name, _ => _cluster.MonitorOf(this)));
 
         public Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next) => Task.FromResult(Enumerable.Empty<string>());
+
+        public Task<int?> PredictClosuresAsync(MailboxSettings next) => Task.FromResult(MailClosures);
 
         public IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next) => [];
 
