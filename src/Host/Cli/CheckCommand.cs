@@ -29,18 +29,19 @@ internal static class CheckCommand
     /// <param name="stateFolder">Holds the revisions of <c>config apply</c>. Null to validate the file alone.</param>
     /// <param name="checkKernel">Null to leave this machine's kernel, firewall and libraries out.</param>
     /// <param name="since">The release whose changes are listed. Null for that of the running node.</param>
+    /// <param name="piped">The text from standard input. <paramref name="file"/> then only names it in messages.</param>
     public static int Run(
         string file, Interfaces interfaces, TextWriter output, TextWriter errors, string? stateFolder = null,
-        Func<NodeConfiguration, KernelCheck>? checkKernel = null, string? since = null)
+        Func<NodeConfiguration, KernelCheck>? checkKernel = null, string? since = null, ConfigText? piped = null)
     {
-        using var variables = ServiceEnvironment.Borrow(file, errors);
-        using var loader = NodeLoader.CreateReadOnly(file, stateFolder);
+        using var variables = piped is null ? ServiceEnvironment.Borrow(file, errors) : ServiceEnvironment.Borrow(piped, errors);
+        using var loader = NodeLoader.CreateReadOnly(SourceOf(file, piped), stateFolder);
         loader.AcceptsOtherFile = true;
         var result = loader.Load(new HaConfigReader(interfaces, Environment.MachineName));
         if (result.Own is { } own && ApplyReader.ReadClusterName(own.Root) is { } name && loader.StoreOf(name)?.IsPermitted() == false)
         {
             errors.WriteLine($"note: this account may not read the revisions in {stateFolder}, so only {file} was checked; run it as root");
-            return Run(file, interfaces, output, errors, since: since);
+            return Run(file, interfaces, output, errors, since: since, piped: piped);
         }
 
         if (Validate(result, errors) is not { } settings)
@@ -93,9 +94,9 @@ internal static class CheckCommand
     }
 
     /// <summary>Validates a configuration for another machine, and lists the checks that only that machine can make.</summary>
-    public static int RunOffline(string file, TextWriter output, TextWriter errors, string? since = null)
+    public static int RunOffline(string file, TextWriter output, TextWriter errors, string? since = null, ConfigText? piped = null)
     {
-        var result = new HaConfigReader(Interfaces.None, hostName: "") { IsOffline = true }.ReadFile(file, revision: 1);
+        var result = SourceOf(file, piped).Read(new HaConfigReader(Interfaces.None, hostName: "") { IsOffline = true }, 1);
         foreach (var skipped in MachineChecks.Concat(result.SkippedFiles))
             errors.WriteLine($"skipped: {skipped}");
         if (Validate(result, errors) is not { } settings)
@@ -107,6 +108,9 @@ internal static class CheckCommand
         ReportChanges(result, since, errors);
         return ReportSuccess(file, settings, output);
     }
+
+    private static ConfigSource SourceOf(string file, ConfigText? piped) =>
+        piped is null ? ConfigSource.FromFile(file) : ConfigSource.FromText(file, piped);
 
     private static IEnumerable<string> FindDroppedDefaults(RevisionStore store, ConfigOverlay overlay) =>
         store.ReadBundle(store.History.Head.Bundle)?.Text is { } text

@@ -1,13 +1,21 @@
 using System.CommandLine;
 using HaActors.Config;
+using HaActors.Config.Syntax;
 using HaActors.Config.Values;
+using HaActors.Host.Common;
 using HaActors.Host.Preflight;
+using HaActors.PbmProtocol.Client;
 
 namespace HaActors.Host.Cli;
 
 /// <summary>The command lines of the commands that run, read or write a configuration on this machine.</summary>
 internal sealed class LocalCommands(TextWriter output, TextWriter errors)
 {
+    private const string StandardInput = "standard input";
+
+    /// <summary>Opens standard input. Unlike <see cref="Console.In"/>, the default reader follows a byte order mark.</summary>
+    public Func<TextReader> OpenInput { get; init; } = () => new StreamReader(Console.OpenStandardInput());
+
     public Command CreateRun() => CreateWithFile(
         "run",
         "Runs this machine's node in the foreground. Logs go to stdout. SIGTERM and SIGINT stop it gracefully; a second signal stops it "
@@ -30,15 +38,24 @@ internal sealed class LocalCommands(TextWriter output, TextWriter errors)
         {
             Description = "List the changes since this release that affect the file. This is the default while its node runs that release.",
         }.AcceptOnlyFromAmong(ReleaseChanges.Releases);
-        var check = CreateWithFile("check", "Validates a configuration and reports all errors.", (file, parsed) => parsed.GetValue(offline)
-            ? CheckCommand.RunOffline(file, output, errors, parsed.GetValue(since))
-            : CheckCommand.Run(
-                file, Interfaces.ReadLocal(), output, errors, parsed.GetValue(state), KernelCheck.Run, parsed.GetValue(since)));
+        var check = CreateWithFile("check", "Validates a configuration and reports all errors. The file - is standard input.", Run);
         since.HelpName = "RELEASE";
         check.Add(state);
         check.Add(offline);
         check.Add(since);
         return check;
+
+        int Run(string file, ParseResult parsed)
+        {
+            if (file != "-")
+                return Check(file, piped: null, parsed);
+            return ReadInput() is { } text ? Check(StandardInput, text, parsed) : ExitStatus.Usage;
+        }
+
+        int Check(string file, ConfigText? piped, ParseResult parsed) => parsed.GetValue(offline)
+            ? CheckCommand.RunOffline(file, output, errors, parsed.GetValue(since), piped)
+            : CheckCommand.Run(
+                file, Interfaces.ReadLocal(), output, errors, parsed.GetValue(state), KernelCheck.Run, parsed.GetValue(since), piped);
     }
 
     public Command CreateHandOver()
@@ -70,6 +87,20 @@ internal sealed class LocalCommands(TextWriter output, TextWriter errors)
             "Generates a cluster key: only nodes that have it can join. Run once, then copy the file to every node.") { file };
         command.SetAction(parsed => ClusterKeyCommand.Run(parsed.GetValue(file)!, output, errors));
         return command;
+    }
+
+    /// <summary>Returns null after reporting that the input is empty or too long.</summary>
+    private ConfigText? ReadInput()
+    {
+        try
+        {
+            return ConfigLoader.FromText(StandardInput, PipedConfiguration.Read(OpenInput()));
+        }
+        catch (FormatException e)
+        {
+            errors.WriteLine(e.Message);
+            return null;
+        }
     }
 
     private static Command CreateWithFile(string name, string description, Func<string, ParseResult, int> run)

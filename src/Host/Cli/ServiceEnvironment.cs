@@ -22,11 +22,12 @@ internal sealed class ServiceEnvironment : IDisposable
     public IReadOnlyCollection<string> Names { get; }
 
     /// <summary>Sets the variables until the result is disposed, and names them in a note. The command's own values win.</summary>
-    public static ServiceEnvironment Borrow(string file, TextWriter notes)
+    public static ServiceEnvironment Borrow(string file, TextWriter notes) =>
+        CanReadTwice(file) ? Borrow(ConfigLoader.Load(file), notes) : new([]);
+
+    /// <inheritdoc cref="Borrow(string, TextWriter)"/>
+    public static ServiceEnvironment Borrow(ConfigText text, TextWriter notes)
     {
-        if (!CanReadTwice(file))
-            return new([]);
-        var text = ConfigLoader.Load(file);
         var missing = EnvironmentVariables.Find(text).Where(name => Environment.GetEnvironmentVariable(name) is null).ToList();
         if (missing.Count == 0 || RunningRelease.FindProcess(FindSocket(text, missing)) is not { } node)
             return new([]);

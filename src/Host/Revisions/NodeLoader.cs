@@ -29,8 +29,11 @@ internal sealed class NodeLoader(ConfigSource own, Func<string, RevisionStore?> 
     public string? TrialBundle { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Creates a loader that never writes to the state folder, which a running node may be using.</summary>
-    public static NodeLoader CreateReadOnly(string file, string? stateFolder) =>
-        new(ConfigSource.FromFile(file), cluster => stateFolder is null ? null : RevisionStore.OpenReadOnly(stateFolder, cluster))
+    public static NodeLoader CreateReadOnly(string file, string? stateFolder) => CreateReadOnly(ConfigSource.FromFile(file), stateFolder);
+
+    /// <inheritdoc cref="CreateReadOnly(string, string?)"/>
+    public static NodeLoader CreateReadOnly(ConfigSource source, string? stateFolder) =>
+        new(source, cluster => stateFolder is null ? null : RevisionStore.OpenReadOnly(stateFolder, cluster))
         {
             MemberFolder = stateFolder,
         };

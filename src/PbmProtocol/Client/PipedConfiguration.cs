@@ -3,11 +3,12 @@ using System.Text;
 namespace HaActors.PbmProtocol.Client;
 
 /// <summary>Replaces the file name <c>-</c> in a <c>config</c> command with the text from standard input.</summary>
-internal static class PipedConfiguration
+public static class PipedConfiguration
 {
     // The node's limit for a configuration.
     private const int MaxLength = 4 * 1024 * 1024;
 
+    /// <summary>Returns the arguments with the text in place of the file name.</summary>
     /// <param name="arguments">Alternating switches and values.</param>
     /// <exception cref="FormatException">The input is empty or too long.</exception>
     public static IReadOnlyList<string> Insert(string command, IReadOnlyList<string> arguments, TextReader input)
@@ -26,7 +27,9 @@ internal static class PipedConfiguration
         return result;
     }
 
-    private static string Read(TextReader input)
+    /// <summary>Reads the whole text.</summary>
+    /// <exception cref="FormatException">The input is empty or too long.</exception>
+    public static string Read(TextReader input)
     {
         var buffer = new char[MaxLength + 1];
         var text = new string(buffer, 0, input.ReadBlock(buffer, 0, buffer.Length));
