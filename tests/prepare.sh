@@ -50,7 +50,7 @@ prepare_release() {
         build_earlier "$previous_release"
         export HA_PREVIOUS_RELEASE=$earlier
     fi
-    if is_wanted ReleaseRoundTrip && git cat-file -e "$oldest_release^{commit}" 2>/dev/null; then
+    if { is_wanted ReleaseRoundTrip || is_wanted Install; } && git cat-file -e "$oldest_release^{commit}" 2>/dev/null; then
         build_earlier "$oldest_release"
         export HA_OLDEST_RELEASE=$earlier
     fi
@@ -62,6 +62,9 @@ prepare_release() {
         need_debian "the package tests" wget=wget debootstrap=debootstrap ansible-playbook=ansible-core ansible-lint=ansible-lint \
             apt-ftparchive=apt-utils gpg=gnupg \
             /usr/share/keyrings/debian-archive-keyring.gpg=debian-archive-keyring || true
+        [ -x "$artifacts/ansible-core/bin/ansible-playbook" ] \
+            || micromamba create --yes --quiet --prefix "$artifacts/ansible-core" --channel conda-forge ansible-core \
+            || say "the newest ansible-core is missing: install micromamba, or create its environment in artifacts/ansible-core"
         build_package "$(dpkg --print-architecture)"
         HA_RPM_PAYLOAD=w1.gzdio "$root/ha" package rpm
         "$root/ha" package tool

@@ -1,61 +1,32 @@
-"""Runs haactors up to 0.10 with the arguments and the JSON of later releases, as far as the role uses them. Its wording is final."""
-import json
+"""Gives release 0.10 the options and the JSON of later releases, as far as the modules use them. Its wording is final."""
 import os
 import re
-import subprocess
-import sys
 import tempfile
-import time
 
 RUNTIME_FOLDER = "/run/haactors"
-WAIT_SECONDS = 120
 
 
-def run(arguments):
-    return subprocess.run(["haactors", *arguments], capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
+def is_earlier(version):
+    return re.match(r"0\.([0-9]|10)\.", version) is not None
 
 
-def take_option(arguments, name):
-    if name not in arguments:
-        return None
-    at = arguments.index(name)
-    value = arguments[at + 1]
-    del arguments[at:at + 2]
-    return value
-
-
-def wait_for_nodes(count):
-    end = time.monotonic() + WAIT_SECONDS
-    while run(["node", "show", "-o", "json"]).stdout.count('"status":"up"') < count:
-        if time.monotonic() > end:
-            sys.exit(f"fewer than {count} nodes are members after {WAIT_SECONDS} s; see haactors status")
-        time.sleep(1)
-
-
-def run_with_input(arguments):
-    if "-" not in arguments:
-        return run(arguments)
+def change(run, arguments, text):
+    """Runs a command whose file name - stands for the text, and returns what -o json prints in later releases."""
+    if text is None:
+        return parse(*run(arguments))
     with tempfile.NamedTemporaryFile(dir=RUNTIME_FOLDER, prefix="haactors-") as file:
         os.fchown(file.fileno(), os.stat(RUNTIME_FOLDER).st_uid, -1)
-        file.write(sys.stdin.buffer.read())
+        file.write(text.encode())
         file.flush()
-        return run([file.name if word == "-" else word for word in arguments])
+        status, output, errors = run([file.name if word == "-" else word for word in arguments])
+        return parse(status, output.replace(f"{file.name}:", "content:"), errors.replace(f"{file.name}:", "content:"))
 
 
-def list_items(text, title):
-    blocks = re.findall(rf"^{title}.*:\n((?:  .*\n)+)", text, re.MULTILINE)
-    return list(dict.fromkeys(line.strip() for block in blocks for line in block.splitlines()))
-
-
-def main(arguments):
-    take_option(arguments, "-o")
-    if count := take_option(arguments, "--wait-for-nodes"):
-        wait_for_nodes(int(count))
-    result = run_with_input(arguments)
-    output, errors, is_ok = result.stdout, result.stderr, result.returncode == 0
-    print(json.dumps({
+def parse(status, output, errors):
+    is_ok = status == 0
+    return {
         "ok": is_ok,
-        "message": (output.strip().rpartition("\n")[2] if is_ok else errors.strip()),
+        "message": output.strip().rpartition("\n")[2] if is_ok else errors.strip(),
         "unreached": list_items(output, "These nodes are"),
         "differs": re.search(r"^(Changes on |Applied cluster|The configuration is valid)|: upgrading", output, re.MULTILINE) is not None,
         "changes": list_items(output, "Changes on"),
@@ -63,9 +34,9 @@ def main(arguments):
         "warnings": re.findall(r"^note: .*", output, re.MULTILINE) + (errors.splitlines() if is_ok else []),
         "needsRestart": "requires a restart" in output,
         "needsDrain": "clients would be interrupted, because" in errors,
-    }))
-    sys.stderr.write(errors)
-    return result.returncode
+    }
 
 
-sys.exit(main(sys.argv[1:]))
+def list_items(text, title):
+    blocks = re.findall(rf"^{title}.*:\n((?:  .*\n)+)", text, re.MULTILINE)
+    return list(dict.fromkeys(line.strip() for block in blocks for line in block.splitlines()))

@@ -1,33 +1,81 @@
-"""survey.py HOST ADDRESS ANSIBLE_HOST [FILE...]: prints the state of this machine as JSON. It changes nothing, and prints no secret."""
+"""Reads the state of this machine that needs no running node: its package, service, addresses and files."""
 import fcntl
-import hashlib
 import json
 import os
 import re
 import socket
 import struct
-import subprocess
-import sys
 
+NODE_FILE = "/etc/haactors/node.conf"
+KEY_FILE = "/etc/haactors/cluster.key"
 ROLE_MARK = "# Written by the Ansible role"
 SIOCGIFADDR = 0x8915  # linux/sockios.h
 
 
-def run(*command):
-    """Returns the output, or None if the command fails."""
-    try:
-        result = subprocess.run(command, capture_output=True, text=True, stdin=subprocess.DEVNULL, check=False)
-    except FileNotFoundError:
-        return None
-    return result.stdout if result.returncode == 0 else None
-
-
 def read(path):
     try:
-        with open(path, encoding="utf-8", errors="replace") as file:
+        with open(path, encoding="utf-8", errors="replace", newline="") as file:
             return file.read()
     except FileNotFoundError:
         return ""
+
+
+def query(module, *command):
+    """Returns the output, or None if the command is missing or fails."""
+    if module.get_bin_path(command[0]) is None:
+        return None
+    status, output, _ = module.run_command(list(command), expand_user_and_vars=False)
+    return output if status == 0 else None
+
+
+class Service:
+    """The package and its systemd unit. A version is empty if nothing is installed, or nothing runs."""
+
+    def __init__(self, module):
+        properties = query(module, "systemctl", "show", "haactors", "--property=MainPID,ActiveState,UnitFileState,User") or ""
+        unit = dict(line.split("=", 1) for line in properties.splitlines())
+        package = query(module, "dpkg-query", "--show", "--showformat=${db:Status-Status} ${Version}", "haactors") or ""
+        status, _, version = package.partition(" ")
+        self.installed = version if status == "installed" else ""
+        self.is_enabled = unit.get("UnitFileState") == "enabled"
+        self.user = unit.get("User") or "root"
+        self.process = int(unit["MainPID"]) if unit.get("ActiveState") in ("active", "reloading") else 0
+        self.program = os.path.realpath(f"/proc/{self.process}/exe") if self.process else ""
+        self.running = find_version(self.program) if self.process else ""
+
+    def read_environment(self):
+        entries = read(f"/proc/{self.process}/environ").split("\0")
+        return dict(entry.split("=", 1) for entry in entries if "=" in entry)
+
+
+def find_version(program):
+    """The package runs each version from a folder of that name."""
+    match = re.search(r"/usr/lib/haactors/([^/]+)/", program)
+    return match[1] if match else "unpackaged"
+
+
+def read_written_keys(text):
+    """Returns the address, the interface and the seeds that the role has written into a node's file."""
+    if not text.startswith(ROLE_MARK):
+        return {}
+    # The role's own lines come first.
+    lines = dict(re.findall(r"^ha\.(node\.address|node\.interface|cluster\.seeds) = (.*)", text, re.MULTILINE)[::-1])
+    return {key: json.loads(value) for key, value in lines.items() if value[:1] in "\"["}
+
+
+def read_members():
+    return json.loads(read("/var/lib/haactors/members.json") or "{}")
+
+
+def find_address(given, ansible_host):
+    """Returns the node's address and its interface. Either is empty if it is unknown."""
+    addresses = list_addresses()
+    enrolled = read_members().get("self") or {}
+    # The primary address of an interface can be a VIP only while a node runs, and that node has recorded its own.
+    recorded = read_written_keys(read(NODE_FILE)).get("node.address") or enrolled.get("address")
+    address = given or recorded or choose_address(addresses, ansible_host)
+    recorded_interface = enrolled.get("interface", "") if address == enrolled.get("address") else ""
+    return address, addresses.get(address) or recorded_interface
 
 
 def list_addresses():
@@ -53,60 +101,7 @@ def choose_address(addresses, ansible_host):
     return choices[0] if choices else ""
 
 
-def find_running_version(process):
-    """The package runs each version from a folder of that name."""
-    if process == "0":
-        return ""
-    match = re.search(r"/usr/lib/haactors/([^/]+)/", os.path.realpath(f"/proc/{process}/exe"))
-    return match[1] if match else "unpackaged"
-
-
 def find_first_missing(path):
     """Returns the path, or the uppermost of its folders that is missing too."""
     folder = os.path.dirname(path)
     return path if not folder or os.path.lexists(folder) else find_first_missing(folder)
-
-
-def survey(host, address, ansible_host, *files):
-    properties = run("systemctl", "show", "haactors", "--property=MainPID,ActiveState,UnitFileState,User") or ""
-    unit = dict(line.split("=", 1) for line in properties.splitlines())
-    status, _, version = (run("dpkg-query", "--show", "--showformat=${db:Status-Status} ${Version}", "haactors") or "").partition(" ")
-    running = find_running_version(unit["MainPID"]) if unit.get("ActiveState") in ("active", "reloading") else ""
-    text = read("/etc/haactors/node.conf")
-    is_ours = text.startswith(ROLE_MARK)
-    written = dict(re.findall(r"^ha\.(node\.address|node\.interface|cluster\.seeds) = (.*)", text, re.MULTILINE)[::-1]) if is_ours else {}
-    written = {key: json.loads(value) for key, value in written.items() if value[:1] in "\"["}
-    record = json.loads(read("/var/lib/haactors/members.json") or "{}")
-    enrolled = record.get("self") or {}
-    key = read("/etc/haactors/cluster.key").strip()
-
-    addresses = list_addresses()
-    # The primary address of an interface can be a VIP only while a node runs, and that node has recorded its own.
-    address = address or written.get("node.address") or enrolled.get("address") or choose_address(addresses, ansible_host)
-    nodes = json.loads(run("haactors", "node", "show", "-o", "json") or "[]") if running else []
-    nodes = [{"name": row["name"], "ip": row["address"].rpartition(":")[0].strip("[]"), "status": row["status"], "drained": row["drained"]}
-             for row in nodes]
-    history = run("haactors", "config", "history", "-o", "json") if running and not is_ours else None
-    missing = [file for file in files if not os.path.lexists(file)]
-    return {
-        "host": host,
-        "address": address,
-        "interface": addresses.get(address) or (enrolled.get("interface", "") if address == enrolled.get("address") else ""),
-        "installed": version if status == "installed" else "",
-        "running": running,
-        "is_enabled": unit.get("UnitFileState") == "enabled",
-        "is_member": bool(running or record),
-        "user": unit.get("User") or "root",
-        "file": "role" if is_ours else "foreign" if text.strip() or running else "none",
-        "key": hashlib.sha256(key.encode()).hexdigest()[:16] if key else "",
-        "seeds": written.get("cluster.seeds", []),
-        "name": next((row["name"] for row in nodes if row["ip"] == address), ""),
-        "nodes": nodes,
-        # Only for a foreign file. -1 if the node does not accept config apply.
-        "revision": -1 if history is None else max((row["revision"] for row in json.loads(history)), default=0),
-        "missing": missing,
-        "missing_roots": sorted(set(map(find_first_missing, missing))),
-    }
-
-
-print(json.dumps(survey(*sys.argv[1:])))

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
-/// <summary>Runs the role and the playbooks of <c>ansible/</c> with Debian's Ansible, against the package under systemd.</summary>
+/// <summary>Runs the role and the playbooks of <c>ansible/</c> against the package under systemd.</summary>
 [StartsFirst]
 [Trait("Tier", "Release")]
 public sealed class AnsibleRoleTests(ITestOutputHelper output)
@@ -24,18 +24,22 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
     [SkippableFact]
     public void Collection_passes_ansible_lint()
     {
-        using var site = new AnsibleSite(debian: 12, output);
+        using var site = new AnsibleSite(debian: 12, AnsibleRelease.Debian, output);
         site.Control("cp", "-r", Path.Combine(PackageBuild.Root, "ansible"), "source");
 
-        var (status, report) = site.Control("env", "-C", "source", "ansible-lint", "--offline", "--strict");
+        var (status, report) = site.Control(
+            "env", "-C", "source", $"ANSIBLE_COLLECTIONS_PATH={site.Folder}/collections",
+            "ansible-lint", "--offline", "--strict", "--profile", "production");
 
         Assert.True(status == 0, report);
     }
 
-    [SkippableFact]
-    public void Three_empty_machines_become_one_cluster_from_a_dictionary()
+    [SkippableTheory]
+    [InlineData(AnsibleRelease.Debian)]
+    [InlineData(AnsibleRelease.Newest)]
+    public void Three_empty_machines_become_one_cluster_from_a_dictionary(AnsibleRelease ansible)
     {
-        using var site = new AnsibleSite(debian: 13, output);
+        using var site = new AnsibleSite(debian: 13, ansible, output);
         site.Add("lb1", "lb2", "lb3");
         site.Variables["haactors_config"] = JsonNode.Parse("""
             { "ha": { "vips": { "main": { "addresses": ["10.0.0.100/24"] } }, "site-defaults": { "https": false },
@@ -47,10 +51,12 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
         Assert.Equal(1, site.ExpectCluster("lb1", "lb2", "lb3"));
     }
 
-    [SkippableFact]
-    public void Pair_is_created_changed_extended_and_rebooted()
+    [SkippableTheory]
+    [InlineData(AnsibleRelease.Debian)]
+    [InlineData(AnsibleRelease.Newest)]
+    public void Pair_is_created_changed_extended_and_rebooted(AnsibleRelease ansible)
     {
-        using var site = new AnsibleSite(debian: 12, output);
+        using var site = new AnsibleSite(debian: 12, ansible, output);
         site.Add("lb1", "lb2");
         site.Write("cluster.conf.j2", Sites);
         site.Variables["haactors_files"] = new JsonArray(new JsonObject { ["dest"] = Users, ["content"] = $"alice:{Hash}\nbob:{Hash}\n" });
@@ -126,7 +132,7 @@ public sealed class AnsibleRoleTests(ITestOutputHelper output)
         site.Halt("lb2");
         site.PlayWithoutChange(4);
         site.Add("lb3");
-        Assert.Contains("down or unreachable: lb2", site.Play(2, "--limit", "lb3"));
+        Assert.Matches("down or unreachable: lb2.*haactors node forget", site.Play(2, "--limit", "lb3"));
         site["lb3"].Run("test ! -e /etc/haactors");
 
         site.Boot("lb2");

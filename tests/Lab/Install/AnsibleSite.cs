@@ -25,12 +25,15 @@ internal sealed partial class AnsibleSite : IDisposable
     private readonly List<string> _disks = [];
     private readonly IDisposable _hosts;
     private readonly ITestOutputHelper _output;
+    private readonly string _path = "/usr/sbin:/usr/bin:/sbin:/bin";
     private readonly string _tree;
 
-    public AnsibleSite(int debian, ITestOutputHelper output)
+    public AnsibleSite(int debian, AnsibleRelease ansible, ITestOutputHelper output)
     {
         LabFixture.Require();
-        Skip.IfNot(File.Exists("/usr/bin/ansible-playbook"), "needs ansible-core: ./ha test release installs it");
+        var programs = ansible == AnsibleRelease.Debian ? "/usr/bin" : Path.Combine(PackageBuild.Root, "artifacts", "ansible-core", "bin");
+        Skip.IfNot(File.Exists($"{programs}/ansible-playbook"), $"needs ansible-core in {programs}: ./ha test release installs it");
+        _path = $"{programs}:{_path}";
         (_tree, _output, Package) = (PackageBuild.FindTree(debian), output, PackageBuild.FindPackages().Deb);
         _hosts = LabFixture.Hosts(
             ("lb1", "10.0.0.11/24"), ("lb2", "10.0.0.12/24"), ("lb3", "10.0.0.13/24"), ("s1", "10.0.0.21/24"), ("s2", "10.0.0.22/24"),
@@ -150,7 +153,7 @@ internal sealed partial class AnsibleSite : IDisposable
             "ip",
             [
                 "netns", "exec", LabNetwork.NamespaceOf("client"), "env", "-i", "-C", Folder, $"HOME={Folder}", $"MACHINES={Folder}",
-                "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", .. command,
+                $"PATH={_path}", "LANG=C.UTF-8", .. command,
             ]);
         _output.WriteLine($"$ {string.Join(' ', command)}: exit status {status}");
         return (status, output + error);

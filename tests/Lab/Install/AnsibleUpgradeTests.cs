@@ -4,26 +4,29 @@ using Xunit.Abstractions;
 
 namespace HaActors.Lab.Tests.Install;
 
-/// <summary>The role takes over a pair of the previous release that <c>invite</c> and <c>join</c> have made, and upgrades it.</summary>
+/// <summary>The role takes over a pair of an earlier release that <c>invite</c> and <c>join</c> have made, and upgrades it.</summary>
 [StartsFirst]
 [Trait("Tier", "Release")]
 public sealed class AnsibleUpgradeTests(ITestOutputHelper output)
 {
-    private const string Previous = "0.10.0", Wiki = "ha.sites.\"wiki.example.com\".to = \"10.0.0.21:8080\"\n";
+    private const string Oldest = "0.10.0", Wiki = "ha.sites.\"wiki.example.com\".to = \"10.0.0.21:8080\"\n";
     private const string LocalKey = "ha.node.weight = 90\n";
 
     private static readonly string[] Hosts = ["lb1", "lb2"];
 
-    [SkippableFact]
-    public void Joined_pair_is_adopted_and_upgraded_without_a_failed_request()
+    [SkippableTheory]
+    [InlineData(Oldest, AnsibleRelease.Debian)]
+    [InlineData("0.11.0", AnsibleRelease.Newest)]
+    public void Joined_pair_is_adopted_and_upgraded_without_a_failed_request(string earlier, AnsibleRelease ansible)
     {
-        var program = Path.Combine(Programs.FindPreviousRelease(), "haactors");
-        using var site = new AnsibleSite(debian: 12, output);
+        var program = Path.Combine(earlier == Oldest ? Programs.FindOldestRelease() : Programs.FindPreviousRelease(), "haactors");
+        using var site = new AnsibleSite(debian: 12, ansible, output);
         site.Add(Hosts);
-        Join(site, site.Renumber(Previous, program));
+        var package = site.Renumber(earlier, program);
+        Join(site, package);
         var key = site["lb1"].Run("cat /etc/haactors/cluster.key");
 
-        site.RunWithoutLoss(RefuseAdoption, AdoptAndUpgrade, UpgradeWithDrains);
+        site.RunWithoutLoss(RefuseAdoption, each => Adopt(each, package), each => Upgrade(each, earlier), UpgradeWithDrains);
 
         Assert.Equal(key, site["lb2"].Run("cat /etc/haactors/cluster.key"));
     }
@@ -49,18 +52,40 @@ public sealed class AnsibleUpgradeTests(ITestOutputHelper output)
         Assert.DoesNotMatch("changed=[1-9]", report);
     }
 
-    private static void AdoptAndUpgrade(AnsibleSite site)
+    /// <summary>The cluster keeps its release. The template is an export below a comment, and no key names the file.</summary>
+    private static void Adopt(AnsibleSite site, string package)
     {
-        site.Write("cluster.conf.j2", AnsibleSite.Configuration + Wiki);
+        var export = $"# Managed by Ansible\n{site["lb1"].Run("haactors config export")}";
+        site.Write("cluster.conf.j2", export);
         site.Variables["haactors_local_config"] = LocalKey;
-        var processes = Hosts.Select(site.ProcessOf).ToList();
-        Assert.Contains($"haactors {Previous} -> ", site.Play(0, "--check"));
+        site.Variables["haactors_package"] = package;
+        site.Variables["haactors_files"] = new JsonArray(new JsonObject { ["dest"] = "/srv/unused", ["content"] = "text" });
+        site.Play();
 
-        // The node of the previous release must not take a dry run for an upgrade.
+        site.Write("cluster.conf.j2", export + Wiki.Replace("wiki", "shop"));
+        site.Play();
+        Assert.Contains("shop.example.com", site["lb2"].Run("haactors site show"));
+        site.PlayWithoutChange();
+    }
+
+    private static void Upgrade(AnsibleSite site, string earlier)
+    {
+        // Release 0.10 does not know this key.
+        const string NewKey = "ha.site-defaults.server-error-pages-for = all\n";
+        site.Variables["haactors_package"] = site.Package;
+        site.Write("cluster.conf.j2", $"{AnsibleSite.Configuration}{NewKey}ha.site-defaults.timeot = 5s");
+        var refusal = site.Play(2, "--check");
+        Assert.Contains("timeot: unknown key", refusal);
+        Assert.DoesNotContain("server-error-pages-for", refusal);
+        site.Write("cluster.conf.j2", AnsibleSite.Configuration + Wiki + NewKey);
+        var processes = Hosts.Select(site.ProcessOf).ToList();
+        Assert.Contains($"haactors {earlier} -> ", site.Play(0, "--check"));
+
+        // The node of the earlier release must not take a dry run for an upgrade.
         site["lb1"].Copy(site.Package, "/root");
         site["lb1"].Run("apt-get install -y ./haactors_*.deb");
         Assert.Contains("\"differs\":true,\"nodes\":[\"lb1\",\"lb2\"]", site["lb1"].Run("haactors upgrade --all --dry-run -o json"));
-        Assert.Equal([Previous, Previous], Hosts.Select(site.RunningVersionOf));
+        Assert.Equal([earlier, earlier], Hosts.Select(site.RunningVersionOf));
 
         site.Play();
 

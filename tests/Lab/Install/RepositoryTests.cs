@@ -11,11 +11,12 @@ public sealed class RepositoryTests(ITestOutputHelper output)
     private const string Url = "http://10.0.0.13:8080";
 
     [SkippableTheory]
-    [InlineData(12)]
-    [InlineData(13)]
-    public void Role_installs_from_the_repository_and_apt_finds_the_next_release_but_refuses_a_changed_one(int debian)
+    [InlineData(12, AnsibleRelease.Debian)]
+    [InlineData(13, AnsibleRelease.Newest)]
+    public void Role_installs_from_the_repository_and_apt_finds_the_next_release_but_refuses_a_changed_one(
+        int debian, AnsibleRelease ansible)
     {
-        using var site = new AnsibleSite(debian, output);
+        using var site = new AnsibleSite(debian, ansible, output);
         site.Add("lb3", "lb1");
         site.Write("hosts", "[lb]\nlb1 ansible_host=10.0.0.11\n");
         var folder = site["lb3"].PathOf("/srv/apt");
@@ -33,6 +34,7 @@ public sealed class RepositoryTests(ITestOutputHelper output)
         site.Variables.Remove("haactors_package");
         site.Variables["haactors_repository"] = Url;
         site.Variables["haactors_repository_key"] = "repository/haactors.asc";
+        Assert.Contains("No error was found", site.Play(0, "--check"));
         site.Play();
         Assert.Equal((1, version), (site.ExpectCluster("lb1"), site.RunningVersionOf("lb1")));
 

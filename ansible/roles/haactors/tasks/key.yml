@@ -6,20 +6,18 @@
   changed_when: true
 
 - name: Write the key
-  vars:
-    haactors_holders: "{{ haactors_hosts | selectattr('key') | map(attribute='host') | list }}"
   when: not ansible_check_mode
   block:
     - name: Create the key of a new cluster
       ansible.builtin.command:
         argv: [haactors, cluster-key]
         creates: "{{ haactors_key_file }}"
-      when: haactors_holders | length == 0 and inventory_hostname == haactors_leader
+      when: haactors_plan.key_holder | length == 0 and haactors_is_leader
 
     - name: Read the key
       ansible.builtin.slurp:
         src: "{{ haactors_key_file }}"
-      delegate_to: "{{ haactors_holders | first | default(haactors_leader) }}"
+      delegate_to: "{{ haactors_plan.key_holder or haactors_plan.leader }}"
       register: haactors_key
       run_once: true # noqa run-once[task]
       no_log: true

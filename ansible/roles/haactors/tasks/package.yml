@@ -4,7 +4,7 @@
   block:
     - name: Copy the repository's key
       ansible.builtin.copy:
-        src: "{{ haactors_repository_key }}"
+        src: "{{ haactors_release.key_file }}"
         dest: /usr/share/keyrings/haactors.asc
         mode: "0644"
 
@@ -17,12 +17,12 @@
 
 - name: Report the installation or upgrade
   ansible.builtin.debug:
-    msg: "haactors {{ haactors_own.running or haactors_own.installed or '(none)' }} -> {{ haactors_wanted }}"
-  when: inventory_hostname in haactors_outdated
+    msg: "haactors {{ haactors_own.running or haactors_own.installed or '(none)' }} -> {{ haactors_plan.version }}"
+  when: inventory_hostname in haactors_plan.outdated
   changed_when: ansible_check_mode
 
 - name: Install the package
-  when: haactors_own.installed != haactors_wanted and not ansible_check_mode
+  when: haactors_own.installed != haactors_plan.version and not ansible_check_mode
   environment:
     # Its hook would activate the package on all nodes at once.
     NEEDRESTART_SUSPEND: "1"
@@ -39,13 +39,13 @@
     - name: Install from the sources of apt
       ansible.builtin.apt:
         # Without nftables, a VIP would lose its connections when it moves.
-        name: "{{ ['nftables', 'ca-certificates'] + ([] if haactors_package else ['haactors=' + haactors_wanted]) }}"
-        allow_downgrade: "{{ haactors_version | length > 0 }}"
+        name: "{{ ['nftables', 'ca-certificates'] + ([] if haactors_package else ['haactors=' + haactors_plan.version]) }}"
+        allow_downgrade: "{{ haactors_variables.version | length > 0 }}"
       when: haactors_own.installed | length == 0 or haactors_package | length == 0
 
     - name: Copy the package file
       ansible.builtin.copy:
-        src: "{{ haactors_package }}"
+        src: "{{ haactors_release.package }}"
         dest: /var/cache/haactors.deb
         mode: "0644"
       when: haactors_package | length > 0
@@ -53,7 +53,7 @@
     - name: Install the package file
       ansible.builtin.apt:
         deb: /var/cache/haactors.deb
-        allow_downgrade: "{{ haactors_version | length > 0 }}"
+        allow_downgrade: "{{ haactors_variables.version | length > 0 }}"
       when: haactors_package | length > 0
 
     - name: Remove the package file
@@ -63,27 +63,18 @@
       when: haactors_package | length > 0
 
 - name: Upgrade the running nodes
-  vars:
-    haactors_behind: "{{ haactors_targets | rejectattr('running', 'in', ['', haactors_wanted]) | map(attribute='host') | list }}"
-  when: haactors_outdated | length > 0 and not ansible_check_mode
+  when: haactors_plan.behind | length > 0 and not ansible_check_mode
   block:
-    - name: Use the commands of the installed version
-      ansible.builtin.set_fact:
-        haactors_is_upgraded: true
-
     - name: Upgrade all nodes in place
-      ansible.builtin.command:
-        argv: "{{ haactors_program + ['upgrade', '--all', '-o', 'json'] }}"
+      haactors.cluster.upgrade:
       register: haactors_upgrade
-      when: inventory_hostname == haactors_leader and haactors_behind | length > 0
-      changed_when: haactors_upgrade.rc == 0
-      failed_when: haactors_upgrade.rc != 0 and not (haactors_upgrade.stdout | default('{}', true) | from_json).needsDrain | default(false)
+      when: haactors_is_leader
 
     - name: Drain and upgrade each node in turn
       ansible.builtin.include_tasks: in_turn.yml
       vars:
         haactors_turn_command: [haactors, upgrade]
-      loop: "{{ haactors_behind }}"
+      loop: "{{ haactors_plan.behind }}"
       loop_control:
         loop_var: haactors_turn
-      when: inventory_hostname == haactors_turn and hostvars[haactors_leader].haactors_upgrade.rc != 0
+      when: inventory_hostname == haactors_turn and hostvars[haactors_plan.leader].haactors_upgrade.needs_drain

@@ -1,40 +1,57 @@
 ---
-- name: Find the repository's newest version
-  ansible.builtin.command:
-    argv: [sh, -c, "{{ lookup('ansible.builtin.file', role_path + '/files/newest_version.sh') }}", sh, "{{ haactors_repository }}"]
-    stdin: "{{ lookup('ansible.builtin.file', haactors_repository_key) }}"
-  register: haactors_newest
-  when: haactors_repository | length > 0 and haactors_repository_key | length > 0 and haactors_version | length == 0
+- name: Check the variables, and find their files
+  haactors.cluster.read_variables:
+    group: "{{ haactors_group }}"
+    config: "{{ haactors_config | haactors.cluster.hocon }}"
+    files: "{{ haactors_files }}"
+    package: "{{ haactors_package }}"
+    repository: "{{ haactors_repository }}"
+    repository_key: "{{ haactors_repository_key }}"
+    version: "{{ haactors_version }}"
+    allow_removal: "{{ haactors_allow_removal }}"
+  register: haactors_variables
+  any_errors_fatal: true
+
+# A host that is unreachable leaves the play here, and the others continue.
+- name: Survey this host
+  haactors.cluster.node_facts:
+    address: "{{ haactors_address }}"
+    reached_at: "{{ ansible_host | default('') }}"
+    files: "{{ haactors_variables.paths }}"
+  register: haactors_survey
+
+# With run_once or any_errors_fatal, an unreachable host would end the play despite ignore_unreachable.
+- name: Survey the hosts that the play leaves out
+  haactors.cluster.node_facts:
+    address: "{{ hostvars[item].haactors_address | default('') }}"
+    reached_at: "{{ hostvars[item].ansible_host | default(item) }}"
+  delegate_to: "{{ item }}"
+  delegate_facts: true
+  loop: "{{ groups[haactors_group] | difference(ansible_play_batch) }}"
+  register: haactors_other_surveys
+  when: inventory_hostname == ansible_play_batch[0]
+  any_errors_fatal: false
+  ignore_unreachable: true
+  failed_when: false
+
+- name: Plan the run
   run_once: true # noqa run-once[task]
-  changed_when: false
-  check_mode: false
+  any_errors_fatal: true
+  block:
+    - name: Find the repository's newest version
+      haactors.cluster.repository_info:
+        url: "{{ haactors_repository }}"
+        public_key: "{{ haactors_variables.release.repository_key }}"
+      register: haactors_newest
+      when: "'repository' in haactors_variables.release and haactors_variables.version | length == 0"
 
-- name: Collect the surveys
-  ansible.builtin.set_fact:
-    haactors_hosts: >-
-      {{ (ansible_play_batch | map('extract', hostvars, 'haactors_survey') | list
-          + hostvars[ansible_play_batch[0]].haactors_other_surveys.results | default([]))
-         | selectattr('rc', 'defined') | selectattr('rc', 'eq', 0) | map(attribute='stdout') | map('from_json') | list }}
-    haactors_package_version: >-
-      {{ lookup('ansible.builtin.pipe', [ansible_playbook_python, role_path + '/files/package_version.py',
-           lookup('ansible.builtin.first_found', haactors_package)] | map('quote') | join(' ')) if haactors_package else '' }}
-    haactors_is_upgraded: false
+    - name: Refuse what is unsafe
+      haactors.cluster.plan:
+        group: "{{ haactors_group }}"
+        newest: "{{ haactors_newest.version | default('') }}"
+      register: haactors_plan
 
-- name: Choose the version, and the node that runs the cluster's commands
-  vars:
-    haactors_choice: >-
-      {{ haactors_package_version or haactors_version or haactors_newest.stdout | default('')
-         or haactors_hosts | map(attribute='installed') | select | first | default('') }}
-  ansible.builtin.set_fact:
-    haactors_wanted: "{{ haactors_choice }}"
-    haactors_leader: "{{ (haactors_targets | selectattr('running') | list + haactors_targets) | map(attribute='host') | first }}"
-    haactors_outdated: >-
-      {{ (haactors_targets | rejectattr('installed', 'eq', haactors_choice) | list
-          + haactors_targets | rejectattr('running', 'in', ['', haactors_choice]) | list) | map(attribute='host') | unique | list }}
-
-- name: Refuse what is invalid or unsafe
-  vars:
-    haactors_faults: "{{ lookup('ansible.builtin.template', role_path + '/templates/faults.j2') | default('', true) | trim }}"
-  ansible.builtin.fail:
-    msg: "{{ haactors_faults.splitlines() + ['Nothing was changed.'] }}"
-  when: haactors_faults | length > 0
+    - name: Report what may be a mistake
+      ansible.builtin.debug:
+        msg: "{{ haactors_plan.report }}"
+      when: haactors_plan.report | length > 0

@@ -1,0 +1,5 @@
+from . import config
+
+
+class ActionModule(config.ActionModule):
+    MODULE = "haactors.cluster.node_config"
