@@ -4,6 +4,9 @@ import re
 REPLACEMENTS = [
     (r"^(config (apply|reload)|upgrade|node drain) failed: ", ""),
     (r"add --allow-removal", "set haactors_allow_removal"),
+    # A node's first start has no revision, so its own file cannot have a part of a VIP.
+    (r"^(ha\.vips\.\S+\.(interface|handover-interface|unicast-peers)\b.*)set it with haactors edit --local on each node",
+     r"\1set ha.vip-defaults.\2 in haactors_local_config"),
     (r"set it with haactors edit --local on each node", "set it in haactors_local_config"),
     (r"use haactors edit without --local", "move it from haactors_local_config to haactors_config"),
     (r"Use node forget", "Run haactors node forget"),

@@ -49,7 +49,7 @@ import tempfile
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils import messages, preview, text as common
-from ..module_utils.machine import NODE_FILE, ROLE_MARK, Service, read
+from ..module_utils.machine import NODE_FILE, ROLE_MARK, Service, read, read_members
 from ..module_utils.node import Node
 
 # Unlike a plain reload, this one publishes no changed files. They go out with the shared configuration.
@@ -111,7 +111,9 @@ def main():
         common.finish(module, *(messages.place(lines, variable, has_lines, first_line) for lines in (errors, report)), **result)
 
     if module.check_mode and not service.running:
-        errors, notes = preview.Preview(module, service, text).judge_without_node() if content.strip() else ([], [])
+        # A stopped member may have local keys that are valid only together with its revision.
+        is_checked = content.strip() and not read_members()
+        errors, notes = preview.Preview(module, service, text).judge_without_node() if is_checked else ([], [])
         finish(errors, notes, changed=is_outdated)
 
     draft = node.change([*RELOAD, "--draft", "-", "--dry-run"], text) if service.running else {"ok": True}

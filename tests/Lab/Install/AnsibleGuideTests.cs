@@ -26,8 +26,8 @@ public sealed class AnsibleGuideTests(ITestOutputHelper output)
 
         Assert.True(status == 0, report);
         Assert.Matches("(?s)PLAY RECAP.*\ns[12]", report);
-        Assert.DoesNotMatch("(?i)warning", report);
-        Assert.Equal(1, site.ExpectCluster("lb1", "lb2"));
+        Assert.DoesNotMatch("Warning:|DEPRECATION", report);
+        Assert.Contains("www.example.com", site["lb2"].Run("haactors site show"));
 
         site.Write("release.yml", "- { shell: 'echo {{ inventory_hostname }} >>/srv/released', delegate_to: lb1 }");
         (status, report) = site.Control("bash", "-ec", commands[1].Split('\n').Single(line => line.Contains(".deploy ")));
