@@ -120,7 +120,7 @@ public sealed partial class DataPlane : IDisposable
 
     public LimitRegistry Limits => _frontends.Limits;
 
-    internal ChangedLists Lists => field ??= new ChangedLists(Loops);
+    internal ChangedLists Lists => field ??= new ChangedLists(Loops, RunOnEveryLoop);
 
     internal ClientCounters Clients => new(Loops[0].Rules.Rates, Limits);
 

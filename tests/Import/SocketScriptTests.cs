@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using HaActors.Tests.Shared;
 
 namespace HaActors.Import.Tests;
@@ -44,6 +45,49 @@ public sealed class SocketScriptTests
     }
 
     [Theory]
+    [InlineData("stats socket /run/a.sock", "http-request deny if { src -f FILE }", "add acl")]
+    [InlineData("stats socket /run/a.sock level user", "http-request set-header A %[path,map(FILE)]", "set map")]
+    [InlineData("stats socket /run/a.sock\nstats socket /run/b.sock level admin", "acl a src -f FILE", "add acl")]
+    [InlineData("stats socket /run/a.sock", "stick-table type ip size 1k\nstick on src", "clear table")]
+    [InlineData("stats socket /run/a.sock level user", "stick-table type ip size 1k\nstick on src", null)]
+    [InlineData("stats socket /run/a.sock", "", null)]
+    [InlineData(Admin, "http-request deny if { src -f FILE }", null)]
+    [InlineData("", "http-request deny if { src -f FILE }", null)]
+    public void Level_is_named_if_it_stops_commands_that_haproxy_runs(string global, string lines, string? command)
+    {
+        var advice = ImportWithFile(global, lines).BuiltInDifferences.SingleOrDefault(warning => warning.Contains("level = admin"));
+
+        Assert.Equal(command is null, advice is null);
+        Assert.Matches(command is null ? "" : $"needs action.*{command}", advice ?? "");
+    }
+
+    [Theory]
+    [InlineData("pidfile /run/haproxy.pid", "", "needs action.*no PID file")]
+    [InlineData(Admin, "http-request deny if { src -f FILE }", "needs action.*not by #ID")]
+    public void Advice_names_what_scripts_lose(string global, string lines, string advice)
+    {
+        var import = ImportWithFile(global, lines);
+
+        Assert.Single(import.Warnings.Concat(import.BuiltInDifferences), warning => Regex.IsMatch(warning, advice));
+    }
+
+    [Theory]
+    [InlineData("http", "use_backend %[str(active),map(FILE)]", "str(active)")]
+    [InlineData("tcp", "use_backend %[str(active),map_str(FILE,a)]", "str(active)")]
+    [InlineData("tcp", "tcp-request connection reject if { str(closed),map(FILE) -m str on }", "str(closed)")]
+    [InlineData("http", "use_backend %[fe_name,map(FILE)]", "str(a)")]
+    [InlineData("http", "use_backend %[dst_port,map(FILE)]", "str(80)")]
+    [InlineData("http", "http-request deny if { fe_name -f FILE }", "str(a) -f")]
+    [InlineData("http", "http-response set-header A %[str(active),map(FILE)]", "%[str(active),map(")]
+    public void Rule_with_a_fixed_key_reads_its_file(string mode, string line, string expected)
+    {
+        var import = ImportWithFile(Admin, $"mode {mode}\n{line}");
+
+        Assert.Contains(expected, import.Text);
+        Assert.DoesNotContain(import.Warnings, warning => warning.Contains("copied") || warning.Contains("[changes behaviour]"));
+    }
+
+    [Theory]
     [InlineData(Admin, "errors", "errors")]
     [InlineData(Admin, "a", null)]
     [InlineData("", "errors", null)]
@@ -55,5 +99,15 @@ public sealed class SocketScriptTests
             + $"http-request track-sc0 src table {table}\nhttp-request deny if {{ sc_http_err_rate(0) gt 5 }}\nserver b 10.0.10.4:80\n");
 
         Assert.Equal(expected, import.AssertValid().Frontends.Single().Limits.Single().Table);
+    }
+
+    private static ImportRun ImportWithFile(string global, string lines)
+    {
+        using var files = new TempFiles();
+        var text = lines.Replace("FILE", files.Write("a.lst", "192.0.2.1\n"), StringComparison.Ordinal);
+        var import = ImportRun.Of(
+            haproxy: $"global\n{global}\ndefaults\nmode http\nlisten a\nbind *:80\n{text}\nserver b 10.0.10.4:80\n");
+        import.AssertValid();
+        return import;
     }
 }

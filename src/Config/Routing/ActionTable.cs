@@ -121,7 +121,8 @@ internal static class ActionTable
             "track-src all 10s",
             [.. Requests, .. Connections],
             call => call.Arguments is [var table, var period, .. var flags] && flags is [] or ["active"]
-                ? new HttpAction.Track(table, RuleTokenizer.ParsePeriod(period), CountsAsConnection: flags is [_])
+                ? CounterTables.WithStickTable(
+                    new HttpAction.Track(table, RuleTokenizer.ParsePeriod(period), CountsAsConnection: flags is [_]))
                 : null),
         new(
             "track TABLE PERIOD [raw] KEY",
@@ -129,7 +130,7 @@ internal static class ActionTable
             "track keys 1m %[url_param(key)]",
             Requests,
             call => call.Arguments is [var table, var period, .. var words] && KeySyntax.Parse(words, call.Kind) is { } key
-                ? new HttpAction.TrackKey(table, RuleTokenizer.ParsePeriod(period), key)
+                ? CounterTables.WithStickTable(new HttpAction.TrackKey(table, RuleTokenizer.ParsePeriod(period), key))
                 : null),
         new(
             "accept",

@@ -40,8 +40,7 @@ internal sealed class ConditionSyntax
         if (Keyword.LastIndexOf('-') is > 0 and var dash && Matches.TryGetValue(Keyword[(dash + 1)..], out var match))
             (Keyword, _match) = (Keyword[..dash], match);
         _converters = string.Join(',', calls.Skip(1));
-        if (calls.Count > 1)
-            TextFormat.Parse($"%[src,{_converters}]");
+        ReadsMap = calls.Count > 1 && TextFormat.Parse($"%[src,{_converters}]").HasMap;
         Values = [.. ReadValues(new Queue<string>(words.Skip(1)), readFile)];
     }
 
@@ -55,7 +54,16 @@ internal sealed class ConditionSyntax
 
     public ImmutableArray<string> Values { get; }
 
-    public bool HasFile { get; private set; }
+    /// <summary>The list files, in order.</summary>
+    public List<string> Files { get; } = [];
+
+    /// <summary>The files after <c>-M</c>, of which only the keys count.</summary>
+    public List<string> KeyFiles { get; } = [];
+
+    public bool HasFile => Files.Count > 0;
+
+    /// <summary>True if one of the converters is a map.</summary>
+    public bool ReadsMap { get; }
 
     public bool IgnoresCase { get; private set; }
 
@@ -90,6 +98,15 @@ internal sealed class ConditionSyntax
         ClientSubject.Validate(Argument ?? "");
         var match = _match ?? (Values.IsEmpty ? HttpMatch.Present : HttpMatch.Exact);
         return CreateComparison(HttpSubject.ClientSubject, match, ignoreCase: false);
+    }
+
+    /// <summary>Parses a condition on a fixed text. Returns null if the syntax does not match.</summary>
+    public HttpCondition.Text? ParseConstant()
+    {
+        if (Argument is null)
+            return null;
+        TextFormat.ValidateConstant(Argument);
+        return CreateComparison(HttpSubject.Constant, _match ?? (Values.IsEmpty ? HttpMatch.Present : HttpMatch.Exact), ignoreCase: false);
     }
 
     /// <summary>True if <c>query-raw</c> and <c>cookie-raw</c> accept the name.</summary>
@@ -187,7 +204,9 @@ internal sealed class ConditionSyntax
             else if (flag == "-f")
             {
                 var file = words.Dequeue();
-                HasFile = true;
+                Files.Add(file);
+                if (isMap)
+                    KeyFiles.Add(file);
                 foreach (var line in readFile(file))
                 {
                     values.Add(isMap ? line.Text.Split([' ', '\t'], 2)[0] : line.Text);

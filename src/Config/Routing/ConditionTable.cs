@@ -100,6 +100,11 @@ internal static class ConditionTable
             "var(txn.site) shop",
             call => call.ParseNamedText(HttpSubject.Variable)),
         new(
+            "str[-MATCH](TEXT) [VALUE...]",
+            "Compares a fixed text. As the key of a map, it lets a script switch the rule.",
+            "str(maintenance),map(/etc/haactors/sites.map) on",
+            call => call.ParseConstant()),
+        new(
             "auth-user[-MATCH] NAME...",
             "Compares the user that an earlier basic-auth rule has verified.",
             "auth-user alice bob",
@@ -220,17 +225,17 @@ internal static class ConditionTable
             throw new FormatException("the condition is empty; write one such as: path-beg /api/");
         if (words[0].StartsWith(FirstRequestPrefix, StringComparison.Ordinal))
             return ParseFirstRequest([words[0][FirstRequestPrefix.Length..], .. words[1..]], onFile);
-        List<string> files = [];
-        var condition = ParseWith(words, file =>
+        var call = new ConditionSyntax(words, file =>
         {
             onFile(file);
-            files.Add(file);
             return ListFile.Read(file);
         });
-        if (files.Count == 0)
+        var condition = Parse(call);
+        if (!call.HasFile)
             return condition;
         var subject = condition is HttpCondition.Any { Parts.IsEmpty: true } ? (ParseSample(words) as HttpCondition.Text)?.Subject : null;
-        return condition with { Origin = new ListOrigin(string.Join(ListOrigin.Separator, words), [.. files]) { Subject = subject } };
+        var origin = new ListOrigin(string.Join('\0', words), [.. words], [.. call.Files], [.. call.KeyFiles], call.ReadsMap);
+        return condition with { Origin = origin with { Subject = subject } };
     }
 
     /// <summary>Parses a condition as if each file had one address. If that is invalid, the result is never true.</summary>
@@ -248,9 +253,11 @@ internal static class ConditionTable
 
     /// <summary>Parses a condition without a prefix, with given entries in place of those of its files.</summary>
     /// <exception cref="FormatException">The condition is invalid.</exception>
-    public static HttpCondition ParseWith(string[] words, Func<string, List<FileLine>> readFile)
+    public static HttpCondition ParseWith(string[] words, Func<string, List<FileLine>> readFile) =>
+        Parse(new ConditionSyntax(words, readFile));
+
+    private static HttpCondition Parse(ConditionSyntax call)
     {
-        var call = new ConditionSyntax(words, readFile);
         var keyword = Aliases.GetValueOrDefault(call.Keyword, call.Keyword);
         if (Entries.FirstOrDefault(each => each.Name == keyword) is not { } entry)
         {

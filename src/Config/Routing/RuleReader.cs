@@ -20,7 +20,8 @@ internal static class RuleReader
     /// <exception cref="FormatException">The condition is not available at this stage.</exception>
     public static void ValidateConditionScope(HttpCondition condition, RuleKind kind)
     {
-        var needsMessage = condition is HttpCondition.Text { Subject: not (HttpSubject.ServerName or HttpSubject.Alpn) }
+        var needsMessage = condition
+            is HttpCondition.Text { Subject: not (HttpSubject.ServerName or HttpSubject.Alpn or HttpSubject.Constant) }
             or HttpCondition.Tls or HttpCondition.HeaderCount or HttpCondition.Percent { Key: not ("" or "%[src]") }
             or HttpCondition.TrackedRate;
         var needsRequest = condition is HttpCondition.Percent { Key: not "%[src]" }

@@ -24,4 +24,8 @@ internal sealed record ListOptions
 }
 
 /// <summary>A change of a list was refused. The message is for the operator.</summary>
-internal sealed class ListException(string message) : Exception(message);
+internal sealed class ListException(string message) : Exception(message)
+{
+    /// <summary>True if HAProxy rejects the entry too.</summary>
+    public bool IsMalformed { get; init; }
+}

@@ -118,7 +118,7 @@ internal sealed class ListCatalog(FileSnapshot files)
     {
         if (!_conditions.TryGetValue(origin.Key, out var condition))
         {
-            condition = _conditions[origin.Key] = new ListCondition(origin.Key, files);
+            condition = _conditions[origin.Key] = new ListCondition(origin, files);
             foreach (var file in origin.Files)
                 condition.Lists[file] = getList(file);
             foreach (var list in condition.Lists.Values.Distinct())

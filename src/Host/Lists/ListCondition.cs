@@ -13,11 +13,11 @@ namespace HaActors.Host.Lists;
 /// in the file. Not thread-safe.
 /// </summary>
 /// <param name="maps">The files that converters may read.</param>
-internal sealed class ListCondition(string key, FileSnapshot maps)
+internal sealed class ListCondition(ListOrigin origin, FileSnapshot maps)
 {
-    private readonly string[] _words = key.Split(ListOrigin.Separator);
+    private readonly string[] _words = [.. origin.Words];
 
-    public string Key => key;
+    public string Key => origin.Key;
 
     /// <summary>By the path in the condition.</summary>
     public Dictionary<string, RuntimeList> Lists { get; } = [];
@@ -27,8 +27,8 @@ internal sealed class ListCondition(string key, FileSnapshot maps)
 
     public bool IsLive => Lists.Values.Any(list => list.IsLive);
 
-    /// <summary>True if compiling it reads a map.</summary>
-    public bool ReadsMap => _words[0].Contains(",map", StringComparison.Ordinal);
+    /// <inheritdoc cref="ListOrigin.ReadsMap"/>
+    public bool ReadsMap => origin.ReadsMap;
 
     /// <summary>Null unless it compares texts or addresses.</summary>
     public HttpMatch? Match => Sample switch
@@ -41,8 +41,8 @@ internal sealed class ListCondition(string key, FileSnapshot maps)
     /// <summary>The condition with one entry.</summary>
     private HttpCondition Sample => field ??= Replay(() => ConditionTable.ParseSample(_words));
 
-    /// <summary>True if <c>-M</c> precedes the list, so that only the keys of its entries count.</summary>
-    public bool ReadsKeysOf(RuntimeList list) => _words.SkipWhile(word => word != "-M").Any(word => Lists.GetValueOrDefault(word) == list);
+    /// <summary>True if only the keys of the list's entries count.</summary>
+    public bool ReadsKeysOf(RuntimeList list) => origin.KeyFiles.Any(file => Lists[file] == list);
 
     /// <exception cref="ListException">The condition cannot have this entry.</exception>
     public void Validate(RuntimeList list, ListEntry entry)
@@ -52,7 +52,7 @@ internal sealed class ListCondition(string key, FileSnapshot maps)
         if (Match == HttpMatch.Address)
         {
             if (Networks.ParseListEntry(entry.Key) is null)
-                throw new ListException($"'{entry.Key}' is not a valid IPv4 or IPv6 address.");
+                throw new ListException($"'{entry.Key}' is not a valid IPv4 or IPv6 address.") { IsMalformed = IsMalformed(entry.Key) };
             return;
         }
 
@@ -76,7 +76,7 @@ internal sealed class ListCondition(string key, FileSnapshot maps)
         if (Match != HttpMatch.Address)
         {
             var parts = lists.SelectMany(list => list.Entries.Segments, ToPart);
-            return new ConditionChange(key, IsWhole: true, [new ConditionPart("inline", inline), .. parts], Addresses: null);
+            return new ConditionChange(Key, IsWhole: true, [new ConditionPart("inline", inline), .. parts], Addresses: null);
         }
 
         var written = inline switch
@@ -86,12 +86,22 @@ internal sealed class ListCondition(string key, FileSnapshot maps)
             _ => [],
         };
         ImmutableArray<IPNetwork> all = [.. written, .. ToNetworks(lists.SelectMany(list => list.Entries.All))];
-        return new ConditionChange(key, IsWhole: true, [], new AddressChange(Sample, all, []));
+        return new ConditionChange(Key, IsWhole: true, [], new AddressChange(Sample, all, []));
     }
 
     public ConditionChange Describe(RuntimeList list, ListDelta delta) => Match == HttpMatch.Address
-        ? new ConditionChange(key, IsWhole: false, [], new AddressChange(Sample, ToNetworks(delta.Added), ToNetworks(delta.Removed)))
-        : new ConditionChange(key, IsWhole: false, [.. delta.Segments.Select(segment => ToPart(list, segment))], Addresses: null);
+        ? new ConditionChange(Key, IsWhole: false, [], new AddressChange(Sample, ToNetworks(delta.Added), ToNetworks(delta.Removed)))
+        : new ConditionChange(Key, IsWhole: false, [.. delta.Segments.Select(segment => ToPart(list, segment))], Addresses: null);
+
+    // HAProxy accepts two forms that a node refuses: an IPv4 address with octal numbers, and a mask with gaps.
+    private static bool IsMalformed(string invalid)
+    {
+        var parts = invalid.Split('/');
+        if (parts[0].Count('.') != 3 || !IPAddress.TryParse(parts[0], out _))
+            return true;
+        var isOctal = Networks.ParseListEntry(parts[0]) is null;
+        return !isOctal && !(parts.Length == 2 && parts[1].Count('.') == 3);
+    }
 
     private static ImmutableArray<IPNetwork> ToNetworks(IEnumerable<ListEntry> entries) =>
         [.. entries.Select(entry => NetworkListReader.TryParseLine(entry.Key, out var network) ? network : null).OfType<IPNetwork>()];

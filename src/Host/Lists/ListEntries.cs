@@ -71,6 +71,9 @@ internal sealed class ListEntries
     /// <summary>The number of the file's entries that were deleted.</summary>
     public int Deleted { get; private set; }
 
+    /// <summary>The number of entries in the file.</summary>
+    public int CountInFile => Deleted + All.Count(entry => entry.FileValue is not null);
+
     public bool DiffersFromFile => Changes + Deleted > 0;
 
     /// <summary>Returns the entries with a key, in order.</summary>
@@ -115,7 +118,7 @@ internal sealed class ListEntries
 
     public void Clear()
     {
-        Deleted += All.Count(entry => entry.FileValue is not null);
+        Deleted = CountInFile;
         Changes = 0;
         ChangedLength = 0;
         _segments.Clear();

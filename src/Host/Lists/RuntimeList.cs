@@ -40,11 +40,24 @@ internal sealed class RuntimeList(int id, string name, string path, Func<string,
     public bool DiffersFromFile => IsLive && Entries.DiffersFromFile;
 
     /// <exception cref="InputFileException">The file cannot be read.</exception>
-    public ListEntries Entries => _entries ??= new ListEntries(ReadEntries());
+    public ListEntries Entries
+    {
+        get => _entries ??= new ListEntries(ReadEntries());
+        set => _entries = value;
+    }
 
-    public int Count => _entries?.All.Count() ?? ReadEntries().Count;
+    /// <summary>The versions that scripts have prepared. The same list in the next configuration takes them over.</summary>
+    public ListVersions Versions { get; set; } = new();
 
-    private string Version => field ??= $"{(IsMap ? "map" : "list")} {Convert.ToHexStringLower(SHA256.HashData(LoadContent()))}";
+    /// <summary>Stands for this list with its rules.</summary>
+    public object Identity { get; } = new();
+
+    /// <summary>As in HAProxy, it includes the entries of prepared versions.</summary>
+    public int Count => (_entries?.All.Count() ?? ReadEntries().Count) + Versions.Prepared.Sum(version => version.Entries.Changes);
+
+    private string FileVersion => field ??= $"{(IsMap ? "map" : "list")} {Convert.ToHexStringLower(SHA256.HashData(LoadContent()))}";
+
+    public ListEntries? FindEntries(int version) => version == Versions.Current ? Entries : Versions.Find(version)?.Entries;
 
     /// <summary>Reads the file unless its content is known. A failure is reported when a command needs the content.</summary>
     public void TryLoadContent()
@@ -61,20 +74,24 @@ internal sealed class RuntimeList(int id, string name, string path, Func<string,
     /// <summary>Continues the changes of an earlier configuration, unless the file has a new version.</summary>
     public void Continue(RuntimeList earlier)
     {
-        if (earlier.IsLive && Content is not null && earlier.Version == Version)
+        if (earlier.IsLive && Content is not null && earlier.FileVersion == FileVersion)
             (_entries, IsLive) = (earlier.Entries, true);
     }
 
     /// <inheritdoc cref="Continue(RuntimeList)"/>
     public void Continue(HeldList held)
     {
-        if (Content is not null && held.Version == Version)
+        if (Content is not null && held.Version == FileVersion)
             (_entries, IsLive) = (new ListEntries(held.Entries, held.Deleted), true);
     }
 
-    public HeldList Hold() => new(Name, Version, Entries.Deleted, [.. Entries.All]);
+    public HeldList Hold() => new(Name, FileVersion, Entries.Deleted, [.. Entries.All]);
 
-    public void EndChanges() => (_entries, IsLive) = (null, false);
+    public void EndChanges()
+    {
+        (_entries, IsLive) = (null, false);
+        Versions.DropAll();
+    }
 
     /// <param name="delta">Null for the whole content.</param>
     public IEnumerable<MapChange> DescribeMaps(ListDelta? delta)

@@ -15,7 +15,8 @@ namespace HaActors.Host.Lists;
 /// <param name="send">Sends a request to the current worker, if there is one.</param>
 /// <param name="read">Reads a file.</param>
 /// <param name="inherited">The changes in the program that this one has replaced.</param>
-internal sealed class RuntimeLists(Action<WorkerRequest.Command> send, Func<string, byte[]> read, ImmutableArray<HeldList> inherited)
+internal sealed partial class RuntimeLists(
+    Action<WorkerRequest.Command> send, Func<string, byte[]> read, ImmutableArray<HeldList> inherited)
 {
     /// <summary>The limit on the entries of all lists that were added or got another value. Deletions need no memory.</summary>
     public const int MaxChanges = 100_000;
@@ -30,7 +31,7 @@ internal sealed class RuntimeLists(Action<WorkerRequest.Command> send, Func<stri
 
     public ListOptions Options { private get; set; } = new();
 
-    /// <summary>True if any list is live. Any thread may read it, without waiting for the worker.</summary>
+    /// <summary>True if any list is live or has a prepared version. Any thread may read it, without waiting for the worker.</summary>
     public bool HasChanges => _hasChanges;
 
     public IEnumerable<RuntimeList> All => _catalog.Lists;
@@ -58,6 +59,12 @@ internal sealed class RuntimeLists(Action<WorkerRequest.Command> send, Func<stri
             throw new ListenException(
                 $"a list that was changed through the socket does not fit the new rules; run haactors reload first: {error.Message}",
                 Errno.Invalid);
+        }
+
+        foreach (var list in catalog.Lists)
+        {
+            if (_catalog.Find(list.Name) is { } earlier)
+                list.Versions = earlier.Versions;
         }
 
         _catalog = catalog;
@@ -98,17 +105,17 @@ internal sealed class RuntimeLists(Action<WorkerRequest.Command> send, Func<stri
         return resumed;
     }
 
-    /// <summary>Gives all lists the content of their files again.</summary>
+    /// <summary>Gives all lists the content of their files again, and frees their prepared versions.</summary>
     /// <returns>False if none was changed.</returns>
     public bool EndChanges()
     {
-        if (!_catalog.Live.Any())
-            return false;
+        var hadChanges = _catalog.Live.Any();
         foreach (var list in All)
             list.EndChanges();
-        send(_catalog.DescribeLive());
+        if (hadChanges)
+            send(_catalog.DescribeLive());
         Report();
-        return true;
+        return hadChanges;
     }
 
     /// <summary>Adds all entries or none.</summary>
@@ -168,11 +175,22 @@ internal sealed class RuntimeLists(Action<WorkerRequest.Command> send, Func<stri
             sendToWorker(catalog.DescribeWhole(live));
     }
 
-    private static ListDelta Change(RuntimeList list, Action<ListDelta> change)
+    // A condition is replaced with all its lists. If one of them cannot be read, the command fails before it has changed anything.
+    private static void RequireReadable(RuntimeList list)
     {
-        // A condition is replaced with all its lists. If one of them cannot be read, the command fails before it has changed anything.
         foreach (var other in list.Conditions.SelectMany(condition => condition.Lists.Values))
             _ = other.Entries;
+    }
+
+    private static bool Fits(List<ListEntries> lists, int entries, long length) =>
+        lists.Sum(each => each.Changes) + entries <= MaxChanges && lists.Sum(each => each.ChangedLength) + length <= MaxChangedLength;
+
+    private static ListException CreateLimitError() => new($"The lists of a node can have {MaxChanges} added or changed entries, with "
+        + $"{MaxChangedLength} characters in all. Delete some, or write them to the file and reload.");
+
+    private static ListDelta Change(RuntimeList list, Action<ListDelta> change)
+    {
+        RequireReadable(list);
         var delta = new ListDelta();
         change(delta);
         return delta;
@@ -189,12 +207,8 @@ internal sealed class RuntimeLists(Action<WorkerRequest.Command> send, Func<stri
 
     private void RequireRoom(int entries, long length)
     {
-        var live = _catalog.Live.Select(list => list.Entries).ToList();
-        if (live.Sum(each => each.Changes) + entries > MaxChanges || live.Sum(each => each.ChangedLength) + length > MaxChangedLength)
-        {
-            throw new ListException($"The lists of a node can have {MaxChanges} added or changed entries, with {MaxChangedLength} "
-                + "characters in all. Delete some, or write them to the file and reload.");
-        }
+        if (!Fits([.. _catalog.Live.Select(list => list.Entries)], entries, length))
+            throw CreateLimitError();
     }
 
     /// <param name="delta">Null to send the whole list.</param>
@@ -208,7 +222,7 @@ internal sealed class RuntimeLists(Action<WorkerRequest.Command> send, Func<stri
 
     private void Report()
     {
-        _hasChanges = _catalog.Live.Any();
+        _hasChanges = _catalog.Live.Any() || Prepared.Any();
         var changed = _catalog.Live.Where(list => list.DiffersFromFile).Select(list => list.Name).ToList();
         if (!changed.SequenceEqual(_reported))
             Options.Report(_reported = changed);

@@ -11,6 +11,9 @@ internal sealed class ChangesSince011(ConfigResult read) : ReleaseChanges("0.11"
         new(
             Backends(FreesEventStreams),
             "a closed event stream now frees its slot at once; if each occupies a worker, write abandoned-requests = keep-open"),
+        new(
+            Settings.Admin.HaproxySocket is null ? [] : ["ha.admin.haproxy-socket"],
+            "show info now says Name: HAProxy; a script that recognizes a node by that field must read HaActors_release"),
     ];
 
     private bool FreesEventStreams(BackendSettings backend) =>

@@ -19,7 +19,7 @@ internal static class HaproxyKeywords
 
     public static readonly ImmutableArray<KeywordNote> Notes =
     [
-        NoEffect("global", "daemon, master-worker ..., pidfile *, chroot *, user|uid|group|gid *, ulimit-n *, quiet",
+        NoEffect("global", "daemon, master-worker ..., chroot *, user|uid|group|gid *, ulimit-n *, quiet",
             "The service manager runs and confines the process."),
         NoEffect("global", "nbproc|nbthread *, cpu-map|cpu-policy|cpu-set|thread-group|thread-groups ...",
             "A node runs one event loop per processor."),
@@ -71,7 +71,10 @@ internal static class HaproxyKeywords
         Cosmetic("*", "server-state-* ..., load-server-state-from-file *", "a node stores and replicates server states itself."),
 
         NeedsAction("global", "hard-stop-after|grace *", "set node.shutdown-timeout."),
-        NeedsAction("global", "stats socket ...", "a node has one statistics socket, admin.haproxy-socket."),
+        NeedsAction("global", "stats socket ...", "a node has one statistics socket, admin.haproxy-socket. Point the scripts of this one "
+            + "to it. Monitoring can read the statistics of admin.http instead."),
+        NeedsAction("global", "pidfile *", "a node writes no PID file. Let monit and scripts that read it ask systemd about "
+            + "haactors.service, or they will find the proxy dead and may start HAProxy."),
         NeedsAction("stats", "user|uid|gid *", "the socket belongs to the node's account. Grant access with admin.haproxy-socket.group."),
         NeedsAction("*", "email-alert myhostname *", "the node greets the mail server with its full name. Set ha.alerts.mail-helo."),
         NeedsAction("*", "mailers *, email-alert ...", "HAProxy sends mail only with email-alert mailers, from and to. Set ha.alerts."),

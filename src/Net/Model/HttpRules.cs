@@ -220,6 +220,9 @@ public enum HttpSubject
 
     /// <summary>The subject of the client's certificate, or a named attribute of it (HAProxy <c>ssl_c_s_dn</c>).</summary>
     ClientSubject,
+
+    /// <summary>The given name itself (HAProxy <c>str</c>).</summary>
+    Constant,
 }
 
 /// <summary>How a text is compared.</summary>
@@ -287,11 +290,22 @@ public abstract record HttpAction
     /// </summary>
     /// <param name="Period">1 s-1 h.</param>
     /// <param name="CountsAsConnection">True if a request counts as an open connection until its response ends.</param>
-    public sealed record Track(string Table, TimeSpan Period, bool CountsAsConnection = false) : HttpAction;
+    public sealed record Track(string Table, TimeSpan Period, bool CountsAsConnection = false) : HttpAction
+    {
+        /// <summary>The name under which HAProxy's socket shows the table; null for its own.</summary>
+        public string? StickTable { get; init; }
+
+        /// <summary>True if HAProxy's socket shows the rate as one of connections, although a request rule counts it.</summary>
+        public bool IsConnectionRate { get; init; }
+    }
 
     /// <summary>Counts the request for a key in a table, over the given period (HAProxy <c>track-sc0</c>).</summary>
     /// <param name="Key">See <see cref="StickKey.Text"/>.</param>
-    public sealed record TrackKey(string Table, TimeSpan Period, string Key) : HttpAction;
+    public sealed record TrackKey(string Table, TimeSpan Period, string Key) : HttpAction
+    {
+        /// <inheritdoc cref="Track.StickTable"/>
+        public string? StickTable { get; init; }
+    }
 
     /// <summary>Responds with an error page.</summary>
     public sealed record Deny(int Status) : HttpAction;

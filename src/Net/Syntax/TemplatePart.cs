@@ -31,5 +31,6 @@ internal enum TemplatePart
     Frontend,
     Backend,
     Server,
+    Constant,
     Group,
 }

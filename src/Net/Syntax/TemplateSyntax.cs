@@ -48,6 +48,7 @@ public static class TemplateSyntax
         new(TemplatePart.Cookie, "cookie(NAME)", "The first request cookie of this name.", "%[cookie(session)]"),
         new(TemplatePart.Parameter, "url_param(NAME)", "The first query parameter of this name, not decoded.", "%[url_param(id)]"),
         new(TemplatePart.Variable, "var(NAME)", "The value that set-var has stored.", "%[var(txn.site)]"),
+        new(TemplatePart.Constant, "str(TEXT)", "A fixed text, as the key of a map.", "%[str(active),map(/etc/haactors/sites.map)]"),
         new(TemplatePart.User, "auth_user", "The user that an earlier basic-auth rule has verified.", "%[auth_user]"),
         new(TemplatePart.RequestId, "unique_id", "The request's ID, a random UUID.", "%[unique_id]"),
         new(TemplatePart.Uuid, "uuid", "A random UUID that differs for each request and each placeholder.", "%[uuid]"),

@@ -9,20 +9,20 @@ internal sealed class MapSlot
     // One table per process, because templates are parsed without access to a data plane.
     private static readonly SlotTable<MapSlot> Slots = new();
 
-    private volatile Part[]? _parts;
+    private readonly ListSwitch.Slot<Part[]> _parts = new();
 
     public static MapSlot Of(string file) => Slots.Get(file);
 
-    public static void Change(MapChange change) => Slots.Hold(change.File).Apply(change);
+    public static void Change(MapChange change, ListSwitch at) => Slots.Hold(change.File).Apply(change, at);
 
     /// <summary>Gives all other maps the content of their files again.</summary>
-    public static void Retain(IEnumerable<string> files) => Slots.Retain(files).ForEach(slot => slot._parts = null);
+    public static void Retain(IEnumerable<string> files, ListSwitch at) => Slots.Retain(files).ForEach(slot => slot._parts.Set(null, at));
 
     /// <summary>Returns the value for a text, or null.</summary>
     /// <param name="original">The content of the file.</param>
     public byte[]? Find(TextMap original, ReadOnlySpan<byte> text)
     {
-        if (_parts is not { } parts)
+        if (_parts.Value is not { } parts)
             return original.Find(text, out _);
         byte[]? best = null;
         var longest = -1;
@@ -41,11 +41,11 @@ internal sealed class MapSlot
         return best;
     }
 
-    private void Apply(MapChange change)
+    private void Apply(MapChange change, ListSwitch at)
     {
-        var earlier = change.IsWhole ? [] : _parts ?? [];
+        var earlier = change.IsWhole ? [] : _parts.Next ?? [];
         var kept = earlier.ExceptBy(change.Parts.Select(part => part.Id), part => part.Id);
-        _parts = [.. kept.Concat(change.Parts.Where(part => !part.Entries.IsEmpty).Select(Compile)).OrderBy(part => part.Id)];
+        _parts.Set([.. kept.Concat(change.Parts.Where(part => !part.Entries.IsEmpty).Select(Compile)).OrderBy(part => part.Id)], at);
 
         Part Compile(MapPart part)
         {

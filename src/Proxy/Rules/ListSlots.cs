@@ -6,7 +6,7 @@ namespace HaActors.Proxy.Rules;
 
 /// <summary>
 /// The conditions of one loop that read list files, and what has replaced them at run time. A replacement is compiled on the caller's
-/// thread and published with one write, so the loop never waits, and its next evaluation sees it.
+/// thread and published through a <see cref="ListSwitch"/>, so the loop never waits.
 /// </summary>
 internal sealed class ListSlots
 {
@@ -23,15 +23,15 @@ internal sealed class ListSlots
         // An empty list requires one of no hosts, whatever it tests.
         var hosts = condition is HttpCondition.Any { Parts.IsEmpty: true } ? null : compiled.RequiredHosts;
         slot.RequiresHosts |= hosts is not null;
-        _hasChangedHosts |= slot is { RequiresHosts: true, Parts: not null };
+        _hasChangedHosts |= slot is { RequiresHosts: true, Next: not null };
         return new WatchedCondition(slot, compiled, requiresHosts: hosts is not null);
     }
 
     /// <param name="networks">The set that all loops share, if the change has addresses.</param>
-    public void Change(ConditionChange change, NetworkSet? networks, RuleEnvironment environment)
+    public void Change(ConditionChange change, NetworkSet? networks, RuleEnvironment environment, ListSwitch at)
     {
         var slot = _slots.Hold(change.Key);
-        var earlier = change.IsWhole ? [] : slot.Parts ?? [];
+        var earlier = change.IsWhole ? [] : slot.Next ?? [];
         var parts = earlier.ExceptBy(change.Parts.Select(part => part.Id), part => part.Id).ToList();
         foreach (var part in change.Parts.Where(part => part.Test is not null))
             parts.Add(new Part(part.Id, CompiledCondition.Compile(part.Test!, environment)));
@@ -44,23 +44,19 @@ internal sealed class ListSlots
         }
 
         _hasChangedHosts |= slot.RequiresHosts;
-        slot.Parts = [.. parts];
+        slot.Set([.. parts], at);
     }
 
     /// <summary>Gives all other conditions their configured values again.</summary>
-    public void Retain(IEnumerable<string> keys)
-    {
-        _slots.Retain(keys).ForEach(slot => slot.Parts = null);
-        _hasChangedHosts = _slots.Held.Any(slot => slot.RequiresHosts);
-    }
+    public void Retain(IEnumerable<string> keys, ListSwitch at) => _slots.Retain(keys).ForEach(slot => slot.Set(null, at));
+
+    /// <summary>Call it when the switch of <see cref="Retain"/> has ended.</summary>
+    public void ReviewHosts() => _hasChangedHosts = _slots.Held.Any(slot => slot.RequiresHosts);
 
     private sealed record Part(string Id, CompiledCondition Test);
 
-    private sealed class Slot
+    private sealed class Slot : ListSwitch.Slot<Part[]>
     {
-        /// <summary>Null while the lists are unchanged.</summary>
-        public Part[]? Parts { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
-
         public bool RequiresHosts { get; set; }
     }
 
@@ -70,7 +66,7 @@ internal sealed class ListSlots
 
         public override bool Evaluate(in MessageView message)
         {
-            if (slot.Parts is not { } parts)
+            if (slot.Value is not { } parts)
                 return configured.Evaluate(message);
             foreach (var part in parts)
             {

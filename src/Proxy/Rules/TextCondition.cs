@@ -46,6 +46,7 @@ internal sealed class TextCondition : CompiledCondition
         {
             HttpSubject.Host => "host",
             HttpSubject.Cookie or HttpSubject.QueryParameter or HttpSubject.RawCookie or HttpSubject.RawQueryParameter => test.Name,
+            HttpSubject.Constant => test.Name,
             _ => test.Name.ToLowerInvariant(),
         });
         _isHost = _subject is HttpSubject.Host or HttpSubject.Header or HttpSubject.FullHeader && _name.AsSpan().SequenceEqual("host"u8);
@@ -75,6 +76,7 @@ internal sealed class TextCondition : CompiledCondition
         HttpSubject.Alpn => MatchesProtocol(message.Preface.Protocols),
         HttpSubject.User => !message.User.IsEmpty && _asWritten.Matches(message.User),
         HttpSubject.ClientSubject => MatchesClientSubject(message.Client),
+        HttpSubject.Constant => _asWritten.Matches(_name),
         HttpSubject.Cookie => MatchesCookie(message),
         HttpSubject.Query => message.Request is not null && MatchesQuery(message),
         HttpSubject.QueryParameter => message.Request is not null && MatchesParameter(message.Query),

@@ -99,6 +99,13 @@ public sealed partial class TextFormat
         }
     }
 
+    /// <summary>Returns the argument of <c>str</c>.</summary>
+    /// <exception cref="FormatException">It is invalid.</exception>
+    public static string ValidateConstant(string text) =>
+        text.Length > 0 && text.All(character => character is > ' ' and <= '~' && !"\"'(),[]{}".Contains(character))
+            ? text
+            : throw new FormatException($"str({text}): must be ASCII without spaces, quotes, commas or brackets");
+
     /// <summary>Returns the template for the value of <c>set-var</c>.</summary>
     internal TextFormat AsVariable() => new(_parts) { IsVariable = true };
 
@@ -190,6 +197,8 @@ public sealed partial class TextFormat
             exists = WriteHeader(ref writer, message, name, isWhole: part == Part.FullHeader);
         else if (part == Part.Variable)
             WriteVariable(ref writer, message, name, form);
+        else if (part == Part.Constant)
+            writer.Add(name);
         else if (part == Part.User)
             writer.Add(message.User);
         else if (part is Part.RequestId or Part.Uuid or Part.Frontend or Part.Backend or Part.Server)
@@ -358,6 +367,8 @@ public sealed partial class TextFormat
         var variable = TemplateSyntax.VariableTable.FirstOrDefault(each => each.Name == word.Replace('-', '_'));
         if (variable?.Part == Part.ClientSubject)
             return (variable.Part, ClientSubject.Validate(argument));
+        if (variable?.Part == Part.Constant)
+            return (variable.Part, ValidateConstant(argument));
         if (variable is null || variable.Syntax.Contains('(') != (argument.Length > 0))
             throw new KeywordException(word, "variable", TemplateSyntax.Variables);
         var name = variable.Part is Part.Cookie or Part.Parameter ? argument : argument.ToLowerInvariant();

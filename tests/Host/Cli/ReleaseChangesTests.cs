@@ -46,6 +46,13 @@ public sealed class ReleaseChangesTests
         Assert.DoesNotMatch($"since 0.10: {change}", Check($"{entry}{unaffected} }}", "--since", "0.10"));
     }
 
+    [Fact]
+    public void New_name_in_show_info_is_named_only_with_a_socket()
+    {
+        Assert.Contains("HaActors_release", Check(Plain + "ha.admin.haproxy-socket.bind = /run/a.sock", "--since", "0.11"));
+        Assert.DoesNotContain("HaActors_release", Check(Plain, "--since", "0.11"));
+    }
+
     [Theory]
     [InlineData(Proxied + "maxconn = 8, ", "log = on", "abandoned-requests = keep-open", "x: a closed event stream")]
     public void Change_of_a_site_since_011_is_named_only_for_what_it_affects(string entry, string affected, string other, string change)

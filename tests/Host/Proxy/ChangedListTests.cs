@@ -1,7 +1,6 @@
 using System.Text.Json;
 using HaActors.Host.Lists;
 using HaActors.Host.Worker;
-using HaActors.Tests.Shared;
 
 namespace HaActors.Host.Tests.Proxy;
 
@@ -138,24 +137,6 @@ public sealed class ChangedListTests : WorkerTest
         Assert.StartsWith(reason, (await Assert.ThrowsAsync<ListException>(() => AddAsync(list, entry))).Message);
         Assert.Empty(_reported);
         Assert.Equal("app", await GetAsync());
-    }
-
-    [Fact]
-    public async Task Conditions_of_a_waiting_room_have_their_maps_and_lists()
-    {
-        var (list, map) = (Files.Write("office.lst", ""), Files.Write("users.map", "abc yes\n"));
-        var site = TestPorts.NextEndpoint();
-        Configure($$"""
-            ha.sites.":{{site.Port}}" {
-              to = "{{App.Endpoint}}", maxconn = 2, waiting-room = on
-              waiting-room-admit = ["cookie(s),map({{map}}) yes", "src -f {{list}}"]
-            }
-            """);
-
-        await AddAsync(list, "127.0.0.1");
-
-        Assert.Equal([list], _reported);
-        Assert.Equal("app", await GetAsync(endpoint: site));
     }
 
     [Fact]

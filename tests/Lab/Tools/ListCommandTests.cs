@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using HaActors.Tests.Shared;
 
@@ -6,7 +7,7 @@ namespace HaActors.Lab.Tests.Tools;
 /// <summary>Sends HAProxy and a node the same commands for lists, maps and tables, and compares replies, routes and refusals.</summary>
 public sealed partial class ListCommandTests
 {
-    private const int CommandsPerSeed = 150;
+    private const int RunsPerSeed = 60;
 
     private const string Backends = """
         backend one
@@ -16,21 +17,6 @@ public sealed partial class ListCommandTests
         backend other
             http-request return status 200 content-type text/plain lf-string "other %[var(txn.area)]"
         """;
-
-    private static readonly string[] Hosts = ["a.test", "b.test", "c.test", "d.test"];
-    private static readonly string[] Paths = ["/a", "/ab", "/abc", "/b", "/c1"];
-
-    // Each list with the keys that commands use, of which some are invalid.
-    private static readonly (string Kind, string File, string[] Keys)[] Lists =
-    [
-        ("acl", "sources.lst", ["127.0.0.2", "127.0.0.3", "127.0.0.2/31", "127.0.0.5/30", "127.0.0.2/32", "::1", "no_address", "1.2.3"]),
-        ("acl", "real.lst", ["10.0.0.3", "10.0.0.4/31", "10.0.0.6"]),
-        ("acl", "hosts.lst", ["c.test", "D.TEST", "e.test"]),
-        ("acl", "empty.lst", ["/abc", "/b"]),
-        ("acl", "patterns.lst", ["^/c[0-9]", "bc$"]),
-        ("map", "routes.map", Hosts),
-        ("map", "areas.map", Paths),
-    ];
 
     [SkippableFact]
     public void Generated_commands_have_the_replies_and_the_effects_that_they_have_in_HAProxy()
@@ -47,18 +33,24 @@ public sealed partial class ListCommandTests
                 default_backend other
             {{Backends}}
             """);
-        HashSet<string> results = [];
+        var generator = new ListCommandGenerator();
+        HashSet<string> results = [], names = [];
 
         foreach (var seed in TestSeeds.List("HA_SOCKET_SEEDS", 2))
         {
             var random = new Random(seed);
-            for (var step = 0; step < CommandsPerSeed; step++)
+            foreach (var (step, command) in Enumerable.Range(0, RunsPerSeed).SelectMany(_ => generator.CreateRun(random)).Index())
             {
-                var command = CreateCommand(random);
-                twins.Compare($"seed {seed}, step {step}: {command}", twin => ReferencePattern().Replace(twin.Send(command), ""));
-                for (var i = 0; i < 4; i++)
+                names.Add(string.Join(' ', command.Split(' ')[..2]));
+                if (command.StartsWith("get acl", StringComparison.Ordinal))
+                    Assert.StartsWith("Unknown command 'get acl'. Instead: haactors lb route", twins.Node.Send(command));
+                else
+                    twins.Compare($"seed {seed}, step {step}: {command}", twin => RemoveIds(twin.Send(command)));
+                for (var i = 0; i < 3; i++)
                 {
-                    var (client, host, path) = (random.Next(1, 9), random.GetItems(Hosts, 1)[0], random.GetItems(Paths, 1)[0]);
+                    var client = random.Next(1, 9);
+                    var host = random.GetItems(ListCommandGenerator.Hosts, 1)[0];
+                    var path = random.GetItems(ListCommandGenerator.Paths, 1)[0];
                     var subject = $"seed {seed}, step {step}: {host}{path} from {client} after {command}";
                     results.Add(twins.Compare(subject, twin => twin.Get(client, host, path)).Split(' ')[0]);
                 }
@@ -66,6 +58,60 @@ public sealed partial class ListCommandTests
         }
 
         Assert.Equal(["200", "403", "404", "405", "410", "429"], results.Order());
+        Assert.Equal(HelpPattern().Matches(twins.Haproxy.Send("help")).Select(name => name.Value).Order(), names.Order());
+    }
+
+    [SkippableFact]
+    public void Version_whose_input_has_not_arrived_whole_is_not_committed()
+    {
+        using var twins = new TwinProxies();
+        var map = TwinProxies.Write("a.map", "a.test one\n");
+        twins.Start($"    http-request set-var(txn.area) path\n    use_backend %[req.hdr(host),map({map},other)]\n{Backends}");
+        string[] inputs =
+        [
+            "<<\na.test two\nincomplete\n",
+            $"<<\n{string.Concat(Enumerable.Repeat("a.test two\n", 100_000))}",
+            $"a.test {new string('x', 20_000)}",
+        ];
+
+        foreach (var (index, input) in inputs.Index())
+        {
+            Assert.Equal($"New version created: {index + 1}\n\n", twins.Node.Send($"prepare map {map}"));
+            // The node may close the connection before it has read everything.
+            var error = Record.Exception(() => twins.Node.Send($"add map @{index + 1} {map} {input}"));
+            Assert.True(error is null or IOException or SocketException);
+            Assert.Contains("has lost entries", twins.Node.Send($"commit map @{index + 1} {map}"));
+        }
+
+        Assert.StartsWith("Missing version number.", twins.Node.Send($"clear map @ {map}"));
+        Assert.Equal("200 one /", twins.Node.Get(1));
+    }
+
+    [SkippableFact]
+    public void Set_map_switches_the_rules_that_look_up_a_fixed_key()
+    {
+        using var twins = new TwinProxies();
+        var map = TwinProxies.Write("a.map", "active one\nwww one\nMaintenance off\nclosed 0\n");
+        twins.Start($$"""
+                http-request deny deny_status 503 if { str(Maintenance),map({{map}}) -m str on }
+                http-request deny deny_status 403 if { str(closed),map({{map}}) -m bool }
+                http-request deny deny_status 410 if { str(gone),map({{map}}) -m found }
+                http-request set-var(txn.area) str(active),map({{map}})
+                use_backend %[var(txn.area)] if { path /a }
+                use_backend %[fe_name,map({{map}})] if { path /b }
+                use_backend %[str(active),map({{map}},other)]
+                default_backend other
+            {{Backends}}
+            """);
+        string Change(string command, string entry) => twins.Compare($"{command} {entry}", twin =>
+            twin.Send($"{command} map {map} {entry}").Trim() + string.Join(',', "abc".Select(path => twin.Get(1, path: $"/{path}"))));
+
+        Assert.Equal("200 two two,200 one two,200 two two", Change("set", "active two"));
+        Assert.Equal("200 two two,200 two two,200 two two", Change("set", "www two"));
+        Assert.Equal("200 other ,200 two ,200 other ", Change("del", "active"));
+        Assert.Equal("410,410,410", Change("add", "gone yes"));
+        Assert.Equal("403,403,403", Change("set", "closed 1"));
+        Assert.Equal("503,503,503", Change("set", "Maintenance on"));
     }
 
     [SkippableFact]
@@ -156,23 +202,16 @@ public sealed partial class ListCommandTests
         Assert.Equal("200 up", site.Get(2));
     }
 
-    private static string CreateCommand(Random random)
-    {
-        var (kind, name, keys) = random.GetItems(Lists, 1)[0];
-        var (file, key) = (TwinProxies.PathOf(name), random.GetItems(keys, 1)[0]);
-        var value = kind == "map" ? random.GetItems(["one", "two", "unknown"], 1)[0] : "";
-        return random.Next(20) switch
-        {
-            < 6 => $"add {kind} {file} {key} {value}",
-            < 12 => $"del {kind} {file} {key}",
-            < 15 when kind == "map" => $"set map {file} {key} {value}",
-            < 17 when kind == "map" => $"get map {file} {key}",
-            < 14 => $"clear acl {file}",
-            17 => $"clear {kind} {file}{random.GetItems(["", ".missing"], 1)[0]}",
-            18 => $"add {kind} {file}",
-            _ => $"show {kind} {file}",
-        };
-    }
+    // References and the IDs and descriptions of lists differ.
+    private static string RemoveIds(string reply) => reply.StartsWith("# id", StringComparison.Ordinal)
+        ? string.Join('\n', VersionPattern().Matches(reply).Select(list => $"{list.Groups[1]} {list.Groups[2]}").Order())
+        : ReferencePattern().Replace(reply, "");
+
+    [GeneratedRegex(@"(?<=^  )\w+ (?:acl|map)\b", RegexOptions.Multiline)]
+    private static partial Regex HelpPattern();
+
+    [GeneratedRegex(@"^-?\d+ \((/[^)]+)\) .*(curr_ver=\d+ next_ver=\d+)", RegexOptions.Multiline)]
+    private static partial Regex VersionPattern();
 
     [GeneratedRegex("^0x[0-9a-f]+ ", RegexOptions.Multiline)]
     private static partial Regex ReferencePattern();

@@ -84,6 +84,8 @@ internal sealed class TwinProxies : IDisposable
         string WriteConfig(Twin twin) => Write($"{twin.Name}.cfg", $"""
             global
                 stats socket {twin.SocketPath} level admin
+                # HAProxy 2.6 may keep the cached result of a regular expression after a commit.
+                tune.pattern.cache-size 0
             defaults
                 mode http
                 timeout connect 20s

@@ -18,13 +18,15 @@ internal static class HaproxyProcess
     // Far above HAProxy's own fields.
     private const int FirstOwnPosition = 1000;
 
-    private static readonly DateTime Started = Process.GetCurrentProcess().StartTime;
+    private static readonly DateTimeOffset Started = Process.GetCurrentProcess().StartTime.ToUniversalTime();
 
     /// <summary>Begins with the version whose socket the node follows, because tools choose their commands by it.</summary>
     public static string Version { get; } = $"2.6.0-haactors-{VersionInfo.Product}";
 
-    public static string Uptime =>
-        DateTime.Now - Started is var up && up > TimeSpan.Zero ? $"{up.Days}d {up.Hours}h{up.Minutes:00}m{up.Seconds:00}s" : "0d 0h00m00s";
+    public static string Uptime => Running.ToString(@"d\d\ h\hmm\mss\s", CultureInfo.InvariantCulture);
+
+    // In UTC, which has no daylight saving.
+    private static TimeSpan Running => TimeSpan.FromTicks(Math.Max(0, (DateTimeOffset.UtcNow - Started).Ticks));
 
     /// <summary>The share of the event loops' time in the last second that the workers did not spend on a CPU.</summary>
     public static long GetIdlePercent(DataPlaneCounters counters) => Math.Clamp(100 - counters.BusyPercent, 0, 100);
@@ -32,7 +34,8 @@ internal static class HaproxyProcess
     public static IEnumerable<HaproxyProcessField> ListFields(DataPlaneCounters counters, string node)
     {
         var frontends = counters.Frontends;
-        yield return new(0, "Name", "POS", "HaActors");
+        // Libraries such as haproxyadmin use no socket with another name. HaActors_release identifies a node.
+        yield return new(0, "Name", "POS", "HAProxy");
         yield return new(1, "Version", "POS", Version);
         yield return new(2, "Release_date", "POS", VersionInfo.Built.ToString("yyyy/MM/dd", CultureInfo.InvariantCulture));
         yield return Of(3, "Nbthread", "CGS", counters.Loops, "nbthread");
@@ -40,7 +43,7 @@ internal static class HaproxyProcess
         yield return Of(5, "Process_num", "KGP", 1, "relative_process_id");
         yield return Of(6, "Pid", "SGP", Environment.ProcessId);
         yield return new(7, "Uptime", "MDP", Uptime);
-        yield return Of(8, "Uptime_sec", "MDP", (long)(DateTime.Now - Started).TotalSeconds, "uptime_seconds");
+        yield return Of(8, "Uptime_sec", "MDP", (long)Running.TotalSeconds, "uptime_seconds");
         yield return Of(9, "Memmax_MB", "CLP", counters.Resources.MemoryBudget >> 20);
         yield return Of(11, "PoolUsed_MB", "MGP", counters.Resources.MemoryUsed >> 20);
         yield return Of(13, "Ulimit-n", "CLP", counters.Descriptors, "max_fds");
@@ -72,7 +75,7 @@ internal static class HaproxyProcess
         yield return new(66, "Build info", "POS", Version);
         yield return Of(67, "Memmax_bytes", "CLP", counters.Resources.MemoryBudget, "max_memory_bytes");
         yield return Of(69, "PoolUsed_bytes", "MGP", counters.Resources.MemoryUsed, "pool_used_bytes");
-        yield return Of(70, "Start_time_sec", "MDP", new DateTimeOffset(Started).ToUnixTimeSeconds(), "start_time_seconds");
+        yield return Of(70, "Start_time_sec", "MDP", Started.ToUnixTimeSeconds(), "start_time_seconds");
         // Scripts search the output for "Version", also without regard to case.
         yield return new(FirstOwnPosition, "HaActors_release", "POS", VersionInfo.Product);
     }

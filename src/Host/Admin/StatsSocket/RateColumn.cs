@@ -1,53 +1,65 @@
 using HaActors.Net.Model;
 using HaActors.Net.Traffic;
+using HaActors.Proxy.Limits;
 
 namespace HaActors.Host.Admin.StatsSocket;
 
 /// <summary>A rate per client address or key, as a data type of one of HAProxy's stick tables.</summary>
 /// <param name="Type">HAProxy's name, such as <c>http_req_rate</c>.</param>
-/// <param name="CountsOpen">True if the source also has <c>conn_cur</c>.</param>
-/// <param name="Size">The number of clients that fit.</param>
-internal sealed record RateColumn(string Table, string Type, CounterSource Source, bool CountsOpen, int Size)
+internal sealed record RateColumn(string Table, string Type, CounterSource Source)
 {
     public const string OpenType = "conn_cur";
 
-    // The import gives the connection counters of a table their own table, with this suffix.
-    private const string ConnectionSuffix = "-conns";
+    /// <summary>True if the source also has <c>conn_cur</c>.</summary>
+    public bool CountsOpen { get; private init; }
+
+    /// <summary>The number of clients that fit.</summary>
+    public int Size { get; private init; } = RateTable.DefaultCapacity;
 
     /// <summary>True for the limit of a site, whose clients cannot be listed.</summary>
-    public bool NeedsKey { get; init; }
+    public bool NeedsKey { get; private init; }
 
     /// <summary>Lists the rates that rules track and that limits count.</summary>
     public static List<RateColumn> ListAll(NodeConfiguration settings)
     {
-        var connections = settings.Frontends.SelectMany(frontend => frontend.ConnectionRules);
-        var requests = settings.Frontends.SelectMany(frontend => frontend.Http?.Rules ?? [])
-            .Concat(settings.Backends.SelectMany(backend => backend.Http.Rules));
-        var limits = from frontend in settings.Frontends
-                     from limit in frontend.Limits
-                     where limit is { Key.On: StickKey.Source or StickKey.Text, Count: not LimitCount.OpenConnections }
-                     let source = new CounterSource(limit.Name, limit.Period, frontend.Name, limit.Key.On == StickKey.Text)
-                     select new RateColumn(limit.Table ?? frontend.Name, TypeOf(limit.Count), source, CountsOpen: false, limit.Size)
-                     {
-                         NeedsKey = limit.IsOfSite,
-                     };
-        var keys = from track in requests.Select(rule => rule.Action).OfType<HttpAction.TrackKey>()
-                   let source = new CounterSource(track.Table, track.Period, Frontend: null, HasHashes: true)
-                   let table = track.Table is [_, .., '-', 's', 'c', >= '0' and <= '9'] ? track.Table[..^"-sc0".Length] : track.Table
-                   select new RateColumn(table, TypeOf(LimitCount.Requests), source, false, Proxy.Limits.RateTable.DefaultCapacity);
-        var addresses = OfRules(connections, areConnections: true).Concat(OfRules(requests, areConnections: false));
-        return [.. addresses.Concat(keys).Concat(limits).Distinct()];
+        var onConnections = settings.Frontends.SelectMany(frontend => frontend.ConnectionRules).Select(rule => rule.Action);
+        var onRequests = settings.Frontends.SelectMany(frontend => frontend.Http?.Rules ?? [])
+            .Concat(settings.Backends.SelectMany(backend => backend.Http.Rules))
+            .Select(rule => rule.Action);
+        RateColumn[] all =
+        [
+            .. onConnections.OfType<HttpAction.Track>().Select(OfConnectionRule),
+            .. onRequests.OfType<HttpAction.Track>().Select(OfRequestRule),
+            .. onRequests.OfType<HttpAction.TrackKey>().Select(OfKeyRule),
+            .. settings.Frontends.SelectMany(frontend => frontend.Limits.Where(HasRate), OfLimit),
+        ];
+        return [.. all.Distinct()];
     }
 
-    private static IEnumerable<RateColumn> OfRules(IEnumerable<HttpRule> rules, bool areConnections) =>
-        from track in rules.Select(rule => rule.Action).OfType<HttpAction.Track>()
-        let hasSuffix = track.Table.EndsWith(ConnectionSuffix, StringComparison.Ordinal)
-        select new RateColumn(
-            hasSuffix ? track.Table[..^ConnectionSuffix.Length] : track.Table,
-            TypeOf(areConnections || hasSuffix ? LimitCount.Connections : LimitCount.Requests),
-            new CounterSource(track.Table, track.Period, Frontend: null),
-            areConnections || track.CountsAsConnection,
-            Proxy.Limits.RateTable.DefaultCapacity);
+    private static RateColumn OfConnectionRule(HttpAction.Track track) =>
+        OfRequestRule(track) with { Type = TypeOf(LimitCount.Connections), CountsOpen = true };
+
+    private static RateColumn OfRequestRule(HttpAction.Track track)
+    {
+        var type = TypeOf(track.IsConnectionRate ? LimitCount.Connections : LimitCount.Requests);
+        var source = new CounterSource(track.Table, track.Period, Frontend: null);
+        return new RateColumn(track.StickTable ?? track.Table, type, source) { CountsOpen = track.CountsAsConnection };
+    }
+
+    private static RateColumn OfKeyRule(HttpAction.TrackKey track)
+    {
+        var source = new CounterSource(track.Table, track.Period, Frontend: null, HasHashes: true);
+        return new RateColumn(track.StickTable ?? track.Table, TypeOf(LimitCount.Requests), source);
+    }
+
+    private static bool HasRate(LimitSettings limit) =>
+        limit is { Key.On: StickKey.Source or StickKey.Text, Count: not LimitCount.OpenConnections };
+
+    private static RateColumn OfLimit(FrontendSettings frontend, LimitSettings limit)
+    {
+        var source = new CounterSource(limit.Name, limit.Period, frontend.Name, HasHashes: limit.Key.On == StickKey.Text);
+        return new RateColumn(limit.Table ?? frontend.Name, TypeOf(limit.Count), source) { Size = limit.Size, NeedsKey = limit.IsOfSite };
+    }
 
     private static string TypeOf(LimitCount count) => count switch
     {

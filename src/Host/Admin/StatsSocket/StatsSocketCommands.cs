@@ -12,6 +12,18 @@ namespace HaActors.Host.Admin.StatsSocket;
 /// </summary>
 internal sealed class StatsSocketCommands
 {
+    // HAProxy's commands that a node lacks, by their first two words.
+    private static readonly Dictionary<string, string> Alternatives = new()
+    {
+        ["get acl"] = "haactors lb route shows which rules match a request, and show acl lists the entries",
+        ["set table"] = "haactors ban add blocks a client",
+        ["set maxconn"] = "change the limit with haactors edit",
+        ["set rate-limit"] = "change the limit with haactors edit",
+        ["set ssl"] = "replace the certificate's file, which the node loads by itself",
+        ["commit ssl"] = "replace the certificate's file, which the node loads by itself",
+        ["show ssl"] = "haactors certificate show lists the certificates",
+    };
+
     private readonly ImmutableArray<StatsSocketCommand> _all;
 
     public StatsSocketCommands(StatsSocketContext source)
@@ -46,6 +58,7 @@ internal sealed class StatsSocketCommands
                 "end a server's maintenance",
                 PbmLevel.Admin,
                 (words, _) => admin.SetStateAsync(words, "ready")),
+            new("experimental-mode [on|off]", "no effect: no command is experimental", PbmLevel.Admin, (_, _) => Task.FromResult("")),
             new("get weight <bk>/<srv>", "show a server's current and configured weight", PbmLevel.User, admin.GetWeightAsync),
             new(
                 "operator",
@@ -77,7 +90,10 @@ internal sealed class StatsSocketCommands
                 PbmLevel.User,
                 tables.ShowStatAsync),
             new("show table [<table>] [<filter>]", "list the tables, or the entries of one", PbmLevel.Operator, counts.ShowAsync),
-            new("clear table <table> [<filter>]", "delete stick entries and rates on this node", PbmLevel.Admin, counts.ClearAsync),
+            new("clear table <table> [<filter>]", "delete stick entries and rates on this node", PbmLevel.Admin, counts.ClearAsync)
+            {
+                IsStricterThanHaproxy = true,
+            },
             .. StatsSocketListCommands.ListAll(source),
             new("shutdown session <id>", "end a session", PbmLevel.Admin, admin.KillSessionAsync),
             new(
@@ -102,6 +118,9 @@ internal sealed class StatsSocketCommands
     {
         if (_all.FirstOrDefault(command => command.Matches(words)) is not { } found)
             return FormatUnknownCommand(words, session.Level);
+        // Tools compare the first line with HAProxy's.
+        if (found.Level > session.SocketLevel && found.IsStricterThanHaproxy)
+            return "Permission denied\nThis command needs ha.admin.haproxy-socket.level = admin.\n";
         if (found.Level > session.Level)
             return "Permission denied\n";
         try
@@ -124,6 +143,13 @@ internal sealed class StatsSocketCommands
         {
             return "This node did not respond in time.\n";
         }
+    }
+
+    /// <summary>Reports a command that has not arrived whole, and does not run.</summary>
+    public void Skip(string[] words, StatsSocketSessionState session)
+    {
+        if (_all.FirstOrDefault(command => command.Matches(words)) is { } found && found.Level <= session.Level)
+            found.Skip?.Invoke(words[found.Name.Length..]);
     }
 
     private static Task<string> LowerLevel(StatsSocketSessionState session, PbmLevel level)
@@ -161,6 +187,9 @@ internal sealed class StatsSocketCommands
 
     private string FormatUnknownCommand(string[] words, PbmLevel level)
     {
+        var name = string.Join(' ', words.Take(2));
+        if (Alternatives.TryGetValue(name, out var alternative))
+            return $"Unknown command '{name}'. Instead: {alternative}.\n";
         var near = _all.Where(command => words.Length > 0 && command.Name[0] == words[0]).ToList();
         return near.Count > 0
             ? $"Unknown command, but maybe one of the following ones is a better match:\n{FormatList(near, level)}"

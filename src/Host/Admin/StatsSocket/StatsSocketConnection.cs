@@ -23,21 +23,45 @@ internal sealed class StatsSocketConnection(Socket socket, StatsSocketCommands c
     private readonly StatsSocketSessionState _session = new(level, DefaultTimeout);
     private int _length;
 
+    // The line whose payload is being read.
+    private string? _awaitsPayload;
+
     public async Task ServeAsync(CancellationToken stop)
+    {
+        try
+        {
+            await ServeLinesAsync(stop);
+        }
+        finally
+        {
+            // The line was too long, or the client has left or paused within it or its payload.
+            var unfinished = _awaitsPayload ?? Encoding.UTF8.GetString(_buffer, 0, _length);
+            foreach (var words in unfinished.Split('\n').SelectMany(Parse))
+                commands.Skip(words, _session);
+        }
+    }
+
+    private async Task ServeLinesAsync(CancellationToken stop)
     {
         do
         {
             if (await ReadLineAsync(stop) is not { } line)
                 return;
-            var hasPayload = line.EndsWith(PayloadMark, StringComparison.Ordinal);
-            var payload = hasPayload ? await ReadPayloadAsync(stop) : null;
-            if (hasPayload && payload is null)
+            List<string>? payload = null;
+            if (line.EndsWith(PayloadMark, StringComparison.Ordinal))
             {
-                await SendAsync($"The payload must end with an empty line within {MaxPayloadLength} characters.\n\n", stop);
-                return;
+                _awaitsPayload = line = line[..^PayloadMark.Length];
+                payload = await ReadPayloadAsync(stop);
+                if (payload is null)
+                {
+                    await SendAsync($"The payload must end with an empty line within {MaxPayloadLength} characters.\n\n", stop);
+                    return;
+                }
+
+                _awaitsPayload = null;
             }
 
-            await SendAsync(await ExecuteLineAsync(hasPayload ? line[..^PayloadMark.Length] : line, payload), stop);
+            await SendAsync(await ExecuteLineAsync(line, payload), stop);
         }
         while (!_session.IsOver && (_session.Prompts || _length > 0 || socket.Available > 0));
         socket.Shutdown(SocketShutdown.Send);

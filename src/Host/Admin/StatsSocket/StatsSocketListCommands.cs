@@ -1,9 +1,6 @@
 using System.Globalization;
-using System.Text.RegularExpressions;
 using HaActors.Config;
 using HaActors.Host.Lists;
-using HaActors.Host.Revisions;
-using HaActors.Net.Files;
 using HaActors.Net.Traffic;
 
 namespace HaActors.Host.Admin.StatsSocket;
@@ -12,42 +9,78 @@ namespace HaActors.Host.Admin.StatsSocket;
 /// The commands for lists (<c>acl</c>) or for maps, with HAProxy's replies. All need the level admin, because a list can hold keys. The
 /// replies are not logged, for the same reason.
 /// </summary>
-internal sealed partial class StatsSocketListCommands(StatsSocketContext source, bool forMaps)
+internal sealed class StatsSocketListCommands(StatsSocketContext source, bool forMaps)
 {
-    private const string ReloadAdvice = "Change the file and reload.";
+    private const string MissingVersion = "Missing version number.";
 
-    private string Noun => forMaps ? "map" : "ACL";
+    private readonly ListFinder _finder = new(source, forMaps);
 
-    private string Unknown => $"Unknown {Noun} identifier. Please use #<id> or <file>.";
+    private string Keyword => forMaps ? "map" : "acl";
+
+    private string MissingName => $"Missing {_finder.Noun} identifier.";
 
     public static IEnumerable<StatsSocketCommand> ListAll(StatsSocketContext source)
     {
         var (acl, map) = (new StatsSocketListCommands(source, forMaps: false), new StatsSocketListCommands(source, forMaps: true));
-        yield return new("add acl <acl> <pattern>", "add an entry to a list on this node", PbmLevel.Admin, acl.AddPatternAsync);
-        yield return new("add map <map> <key> <value>", "add an entry to a map on this node", PbmLevel.Admin, map.AddPairsAsync);
-        yield return new("clear acl <acl>", "delete all entries of a list on this node", PbmLevel.Admin, acl.ClearAsync);
-        yield return new("clear map <map>", "delete all entries of a map on this node", PbmLevel.Admin, map.ClearAsync);
-        yield return new("del acl <acl> [<key>|#<ref>]", "delete entries of a list on this node", PbmLevel.Admin, acl.DeleteAsync);
-        yield return new("del map <map> [<key>|#<ref>]", "delete entries of a map on this node", PbmLevel.Admin, map.DeleteAsync);
-        yield return new("get map <map> <value>", "show the entry of a map that matches", PbmLevel.Admin, map.GetAsync);
-        yield return new("set map <map> [<key>|#<ref>] <value>", "change a value of a map on this node", PbmLevel.Admin, map.SetAsync);
-        yield return new("show acl [<acl>]", "list the list files, or the entries of one", PbmLevel.Admin, acl.ShowAsync);
-        yield return new("show map [<map>]", "list the map files, or the entries of one", PbmLevel.Admin, map.ShowAsync);
+        return
+        [
+            Create("add acl [@<ver>] <acl> <pattern>", "add an entry to a list on this node", acl.AddAsync) with { Skip = acl.Drop },
+            Create("add map [@<ver>] <map> <key> <val>", "add an entry to a map on this node", map.AddAsync) with { Skip = map.Drop },
+            Create("clear acl [@<ver>] <acl>", "delete all entries of a list on this node", acl.ClearAsync),
+            Create("clear map [@<ver>] <map>", "delete all entries of a map on this node", map.ClearAsync),
+            Create("commit acl @<ver> <acl>", "replace a list on this node by a prepared version", acl.CommitAsync),
+            Create("commit map @<ver> <map>", "replace a map on this node by a prepared version", map.CommitAsync),
+            Create("del acl <acl> [<key>|#<ref>]", "delete entries of a list on this node", acl.DeleteAsync),
+            Create("del map <map> [<key>|#<ref>]", "delete entries of a map on this node", map.DeleteAsync),
+            Create("get map <map> <value>", "show the entry of a map that matches", map.GetAsync),
+            Create("prepare acl <acl>", "begin a new version of a list", acl.PrepareAsync),
+            Create("prepare map <map>", "begin a new version of a map", map.PrepareAsync),
+            Create("set map <map> [<key>|#<ref>] <value>", "change a value of a map on this node", map.SetAsync),
+            Create("show acl [[@<ver>] <acl>]", "list the list files, or the entries of one", acl.ShowAsync),
+            Create("show map [[@<ver>] <map>]", "list the map files, or the entries of one", map.ShowAsync),
+        ];
+
+        static StatsSocketCommand Create(string usage, string meaning, Func<string[], StatsSocketSessionState, Task<string>> run) =>
+            new(usage, meaning, PbmLevel.Admin, run) { IsStricterThanHaproxy = true };
     }
 
-    /// <summary>Returns the entries with a key, or the one with a reference that <c>show</c> has printed.</summary>
-    private static ListEntry[] FindEntries(RuntimeList list, string key)
+    // HAProxy reads a word that is not a number as version 0. A script whose "prepare" has failed would then change the live list.
+    private static (int? Version, string[] Words) SplitVersion(string[] words)
     {
-        if (key is not ['#', .. var reference])
-            return list.Entries.Find(key);
-        var digits = reference.StartsWith("0x", StringComparison.Ordinal) ? reference[2..] : reference;
-        return int.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var id)
-            ? [.. list.Entries.All.Where(entry => entry.Id == id)]
-            : [];
+        if (words is not [['@', .. var digits], .. var rest])
+            return (null, words);
+        return TryParseVersion(digits, out var version)
+            ? (version, rest)
+            : throw new StatsSocketCommandException($"{MissingVersion} Write @ and the number that 'prepare' has returned.");
     }
 
-    private static ListEntry[] Require(ListEntry[] entries, string reply) =>
-        entries.Length > 0 ? entries : throw new StatsSocketCommandException(reply);
+    private static bool TryParseVersion(string digits, out int version) =>
+        int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out version);
+
+    private static List<ListSelection> Select(RuntimeList list, string key, string reply)
+    {
+        var found = ListSelection.Find(list, key);
+        return found.Count > 0 ? found : throw new StatsSocketCommandException(reply);
+    }
+
+    private static List<(string Key, string Value)> ParsePattern(string[] words, List<string>? payload) =>
+        words.Length >= 2 && payload is null
+            ? [(words[1], "")]
+            : throw new StatsSocketCommandException("'add acl' expects two parameters: ACL identifier and pattern.");
+
+    private static List<(string Key, string Value)> ParsePairs(string[] words, List<string>? payload)
+    {
+        var pairs = (words, payload) switch
+        {
+            ([_, var key, var value, ..], null) => [(key, value)],
+            ([_], { } lines) => lines.ConvertAll(ParsePair),
+            _ => throw new StatsSocketCommandException(
+                "'add map' expects three parameters (map identifier, key and value) or one parameter (map identifier) and a payload"),
+        };
+        return pairs.Find(pair => pair.Value.Length == 0).Key is { } incomplete
+            ? throw new StatsSocketCommandException($"Missing value for key '{incomplete}'.")
+            : pairs;
+    }
 
     private static (string Key, string Value) ParsePair(string line)
     {
@@ -55,55 +88,70 @@ internal sealed partial class StatsSocketListCommands(StatsSocketContext source,
         return (entry.Key, entry.Value);
     }
 
-    [GeneratedRegex(@"^ha\.clients\.|^ha\.(?:sites|site-defaults|services)\b(?!.*\.acls\.).*\.(?:allow|deny)(?:\[\d+\])?\z")]
-    private static partial Regex UnchangeableKeyPattern();
-
-    private static bool IsPathOf(string name, string path) =>
-        path == name || (name[0] != '/' && path.EndsWith($"/{name.Replace("./", "", StringComparison.Ordinal)}", StringComparison.Ordinal));
-
-    private async Task<string> ShowAsync(string[] words, StatsSocketSessionState session)
+    private async Task<string> ShowAsync(string[] arguments, StatsSocketSessionState session)
     {
-        if (words.Length == 0)
-            return await RunAsync(lists => "# id (file) description\n" + string.Concat(lists.All.Where(HasKind).Select(Describe)));
-        var entries = await RunAsync(words[0], (_, list) => list.Entries.All.ToArray());
-        return string.Concat(entries.Select(entry => $"0x{entry.Id:x} {entry.ToLine().Text}\n"));
+        if (arguments.Length == 0)
+        {
+            return await _finder.RunAsync(
+                lists => "# id (file) description\n" + string.Concat(lists.All.Where(_finder.HasKind).Select(Describe)));
+        }
 
-        string Describe(RuntimeList list) => $"{list.Id} ({list.Name}) pattern loaded from file '{list.Name}' used by "
-            + $"{(forMaps ? "map" : "acl")}. curr_ver=0 next_ver=0 entry_cnt={list.Count}\n";
+        var (version, words) = SplitVersion(arguments);
+        var (number, entries) = await _finder.RunAsync(RequireName(words), (_, list) =>
+        {
+            var shown = version ?? list.Versions.Current;
+            return (shown, list.FindEntries(shown)?.All.ToArray() ?? []);
+        });
+        return string.Concat(entries.Select(entry => $"{ListSelection.FormatReference(number, entry)} {entry.ToLine().Text}\n"));
+
+        string Describe(RuntimeList list) => $"{list.Id} ({list.Name}) pattern loaded from file '{list.Name}' used by {Keyword}. "
+            + $"curr_ver={list.Versions.Current} next_ver={list.Versions.Last} entry_cnt={list.Count}\n";
     }
 
     private Task<string> GetAsync(string[] words, StatsSocketSessionState session) => words.Length < 2
         ? throw new StatsSocketCommandException("Missing map identifier and/or key.")
-        : RunAsync(words[0], (_, map) => MapLookup.Describe(map, words[1]));
+        : _finder.RunAsync(words[0], (_, map) => MapLookup.Describe(map, words[1]));
 
-    private Task<string> AddPatternAsync(string[] words, StatsSocketSessionState session)
+    private async Task<string> AddAsync(string[] arguments, StatsSocketSessionState session)
     {
-        if (words.Length < 2)
-            throw new StatsSocketCommandException("'add acl' expects two parameters: ACL identifier and pattern.");
-        return ChangeAsync(words[0], (lists, list) =>
+        var (version, words) = SplitVersion(arguments);
+        // HAProxy rejects a single incomplete entry too, and commits the others. Any other refusal leaves the version incomplete.
+        var isLoss = session.Payload is not null;
+        try
         {
-            if (list.Maps.Count > 0)
+            var entries = forMaps ? ParsePairs(words, session.Payload) : ParsePattern(words, session.Payload);
+            isLoss = true;
+            return await _finder.ChangeAsync(words[0], (lists, list) =>
             {
-                throw new StatsSocketCommandException(
-                    "This ACL is shared with a map containing samples. You must use the command 'add map' to add values.");
-            }
-
-            lists.Add(list, [(words[1], "")]);
-        });
+                isLoss = false;
+                Add(lists, list, version ?? list.Versions.Current, entries);
+            });
+        }
+        catch (Exception) when (isLoss)
+        {
+            Drop(arguments);
+            throw;
+        }
     }
 
-    private Task<string> AddPairsAsync(string[] words, StatsSocketSessionState session)
+    private void Add(RuntimeLists lists, RuntimeList list, int version, List<(string Key, string Value)> entries)
     {
-        var pairs = (words, session.Payload) switch
+        if (version > list.Versions.Last)
+            throw new StatsSocketCommandException($"Version number in the future, please use 'prepare {Keyword}' before.");
+        if (!forMaps && list.Maps.Count > 0)
         {
-            ([_, var key, var value, ..], null) => [(key, value)],
-            ([_], { } lines) => lines.ConvertAll(ParsePair),
-            _ => throw new StatsSocketCommandException(
-                "'add map' expects three parameters (map identifier, key and value) or one parameter (map identifier) and a payload"),
-        };
-        if (pairs.Find(pair => pair.Value.Length == 0).Key is { } incomplete)
-            throw new StatsSocketCommandException($"Missing value for key '{incomplete}'.");
-        return ChangeAsync(words[0], (lists, map) => lists.Add(map, pairs));
+            throw new StatsSocketCommandException(
+                "This ACL is shared with a map containing samples. You must use the command 'add map' to add values.");
+        }
+
+        lists.Add(list, version, entries);
+    }
+
+    /// <summary>Drops the version of an <c>add</c> whose entries have not reached it.</summary>
+    private void Drop(string[] arguments)
+    {
+        if (arguments is [['@', .. var digits], var name, ..] && TryParseVersion(digits, out var version))
+            _finder.DropVersion(name, version);
     }
 
     private Task<string> SetAsync(string[] words, StatsSocketSessionState session)
@@ -111,69 +159,53 @@ internal sealed partial class StatsSocketListCommands(StatsSocketContext source,
         if (words.Length < 3)
             throw new StatsSocketCommandException("'set map' expects three parameters: map identifier, key and value.");
         var missing = words[1][0] == '#' ? "key or pattern not found." : "entry not found.";
-        return ChangeAsync(words[0], (lists, map) => lists.SetValue(map, Require(FindEntries(map, words[1]), missing), words[2]));
+        return _finder.ChangeAsync(words[0], (lists, map) =>
+        {
+            foreach (var (version, entries) in Select(map, words[1], missing))
+            {
+                if (version is null)
+                    lists.SetValue(map, entries, words[2]);
+                else
+                    lists.SetValue(map, version, entries, words[2]);
+            }
+        });
     }
 
     private Task<string> DeleteAsync(string[] words, StatsSocketSessionState session)
     {
         if (words.Length < 2)
-            throw new StatsSocketCommandException($"This command expects two parameters: {Noun} identifier and key.");
-        return ChangeAsync(words[0], (lists, list) => lists.Remove(list, Require(FindEntries(list, words[1]), "Key not found.")));
-    }
-
-    private Task<string> ClearAsync(string[] words, StatsSocketSessionState session) => words.Length == 0
-        ? throw new StatsSocketCommandException($"Missing {Noun} identifier.")
-        : ChangeAsync(words[0], (lists, list) => lists.Clear(list));
-
-    private bool HasKind(RuntimeList list) => forMaps ? list.IsMap : list.Conditions.Count > 0;
-
-    private Task<string> ChangeAsync(string name, Action<RuntimeLists, RuntimeList> change) => RunAsync(name, (lists, list) =>
-    {
-        // Some rules may read the file although others have a copy. The change would then have only a part of its effect.
-        RefuseCopied(list.Name);
-        if (ListKeysOf(list.Name).FirstOrDefault(key => UnchangeableKeyPattern().IsMatch(key)) is { } other)
-            throw new StatsSocketCommandException($"This file is also used by {other}, which the socket cannot change. {ReloadAdvice}");
-        change(lists, list);
-        return "";
-    });
-
-    private Task<T> RunAsync<T>(string name, Func<RuntimeLists, RuntimeList, T> job) => RunAsync(lists => job(lists, Find(lists, name)));
-
-    private async Task<T> RunAsync<T>(Func<RuntimeLists, T> job)
-    {
-        var access = source.RequiredConsole.Lists ?? throw new StatsSocketCommandException(Unknown);
-        try
+            throw new StatsSocketCommandException($"This command expects two parameters: {_finder.Noun} identifier and key.");
+        return _finder.ChangeAsync(words[0], (lists, list) =>
         {
-            return await source.RequiredWorker.AwaitAsync(() => access.RunAsync(job));
-        }
-        catch (Exception error) when (error is ListException or InputFileException or FormatException)
-        {
-            throw new StatsSocketCommandException(FileCopies.ShowOriginalPaths(error.Message));
-        }
+            foreach (var (version, entries) in Select(list, words[1], "Key not found."))
+            {
+                if (version is null)
+                    lists.Remove(list, entries);
+                else
+                    Array.ForEach(entries, entry => version.Entries.Remove(entry, new ListDelta()));
+            }
+        });
     }
 
-    /// <param name="name">#ID, a path, or the end of only one path: the import makes relative paths absolute.</param>
-    private RuntimeList Find(RuntimeLists lists, string name)
+    private Task<string> ClearAsync(string[] arguments, StatsSocketSessionState session)
     {
-        var found = lists.All.Where(list => name == $"#{list.Id}" || IsPathOf(name, list.Name)).ToList();
-        if (found is [var only] && HasKind(only))
-            return only;
-        RefuseCopied(name);
-        var key = ListKeysOf(name).FirstOrDefault();
-        throw new StatsSocketCommandException(found.Count > 0 || key is null
-            ? Unknown
-            : $"{Unknown}\nOnly the files of conditions and maps can be changed here, not that of {key}. {ReloadAdvice}");
+        var (version, words) = SplitVersion(arguments);
+        return _finder.ChangeAsync(RequireName(words), (lists, list) => lists.Clear(list, version ?? list.Versions.Current));
     }
 
-    private IEnumerable<string> ListKeysOf(string name) =>
-        from file in source.RequiredConsole.Loaded.Files where IsPathOf(name, FileCopies.ShowOriginalPaths(file.File)) select file.Key;
-
-    private void RefuseCopied(string name)
+    private async Task<string> PrepareAsync(string[] words, StatsSocketSessionState session)
     {
-        if (source.RequiredConsole.Loaded.Settings!.Admin.CopiedLists.FirstOrDefault(path => IsPathOf(name, path)) is { } copied)
-        {
-            throw new StatsSocketCommandException($"The import has copied the entries of {copied} into rules, so the socket cannot "
-                + "change them. Change the acls with haactors edit.");
-        }
+        var version = 0;
+        await _finder.ChangeAsync(RequireName(words), (lists, list) => version = lists.Prepare(list));
+        return $"New version created: {version}\n";
     }
+
+    private Task<string> CommitAsync(string[] arguments, StatsSocketSessionState session)
+    {
+        if (SplitVersion(arguments) is not ({ } version, var words))
+            throw new StatsSocketCommandException(MissingVersion);
+        return _finder.ChangeAsync(RequireName(words), (lists, list) => lists.Commit(list, version));
+    }
+
+    private string RequireName(string[] words) => words.Length > 0 ? words[0] : throw new StatsSocketCommandException(MissingName);
 }

@@ -8,6 +8,9 @@ internal sealed class StatsSocketSessionState(PbmLevel level, TimeSpan timeout)
     /// <summary>The access level. A client can only lower it.</summary>
     public PbmLevel Level { get; set; } = level;
 
+    /// <summary>The level that the configuration gives the socket.</summary>
+    public PbmLevel SocketLevel { get; } = level;
+
     /// <summary>The idle timeout.</summary>
     public TimeSpan Timeout { get; set; } = timeout;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text;
 using HaActors.Actors.Admin.Haproxy;
 using HaActors.Actors.Messages;
 using HaActors.Net.Traffic;
@@ -13,6 +14,7 @@ namespace HaActors.Host.Admin.StatsSocket;
 internal sealed class StatsSocketTableCommands(StatsSocketContext source)
 {
     private const string ServerType = "server_id";
+    private const string KeyAdvice = "The rates of a site's rate-limit are shown and cleared only with: key KEY.";
 
     public async Task<string> ShowAsync(string[] words, StatsSocketSessionState session)
     {
@@ -21,15 +23,22 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
             return string.Concat(await Task.WhenAll(tables.Select(async each => FormatHeader(each, await ReadRatesAsync(each)))));
 
         var table = Find(tables, words[0]);
-        var selection = TableSelection.Parse(words[1..], table.Types);
+        var selection = TableSelection.Parse(words[1..], table.ListTypes());
         var rates = await ReadRatesAsync(table);
         var (sticking, warning) = await ReadStickEntriesAsync(table, selection.Key);
-        var rows = Select(sticking.Concat(selection.Key is null ? rates : await ReadRatesAsync(table, selection.Key)), selection);
+        var selectedRates = selection.Key is null ? rates : await ReadRatesAsync(table, selection.Key);
+        var rows = MergeAndFilter([.. sticking, .. selectedRates], selection);
         if (selection.Key is not null && rows.Count == 0)
             return "";
-        var lines = rows.Select((row, i) => $"0x{i + 1:x}: key={row.Key} use=0 exp={row.ExpiresMs} {row.Text}\n");
-        string?[] notes = [warning, DescribeUnlisted(table, selection)];
-        return FormatHeader(table, rates) + string.Concat(lines.Concat(notes.OfType<string>().Select(note => $"# {note}\n")));
+
+        var text = new StringBuilder(FormatHeader(table, rates));
+        foreach (var (index, row) in rows.Index())
+            text.Append(CultureInfo.InvariantCulture, $"0x{index + 1:x}: key={row.Key} use=0 exp={row.ExpiresMs} {row.Text}\n");
+        if (warning is not null)
+            text.Append(CultureInfo.InvariantCulture, $"# {warning}\n");
+        if (OmitsRates(table, selection))
+            text.Append($"# {KeyAdvice}\n");
+        return text.ToString();
     }
 
     public async Task<string> ClearAsync(string[] words, StatsSocketSessionState session)
@@ -41,25 +50,24 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
         }
 
         var table = Find(await ListTablesAsync(), words[0]);
-        var selection = TableSelection.Parse(words[1..], table.Types);
+        var selection = TableSelection.Parse(words[1..], table.ListTypes());
         var clearsAll = selection is { Key: null, Filters: [] };
         var (sticking, warning) = clearsAll ? (new List<Row>(), null) : await ReadStickEntriesAsync(table, selection.Key);
-        var rows = Select(sticking.Concat(await ReadRatesAsync(table, selection.Key)), selection);
+        var rows = MergeAndFilter([.. sticking, .. await ReadRatesAsync(table, selection.Key)], selection);
         var sources = table.Restrict(selection.Key).Sources;
         var query = new ProxyQuery.ClearTable(sources, table.Stick?.Backend, [.. rows.Select(row => row.Key)], clearsAll);
         if (!await source.RequiredWorker.AskAsync(query))
             throw new StatsSocketCommandException("This node has no worker at the moment.");
-        if (DescribeUnlisted(table, selection) is { } unlisted)
-            return $"{unlisted}\n";
+        if (OmitsRates(table, selection))
+            return $"{KeyAdvice}\n";
         return warning is null ? "" : $"Only the first {RowLimitedReply.MaxRows} stick entries were searched.\n";
     }
 
-    private static string? DescribeUnlisted(Table table, TableSelection selection) =>
-        selection.Key is null && table.Rates.Exists(rate => rate.NeedsKey)
-            ? "The rates of a site's rate-limit are shown and cleared only with: key KEY."
-            : null;
+    private static bool OmitsRates(Table table, TableSelection selection) =>
+        selection.Key is null && table.Rates.Exists(rate => rate.NeedsKey);
 
-    private static List<Row> Select(IEnumerable<Row> rows, TableSelection selection) =>
+    /// <summary>Joins the stick entry and the rates of each key into one row.</summary>
+    private static List<Row> MergeAndFilter(List<Row> rows, TableSelection selection) =>
     [
         .. rows.GroupBy(row => row.Key)
             .Select(same => new Row(same.Key, same.Max(row => row.ExpiresMs), [.. same.SelectMany(row => row.Values)]))
@@ -67,8 +75,7 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
     ];
 
     private static string FormatHeader(Table table, List<Row> rates) =>
-        $"# table: {table.Name}, type: {table.KeyType}, size:{table.Stick?.Size ?? table.Rates.Max(rate => rate.Size)}, "
-        + $"used:{Math.Max(table.Stick?.Used ?? 0, rates.Count)}\n";
+        $"# table: {table.Name}, type: {table.KeyType}, size:{table.Size}, used:{Math.Max(table.Stick?.Used ?? 0, rates.Count)}\n";
 
     // The import replaces the characters that a name cannot have.
     private Table Find(List<Table> tables, string name)
@@ -132,11 +139,18 @@ internal sealed class StatsSocketTableCommands(StatsSocketContext source)
 
         public ImmutableArray<CounterSource> Sources => [.. Rates.Select(rate => rate.Source)];
 
-        public HashSet<string> Types =>
-        [
-            .. Rates.Select(rate => rate.Type), .. Rates.Where(rate => rate.CountsOpen).Select(_ => RateColumn.OpenType),
-            .. Enumerable.Repeat(ServerType, Stick is null ? 0 : 1),
-        ];
+        public int Size => Stick?.Size ?? Rates.Max(rate => rate.Size);
+
+        /// <summary>Returns the data types that a filter can name.</summary>
+        public HashSet<string> ListTypes()
+        {
+            var types = Rates.Select(rate => rate.Type).ToHashSet();
+            if (Rates.Exists(rate => rate.CountsOpen))
+                types.Add(RateColumn.OpenType);
+            if (Stick is not null)
+                types.Add(ServerType);
+            return types;
+        }
 
         /// <summary>Leaves out the rates that a command without a key cannot reach.</summary>
         public Table Restrict(string? key) => key is null ? this with { Rates = Rates.FindAll(rate => !rate.NeedsKey) } : this;

@@ -138,7 +138,9 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
         facts.Lists.ReportTrailingSpaces(patterns, match, at);
         string? whyCopied = null;
         var usesFiles = !patterns.Files.IsEmpty || sample.Converters.Any(ListImport.IsMap);
-        var formula = usesFiles && facts.Lists.TryKeepFiles(sample, match, patterns, facts.IsHttp, out whyCopied) is { } kept
+        // The files may change at run time, so a test of a known text must not be evaluated now.
+        var atRunTime = match == "int" ? sample : sample with { Fetch = facts.ToFixedText(fetch, backend) ?? fetch };
+        var formula = usesFiles && facts.Lists.TryKeepFiles(atRunTime, match, patterns, facts.IsHttp, out whyCopied) is { } kept
             ? Formula.AclTest.Create(name, kept, at)
             : TranslateValues();
         if (fetch is not { Name: "hdr" or "hdr_ip", Arguments: [var header, _] }

@@ -35,6 +35,12 @@ internal sealed record FrontendFacts(
     /// <summary>Returns the variable that holds the captured header that a fetch reads; null for other fetches.</summary>
     public string? CaptureVariableOf(SampleCall fetch) => Captures.FirstOrDefault(capture => capture.Fetch == $"{fetch}")?.Variable;
 
+    /// <summary>Returns <c>str(TEXT)</c> for a sample that is a known text; otherwise null.</summary>
+    public SampleCall? ToFixedText(SampleCall fetch, string backend) =>
+        fetch.Name is "str" or "env" or "fe_name" or "be_name" or "dst_port" && GetConstant(fetch, backend) is { } text
+            ? new SampleCall("str", [text])
+            : null;
+
     /// <summary>
     /// Returns the value of a sample that is the same for all connections, or null if it is not known. Booleans are 1 and 0.
     /// </summary>

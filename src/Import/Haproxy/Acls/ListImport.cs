@@ -30,6 +30,9 @@ internal sealed class ListImport(ImportWarnings warnings)
     public ImmutableArray<AclLine>? TryKeepFiles(Sample sample, string match, AclPatterns patterns, bool isHttp, out string? reason)
     {
         reason = "a node cannot read a file for this test";
+        // HAProxy reads a text as a number, which is true unless it is 0.
+        if (patterns is { Match: "bool", IsEmpty: true } && sample is { Fetch.Name: "str", Converters: [.., var last] } && IsMap(last))
+            (match, patterns) = ("reg", new AclPatterns("reg", [new AclPattern("^[-+]?0*[1-9]", IgnoresCase: false)], []));
         if (TryFormatCriterion(sample, match, isHttp) is not { } criterion)
             return null;
 
@@ -105,9 +108,12 @@ internal sealed class ListImport(ImportWarnings warnings)
         }
 
         ImmutableArray<AclPattern> none = [];
-        var location = sample.Fetch.Name == "query"
-            ? new SampleLocation("query")
-            : TextSample.TryLocate(sample with { Converters = [] }, isHttp, ref none);
+        var location = sample.Fetch.Name switch
+        {
+            "query" => new SampleLocation("query"),
+            "str" => new SampleLocation($"{sample.Fetch}"),
+            _ => TextSample.TryLocate(sample with { Converters = [] }, isHttp, ref none),
+        };
         if (location is not { IsWhole: true } || match is not ("str" or "beg" or "end" or "sub" or "reg" or "dir" or "dom" or "ip"))
             return null;
         var converters = sample.Converters.Select(call => call.Name == "host_only" ? ",field(1,:),lower" : $",{call}");

@@ -162,14 +162,17 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
         // HAProxy discards the variables of scope req before the response.
         if (isResponse && fetch.Name == "var" && fetch[0].StartsWith("req.", StringComparison.Ordinal))
             return fetch.Arguments.Length == 1 ? "" : null;
-        if (facts.GetConstant(fetch, ConstantBackend) is { } constant)
+        // A map may change at run time, so its value for a known text must not be looked up now.
+        if (sample.Converters.Any(ListImport.IsMap) && facts.ToFixedText(fetch, ConstantBackend) is { } key)
+            fetch = key;
+        else if (facts.GetConstant(fetch, ConstantBackend) is { } constant)
             return ApplyConverters(constant, sample.Converters)?.Replace("%", "%%");
         if (fetch is { Name: "base", Arguments: [] } && sample.Converters.IsEmpty && !isResponse)
             return "%[host]%[path]";
         var placeholder = (fetch.Name, fetch.Arguments.Length) switch
         {
             ("src" or "src_port" or "dst" or "dst_port" or "ssl_fc" or "ssl_fc_sni", _) => fetch.Name,
-            ("ssl_c_s_dn", _) => $"{fetch}",
+            ("ssl_c_s_dn", _) or ("str", 1) => $"{fetch}",
             ("unique-id", 0) => "unique_id",
             ("uuid", <= 1) when fetch[0] is "" or "4" => "uuid",
             ("ssl_fc_protocol" or "ssl_fc_cipher" or "fe_name", 0) => fetch.Name,

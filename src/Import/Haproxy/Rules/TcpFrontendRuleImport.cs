@@ -13,7 +13,7 @@ internal sealed class TcpFrontendRuleImport(
     Func<HaproxySection, FrontendFacts> factsOf, ImportWarnings warnings)
 {
     // The ACL criteria that connection rules support. Each entry is the first word of a criterion, so "src" also covers src-rate.
-    private static readonly string[] SupportedCriteria = ["sni", "alpn", "src", "dst", "nbsrv", "stopping", "ssl", "req"];
+    private static readonly string[] SupportedCriteria = ["sni", "alpn", "src", "dst", "nbsrv", "stopping", "ssl", "req", "str"];
 
     private readonly HashSet<string> _routedNames = new(StringComparer.OrdinalIgnoreCase);
 

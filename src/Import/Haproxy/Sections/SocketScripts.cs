@@ -12,6 +12,8 @@ internal sealed class SocketScripts(ImmutableArray<HaproxySection> sections, Imp
 
     private readonly bool _hasAgent = sections.SelectMany(section => section.Lines).Any(line => line.Words.Contains("agent-check"));
 
+    private IEnumerable<Statement> Lines => sections.SelectMany(section => section.Lines);
+
     /// <summary>Gives the servers without a weight the one that they had in HAProxy, if anything can tell the difference.</summary>
     /// <param name="servers">The blocks of the backend's servers.</param>
     public void WriteDefaultWeight(HaproxySection section, HoconBlock backend, List<HoconBlock> servers)
@@ -48,15 +50,39 @@ internal sealed class SocketScripts(ImmutableArray<HaproxySection> sections, Imp
             }
         }
 
-        if (_adminSocket is null)
+        if (socket is null)
             return;
         if (lists.Copied.Count > 0)
-            socket?.SetList("copied-lists", lists.Copied.Keys);
+            socket.SetList("copied-lists", lists.Copied.Keys);
+        ReportLevel(socket);
+        if (_adminSocket is null)
+            return;
         foreach (var (file, line) in lists.Copied)
             warnings.AddNeedsAction(line, file, $"scripts cannot change {file} through the socket, because acls have a copy of it.");
-        foreach (var line in sections.SelectMany(section => section.Lines).Where(HasId))
+        foreach (var line in Lines.Where(HasId))
             warnings.AddDifference(line, "-u has no effect. Let scripts name a list by its file, or by its ID in show acl.");
+        if (Lines.Any(ReadsFile) && !Lines.Any(HasId))
+            warnings.AddDifference(_adminSocket, "lists and maps have other IDs. Let scripts name them by their files, not by #ID.");
     }
 
+    private static bool ReadsFile(Statement line) => line.Words.Any(word => word.Contains(",map", StringComparison.Ordinal))
+        || (line.Words.Contains("-f") && line.Words.Any(word => word is "acl" or "if" or "unless"));
+
     private static bool HasId(Statement line) => line.Keyword == "acl" && AclPatterns.Read(line.WordsFrom(3).AsSpan()).HasId;
+
+    // Up to 3.2, HAProxy runs the commands for lists and maps at any level, and "clear table" at the level operator.
+    private void ReportLevel(HoconBlock socket)
+    {
+        var level = socket.GetValue("level");
+        List<string> refused = [];
+        if (Lines.Any(line => ReadsFile(line) || HasId(line)))
+            refused.Add("the commands for lists and maps, such as add acl and set map");
+        if (level == "operator" && Lines.Any(line => line.Keyword == "stick-table"))
+            refused.Add("clear table");
+        if (level == "admin" || refused.Count == 0)
+            return;
+        var line = Lines.First(each => each.Words is ["stats", "socket", ..]);
+        warnings.AddDifference(line, $"at the socket's level {level}, a node refuses {string.Join(", and ", refused)}. "
+            + "If scripts need that, set admin.haproxy-socket.level = admin, which also lets them change servers.");
+    }
 }

@@ -145,6 +145,8 @@ public sealed class StatsSocketCommandsTests : IDisposable
     public void Version_begins_with_that_of_the_haproxy_whose_socket_the_node_follows()
     {
         var info = _node.Send("show info");
+        Assert.StartsWith("Name: HAProxy\n", info);
+        Assert.Matches(@"\nUptime: 0d \d+h\d\dm\d\ds\n", info);
         Assert.Contains($"\nVersion: 2.6.0-haactors-{VersionInfo.Product}\n", info);
         Assert.Contains($"\nHaActors_release: {VersionInfo.Product}\n", info);
     }
@@ -170,6 +172,23 @@ public sealed class StatsSocketCommandsTests : IDisposable
         Assert.Equal("\n", _node.Send("clear counters all"));
         Assert.Equal([AdminMessages.ResetPeaks.Instance], _node.Commands);
         Assert.StartsWith("app,s1,0,0,2,0,,0,0,0,", _node.Send("show stat app 4 1").Split('\n')[1]);
+    }
+
+    [Theory]
+    [InlineData("add acl a.lst 192.0.2.1")]
+    [InlineData("commit map @1 a.map")]
+    [InlineData("clear table app")]
+    public void Refusal_of_a_command_that_haproxy_allows_an_operator_names_the_key(string command)
+    {
+        using var node = new SocketUnderTest(PbmLevel.Operator);
+        Assert.Equal("Permission denied\nThis command needs ha.admin.haproxy-socket.level = admin.\n\n", node.Send(command));
+    }
+
+    [Fact]
+    public void Experimental_mode_is_accepted_and_a_missing_command_gets_advice()
+    {
+        Assert.Equal("\n", _node.Send("experimental-mode on"));
+        Assert.StartsWith("Unknown command 'commit ssl'. Instead: replace", _node.Send("commit ssl cert a.pem"));
     }
 
     [Fact]
