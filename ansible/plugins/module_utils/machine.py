@@ -8,6 +8,7 @@ import struct
 
 NODE_FILE = "/etc/haactors/node.conf"
 KEY_FILE = "/etc/haactors/cluster.key"
+PROGRAMS = "/usr/lib/haactors"
 ROLE_MARK = "# Written by the Ansible role"
 SIOCGIFADDR = 0x8915  # linux/sockios.h
 
@@ -40,17 +41,16 @@ class Service:
         self.is_enabled = unit.get("UnitFileState") == "enabled"
         self.user = unit.get("User") or "root"
         self.process = int(unit["MainPID"]) if unit.get("ActiveState") in ("active", "reloading") else 0
-        self.program = os.path.realpath(f"/proc/{self.process}/exe") if self.process else ""
-        self.running = find_version(self.program) if self.process else ""
+        self.running = find_version(self.process) if self.process else ""
 
     def read_environment(self):
         entries = read(f"/proc/{self.process}/environ").split("\0")
         return dict(entry.split("=", 1) for entry in entries if "=" in entry)
 
 
-def find_version(program):
+def find_version(process):
     """The package runs each version from a folder of that name."""
-    match = re.search(r"/usr/lib/haactors/([^/]+)/", program)
+    match = re.search(rf"{PROGRAMS}/([^/]+)/", os.path.realpath(f"/proc/{process}/exe"))
     return match[1] if match else "unpackaged"
 
 

@@ -17,6 +17,7 @@ import re
 import tempfile
 
 from . import repository
+from .machine import PROGRAMS
 
 ARGUMENTS = {
     "pending_files": {"type": "list", "elements": "str", "default": []},
@@ -60,7 +61,7 @@ class Preview:
         if not is_upgrade and not any(self.find_pending(error) for error in refused):
             return lines, []
         try:
-            current = self.check(self.service.program)
+            current = self.check(f"{PROGRAMS}/{self.service.running}/haactors")
             wanted = self.check_with_wanted_release() if is_upgrade else current
         except ReleaseUnavailable as reason:
             return [*refused, f"Release {self.wanted} might accept the text, but it could not be asked: {reason}"], []
@@ -108,11 +109,11 @@ class Preview:
 
     def check_with_wanted_release(self):
         if self.service.installed and self.wanted == self.service.installed:
-            return self.check("/usr/bin/haactors")
+            return self.check(f"{PROGRAMS}/{self.wanted}/haactors")
         # A hardened machine runs no programs in /tmp.
         with self.open_package() as package, tempfile.TemporaryDirectory(dir="/var/cache", prefix="haactors-") as folder:
             self.module.run_command(["dpkg-deb", "--extract", package, folder])
-            program = f"{folder}/usr/lib/haactors/files/haactors"
+            program = f"{folder}{PROGRAMS}/files/haactors"
             if not os.access(program, os.X_OK):
                 raise ReleaseUnavailable("the package has no program that runs here")
             return self.check(program)
