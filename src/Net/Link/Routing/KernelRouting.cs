@@ -14,6 +14,12 @@ internal readonly record struct RoutingResult(bool IsAdded, string? Error = null
 /// <summary>The kernel's routes and rules.</summary>
 internal interface IKernelRouting
 {
+    /// <summary>Call it before a series of changes, which then shares one reading of the kernel's rules.</summary>
+    void Refresh();
+
+    /// <summary>Returns why this machine cannot use an entry's table, or null.</summary>
+    string? FindTableError(RoutingEntry entry);
+
     /// <summary>Adds an entry unless it exists. A route is added as by <c>ip route prepend</c>.</summary>
     RoutingResult Add(RoutingEntry entry);
 
@@ -22,45 +28,58 @@ internal interface IKernelRouting
 }
 
 /// <summary>
-/// Implements <see cref="IKernelRouting"/> with rtnetlink. The kernel rejects a duplicate, so adding an entry again also verifies it,
-/// without reading a table that may hold all routes of the Internet. Not thread-safe.
+/// Implements <see cref="IKernelRouting"/> with rtnetlink. The kernel rejects a duplicate route, so adding one again also verifies
+/// it, without reading a table that may hold all routes of the Internet. Not thread-safe.
 /// </summary>
 internal sealed class KernelRouting : IKernelRouting, IDisposable
 {
     // IP6_RT_PRIO_USER, which the kernel uses in place of the metric 0.
     private const uint DefaultV6Metric = 1024;
 
-    // One request can match all entries with its destination or priority.
+    // One request can match all routes with its destination.
     private const int MaxDeletions = 1024;
 
     private readonly NetlinkSocket _socket = new();
     private readonly TableNames _tables = TableNames.OfSystem();
     private readonly byte[] _buffer = new byte[32 * 1024];
     private readonly RoutingMessage _message;
+    private readonly KernelRules _rules;
 
     public KernelRouting()
     {
         _message = new RoutingMessage(_buffer);
+        _rules = new KernelRules(_socket, _buffer, Submit);
         _socket.EnableDumpFilters();
     }
+
+    public void Refresh() => _rules.Refresh();
+
+    public string? FindTableError(RoutingEntry entry) => _tables.FindError(entry.Table);
 
     public RoutingResult Add(RoutingEntry entry)
     {
         if (_tables.Find(entry.Table) is not { } table)
-            return new(IsAdded: false, $"/etc/iproute2/rt_tables has no table {entry.Table}");
-        var errno = Send(entry, table, isNew: true);
-        return errno == Errno.Exists && entry is VipRoute { IsV6: true, Source: not null } route
-            ? VerifySource(route, table)
-            : ToResult(errno);
+            return new(IsAdded: false, TableNames.DescribeMissing(entry.Table));
+        if (entry is VipRule rule)
+            return _rules.Add(rule, table);
+        var route = (VipRoute)entry;
+        var errno = Send(route, table, isNew: true);
+        return errno == Errno.Exists && route is { IsV6: true, Source: not null } ? VerifySource(route, table) : ToResult(errno);
     }
 
     public void Remove(RoutingEntry entry)
     {
         if (_tables.Find(entry.Table) is not { } table)
             return;
+        if (entry is VipRule rule)
+        {
+            _rules.Remove(rule, table);
+            return;
+        }
+
         for (var count = 0; count < MaxDeletions; count++)
         {
-            if (Send(entry, table, isNew: false) != 0)
+            if (Send((VipRoute)entry, table, isNew: false) != 0)
                 return;
         }
     }
@@ -106,16 +125,8 @@ internal sealed class KernelRouting : IKernelRouting, IDisposable
     }
 
     /// <returns>0 or errno.</returns>
-    private int Send(RoutingEntry entry, uint table, bool isNew)
+    private int Send(VipRoute route, uint table, bool isNew)
     {
-        if (entry is VipRule rule)
-        {
-            return Submit(isNew
-                ? _message.Write(RoutingMessage.NewRule, NetlinkMessage.Create | NetlinkMessage.Exclusive, rule, table)
-                : _message.Write(RoutingMessage.DeleteRule, 0, rule, table));
-        }
-
-        var route = (VipRoute)entry;
         int? device = null;
         if (route.Device is { } name)
         {

@@ -11,7 +11,7 @@ internal sealed class RoutingMessage(byte[] buffer)
     /// <summary>Marks the entries as this program's, with VRRP's protocol number. A deletion matches only entries with this mark.</summary>
     public const byte Origin = 112;
 
-    public const ushort NewRoute = 24, DeleteRoute = 25, GetRoute = 26, NewRule = 32, DeleteRule = 33;
+    public const ushort NewRoute = 24, DeleteRoute = 25, GetRoute = 26, NewRule = 32, DeleteRule = 33, GetRule = 34;
 
     /// <summary>struct rtmsg, and struct fib_rule_hdr.</summary>
     public const int FixedSize = 12;
@@ -24,8 +24,8 @@ internal sealed class RoutingMessage(byte[] buffer)
     private const byte LinkScope = 253;     // RT_SCOPE_LINK
 
     // FRA_*
-    private const ushort Source = 2, InputName = 3, Mark = 10, SuppressPrefixLength = 14, MarkMask = 16, OutputName = 17, Protocol = 21;
-    private const byte Invert = 2;          // FIB_RULE_INVERT
+    public const ushort Source = 2, InputName = 3, Mark = 10, SuppressPrefixLength = 14, MarkMask = 16, OutputName = 17, Protocol = 21;
+    public const byte Invert = 2;           // FIB_RULE_INVERT
 
     private int _end;
 
@@ -59,10 +59,10 @@ internal sealed class RoutingMessage(byte[] buffer)
     }
 
     /// <returns>The length of the message.</returns>
-    public int Write(ushort type, int flags, VipRule rule, uint table)
+    public int Write(VipRule rule, uint table)
     {
         // struct fib_rule_hdr: family, destination length, source length, TOS, table, two reserved bytes, action, flags.
-        Begin(type, flags, [FamilyOf(rule), (byte)(rule.To?.Length ?? 0), (byte)rule.From.Length, 0, 0, 0, 0, TypeOf(rule.Action)]);
+        Begin(NewRule, 0, [FamilyOf(rule), (byte)(rule.To?.Length ?? 0), (byte)rule.From.Length, 0, 0, 0, 0, TypeOf(rule.Action)]);
         SetFlags(rule.IsInverted ? Invert : 0u);
         Append(Source, rule.From.Length > 0 ? rule.From.Address : null);
         Append(Destination, rule.To is { Length: > 0 } to ? to.Address : null);
@@ -74,6 +74,20 @@ internal sealed class RoutingMessage(byte[] buffer)
         Append(Table, rule.Action is null ? table : null);
         Append(SuppressPrefixLength, rule.SuppressedPrefixLength);
         return NetlinkMessage.Append(buffer, _end, Protocol, [Origin]);
+    }
+
+    /// <summary>Writes a request whose fixed part and attributes are encoded already.</summary>
+    public int WriteBody(ushort type, int flags, ReadOnlySpan<byte> body)
+    {
+        Begin(type, flags, body);
+        return NetlinkMessage.HeaderSize + body.Length;
+    }
+
+    public int WriteRuleDump(bool isV6)
+    {
+        _end = NetlinkMessage.Begin(buffer, GetRule, NetlinkMessage.Request | NetlinkMessage.Dump, FixedSize);
+        buffer[NetlinkMessage.HeaderSize] = isV6 ? NetlinkMessage.Inet6 : NetlinkMessage.Inet;
+        return _end;
     }
 
     /// <summary>Writes a request for the IPv6 routes of one table.</summary>

@@ -6,12 +6,17 @@ namespace HaActors.Net.Link.Routing;
 /// Finds the numbers of routing tables as ip(8) does. A name keeps its number, so that an entry is removed from the table to which it was
 /// added. Not thread-safe.
 /// </summary>
-internal sealed class TableNames(params string[] folders)
+public sealed class TableNames(params string[] folders)
 {
     private readonly Dictionary<string, uint> _numbers = new() { ["default"] = 253, ["main"] = 254 };
 
     /// <summary>Since version 6.5, iproute2 has its own file below /usr.</summary>
     public static TableNames OfSystem() => new("/etc/iproute2", "/usr/share/iproute2", "/usr/lib/iproute2");
+
+    public static string DescribeMissing(string table) => $"/etc/iproute2/rt_tables has no table {table}";
+
+    /// <returns>Null for a number or a known name.</returns>
+    public string? FindError(string table) => Find(table) is null ? DescribeMissing(table) : null;
 
     /// <returns>Null for an unknown name.</returns>
     public uint? Find(string table)

@@ -77,8 +77,7 @@ internal sealed class VipRouting(IKernelRouting kernel, RedundancyOptions option
     /// <summary>Restores the entries that were removed, and repeats those that have failed.</summary>
     public void Check()
     {
-        if (_entries.Count == 0)
-            return;
+        kernel.Refresh();
         foreach (var (name, entry) in ListWanted().DistinctBy(each => each.Entry))
         {
             var (before, result) = (_entries.GetValueOrDefault(entry), kernel.Add(entry));
@@ -102,6 +101,7 @@ internal sealed class VipRouting(IKernelRouting kernel, RedundancyOptions option
     {
         var wanted = ListWanted().Select(each => each.Entry).Union(_inherited).ToList();
         var obsolete = _entries.Keys.Union(leftovers).Except(wanted).Reverse().ToList();
+        kernel.Refresh();
         guard(wanted.Concat(obsolete).Select(CrashGuard.RoutingItem));
         wanted.FindAll(entry => !_entries.ContainsKey(entry)).ForEach(Add);
         foreach (var entry in obsolete)
@@ -118,12 +118,27 @@ internal sealed class VipRouting(IKernelRouting kernel, RedundancyOptions option
 
     private void ReportFailures()
     {
-        var failed = ListWanted().Where(each => _entries.GetValueOrDefault(each.Entry).IsLasting).DistinctBy(each => each.Vip).ToList();
-        foreach (var vip in _warned.Except(failed.Select(each => each.Vip)))
-            options.Problems?.Clear(ProblemKind.VipRoute, vip);
-        _warned = [.. failed.Select(each => each.Vip)];
-        foreach (var (vip, entry) in failed)
-            options.Problems?.Raise(ProblemKind.VipRoute, vip, $"cannot add the {entry} of VIP {vip}: {_entries[entry].Error}");
+        HashSet<string> warned = [];
+        foreach (var (name, vip) in _vips)
+        {
+            if (vip.Entries.Select(entry => DescribeFailure(name, vip, entry)).FirstOrDefault(text => text is not null) is not { } failure)
+                continue;
+            warned.Add(name);
+            options.Problems?.Raise(ProblemKind.VipRoute, name, failure);
+        }
+
+        foreach (var name in _warned.Except(warned))
+            options.Problems?.Clear(ProblemKind.VipRoute, name);
+        _warned = warned;
+    }
+
+    // A node that does not own the VIP can only know that it lacks the name of a table.
+    private string? DescribeFailure(string name, OpenVip vip, RoutingEntry entry)
+    {
+        if (!vip.IsOwned)
+            return kernel.FindTableError(entry) is { } error ? $"could not add the {entry} of VIP {name} after a takeover: {error}" : null;
+        var outcome = _entries.GetValueOrDefault(entry);
+        return outcome.IsLasting ? $"cannot add the {entry} of VIP {name}: {outcome.Error}" : null;
     }
 
     private sealed record OpenVip(ImmutableArray<RoutingEntry> Entries, bool IsOwned, bool IsClosing = false);

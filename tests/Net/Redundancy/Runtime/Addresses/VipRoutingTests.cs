@@ -80,6 +80,18 @@ public sealed class VipRoutingTests
     }
 
     [Fact]
+    public void Backup_warns_until_it_has_the_name_of_a_table()
+    {
+        _kernel.TableError = TableNames.DescribeMissing("isp");
+        Open("a", $"{Plain} table isp");
+        Assert.EndsWith("of VIP a after a takeover: /etc/iproute2/rt_tables has no table isp", Assert.Single(_problems.Current).Text);
+
+        _kernel.TableError = null;
+        _routing.Check();
+        Assert.Empty(_problems.Current);
+    }
+
+    [Fact]
     public void Renamed_and_closing_owners_keep_their_routes_until_the_handover()
     {
         Own("a", Plain);
@@ -145,6 +157,14 @@ public sealed class VipRoutingTests
         public List<string> Removed { get; } = [];
 
         public string? Error { get; set; }
+
+        public string? TableError { get; set; }
+
+        public void Refresh()
+        {
+        }
+
+        public string? FindTableError(RoutingEntry entry) => TableError;
 
         public RoutingResult Add(RoutingEntry entry) => new(Error is null && Entries.Add(entry), Error);
 
