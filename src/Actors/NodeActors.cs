@@ -172,6 +172,7 @@ internal static class NodeActors
         yield return new ChildSpec("commands", _ => CommandActor.Props(active, services.Intent, unreached, services.Time, timings))
             .Handles<IIntentQuery>()
             .Receives<IntentMessages.Written>()
+            .Receives<HealthMessages.HoldServer>()
             .Receives<ClusterSnapshot>();
 
         yield return new ChildSpec(

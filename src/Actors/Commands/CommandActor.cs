@@ -50,6 +50,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         Receive<DrillMessages.Hold>(hold => ExecuteForDrill(Commands.HoldForDrill(hold.Vip, hold.Node), hold.Lifetime));
         Receive<DrillMessages.Move>(move => ExecuteForDrill(Commands.MoveForDrill(move.Vip, move.Node), move.Lifetime));
         Receive<DrillMessages.End>(_ => Execute(Commands.EndDrill()));
+        Receive<HealthMessages.HoldServer>(hold => Hold(hold, time.GetUtcNow()));
         Receive<DrillExpired>(_ => ExpireDrillPins());
         Receive<PruneDue>(_ => Prune());
         Receive<IntentMessages.Written>(OnWritten);
@@ -74,6 +75,9 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         Timers.StartSingleTimer(nameof(DrillExpired), new DrillExpired(), lifetime);
         ExecuteInCluster(command);
     }
+
+    private void Hold(HealthMessages.HoldServer hold, DateTimeOffset now) => CleanUp(
+        ServerHolds.Create(_intent.Current, hold.Backend, hold.Server, now.ToUnixTimeMilliseconds(), _settings.Current.Node.Name));
 
     // The restored pins get the lowest possible stamps, so that they lose against any command that this node has not seen yet.
     private void ExpireDrillPins()

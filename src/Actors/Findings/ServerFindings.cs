@@ -132,6 +132,7 @@ internal sealed class ServerFindings
     private IEnumerable<Finding> FindWithdrawn(ServerCondition condition, string text) =>
         from each in _servers
         where each.Server.Condition == condition
+        where !_seen.Problems.Any(problem => problem.Kind == ProblemKind.HeldServer && problem.Subject == each.Server.Address)
         group each by each.IsKnownByAddress into same
         let names = same.Key
             ? NameList.Format(same.Select(each => each.Title), Finding.MaxNames)

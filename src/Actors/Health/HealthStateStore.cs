@@ -23,6 +23,7 @@ public sealed class HealthStateStore
         Agents = CreateStore<AgentState>((_, server) => server.Health.Agent is not null);
         LastStates = CreateStore<LastServerState>((_, _) => true);
         Times = CreateStore<ServerStateTime>((_, _) => true);
+        NewServers = CreateStore<ServerSettings>((backend, _) => backend.HoldsFailedServers);
     }
 
     /// <summary>Raised on the thread that has changed <see cref="StalePrimaries"/>.</summary>
@@ -43,6 +44,9 @@ public sealed class HealthStateStore
 
     /// <summary>When each server entered its state.</summary>
     internal PerServerStore<ServerStateTime> Times { get; }
+
+    /// <summary>In backends with <c>hold-failed-servers</c>, the servers that were added while this program ran and were never up.</summary>
+    internal PerServerStore<ServerSettings> NewServers { get; }
 
     /// <summary>The history of each backend, by name.</summary>
     internal ConcurrentDictionary<string, ServerHistory> Backends { get; } = [];
@@ -77,7 +81,11 @@ public sealed class HealthStateStore
     /// <param name="changed">The backends that differ, or null if any may.</param>
     public void Prune(NodeConfiguration settings, IReadOnlySet<string>? changed)
     {
+        var before = _active;
         Restrict(settings);
+        NewServers.Prune(changed);
+        if (before is not null)
+            RecordNewServers(before, settings);
         _results.Prune(changed);
         Agents.Prune(changed);
         LastStates.Prune(changed);
@@ -140,6 +148,18 @@ public sealed class HealthStateStore
             ? check with { Last = KeepUpstreams(check.Last, earlier.Last) }
             : result.AsPrimary,
     };
+
+    // The first servers of a discovery source after a start are not new.
+    private void RecordNewServers(ServiceMap before, NodeConfiguration settings)
+    {
+        foreach (var backend in settings.Backends.Where(backend => backend.HoldsFailedServers))
+        {
+            if (before.FindBackend(backend.Name)?.IsDiscoveryPending == true)
+                continue;
+            foreach (var server in backend.Servers.Where(server => before.FindServer(backend.Name, server.Name)?.Address != server.Address))
+                NewServers.Set(backend.Name, server, server);
+        }
+    }
 
     private PerServerStore<T> CreateStore<T>(Func<BackendSettings, ServerSettings, bool> needsValue)
         where T : class

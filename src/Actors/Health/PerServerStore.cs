@@ -37,6 +37,8 @@ internal sealed class PerServerStore<T>(Func<ServerName, string, int, bool> exis
             ? known.Value
             : null;
 
+    public void Remove(string backend, string server) => _entries.TryRemove(new ServerName(backend, server), out _);
+
     public StoredServer<T>[] Export() =>
     [
         .. from each in _entries

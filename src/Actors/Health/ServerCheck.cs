@@ -173,7 +173,7 @@ internal sealed class ServerCheck(
     private static bool MayResultFromIsolation(CheckReport report) =>
         report.Last.Ok ? report.State == HealthState.GoingUp : !ProvesReply(report.Last);
 
-    private static bool ProvesReply(ProbeResult failure) =>
+    internal static bool ProvesReply(ProbeResult failure) =>
         failure.Code is ProbeCode.L7STS or ProbeCode.L7ROLE or ProbeCode.L7RSP or ProbeCode.L6RSP || failure.IsPortClosed;
 
     /// <summary>The failure still counts, because new clients need another server or node. It must not end sessions.</summary>

@@ -17,6 +17,9 @@ public readonly record struct IntentKey(string Kind, string Subject) : IComparab
     /// <summary>Value: ready, drain or maint.</summary>
     public const string ServerState = "server-state";
 
+    /// <summary>See <see cref="ServerHolds"/>.</summary>
+    public const string ServerHold = "server-hold";
+
     /// <summary>See <see cref="AddressStates"/>. Value: ready or drain.</summary>
     public const string AddressState = "address-state";
 
@@ -42,7 +45,7 @@ public readonly record struct IntentKey(string Kind, string Subject) : IComparab
     public const string Horizon = "horizon";
 
     /// <summary>True if the subject is <c>BACKEND/SERVER</c>.</summary>
-    public bool IsOfServer => Kind is ServerState or ServerWeight or AddedServer or ServerAddress;
+    public bool IsOfServer => Kind is ServerState or ServerHold or ServerWeight or AddedServer or ServerAddress;
 
     /// <summary>True if discovery can bring ever new subjects, so that unused entries must be deleted.</summary>
     public bool IsPrunable => IsOfServer || Kind == AddressState;

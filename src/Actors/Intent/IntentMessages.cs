@@ -21,7 +21,7 @@ internal static class IntentMessages
         public ImmutableArray<string> Unconfirmed { get; init; } = [];
     }
 
-    /// <summary>Merges entries that expire or prune others, on all nodes. There is no reply.</summary>
+    /// <summary>Merges entries that the node itself has decided on, on all nodes. There is no reply.</summary>
     public sealed record CleanUp(ImmutableArray<IntentEntry> Entries) : INodeMessage;
 }
 

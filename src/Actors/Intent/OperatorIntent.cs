@@ -28,6 +28,7 @@ public sealed class OperatorIntent : INodeMessage
         Drains = set[IntentKey.Drain].Select(entry => entry.Subject).ToImmutableSortedSet(StringComparer.Ordinal);
         Pins = set[IntentKey.Pin].ToImmutableSortedDictionary(entry => entry.Subject, entry => entry.Value, StringComparer.Ordinal);
         Addresses = [.. set[IntentKey.AddressState]];
+        HoldMarkers = [.. set[IntentKey.ServerHold]];
         DrillMarkers = [.. set[IntentKey.DrillPin]];
         Forgotten = [.. set[IntentKey.Forgotten].Select(entry => new Absence(entry.Subject, entry.Value, entry.Stamp, IsExpected: true))];
         Servers = set[IntentKey.AddedServer].Concat(set[IntentKey.ServerAddress]).Where(entry => entry.HasValidValue)
@@ -46,6 +47,9 @@ public sealed class OperatorIntent : INodeMessage
 
     /// <summary>See <see cref="DrillPins"/>.</summary>
     public ImmutableArray<IntentEntry> DrillMarkers { get; }
+
+    /// <summary>See <see cref="ServerHolds"/>.</summary>
+    public ImmutableArray<IntentEntry> HoldMarkers { get; }
 
     /// <summary>See <see cref="AddressStates"/>.</summary>
     public ImmutableArray<IntentEntry> Addresses { get; }

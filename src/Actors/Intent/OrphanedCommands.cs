@@ -32,5 +32,5 @@ public static class OrphanedCommands
         settings.Backends.SelectMany(backend => backend.Servers, (backend, server) => $"{backend.Name}/{server.Name}");
 
     private static IEnumerable<IntentEntry> Deviations(OperatorIntent intent) =>
-        intent.Entries.Values.Where(entry => entry.Value is not ("" or "ready"));
+        intent.Entries.Values.Where(entry => entry.Value is not ("" or "ready") && entry.Kind != IntentKey.ServerHold);
 }

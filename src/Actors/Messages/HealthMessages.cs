@@ -42,6 +42,9 @@ public static class HealthMessages
     /// <summary>A server has left maintenance or received an address, so its failed checks are outdated.</summary>
     public sealed record ServerReturned(string Backend, string Server) : IBackendMessage;
 
+    /// <summary>Requests the hold of <c>hold-failed-servers</c>. Repeated until the server is in maintenance.</summary>
+    public sealed record HoldServer(string Backend, string Server) : IBackendMessage;
+
     /// <summary>The state requested by a server's agent has changed.</summary>
     public sealed record AgentStateChanged(string Backend, string Server, AgentState State) : IBackendMessage
     {

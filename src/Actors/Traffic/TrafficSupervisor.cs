@@ -73,6 +73,7 @@ internal sealed class TrafficSupervisor : ReceiveActor, IWithTimers
         Receive<HealthMessages.BackendChanged>(OnBackendChanged);
         Receive<HealthMessages.TrafficErrors>(errors => Context.Parent.Tell(errors));
         Receive<HealthMessages.ServerReturned>(returned => Context.Parent.Tell(returned));
+        Receive<HealthMessages.HoldServer>(hold => Context.Parent.Tell(hold));
         Receive<FirstCheckTimedOut>(_ => StopAwaitingChecks());
         Receive<TrafficMessages.BackendTraffic>(traffic => Context.Parent.Tell(traffic));
         Receive<TrafficMessages.FrontendWarning>(warning => Context.Parent.Tell(warning));

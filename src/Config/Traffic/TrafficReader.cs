@@ -270,6 +270,7 @@ internal static class TrafficReader
         {
             Notify = NotifyReader.Read(section),
             MayBeEmpty = section.GetBool("may-be-empty"),
+            HoldsFailedServers = section.GetBool("hold-failed-servers"),
             UsesStatusProbe = section.GetBool("status-probe"),
             ResolveInterval = section.GetDuration("resolve-interval", TimeSpan.FromSeconds(1), BackendSettings.MaxResolveInterval),
             Timeouts = new ServerTimeouts(

@@ -20,6 +20,7 @@ internal sealed class BackendValidator(ConfigValidationContext context)
             ValidateDiscovery(backend);
             ValidateTracks(backend);
             ValidateObserve(backend);
+            ValidateHold(backend);
             ValidateBalancing(backend);
             ValidateFastCgi(backend);
             ValidateTcpMode(backend);
@@ -60,6 +61,12 @@ internal sealed class BackendValidator(ConfigValidationContext context)
         {
             context.Fail(PathOf(backend, $"discovery.{source.Type}"), source.Target, $"conflicts with {error}");
         }
+    }
+
+    private void ValidateHold(BackendSettings backend)
+    {
+        if (backend is { HoldsFailedServers: true, SharesServersOf: null } && !AllServers(backend).All(backend.IsChecked))
+            context.Fail(PathOf(backend, "hold-failed-servers"), "on", "needs a health check for each server");
     }
 
     private void ValidateTemplates(BackendSettings backend)

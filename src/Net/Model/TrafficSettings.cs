@@ -233,6 +233,9 @@ public sealed record BackendSettings(
     /// <summary>True if having no usable server is not a fault, as for a port of synchronous replicas in an asynchronous cluster.</summary>
     public bool MayBeEmpty { get; init; }
 
+    /// <summary>True if a server that fails while another has clients stays in maintenance until an operator returns it.</summary>
+    public bool HoldsFailedServers { get; init; }
+
     /// <summary>False if status judges the servers by their visitors and health checks alone.</summary>
     public bool UsesStatusProbe { get; init; } = true;
 

@@ -40,6 +40,9 @@ public enum ProblemKind
     ReadFallback,
     MailPlacement,
 
+    /// <summary>Subject: the server's host and port.</summary>
+    HeldServer,
+
     /// <summary>Subject: the frontend's name.</summary>
     Listen,
     Http3,

@@ -79,6 +79,7 @@ public static class ProblemKinds
         new(ProblemKind.OutsideGroup, "health show", SubjectKind.Backend),
         new(ProblemKind.ReadFallback, "lb show", SubjectKind.Backend),
         new(ProblemKind.MailPlacement, "node show") { Timing = AlertTiming.Slow },
+        new(ProblemKind.HeldServer, "lb show", SubjectKind.Server) { Timing = AlertTiming.Strict },
         new(ProblemKind.Listen, "check", SubjectKind.Frontend) { BlocksClients = true },
         new(ProblemKind.Http3, "check", SubjectKind.Frontend),
         new(ProblemKind.Forwarding, "check", SubjectKind.Frontend) { BlocksClients = true },

@@ -41,6 +41,8 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
     private readonly PoolSender _pools;
     private readonly BackendRoles _roles;
     private readonly SessionCloser _closer;
+    private readonly FailedServers _failed;
+    private readonly BackupGate _backups;
     private readonly Dictionary<string, HealthMessages.ServerChecked> _checks = [];
     private BackendSettings _backend;
     private ServerAdminStates _admin;
@@ -64,6 +66,7 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         _pools = new PoolSender(services.DataPlane, sendPool, Self, _log);
         _roles = new BackendRoles(backend.Name, services, _log, message => Context.Parent.Tell(message));
         _closer = new SessionCloser(backend.Name, services.DataPlane, services.Time);
+        (_failed, _backups) = (new FailedServers(services), new BackupGate(services));
 
         Receive<ClusterSnapshot>(OnSnapshot);
         Receive<HealthMessages.ServerChecked>(OnServerChecked);
@@ -241,8 +244,11 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         var changes = _changes.Update(StateOf, _admin.StateOf);
         var candidates = ReserveServers.AdmitServersOfDrainedNodes([.. _backend.Servers.Select(CreateCandidate)], _admin.OwnStateOf);
         candidates = _roles.OrderReads(_backend, candidates, _checks);
-        var eligible = candidates.ConvertAll(UncheckedServers.ApplyInitState);
-        if (_pool is null && Timers.IsTimerActive(nameof(BackupWait)) && UncheckedServers.IsActiveServerPending(eligible))
+        HoldFailedServers(candidates);
+        var eligible = candidates.ConvertAll(server => _failed.KeepOut(UncheckedServers.ApplyInitState(server)));
+        var awaitsFirstCheck =
+            _pool is null && Timers.IsTimerActive(nameof(BackupWait)) && UncheckedServers.IsActiveServerPending(eligible);
+        if (_backups.Update(_backend, eligible, LastResultOf) || awaitsFirstCheck)
             eligible.RemoveAll(server => server.Settings.Backup);
         eligible = ReserveServers.ApplyFailOpen(_backend, eligible);
         var usesSlowServers = ReserveServers.NeedsSlowServers(_backend, eligible);
@@ -277,8 +283,17 @@ internal sealed class BackendActor : ReceiveActor, IWithTimers
         _pools.WhenApplied(() => _closer.CloseServersInMaintenance(candidates));
         CloseBackupSessions(previous, pool, changes.Where(change => !change.IsFirst).Select(change => change.Server.Name));
         changes.ForEach(change => OnServerStateChanged(change.Server, change.IsUp, change.IsFirst));
-        if (new[] { _changes.NextStep, _roles.RemainingWait, _roles.RemainingGap, _closer.RemainingGrace }.Min() is { } step)
+        TimeSpan?[] delays =
+            [_changes.NextStep, _roles.RemainingWait, _roles.RemainingGap, _closer.RemainingGrace, _failed.NextUpdate, _backups.Remaining];
+        if (delays.Min() is { } step)
             Timers.StartSingleTimer(nameof(UpdateNow), UpdateNow.Instance, step);
+    }
+
+    private void HoldFailedServers(List<ServerCandidate> candidates)
+    {
+        _failed.Update(_backend, candidates, LastResultOf);
+        foreach (var server in _failed.ToHold)
+            Context.Parent.Tell(new HealthMessages.HoldServer(_backend.SharesServersOf ?? _backend.Name, server));
     }
 
     /// <param name="previous">Null after a reload. Only the servers whose health has changed meanwhile have then returned.</param>
