@@ -46,8 +46,7 @@ internal sealed class GroupOutsiders
             _upstreams.Remove(removed);
         }
 
-        var followed = _upstreams.Values.SelectMany(each => each.Split(' ')).ToHashSet<string?>();
-        Barred = [.. _outsiders.Where(each => servers.Count > 1 && !followed.Contains(each.Value)).Select(each => each.Key)];
+        Barred = [.. _outsiders.Where(each => servers.Count > 1 && !IsFollowed(each.Key, each.Value)).Select(each => each.Key)];
         // A server that has not been checked yet may turn out to replicate from an outsider.
         var isComplete = backend.Servers.All(server => checks.ContainsKey(server.Name) || server.Disabled || !backend.IsChecked(server));
         _state = isComplete ? HealthState.Down : HealthState.Starting;
@@ -66,4 +65,7 @@ internal sealed class GroupOutsiders
             Last = last.Ok ? last with { Code = ProbeCode.L7STS, Detail = "writable, but not online in its group" } : last,
         };
     }
+
+    private bool IsFollowed(string server, string? uuid) =>
+        _upstreams.Any(other => other.Key != server && other.Value.Split(' ').Contains(uuid));
 }

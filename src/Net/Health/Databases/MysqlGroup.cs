@@ -33,7 +33,10 @@ internal sealed class MysqlGroup(MysqlSession session, string name, string? serv
         "SELECT FLOOR(UNIX_TIMESTAMP() - MIN(NULLIF(UNIX_TIMESTAMP(APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP), 0))) "
         + "FROM performance_schema.replication_applier_status_by_worker WHERE CHANNEL_NAME = 'group_replication_applier'";
 
-    /// <summary>Returns the state unchanged if an ordinary channel supplies the server's data, or if the server hides its group.</summary>
+    /// <summary>
+    /// Returns the state unchanged for a read-only server with an ordinary channel, or if the server hides its group. A channel does not
+    /// excuse a writable server, because it takes none of that server's writes to the group.
+    /// </summary>
     /// <param name="state">The state according to the rules of ordinary replication.</param>
     public async Task<ReplicationState> AddToAsync(ReplicationState state, bool measuresLag, CancellationToken cancel)
     {
@@ -63,7 +66,7 @@ internal sealed class MysqlGroup(MysqlSession session, string name, string? serv
         var reachable = members.Count(each => ReadField(each, 1) != "UNREACHABLE");
         var group = new GroupMembership(name, own ?? "OFFLINE", own == GroupMembership.Online && 2 * reachable > members.Count);
         var isReplica = state.Role == ReportedRole.Replica;
-        if ((!group.HasMajority || (isReplica && measuresLag)) && await HasOrdinaryChannelAsync(cancel).ConfigureAwait(false))
+        if (isReplica && (!group.HasMajority || measuresLag) && await HasOrdinaryChannelAsync(cancel).ConfigureAwait(false))
             return state;
         if (!group.HasMajority)
             return state with { Group = group };

@@ -21,6 +21,7 @@ public sealed class GroupOutsiderTests : VirtualTimeTest
     [InlineData("s1", "outside follower")]
     [InlineData("s1", "outside follower", "outside down")]
     [InlineData("", "outside follower", "outside replica")]
+    [InlineData("", "looped down")]
     public void Writable_server_outside_its_group_gets_writes_only_alone_or_with_a_follower(string pool, params string[] steps)
     {
         Run(DatabaseRole.Primary, steps);
@@ -50,7 +51,7 @@ public sealed class GroupOutsiderTests : VirtualTimeTest
         {
             var (state, code) = found switch
             {
-                "outside" or "online" => (HealthState.Up, ProbeCode.L7OK),
+                "outside" or "looped" or "online" => (HealthState.Up, ProbeCode.L7OK),
                 "replica" or "follower" => (HealthState.Standby, ProbeCode.L7ROLE),
                 _ => (found == "falling" ? HealthState.GoingDown : HealthState.Down, ProbeCode.L4TOUT),
             };
@@ -58,8 +59,8 @@ public sealed class GroupOutsiderTests : VirtualTimeTest
             {
                 Primary = code == ProbeCode.L7OK && role == DatabaseRole.Primary ? new PrimaryClaim(0, default) : null,
                 ReplicationSource = code == ProbeCode.L7OK ? $"uuid{index + 1}" : null,
-                IsOutsideGroup = found == "outside",
-                Upstreams = code == ProbeCode.L4TOUT ? null : found == "follower" ? "uuid9 uuid1" : "",
+                IsOutsideGroup = found is "outside" or "looped",
+                Upstreams = code == ProbeCode.L4TOUT ? null : found is "follower" or "looped" ? "uuid9 uuid1" : "",
             };
             backend.Tell(new HealthMessages.ServerChecked("app", $"s{index + 1}", state, last, Clock.GetUtcNow()));
             Advance(Tick);

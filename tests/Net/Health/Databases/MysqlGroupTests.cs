@@ -75,6 +75,21 @@ public sealed class MysqlGroupTests : IDisposable
         Assert.True(await ProbeAsync(_b, DatabaseRole.Writable) is { IsOutsideGroup: false, Upstreams: "a c" });
     }
 
+    [Theory]
+    [InlineData("No", null)]
+    [InlineData("Connecting", null)]
+    [InlineData("Yes", "0")]
+    public async Task Own_channel_does_not_exempt_a_writable_server(string running, string? lag)
+    {
+        SetVariables(_b, "b", readOnly: "OFF");
+        SetMembers(_b, " OFFLINE ");
+        _b.Results[Channels] = [["Replica_IO_Running", "Seconds_Behind_Source"], [running, lag]];
+        Assert.True((await ProbeAsync(_b, DatabaseRole.Primary)).IsOutsideGroup);
+
+        await ProbeAsync(_a, DatabaseRole.Primary);
+        Assert.Equal("L7STS not online in its group: OFFLINE", await DescribeAsync(_b, DatabaseRole.Primary));
+    }
+
     [Fact]
     public async Task Secondary_names_the_primary_as_its_source() => Assert.Equal(
         ("a", "a"),
