@@ -17,7 +17,7 @@ internal static class ExposedFiles
             yield return $"{key}: every user on this machine can read the private key in {file}";
 
         var secrets = from pair in written.Zip(Secrets.Hide(written, onlyKnownSecrets: true))
-                      where pair.First.Value != pair.Second.Value && !IsResponse(pair.First.Path)
+                      where pair.First.Value != pair.Second.Value && !IsResponse(pair.First.Path) && !LacksLogin(pair.First)
                       group pair by FileOf(pair.First.Source) into file
                       where FilePermissions.IsWorldReadable(file.Key)
                       let variables = ReadVariables(file.Key)
@@ -29,6 +29,10 @@ internal static class ExposedFiles
 
     // Unlike the body of a health check, this text is meant for visitors.
     private static bool IsResponse(string path) => path.Split('.') is ["ha", "sites", .., "respond"] or ["ha", .., "respond", "body"];
+
+    // These keys are hidden as a whole, because they can hold a login.
+    private static bool LacksLogin(WrittenValue value) =>
+        value.Value is "[ ]" or "{ }" || (value.Path == "ha.alerts.smtp" && !value.Value.Contains('@'));
 
     // In USER:PASSWORD, a variable for the user does not keep the password out of the file.
     private static bool IsHidden(string part, WrittenValue value, WrittenValue shown) =>

@@ -81,6 +81,19 @@ public sealed class ExposedFilesTests : IDisposable
         Assert.Equal(count, Notes().Count(note => note.Contains("this secret", StringComparison.Ordinal)));
     }
 
+    [Theory]
+    [InlineData("ha.admin.http { bind = \"127.0.0.1:8404\", auth = [] }", 0)]
+    [InlineData("ha.alerts { mail = \"a@example.com\", smtp = \"smtp://10.77.0.25:25\" }", 0)]
+    [InlineData("ha.alerts { mail = \"a@example.com\", smtp = \"smtp://a:hunter2@10.77.0.25:587\" }", 1)]
+    public void Key_that_can_hold_a_login_produces_a_warning_only_with_one(string keys, int count)
+    {
+        System.IO.File.WriteAllText(File, $"{TestConfig.Node}ha.sites.\":80\".respond = hi\n{keys}");
+        Set(WorldReadable, File);
+        new DirectoryInfo(_ca.Folder).UnixFileMode |= UnixFileMode.OtherExecute;
+
+        Assert.Equal(count, Notes().Count(note => note.Contains("this secret", StringComparison.Ordinal)));
+    }
+
     private static void Set(UnixFileMode mode, params string[] files)
     {
         foreach (var file in files)
