@@ -33,7 +33,7 @@ internal sealed class CommandActor : ReceiveActor, IWithTimers
         _unreached = unreached;
         _pruner = new IntentPruner(time);
 
-        Receive<AdminMessages.MoveVip>(move => ExecuteInCluster(Commands.Pin(move.Vip, move.Node)));
+        Receive<AdminMessages.MoveVip>(move => ExecuteInCluster(Commands.Move(move.Vip, move.Node)));
         Receive<AdminMessages.ReleaseVip>(release => ExecuteInCluster(Commands.Unpin(release.Vip)));
         Receive<AdminMessages.DrainNode>(drain => ExecuteOnWorkers(RequireLeader(Commands.Drain(drain.Node, drain.Drain))));
         Receive<AdminMessages.ForgetNode>(forget => Execute(Commands.ForgetNode(forget.Node)));

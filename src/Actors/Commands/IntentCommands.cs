@@ -29,6 +29,12 @@ internal sealed record IntentCommand(ImmutableArray<IntentValue> Values, Func<Op
 /// <summary>Translates operator commands into changes to the replicated operator state. Has no side effects.</summary>
 internal sealed class IntentCommands(NodeConfiguration settings, ClusterSnapshot snapshot)
 {
+    public IntentCommand Move(string vip, string node)
+    {
+        var isThere = settings.Vips.Any(each => each.Name == vip && !each.Preempt) && snapshot.Owners().GetValueOrDefault(vip) == node;
+        return isThere ? new IntentCommand([], _ => $"{vip} is on {node} already, and needs no pin with preempt = false") : Pin(vip, node);
+    }
+
     public IntentCommand Pin(string vip, string node) => PlanningPolicy.ValidateMove(snapshot, settings, vip, node) is { } refusal
         ? IntentCommand.Refused(refusal)
         : new IntentCommand(PinValues(vip, node), _ => $"{vip} is pinned to {node}")

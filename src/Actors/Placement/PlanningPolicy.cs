@@ -244,7 +244,11 @@ internal static class PlanningPolicy
             return $"ha.vips.{vip}.address-owner = true: the VIP's addresses belong permanently to {setting.Home}";
 
         if (!setting.Preempt)
-            return $"ha.vips.{vip}.preempt = false: a running owner is never replaced";
+        {
+            var owner = snapshot.Owners().GetValueOrDefault(vip, "OWNER");
+            return $"ha.vips.{vip}.preempt = false: a running owner is never replaced. "
+                + $"To move its VIPs, run haactors node drain {owner}, and then undrain it";
+        }
 
         if (!snapshot.View.Nodes.TryGetValue(node, out var member) || !member.IsFullMember || !snapshot.HasReported(member))
             return $"{node} is not currently a cluster member";

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using HaActors.Actors.Cluster;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Actors.Placement.Solver;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
@@ -56,7 +57,7 @@ internal static class WhatIfSimulator
                    select now != wire && wire == then
                        ? new AdminMessages.WhatIfRow(vip.Name, now, then, "wire", $"runner-up of {now}")
                        : new AdminMessages.WhatIfRow(vip.Name, now, then, "plan", plan.Rankings[vip.Name].Reason);
-        return new AdminMessages.WhatIfTable([.. rows], null);
+        return new AdminMessages.WhatIfTable([.. rows, .. ListUnplanned(input, plan)], null);
     }
 
     /// <summary>
@@ -88,6 +89,14 @@ internal static class WhatIfSimulator
                    select KeyValuePair.Create(member.Name, member with { Reachable = false });
         return snapshot with { View = snapshot.View with { Nodes = snapshot.View.Nodes.SetItems(lost) } };
     }
+
+    /// <summary>The only member plans a VIP once it owns it, so the plan lacks a new one.</summary>
+    private static IEnumerable<AdminMessages.WhatIfRow> ListUnplanned(PlannerInput input, Plan plan) =>
+        from vip in input.Vips
+        where input.IsAlone && !plan.Rankings.ContainsKey(vip.Name)
+        from node in input.Nodes
+        where node.Reachable && (vip.Eligible.IsEmpty || vip.Eligible.Contains(node.Name))
+        select new AdminMessages.WhatIfRow(vip.Name, "", node.Name, "plan", "the only running node");
 
     private static ImmutableDictionary<string, string> OwnersOf(PlannerInput input) => input.Vips
         .Select(vip =>

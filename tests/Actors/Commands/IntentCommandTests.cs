@@ -17,6 +17,16 @@ public sealed class IntentCommandTests
     private ServerCommands Servers => new(_settings, _settings, _intent);
 
     [Fact]
+    public void Move_without_preemption_is_done_on_the_owner_and_otherwise_names_the_drain()
+    {
+        var settings = _settings with { Vips = [.. _settings.Vips.Select(vip => vip with { Preempt = false })] };
+        var commands = new IntentCommands(settings, Snapshots.Of(3).Owning("h2", "v1"));
+
+        Assert.True(commands.Move("v1", "h2") is { Refusal: null, Values: [] });
+        Assert.Contains("haactors node drain h2", commands.Move("v1", "h1").Refusal);
+    }
+
+    [Fact]
     public void Drill_restores_the_previous_pins()
     {
         Run(Commands.Pin("v1", "h1"));

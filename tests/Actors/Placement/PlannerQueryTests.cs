@@ -35,6 +35,21 @@ public sealed class PlannerQueryTests
         Assert.All(rows.Skip(2), row => Assert.Matches("balance: it holds 2|owns v2, which must be kept apart", row.Text));
     }
 
+    [Theory]
+    [InlineData("h1", "h2")]
+    [InlineData("h2", "h1")]
+    public void New_vip_is_predicted_on_the_running_node_while_the_other_is_stopped(string stopped, string running)
+    {
+        var world = PlannerInputs.Of(2, 2);
+        var before = world with { Vips = world.Vips[..1] };
+        before = before.After(PlacementPlanner.CreatePlan(before)).With(stopped, node => node with { Reachable = false });
+        var input = before with { Vips = world.Vips, Owners = before.Owners.SetItem("v1", running), IsAlone = true };
+
+        var move = Assert.Single(WhatIfSimulator.Simulate("", "", input).Rows);
+
+        Assert.Equal(("v2", "", running), (move.Vip, move.From, move.To));
+    }
+
     [Fact]
     public void Vip_explain_command_shows_why_each_other_node_is_not_the_owner()
     {
