@@ -25,7 +25,7 @@ internal static partial class FailoverManagerReader
         if (!areDefaults && addresses.IsEmpty)
             RejectOwn(check, "requires sentinels", "sentinel-name", "sentinel-password");
         if (!areDefaults && !addresses.IsEmpty && check.GetText("role") != "primary")
-            RejectOwn(check, "requires role = primary", "sentinels");
+            RejectOwn(check, "requires role = primary; for reads, leave out sentinels and sentinel-name", "sentinels");
 
         var login = new RedisProbeSettings(user.Length == 0 ? null : user, password.Length == 0 ? null : password, tls);
         return addresses.IsEmpty || check.GetText("role") != "primary" ? null : new SentinelSettings(addresses, name, login);

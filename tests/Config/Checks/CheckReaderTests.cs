@@ -228,6 +228,7 @@ public sealed class CheckReaderTests
     [InlineData("notify-timeout = 0s", "notify-timeout", "must be a duration with a unit, 10ms-1h")]
     [InlineData("check { spread-checks = 51 }", "check.spread-checks", "must be a whole number, 0-50")]
     [InlineData("check { probed-by = -1 }", "check.probed-by", "must be a whole number, 0-100")]
+    [InlineData("hold-failed-servers = on", "hold-failed-servers", "needs a health check")]
     [InlineData("check { observe = layer5 }", "check.observe", "must be one of: none, layer4, layer7")]
     [InlineData("check { on-error = panic }", "check.on-error", "must be one of: fastinter, fail-check, sudden-death, mark-down")]
     [InlineData("check { error-limit = 0 }", "check.error-limit", "must be a whole number, 1-1000")]

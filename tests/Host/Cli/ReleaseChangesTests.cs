@@ -72,6 +72,17 @@ public sealed class ReleaseChangesTests
         Assert.DoesNotContain("upgrade all nodes", output);
     }
 
+    [Theory]
+    [InlineData("backend.notify-down = [/usr/bin/haactors, lb, set-server, x, y, --state, maint]", "backend.notify-down = /a", "replace")]
+    [InlineData("role = primary", "role = replica", "with Group")]
+    public void Database_change_since_011_is_named_only_for_what_it_affects(string affected, string unaffected, string change)
+    {
+        const string Mysql = Service + "protocol = mysql, check.user = a, ";
+
+        Assert.Contains($"since 0.11: backend x: {change}", Check($"{Mysql}{affected} }}", "--since", "0.11"));
+        Assert.DoesNotContain($"since 0.11: backend x: {change}", Check($"{Mysql}{unaffected} }}", "--since", "0.11"));
+    }
+
     private static string Check(string text, params string[] options)
     {
         using var files = new TempFiles();
