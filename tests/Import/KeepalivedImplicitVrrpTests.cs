@@ -28,6 +28,8 @@ public sealed class KeepalivedImplicitVrrpTests
     [InlineData("", "10.0.10.9 dev eth1", "")]
     [InlineData("virtual_routes { 192.0.2.0/24 dev eth3 }", "10.0.10.9", "if-eth3")]
     [InlineData("virtual_routes { 192.0.2.0/24 dev eth3 no_track }", "10.0.10.9", "")]
+    [InlineData("virtual_rules { iif eth3 oif eth4 table 7 }", "10.0.10.9", "if-eth3 if-eth4")]
+    [InlineData("virtual_rules {\niif eth3 table 7 no_track\niif lo table 8\ndev eth1 table 9\n}", "10.0.10.9", "")]
     [InlineData("use_vmac\nvirtual_routes { 192.0.2.0/24 dev vrrp.7 }", "10.0.10.9", "")]
     public void Interfaces_of_the_instance_and_its_routes_are_tracked(string lines, string address, string tracks) =>
         Assert.Equal(tracks, string.Join(' ', Assert.Single(ImportRun.Of(Instance(lines, address)).AssertValid().Vips).Track));

@@ -50,7 +50,7 @@ internal sealed class VipAddressValidator(ConfigValidationContext context)
             {
                 context.Fail(path, address.ToString(), "must not be the address of a node in ha.cluster.seeds");
             }
-            else if (interfaces.Has(vip.Interface)
+            else if (interfaces.Has(vip.Interface) && vip.OtherInterfaceOf(address.Address) is null
                 && (networks.Length == 0 || !(Subnets.IsHostPrefix(address) || networks.Any(n => Subnets.Contains(n, address.Address)))))
             {
                 context.Fail(
@@ -70,7 +70,14 @@ internal sealed class VipAddressValidator(ConfigValidationContext context)
                 .Any(own => IsPermanent(own) && !own.Address.IsIPv6LinkLocal && Subnets.Contains(own, address.Address)));
         if (other is not null)
             return $"; it is in a subnet of {other}, so set {VipValidator.PathOf(vip, "interface")} = {other}";
-        return mayBeRouted ? $"; or write it as {Subnets.ToHostPrefix(address.Address)} if it is routed to this machine" : "";
+        var host = Subnets.ToHostPrefix(address.Address);
+        if (mayBeRouted)
+            return $"; or write it as {host} if it is routed to this machine";
+        var route = Subnets.IsHostPrefix(address)
+            ? ""
+            : $", and add routes = [\"{new IPNetwork(address.Address, address.Length)} dev {vip.Interface}\"]";
+        return $"; adverts need a source address. Give {vip.Interface} a private address on each node, write the VIP as {host}{route}. "
+            + $"Or set interface to one that can send them, and add address-interfaces = [\"{address.Address} {vip.Interface}\"]";
     }
 
     // A VIP that keepalived still holds disappears with its subnet before the node starts. A node address that is missing or equals a

@@ -41,7 +41,7 @@ internal static partial class AddressLabels
             : !vip.Addresses.Any(own => own.Address.Equals(address)) ? "must name one of the VIP's addresses"
             : labels.Any(earlier => earlier.Address.Equals(address)) ? "must name each address once"
             : !IsWellFormed(label) ? $"must have a label of the form INTERFACE:NAME, with at most {MaxLength} ASCII characters"
-            : (vip.VirtualMac?.Link ?? vip.Interface) is { Length: > 0 } link && !BelongsTo(label, link)
+            : vip.LinkOf(address) is { Length: > 0 } link && !BelongsTo(label, link)
                 ? $"must have a label that starts with \"{link}:\", the interface that has the address"
             : null;
     }

@@ -88,6 +88,7 @@ internal static class VipReader
         if (ProviderReader.Resolve(section, providers) is { } provider)
             vip = vip with { Provider = provider, IsSlowToMove = provider.Timings.IsSlow };
         vip = WithVirtualMacInterface(section, vip);
+        vip = vip with { AddressInterfaces = AddressInterfaceReader.Read(section, vip) };
         vip = vip with { Labels = AddressLabels.Read(section, vip) };
         vip = RoutingReader.Read(section, vip);
         section.RejectUnknownKeys();

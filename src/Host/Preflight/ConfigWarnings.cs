@@ -46,7 +46,7 @@ internal static class ConfigWarnings
             + "run `haactors cluster-key` to require authentication";
 
     private static IEnumerable<string> FindMissingInterfaces(NodeConfiguration settings, Interfaces interfaces) =>
-        settings.Vips.Select(vip => vip.Interface).Append(settings.Node.Interface).Distinct().Where(name => !interfaces.Has(name))
+        settings.Vips.SelectMany(vip => vip.AllInterfaces()).Append(settings.Node.Interface).Distinct().Where(name => !interfaces.Has(name))
             .Select(name => $"there is no interface {name} on this machine, so its addresses were not checked"
                 + (name == settings.Node.Interface ? "" : "; the node can start here, but the VIPs on that interface stay down until it "
                     + "appears"));

@@ -27,8 +27,8 @@ internal static class JoinCheck
     {
         foreach (var vip in settings.Vips.Where(vip => vip.Eligible.IsEmpty || vip.Eligible.Contains(settings.Node.Name)))
         {
-            if (!interfaces.Has(vip.Interface))
-                yield return $"ha.vips.{vip.Name}: there is no interface {vip.Interface} on this machine";
+            foreach (var missing in vip.AllInterfaces().Where(name => !interfaces.Has(name)))
+                yield return $"ha.vips.{vip.Name}: there is no interface {missing} on this machine";
 
             // The new node would receive no adverts, and take the VIP.
             var own = interfaces.AddressesOf(vip.Interface).Select(prefix => prefix.Address);

@@ -32,9 +32,12 @@ internal static class ReloadCheck
         foreach (var reason in FindRestartReasons(before, after, changes))
             yield return reason;
 
-        var known = before.Services.Vips.Select(vip => vip.Interface).ToHashSet();
-        foreach (var vip in after.Services.Vips.Where(vip => !known.Contains(vip.Interface) && !interfaces.Has(vip.Interface)))
-            yield return $"ha.vips.{vip.Name}: there is no interface {vip.Interface} on this machine";
+        var known = before.Services.Vips.SelectMany(vip => vip.AllInterfaces()).ToHashSet();
+        foreach (var vip in after.Services.Vips)
+        {
+            foreach (var missing in vip.AllInterfaces().Where(name => !known.Contains(name) && !interfaces.Has(name)))
+                yield return $"ha.vips.{vip.Name}: there is no interface {missing} on this machine";
+        }
 
         // During a rollout, nodes with different ids would both own the addresses.
         foreach (var (old, next) in before.Services.Vips.Join(after.Services.Vips, vip => vip.Name, vip => vip.Name, ValueTuple.Create))

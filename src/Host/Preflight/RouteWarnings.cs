@@ -1,13 +1,30 @@
 using System.Text.RegularExpressions;
+using HaActors.Net.Link.Routing;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 
 namespace HaActors.Host.Preflight;
 
-/// <summary>Finds the routes that an import before release 0.10 wrote only into <c>notify-master</c>.</summary>
+/// <summary>Finds the routes and rules of VIPs that would be missing, or whose effect depends on chance.</summary>
 internal static partial class RouteWarnings
 {
     public static IEnumerable<string> Find(NodeConfiguration settings) =>
+        [.. FindMissingTables(settings), .. RuleWarnings.FindCompeting(settings.Vips), .. FindUnrestoredRoutes(settings)];
+
+    public static IEnumerable<string> FindMissingTables(NodeConfiguration settings)
+    {
+        var names = TableNames.OfSystem();
+        return from vip in settings.Vips
+               where vip.Eligible.IsEmpty || vip.Eligible.Contains(settings.Node.Name)
+               from table in vip.Routes.Concat<RoutingEntry>(vip.Rules).Select(entry => entry.Table).Distinct()
+               let error = names.FindError(table)
+               where error is not null
+               select $"ha.vips.{vip.Name}: {error}, so this machine would own the VIP without the routes and rules that name it. "
+                   + "Add the name there, or write the table's number.";
+    }
+
+    // An import before release 0.10 wrote them only into notify-master.
+    private static IEnumerable<string> FindUnrestoredRoutes(NodeConfiguration settings) =>
         from vip in settings.Vips
         where vip.Notify.Restore.IsEmpty
         let commands = FindRouteCommands(vip).Replace(@"\", @"\\").Replace("\"", "\\\"")

@@ -32,6 +32,7 @@ internal static class KeepalivedImport
             .Select(block => new SyncGroupImport(block, blocks, warnings)).ToArray();
         var local = new LocalNetworks(interfaces ?? Interfaces.None, blocks);
         var names = new ImportNames();
+        var routing = new RoutingLines(blocks);
         foreach (var block in blocks)
         {
             switch (block.Keyword)
@@ -39,7 +40,7 @@ internal static class KeepalivedImport
                 case "vrrp_instance":
                     var group = Array.Find(groups, group => group.Members.Contains(block.Head[1]));
                     var instance = block with { Inner = [.. block.Inner, .. group?.BlocksInheritedBy(block) ?? []] };
-                    new VrrpInstanceImport(instance, group, global, site, tracks, local, warnings).Write(ha, names);
+                    new VrrpInstanceImport(instance, group, global, site, tracks, local, warnings).Write(ha, names, routing);
                     block.IsSkipped = instance.IsSkipped;
                     break;
                 case "virtual_server":
@@ -53,6 +54,7 @@ internal static class KeepalivedImport
         if (ha.Has("vips") && blocks.LastOrDefault(block => block.Keyword == "vrrp_instance") is { } last)
             PreferredNodeImport.ReportBalancing(ha.GetOrAddBlock("vips"), last.Head, warnings);
         PlainVipImport.Write(ha, blocks, groups, warnings);
+        VirtualRouteImport.ReportHangingConnections(ha, warnings);
         HttpGraceImport.Write(ha);
         tracks.ReportUnused();
         KeepalivedDifferences.Report(blocks, warnings);

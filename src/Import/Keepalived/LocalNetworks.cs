@@ -12,6 +12,7 @@ namespace HaActors.Import.Keepalived;
 internal sealed class LocalNetworks
 {
     private readonly Interfaces _interfaces;
+    private readonly Interfaces _all;
     private readonly HashSet<IPAddress> _floating;
 
     public LocalNetworks(Interfaces interfaces, ImmutableArray<KeepalivedBlock> blocks)
@@ -19,6 +20,7 @@ internal sealed class LocalNetworks
         var instances = blocks.Where(block => block.Keyword == "vrrp_instance").ToArray();
         _floating = [.. instances.SelectMany(FloatingAddressesOf)];
         _interfaces = instances.Any(IsLocal) ? interfaces : Interfaces.None;
+        _all = interfaces;
 
         bool IsLocal(KeepalivedBlock instance) => FloatingAddressesOf(instance).Concat(AddressesIn(instance, "unicast_peer"))
             .Where(address => !address.IsIPv6LinkLocal)
@@ -40,6 +42,11 @@ internal sealed class LocalNetworks
     public bool IsOutsideSubnets(IpPrefix prefix, string link) => !Subnets.IsHostPrefix(prefix)
         && PermanentAddresses(link, prefix.Address) is [_, ..] networks
         && !networks.Any(own => Subnets.Contains(own, prefix.Address));
+
+    /// <summary>True if the interface exists, and has no address of this family besides VIPs and link-local ones.</summary>
+    /// <remarks>No subnet can show that such a file belongs to this machine. If it does not, the result works all the same.</remarks>
+    public bool LacksOwnAddress(string link, IPAddress ofFamily) => _all.Has(link)
+        && _all.AddressesOf(link, ofFamily.AddressFamily).All(own => _floating.Contains(own.Address) || own.Address.IsIPv6LinkLocal);
 
     private IpPrefix[] PermanentAddresses(string link, IPAddress ofFamily) =>
         [.. _interfaces.AddressesOf(link, ofFamily.AddressFamily).Where(own => !_floating.Contains(own.Address))];

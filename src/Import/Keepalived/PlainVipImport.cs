@@ -22,7 +22,7 @@ internal static class PlainVipImport
             .Select(instance => instance.Head[1]).ToList();
         var vips = ha.EntriesOf("vips");
         var proxied = vips.FindAll(vip => proxyInstances.Contains(vip.At![1]) || binds.Exists(bind => Reaches(bind, vip.Block!)));
-        foreach (var vip in vips.Where(vip => !proxied.Exists(other => MoveTogether(vip.Block!, other.Block!))))
+        foreach (var vip in vips.Where(vip => !vip.Block!.Has(Key) && !proxied.Exists(other => MoveTogether(vip.Block!, other.Block!))))
         {
             vip.Block!.Set(Key, "0s");
             vip.Block.Comment(Key, "Connections end when the VIP moves, as with keepalived.");

@@ -1,3 +1,4 @@
+using System.Net;
 using HaActors.Net.Model.Vips;
 
 namespace HaActors.Import.Keepalived;
@@ -7,7 +8,7 @@ namespace HaActors.Import.Keepalived;
 /// becomes a command of ip(8), whose syntax all of them share.
 /// </summary>
 /// <param name="mayRunAsRoot">False if the VIP has notify programs that must not run as root.</param>
-internal sealed class VirtualRouteImport(bool mayRunAsRoot, ImportWarnings warnings)
+internal sealed class VirtualRouteImport(bool mayRunAsRoot, RoutingLines lines, ImportWarnings warnings)
 {
     private const string NeedsRoot =
         "not imported: the notify programs of this VIP do not run as root. Add the equivalent ip commands to those programs.";
@@ -31,8 +32,12 @@ internal sealed class VirtualRouteImport(bool mayRunAsRoot, ImportWarnings warni
             // A line with a word that ip does not support stays unconsumed, so the audit reports it.
             foreach (var (line, _) in block.Inner.Where(inner => !inner.Head.Words.Intersect(["or", "track_group", "inet", "inet6"]).Any()))
             {
+                var isRoute = block.Keyword == "virtual_routes";
                 var words = line.Consume().Words.Where(word => word != "no_track").Select(word => word == "gw" ? "via" : word);
-                Add(block.Keyword == "virtual_routes", [.. words], line);
+                if (RoutingLines.FindUnknownWord(line, isRoute) is { } unknown)
+                    warnings.AddNeedsAction(line, $"not imported: keepalived does not know the word {unknown}, and also skips this line.");
+                else
+                    Add(isRoute, [.. words, .. lines.PriorityOf(line)], line);
             }
         }
 
@@ -40,6 +45,17 @@ internal sealed class VirtualRouteImport(bool mayRunAsRoot, ImportWarnings warni
             vip.SetList("routes", _routes);
         if (_rules.Count > 0)
             vip.SetList("rules", _rules);
+    }
+
+    /// <summary>Call it once each VIP has its <c>drain-timeout</c>.</summary>
+    public static void ReportHangingConnections(HoconBlock ha, ImportWarnings warnings)
+    {
+        foreach (var vip in ha.EntriesOf("vips").Select(entry => entry.Block!).Where(vip => !vip.Has("drain-timeout")))
+        {
+            var addresses = vip.GetItems("addresses").Select(address => IPAddress.Parse(address.Value.Split('/')[0])).ToList();
+            foreach (var rule in vip.GetItems("rules").Where(rule => addresses.Exists(VipRule.ParseWords(rule.Value).SelectsRepliesFrom)))
+                warnings.AddChanged(rule.At!, $"rule {rule.Value}", $"this rule {RuleWarnings.HangingConnections}");
+        }
     }
 
     /// <summary>Returns the shell commands that add or remove the routes and rules. The commands are idempotent.</summary>

@@ -76,8 +76,9 @@ internal static class VrrpAddresses
         foreach (var address in vip.GetItems("addresses").Where(address => !address.Value.Contains(':')))
         {
             var line = address.At!;
+            var own = vip.GetItems("address-interfaces").Any(entry => entry.At == line) ? line.ConsumeOption("dev")! : link;
             if (line.Words.SkipWhile(word => word != "label").ElementAtOrDefault(1) is { } label
-                && AddressLabels.IsWellFormed(label) && AddressLabels.BelongsTo(label, link))
+                && AddressLabels.IsWellFormed(label) && AddressLabels.BelongsTo(label, own))
             {
                 labels.Add(new HoconItem($"{address.Value.Split('/')[0]} {line.ConsumeOption("label")}", line));
             }

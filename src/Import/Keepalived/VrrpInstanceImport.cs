@@ -13,9 +13,10 @@ internal sealed class VrrpInstanceImport(
 
     private readonly string _link = instance.ReadValue("interface");
     private readonly InitialState _state = InitialState.Read(instance, warnings);
+    private readonly AddressInterfaceImport _otherLinks = new(instance, local, warnings);
     private readonly List<string> _tracks = [];
 
-    public void Write(HoconBlock ha, ImportNames names)
+    public void Write(HoconBlock ha, ImportNames names, RoutingLines routing)
     {
         var addresses = VrrpAddresses.Read(instance, warnings);
         if (addresses.IsEmpty || instance.ReadNumber("virtual_router_id") is not (>= 1 and <= 255))
@@ -32,11 +33,11 @@ internal sealed class VrrpInstanceImport(
             ha.GetOrAddBlock("node").SetQuoted("interface", _link);
         vip.Set("id", instance.ReadValue("virtual_router_id"), instance.FindLast("virtual_router_id")?.Head);
         var subnets = new SubnetRouteImport(instance, local, warnings);
-        var byLink = addresses.Select(subnets.Convert)
-            .ToLookup(address => address.At!.ConsumeOption("dev") is { } link && link != _link ? link : "");
+        var byLink = addresses.Select(address => Place(address, subnets)).ToLookup(each => each.Link, each => each.Address);
         vip.SetList("addresses", byLink.Contains("") ? byLink[""] : byLink.FirstOrDefault() ?? Enumerable.Empty<HoconItem>());
         if (_link.Length > 0)
             vip.SetQuoted("interface", _link);
+        _otherLinks.Write(vip);
         vip.Set("protocol", isVersion3 ? "vrrp3" : "vrrp2");
         vip.Set("advert-interval", ReadAdvertInterval(isVersion3));
         foreach (var keyword in KeepalivedGlobals.GarpKeywords)
@@ -56,7 +57,7 @@ internal sealed class VrrpInstanceImport(
         WriteStrictMode(vip);
         VrrpAddresses.WriteAdvertisedCount(vip, instance, warnings);
         VrrpAddresses.WriteLabels(vip);
-        new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, subnets.Routes);
+        new VrrpNotifyImport(instance, group?.GetGroupIfFirstMember(instance), global, warnings).Write(vip, subnets.Routes, routing);
         group?.WriteGroupMembership(vip);
         foreach (var (index, other) in byLink.Where(link => link.Key.Length > 0).Index())
         {
@@ -65,24 +66,35 @@ internal sealed class VrrpInstanceImport(
         }
     }
 
-    /// <summary>keepalived tracks the instance's interface even if no address is on it, and the interfaces of its routes.</summary>
+    /// <summary>Returns the address to write, and the interface on which it needs a VIP of its own; empty for none.</summary>
+    private (string Link, HoconItem Address) Place(HoconItem address, SubnetRouteImport subnets)
+    {
+        if (_otherLinks.TryAdd(address))
+            return ("", address);
+        var link = address.At!.ConsumeOption("dev") ?? _link;
+        return (link == _link ? "" : link, subnets.Convert(address));
+    }
+
+    /// <summary>keepalived tracks the instance's interface even if no address is on it, and those of its routes and rules.</summary>
     private void WriteImplicitTracks(HoconBlock vip, bool hasOwnAddress)
     {
         if (!hasOwnAddress && _link.Length > 0 && instance.Consume("dont_track_primary", 1) is null)
             Track(instance.Head, _link);
-        foreach (var (line, _) in instance.Inner.Where(inner => inner.Keyword == "virtual_routes").SelectMany(block => block.Inner))
-        {
-            if (!line.Words.Intersect(["no_track", "nexthop"]).Any()
-                && line.Words.SkipWhile(word => word is not ("dev" or "oif")).ElementAtOrDefault(1) is { } link && link != _link)
-            {
-                Track(line, link);
-            }
-        }
+        var links = from block in instance.Inner
+                    where block.Keyword is "virtual_routes" or "virtual_rules"
+                    from line in block.Inner.Select(inner => inner.Head)
+                    where !line.Words.Intersect(["no_track", "nexthop"]).Any()
+                    where RoutingLines.FindUnknownWord(line, isRoute: block.Keyword == "virtual_routes") is null
+                    from pair in line.Words.Zip(line.Arguments)
+                    where pair.First is "dev" or "iif" or "oif" && pair.Second != _link && !_otherLinks.Contains(pair.Second)
+                    select (line, pair.Second);
+        foreach (var (line, link) in links)
+            Track(line, link);
 
         // The interface of a virtual MAC exists only on the owner, so tracking it would exclude every node.
         void Track(Statement at, string link)
         {
-            if (link == _link || !vip.Has("virtual-mac"))
+            if (link == _link || link == "lo" || !vip.Has("virtual-mac"))
                 AddTracks(vip, tracks.ImportInterfaceTrack(at.Rewrite(link), own: "lo", ignoresWeights: false));
             else
                 warnings.AddChanged(at, $"dev {link}", "the interface is not tracked. Add a track unless it has the virtual MAC.");

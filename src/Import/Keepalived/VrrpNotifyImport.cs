@@ -11,9 +11,9 @@ internal sealed class VrrpNotifyImport(KeepalivedBlock instance, KeepalivedBlock
 {
     private static readonly string[] Keywords = ["notify_master", "notify_backup", "notify_fault", "notify_stop", "notify"];
 
-    public void Write(HoconBlock vip, IEnumerable<HoconItem> subnetRoutes)
+    public void Write(HoconBlock vip, IEnumerable<HoconItem> subnetRoutes, RoutingLines lines)
     {
-        var routes = new VirtualRouteImport(WriteUser(vip) is null or "root" or "root:root", warnings);
+        var routes = new VirtualRouteImport(WriteUser(vip) is null or "root" or "root:root", lines, warnings);
         routes.Write(vip, instance, subnetRoutes);
         if (routes.NeedsPrograms)
             vip.SetQuoted("script-user", "root");

@@ -122,7 +122,7 @@ public sealed class CrashGuard : IDisposable
 
     /// <summary>The cleanup items that remove a VIP's addresses from its interface.</summary>
     public static IEnumerable<string> AddressItems(VipSettings vip) =>
-        vip.IsAddressOwner ? [] : vip.Addresses.Select(address => AddressItem(address, vip.VirtualMac?.Link ?? vip.Interface));
+        vip.IsAddressOwner ? [] : vip.Addresses.Select(address => AddressItem(address, vip.LinkOf(address.Address)));
 
     /// <summary>
     /// The cleanup item for an address in the form in which it was added: /32 for IPv4 (<see cref="NetlinkAddressTable"/>).

@@ -372,8 +372,8 @@ internal sealed class RolloutCoordinator(
         var vips = new VipChanges(reloader.Current.Services.Vips, next.Vips);
         if (vips.ListRouting().ToList() is { Count: > 0 } routing)
             options.Progress(FormatList("Routes and rules", routing));
-        foreach (var split in quorum.Nodes.Length > 1 ? vips.ListSplits() : [])
-            options.Progress($"warning: {split}");
+        foreach (var warning in vips.ListRoutingWarnings().Concat(quorum.Nodes.Length > 1 ? vips.ListSplits() : []))
+            options.Progress($"warning: {warning}");
         if (node.PredictOrphanedCommands(reloader.Current.Services, next).ToList() is { Count: > 0 } orphaned)
             options.Progress(FormatList("These operator commands lose their effect", orphaned));
         var removed = RemovedServices.Between(reloader.Current.Services, next);

@@ -154,7 +154,8 @@ internal sealed class JoinCommand(NodeFiles files, TextWriter output, TextWriter
 
         RevisionException.ThrowIfAny(read.Errors.Select(error => error with { Source = "the cluster's configuration" }));
         RevisionException.ThrowIfAny(JoinCheck.FindErrors(read.Settings!, _interfaces));
-        foreach (var warning in MissingDnsKeys.FindWarnings(read.Settings!.Services))
+        var services = read.Settings!.Services;
+        foreach (var warning in MissingDnsKeys.FindWarnings(services).Concat(RouteWarnings.FindMissingTables(services)))
             errors.WriteLine($"warning: {warning}");
         return (read.Settings!, old, blockers);
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 
 namespace HaActors.Net.Model.Vips;
 
@@ -6,8 +7,8 @@ namespace HaActors.Net.Model.Vips;
 /// <param name="From">Its family is that of the rule. It has the length 0 for all sources.</param>
 public sealed record VipRule(IpPrefix From) : RoutingEntry
 {
-    // keepalived numbers the rules without a priority downwards from here (vrrp_iprule.c).
-    private const uint FirstDefaultPriority = 16_384;
+    /// <summary>keepalived numbers the rules without a priority downwards from here (vrrp_iprule.c).</summary>
+    public const uint FirstDefaultPriority = 16_384;
 
     public override string Kind => "rule";
 
@@ -76,6 +77,45 @@ public sealed record VipRule(IpPrefix From) : RoutingEntry
     }
 
     public override bool MayMatch(RoutingEntry other) => other is VipRule rule && rule.Priority == Priority;
+
+    /// <summary>True if a packet can match both rules with different results, and no priority says which of them comes first.</summary>
+    public bool Competes(VipRule other)
+    {
+        var isSameResult = (Action, Table, SuppressedPrefixLength) == (other.Action, other.Table, other.SuppressedPrefixLength);
+        if (IsV6 != other.IsV6 || Priority != other.Priority || isSameResult)
+            return false;
+        if (IsInverted != other.IsInverted)
+            return IsInverted ? !Covers(other) : !other.Covers(this);
+        return IsInverted || Intersects(other);
+    }
+
+    /// <summary>True if the rule gives a table to packets that this machine sends from the address, because of that address.</summary>
+    public bool SelectsRepliesFrom(IPAddress address)
+    {
+        if (Action is not null || IsV6 != IsV6Address(address))
+            return false;
+        var matches = Contains(From, address) && InputDevice is null or "lo" && OutputDevice is null;
+        if (IsInverted)
+            return !matches || Mark is not null || To is not null;
+        return matches && (From.Length > 0 || (To is null && Mark is null));
+    }
+
+    private static bool Contains(IpPrefix network, IPAddress address) => new IPNetwork(network.Address, network.Length).Contains(address);
+
+    private static bool Intersects(IpPrefix? first, IpPrefix? second) =>
+        first is not { } a || second is not { } b || Contains(a, b.Address) || Contains(b, a.Address);
+
+    private static bool Covers(IpPrefix? wide, IpPrefix? narrow) =>
+        wide is not { Length: > 0 } a || (narrow is { } b && a.Length <= b.Length && Contains(a, b.Address));
+
+    private bool Intersects(VipRule other) => Intersects(From, other.From) && Intersects(To, other.To)
+        && (InputDevice ?? other.InputDevice) == (other.InputDevice ?? InputDevice)
+        && (OutputDevice ?? other.OutputDevice) == (other.OutputDevice ?? OutputDevice)
+        && (Mark is not { } a || other.Mark is not { } b || ((a.Value ^ b.Value) & a.Mask & b.Mask) == 0);
+
+    private bool Covers(VipRule other) => Covers(From, other.From) && Covers(To, other.To)
+        && (InputDevice ?? other.InputDevice) == other.InputDevice && (OutputDevice ?? other.OutputDevice) == other.OutputDevice
+        && (Mark ?? other.Mark) == other.Mark;
 
     private string? FormatMark() => Mark switch
     {

@@ -102,6 +102,9 @@ public sealed record VipSettings(
     /// <summary>The labels of some IPv4 addresses (keepalived's label): <c>INTERFACE:NAME</c>, up to 15 characters.</summary>
     public ImmutableArray<(IPAddress Address, string Label)> Labels { get; init; } = [];
 
+    /// <summary>The addresses that are not on <see cref="Interface"/>, each with its own interface (keepalived's dev).</summary>
+    public ImmutableArray<(IPAddress Address, string Interface)> AddressInterfaces { get; init; } = [];
+
     /// <summary>
     /// How many addresses a VRRP advert lists at most, 1-255. The others move with them (keepalived's virtual_ipaddress_excluded).
     /// </summary>
@@ -223,7 +226,19 @@ public sealed record VipSettings(
 
     /// <summary>The IPv6 addresses whose clients the node reaches through a subnet of its own.</summary>
     public IEnumerable<IpPrefix> V6Subnets() => Addresses.Where(prefix =>
-        prefix is { Length: < 128, Address: { AddressFamily: AddressFamily.InterNetworkV6, IsIPv6LinkLocal: false } });
+        prefix is { Length: < 128, Address: { AddressFamily: AddressFamily.InterNetworkV6, IsIPv6LinkLocal: false } }
+        && OtherInterfaceOf(prefix.Address) is null);
+
+    /// <summary>The interfaces of <see cref="AddressInterfaces"/>.</summary>
+    public IEnumerable<string> OtherInterfaces() => AddressInterfaces.Select(entry => entry.Interface).Distinct();
+
+    public IEnumerable<string> AllInterfaces() => OtherInterfaces().Prepend(Interface);
+
+    /// <summary>The entry of <see cref="AddressInterfaces"/> for one of the addresses, or null.</summary>
+    public string? OtherInterfaceOf(IPAddress address) => AddressInterfaces.FirstOrDefault(each => each.Address.Equals(address)).Interface;
+
+    /// <summary>The interface that has one of the addresses on the owner.</summary>
+    public string LinkOf(IPAddress address) => OtherInterfaceOf(address) ?? VirtualMac?.Link ?? Interface;
 
     /// <summary>The label of one of the addresses, or null.</summary>
     public string? LabelOf(IPAddress address) => Labels.FirstOrDefault(entry => entry.Address.Equals(address)).Label;

@@ -23,6 +23,7 @@ internal sealed class EngineLink
 
     private readonly string _missingInterfaceMessage;
     private readonly string _missingV6Message;
+    private readonly string _noCarrierMessage;
     private ulong _mac;
     private long _heardAt;
     private WireAddress _source;
@@ -42,6 +43,7 @@ internal sealed class EngineLink
         Frames = new FrameRing(queueLength, PcapLinkPort.MaxFrameLength);
         Name = info.Name;
         _missingInterfaceMessage = $"there is no interface {Name} on this machine";
+        _noCarrierMessage = $"{Name} has no carrier";
         _missingV6Message = $"{Name} has no IPv6 address in the subnet of the VIP";
         MissingV4Message = $"{Name} has no IPv4 address to send adverts from";
         _source = source;
@@ -51,6 +53,12 @@ internal sealed class EngineLink
     }
 
     public string Name { get; }
+
+    /// <summary>True if the link only has and announces the addresses of VIPs whose adverts and heartbeats use other interfaces.</summary>
+    public bool IsPassive { get; init; }
+
+    /// <summary>Why the link is not up.</summary>
+    public string DownReason => Index == 0 ? _missingInterfaceMessage : _noCarrierMessage;
 
     /// <summary>SCHED_FIFO priority of the capture thread; 0 for normal scheduling.</summary>
     public int CapturePriority { get; init; }

@@ -70,7 +70,7 @@ internal sealed class LinkStateHandler(
         link.UpdateInterface(info);
         foreach (var machine in vips.All)
         {
-            if (machine.Link == link)
+            if (machine.Link == link || machine.OtherLinks.Contains(link))
                 machine.UpdateFromInterface();
         }
 
@@ -225,12 +225,15 @@ internal sealed class LinkStateHandler(
 
     private void AnnounceMac(EngineLink link)
     {
-        foreach (var machine in link.ByVrid)
+        foreach (var machine in MachinesOn(link))
         {
             if (machine is not null)
                 stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.MacChanged));
         }
     }
+
+    private VipMachine?[] MachinesOn(EngineLink link) =>
+        link.IsPassive ? [.. vips.All.Where(machine => machine.OtherLinks.Contains(link))] : link.ByVrid;
 
     private void SetCarrier(EngineLink link, bool carrier) => ApplyLinkChange(link, () => link.HasCarrier = carrier);
 
@@ -248,7 +251,7 @@ internal sealed class LinkStateHandler(
 
         if (link.IsUp && vips.All.Any(machine => machine.Link == link && machine.Vip.IsV6))
             background.FindLinkLocal(link);
-        foreach (var machine in link.ByVrid)
+        foreach (var machine in MachinesOn(link))
         {
             if (machine is { CanRun: true } || (machine is not null && !link.IsUp))
                 stepper.Step(machine, RedundancyEvent.From(link.IsUp ? RedundancyEventKind.LinkUp : RedundancyEventKind.LinkDown));

@@ -86,7 +86,7 @@ internal readonly record struct Notification
         Foreign = machine.ExternalMaster,
         HasFailedTrack = machine.HasFailedTrack,
         Reason = machine.State.Cause == TransitionCause.LinkDown
-            ? machine.Link.UnavailableReason(machine.Vip.IsV6)
+            ? machine.Link.UnavailableReason(machine.Vip.IsV6) ?? machine.FindOtherLinkDown()?.DownReason
             : target is null && IsCausedByCaller(machine.State.Cause) ? machine.Reason : null,
         Timestamp = timestamp,
         HeardAt = machine.LastAdvertAt,

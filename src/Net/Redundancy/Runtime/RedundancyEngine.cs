@@ -125,6 +125,8 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         if (Volatile.Read(ref _isDisposed) != 0)
             return;
         var link = _links.Open(new RedundancyLink(vip.Interface, _options.SourceOn(vip.Interface), NeedsV4: !vip.IsV6));
+        EngineLink[] others =
+            [.. vip.OtherInterfaces().Select(name => _links.Open(new RedundancyLink(name, null, NeedsV4: false) { IsPassive = true }))];
         var isFirstV6 = vip.V6Subnets().Any() && !_cleanup.OpenVips.Any(open => open.V6Subnets().Any());
         _cleanup.Add(vip);
         _notifier.Post(() => _routing.Open(vip));
@@ -133,7 +135,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
             _notifier.Post(_links.CheckV6Routes);
         if (!CrashCleanupList.RejectsPackets(vip))
         {
-            _loop.Post(() => _loop.Vips.Open(vip, priority, link));
+            _loop.Post(() => _loop.Vips.Open(vip, priority, link, others));
             _notifier.Post(() => _ = _acceptFilter.TryApply());
             return;
         }
@@ -142,7 +144,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
         _notifier.Post(() =>
         {
             if (_cleanup.Contains(vip) && _acceptFilter.TryApply())
-                _loop.Post(() => _loop.Vips.Open(vip, priority, link));
+                _loop.Post(() => _loop.Vips.Open(vip, priority, link, others));
         });
     }
 
@@ -262,7 +264,7 @@ public sealed class RedundancyEngine : IRedundancyEngine, IBackgroundWork
 
     void IBackgroundWork.ReportAddressRemoved(VipMachine machine, WireAddress address) =>
         _notifier.Post(() => _options.DriftEvents.Report(new KernelDriftEvents.Drift(
-            $"address {address.ToIPAddress()} of VIP {machine.Vip.Name} on {machine.Vip.VirtualMac?.Link ?? machine.Link.Name}",
+            $"address {address.ToIPAddress()} of VIP {machine.Vip.Name} on {machine.Vip.LinkOf(address.ToIPAddress())}",
             Error: null)));
 
     void IBackgroundWork.FindNeighbours(VipMachine machine) => _links.FindNeighbours(machine);

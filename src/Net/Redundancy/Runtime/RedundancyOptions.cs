@@ -11,7 +11,11 @@ namespace HaActors.Net.Redundancy.Runtime;
 /// <param name="Interface">The interface name.</param>
 /// <param name="Address">The node's own IPv4 address, used as the advert source; null for the interface's primary address.</param>
 /// <param name="NeedsV4">Whether the interface must have such an address; false if it has only IPv6 VIPs.</param>
-public sealed record RedundancyLink(string Interface, IPAddress? Address, bool NeedsV4 = true);
+public sealed record RedundancyLink(string Interface, IPAddress? Address, bool NeedsV4 = true)
+{
+    /// <inheritdoc cref="EngineLink.IsPassive"/>
+    public bool IsPassive { get; init; }
+}
 
 /// <summary>What the redundancy engine passes to the next program of this process.</summary>
 /// <param name="Nftables">The descriptor that owns the engine's tables; negative for none.</param>

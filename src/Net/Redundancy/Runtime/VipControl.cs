@@ -20,10 +20,11 @@ internal sealed class VipControl(
     /// <summary>The VIPs that start as Master when they are first opened; see <see cref="VipMachine.IsInherited"/>.</summary>
     public HashSet<string> Inherited { get; } = [];
 
-    public void Open(VipSettings vip, byte priority, EngineLink link)
+    /// <param name="others">See <see cref="VipMachine.OtherLinks"/>.</param>
+    public void Open(VipSettings vip, byte priority, EngineLink link, params EngineLink[] others)
     {
         var machine = vips.Find(vip.Name);
-        if (machine is not null && (!CanReconfigure(machine, vip, link) || BecomesNew(machine, vip)))
+        if (machine is not null && (!CanReconfigure(machine, vip, link, others) || BecomesNew(machine, vip)))
         {
             Close(machine, "settings changed", immediately: true);
             machine = null;
@@ -34,7 +35,7 @@ internal sealed class VipControl(
             // The VIP that had this id may still be closing.
             if (link.FindMachine(vip.Id, vip.IsV6) is { } former)
                 Close(former, $"vrid {vip.Id} now belongs to {vip.Name}", immediately: true);
-            Start(vip, priority, link);
+            Start(vip, priority, link, others);
             return;
         }
 
@@ -134,9 +135,9 @@ internal sealed class VipControl(
             notifier.Post(Notification.ForTransition(machine, VipState.Initialize, vips.Now));
     }
 
-    private void Start(VipSettings vip, byte priority, EngineLink link)
+    private void Start(VipSettings vip, byte priority, EngineLink link, EngineLink[] others)
     {
-        var machine = vips.Add(vip, priority, link);
+        var machine = vips.Add(vip, priority, link, others);
         newVips.OnOpened(machine);
         machine.FindNeighbours = () => background.FindNeighbours(machine);
         Opened();
@@ -150,7 +151,7 @@ internal sealed class VipControl(
             background.CreateLink(machine);
         else if (machine.CanRun)
             stepper.Step(machine, RedundancyEvent.From(RedundancyEventKind.Startup));
-        if (link.IsUp && link.UnavailableReason(vip.IsV6) is null)
+        if (link.IsUp && link.UnavailableReason(vip.IsV6) is null && machine.FindOtherLinkDown() is null)
             return;
 
         // The VIP stays in Initialize, but notify the subscribers anyway. Without a notification they would assume that this node can hold
@@ -189,8 +190,9 @@ internal sealed class VipControl(
         !machine.Vip.Addresses.SequenceEqual(vip.Addresses) && newVips.IsNew(vip);
 
     /// <summary>Whether the settings can be applied without restarting the state machine.</summary>
-    private static bool CanReconfigure(VipMachine machine, VipSettings vip, EngineLink link) =>
-        machine.Link == link && machine.Vip.Id == vip.Id && machine.Vip.IsV6 == vip.IsV6 && machine.Vip.Protocol == vip.Protocol
+    private static bool CanReconfigure(VipMachine machine, VipSettings vip, EngineLink link, EngineLink[] others) =>
+        machine.Link == link && machine.OtherLinks.ToHashSet().SetEquals(others)
+        && machine.Vip.Id == vip.Id && machine.Vip.IsV6 == vip.IsV6 && machine.Vip.Protocol == vip.Protocol
         && machine.Vip.IsAddressOwner == vip.IsAddressOwner && machine.Vip.VirtualMac == vip.VirtualMac
         && (vip.VirtualMac is null || FamiliesOf(machine.Vip).SetEquals(FamiliesOf(vip)));
 
@@ -207,7 +209,7 @@ internal sealed class VipControl(
         && a.PreemptDelay == b.PreemptDelay
         && a.AdvertisedAddresses == b.AdvertisedAddresses
         && a.Garp == b.Garp && a.ProbesGateway == b.ProbesGateway
-        && a.Labels.SequenceEqual(b.Labels)
+        && a.Labels.SequenceEqual(b.Labels) && a.AddressInterfaces.SequenceEqual(b.AddressInterfaces)
         && a.Together == b.Together && a.Checksum == b.Checksum && a.UnicastMinTtl == b.UnicastMinTtl
         && a.UnicastPeers.SequenceEqual(b.UnicastPeers) && a.Addresses.SequenceEqual(b.Addresses) && a.Track.SequenceEqual(b.Track);
 }

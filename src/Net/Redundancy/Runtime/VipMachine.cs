@@ -1,5 +1,6 @@
 using System.Text;
 using HaActors.Net.Link;
+using HaActors.Net.Model;
 using HaActors.Net.Model.Vips;
 using HaActors.Net.Redundancy.Runtime.Addresses;
 using HaActors.Net.Redundancy.Runtime.Adverts;
@@ -20,10 +21,11 @@ internal sealed class VipMachine
     private bool _isRemoved;
     private GatewayPath _gateway;
 
-    public VipMachine(VipSettings vip, byte priority, EngineLink link, int slot)
+    public VipMachine(VipSettings vip, byte priority, EngineLink link, EngineLink[] otherLinks, int slot)
     {
         Vip = vip;
         Link = link;
+        OtherLinks = otherLinks;
         Slot = slot;
         Since = link.Now;
         PlannedPriority = priority;
@@ -32,6 +34,9 @@ internal sealed class VipMachine
     }
 
     public EngineLink Link { get; }
+
+    /// <summary>The links of <see cref="VipSettings.AddressInterfaces"/>.</summary>
+    public EngineLink[] OtherLinks { get; }
 
     /// <summary>The requested priority, before track weights.</summary>
     public byte PlannedPriority { get; set; }
@@ -87,13 +92,17 @@ internal sealed class VipMachine
     /// <summary>Stopwatch time of the last change of state.</summary>
     public long Since { get; set; }
 
+    /// <summary>The addresses on the segment of <see cref="Link"/>. Only these are probed and defended.</summary>
     public InterfaceAddress[] Addresses { get; private set; } = [];
+
+    /// <summary>Also those on <see cref="OtherLinks"/>.</summary>
+    public InterfaceAddress[] AllAddresses { get; private set; } = [];
 
     /// <summary>
     /// The addresses that are added when this node becomes Master and removed when it stops being Master. Empty for an address owner, whose
     /// addresses are permanent.
     /// </summary>
-    public InterfaceAddress[] Floating => Vip.IsAddressOwner ? [] : Addresses;
+    public InterfaceAddress[] Floating => Vip.IsAddressOwner ? [] : AllAddresses;
 
     /// <summary>True if another VIP of the same sync group cannot run on this node.</summary>
     public bool IsHeldBack { get; set; }
@@ -104,7 +113,8 @@ internal sealed class VipMachine
     public bool IsReady => IsReadyExceptForVirtualLink && (Vip.VirtualMac is null || VirtualLink != 0);
 
     public bool IsReadyExceptForVirtualLink =>
-        Link.IsUp && !Parameters.Source.IsNone && !IsFaulted && DelayedUntil == 0 && !(Vip.IsV6 && LacksV6Route);
+        Link.IsUp && !Parameters.Source.IsNone && !IsFaulted && DelayedUntil == 0 && !(Vip.IsV6 && LacksV6Route)
+        && FindOtherLinkDown() is null;
 
     /// <summary>True if the node cannot reply on the IPv6 addresses. A VIP that begins with an IPv4 address still serves that.</summary>
     public bool LacksV6Route => Link.HasLostV6 && _hasV6Subnet;
@@ -311,7 +321,7 @@ internal sealed class VipMachine
     /// <summary>Whether the address belongs to this VIP.</summary>
     public bool HasAddress(WireAddress address)
     {
-        foreach (var own in Addresses)
+        foreach (var own in AllAddresses)
         {
             if (own.Address == address)
                 return true;
@@ -326,12 +336,33 @@ internal sealed class VipMachine
         var peers = Vip.UnicastPeers.Select(WireAddress.From).ToArray();
         Parameters = Parameters with { Source = Link.SelectSource(Vip.IsV6, peers) };
         Peers = [.. peers.Where(peer => !Link.IsOwnAddress(peer))];
+        AllAddresses = [.. Vip.Addresses.Select(Locate)];
+        Addresses = [.. Vip.Addresses.Where(prefix => Vip.OtherInterfaceOf(prefix.Address) is null).Select(Locate)];
+    }
+
+    /// <summary>Returns the first of <see cref="OtherLinks"/> that is not up, or null.</summary>
+    public EngineLink? FindOtherLinkDown() => Array.Find(OtherLinks, static link => !link.IsUp);
+
+    /// <summary>The link on which one of <see cref="AllAddresses"/> is announced.</summary>
+    public EngineLink LinkOf(in InterfaceAddress address)
+    {
+        foreach (var link in OtherLinks)
+        {
+            if (link.Index == address.InterfaceIndex)
+                return link;
+        }
+
+        return Link;
+    }
+
+    private InterfaceAddress Locate(IpPrefix prefix)
+    {
         var isOwnLink = Vip.VirtualMac is not null;
-        Addresses = [.. Vip.Addresses.Select(prefix =>
-            new InterfaceAddress(isOwnLink ? VirtualLink : Link.Index, WireAddress.From(prefix.Address), (byte)prefix.Length)
-            {
-                IsOnOwnLink = isOwnLink,
-                Label = Vip.LabelOf(prefix.Address),
-            })];
+        var link = Array.Find(OtherLinks, other => other.Name == Vip.OtherInterfaceOf(prefix.Address)) ?? Link;
+        return new InterfaceAddress(isOwnLink ? VirtualLink : link.Index, WireAddress.From(prefix.Address), (byte)prefix.Length)
+        {
+            IsOnOwnLink = isOwnLink,
+            Label = Vip.LabelOf(prefix.Address),
+        };
     }
 }

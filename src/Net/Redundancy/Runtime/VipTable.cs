@@ -91,7 +91,7 @@ internal sealed class VipTable(TimeProvider time)
         return reason;
     }
 
-    public VipMachine Add(VipSettings vip, byte priority, EngineLink link)
+    public VipMachine Add(VipSettings vip, byte priority, EngineLink link, params EngineLink[] others)
     {
         var slot = _bySlot.IndexOf(null);
         if (slot < 0)
@@ -101,7 +101,7 @@ internal sealed class VipTable(TimeProvider time)
         }
 
         Timers.Add(slot);
-        var machine = new VipMachine(vip, priority, link, slot);
+        var machine = new VipMachine(vip, priority, link, others, slot);
         _bySlot[slot] = machine;
         _byName.Add(vip.Name, machine);
         link.FindMachine(vip.Id, vip.IsV6) = machine;
@@ -170,7 +170,7 @@ internal sealed class VipTable(TimeProvider time)
 
     private void AddToTotals(VipMachine machine)
     {
-        _addressCount += machine.Addresses.Length;
+        _addressCount += machine.AllAddresses.Length;
         machine.Link.Arp.AddVip(machine.V4Count);
         if (RenewalBuffer.Length < _addressCount)
             RenewalBuffer = new InterfaceAddress[2 * _addressCount];

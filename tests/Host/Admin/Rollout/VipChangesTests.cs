@@ -40,6 +40,38 @@ public sealed class VipChangesTests
         Assert.All(warnings, text => Assert.Contains($"its {key} ", text));
     }
 
+    [Theory]
+    [InlineData("from VIP table 7", 300, true)]
+    [InlineData("table 7", 300, true)]
+    [InlineData("not fwmark 1 table 7", 300, true)]
+    [InlineData("from VIP table 7", 0, false)]
+    [InlineData("from VIP iif eth1 table 7", 300, false)]
+    [InlineData("from 198.51.100.0/24 table 7", 300, false)]
+    [InlineData("to 198.51.100.0/24 table 7", 300, false)]
+    public void New_rule_for_the_replies_of_a_vip_is_a_warning_once(string rule, int drainSeconds, bool warns)
+    {
+        var vip = Main with { DrainTimeout = TimeSpan.FromSeconds(drainSeconds) };
+        var next = vip with { Rules = [VipRule.ParseWords(rule.Replace("VIP", $"{vip.Addresses[0].Address}"))] };
+
+        Assert.Equal(warns, new VipChanges([vip], [next]).ListRoutingWarnings().Any(text => text.Contains("drain-timeout = 0s")));
+        Assert.Empty(new VipChanges([next], [next]).ListRoutingWarnings());
+    }
+
+    [Theory]
+    [InlineData("ip -6 route del ::/0 2>/dev/null || true", "", false, true)]
+    [InlineData("ip rule del table 7; mail", "ip rule del table 7", true, false)]
+    [InlineData("/etc/routes down", "", true, true)]
+    [InlineData("/etc/mail", "", false, false)]
+    [InlineData("/etc/mail", "/etc/mail", true, false)]
+    public void Replaced_program_is_a_warning_if_it_has_removed_routes(string before, string after, bool addsRoute, bool warns)
+    {
+        var vip = Main with { Notify = Main.Notify with { Backup = [before] } };
+        var next = vip with { Notify = vip.Notify with { Backup = [after] } };
+        next = next with { Routes = addsRoute ? [VipRoute.ParseWords("default dev a")] : [] };
+
+        Assert.Equal(warns, new VipChanges([vip], [next]).ListRoutingWarnings().Any(text => text.Contains("stay on its owner")));
+    }
+
     [Fact]
     public void Routes_of_a_renamed_vip_are_listed_only_if_they_change()
     {

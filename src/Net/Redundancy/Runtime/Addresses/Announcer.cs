@@ -37,17 +37,19 @@ internal sealed class Announcer(VipTable vips, Notifier notifier)
         // Requests are the standard form (RFC 5227 section 3). A few devices learn only from replies, so a series begins with both.
         var addsReply = now - machine.AnnouncedAt > Ticks.PerSecond && link.Arp.TrySpend(ArpUse.Repetition, machine.V4Count, now);
         machine.AnnouncedAt = now;
-        foreach (var address in machine.Addresses)
+        foreach (var address in machine.AllAddresses)
         {
+            var on = machine.LinkOf(address);
+            var mac = on == link ? machine.Mac : on.Mac;
             if (address.Address.IsV6)
             {
-                link.Port.Send(_frame.AsSpan(0, NeighbourAdvert.WriteUnsolicited(_frame, machine.Mac, address.Address, link.IsRouter)));
+                on.Port.Send(_frame.AsSpan(0, NeighbourAdvert.WriteUnsolicited(_frame, mac, address.Address, on.IsRouter)));
                 continue;
             }
 
-            link.Port.Send(_frame.AsSpan(0, ArpFrame.WriteGratuitous(_frame, ArpFrame.Request, machine.Mac, address.Address.V4)));
+            on.Port.Send(_frame.AsSpan(0, ArpFrame.WriteGratuitous(_frame, ArpFrame.Request, mac, address.Address.V4)));
             if (addsReply)
-                link.Port.Send(_frame.AsSpan(0, ArpFrame.WriteGratuitous(_frame, ArpFrame.Reply, machine.Mac, address.Address.V4)));
+                on.Port.Send(_frame.AsSpan(0, ArpFrame.WriteGratuitous(_frame, ArpFrame.Reply, mac, address.Address.V4)));
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using HaActors.Net.Link;
 using HaActors.Net.Link.Netlink;
@@ -86,16 +87,16 @@ internal sealed class ArpFilter(CrashCleanupList vips, Notifier notifier, Nft nf
     private string BuildScript()
     {
         ArpScript.InterfaceVips[] bindings = [.. vips.OpenVips
-            .GroupBy(vip => vip.VirtualMac?.Link ?? vip.Interface)
+            .SelectMany(AddressesOf, (vip, address) => (Link: vip.LinkOf(address), Address: address))
+            .GroupBy(each => each.Link, each => each.Address)
             .Where(group => !ArpScript.HasStrictRpFilter(group.Key))
-            .Select(group => new ArpScript.InterfaceVips(group.Key, string.Join(", ", group.SelectMany(AddressesOf).Distinct())))
-            .Where(binding => binding.Addresses.Length > 0)];
+            .Select(group => new ArpScript.InterfaceVips(group.Key, string.Join(", ", group.Distinct())))];
         var interfaces = InterfaceChanges.ListInterfaces();
         return bindings.Length == 0 || interfaces.Count < 2
             ? ""
             : ArpScript.Build(bindings, interfaces.Where(one => one.Address.Length > 0), nft.Flags);
     }
 
-    private static IEnumerable<string> AddressesOf(VipSettings vip) =>
-        vip.Addresses.Where(prefix => prefix.Address.AddressFamily == AddressFamily.InterNetwork).Select(prefix => $"{prefix.Address}");
+    private static IEnumerable<IPAddress> AddressesOf(VipSettings vip) =>
+        vip.Addresses.Where(prefix => prefix.Address.AddressFamily == AddressFamily.InterNetwork).Select(prefix => prefix.Address);
 }

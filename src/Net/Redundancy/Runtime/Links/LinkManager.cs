@@ -18,7 +18,7 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
     private static readonly TimeSpan NeighbourCacheLifetime = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, EngineLink> _links = [];
+    private readonly Dictionary<(string Name, bool IsPassive), EngineLink> _links = [];
     private readonly HashSet<EngineLink> _withoutV4 = [];       // links being polled for an own address; notifier thread only
     private readonly HashSet<string> _waiting = [];     // links whose missing link-local address was logged; notifier thread only
     private readonly HashSet<EngineLink> _withV6Route = [];     // notifier thread only
@@ -41,22 +41,24 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
     {
         lock (_gate)
         {
-            if (_links.TryGetValue(settings.Interface, out var known))
+            if (_links.TryGetValue((settings.Interface, settings.IsPassive), out var known))
                 return known;
             var info = InterfaceInfo.Find(settings.Interface);
             var link = info is null
                 ? new EngineLink(new InterfaceInfo(settings.Interface, 0, false, default, []), default, new NullLinkPort())
                 {
                     CapturePriority = options.RealtimePriority,
+                    IsPassive = settings.IsPassive,
                     IsCaptureStopped = true,
                 }
                 : new EngineLink(info, SourceOf(settings, info), options.OpenPort(info))
                 {
                     CapturePriority = options.RealtimePriority,
-                    Heartbeats = OpenHeartbeatSocket(info),
+                    IsPassive = settings.IsPassive,
+                    Heartbeats = settings.IsPassive ? null : OpenHeartbeatSocket(info),
                     FailoverTime = ReadFailoverTime(info),
                 };
-            _links.Add(settings.Interface, link);
+            _links.Add((settings.Interface, settings.IsPassive), link);
             loop.Post(() => loop.AddLink(link));
             if (info is not null)
                 StartCapture(link, link.Port);
@@ -83,7 +85,7 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
                 link.Port.Dispose();
                 var port = options.OpenPort(info);
                 var hasEnded = StartCaptureOrClose(link, port);
-                var heartbeats = OpenHeartbeatSocket(info);
+                var heartbeats = link.IsPassive ? null : OpenHeartbeatSocket(info);
                 var failoverTime = ReadFailoverTime(info);
                 loop.Post(() =>
                 {
@@ -123,7 +125,7 @@ internal sealed class LinkManager(RedundancyLoop loop, RedundancyOptions options
         {
             EngineLink? link;
             lock (_gate)
-                link = _links.GetValueOrDefault(subnets.Key);
+                link = _links.GetValueOrDefault((subnets.Key, IsPassive: false));
             var exists = subnets.Any(subnet => !V6Routes.IsMissing(subnets.Key, subnet));
             if (link is null || !(exists ? _withV6Route.Add(link) : _withV6Route.Remove(link)))
                 continue;
