@@ -73,10 +73,11 @@ internal sealed class VipAddressValidator(ConfigValidationContext context)
         var host = Subnets.ToHostPrefix(address.Address);
         if (mayBeRouted)
             return $"; or write it as {host} if it is routed to this machine";
-        var route = Subnets.IsHostPrefix(address)
+        var subnet = new IPNetwork(address.Address, address.Length);
+        var keys = Subnets.IsHostPrefix(address)
             ? ""
-            : $", and add routes = [\"{new IPNetwork(address.Address, address.Length)} dev {vip.Interface}\"]";
-        return $"; adverts need a source address. Give {vip.Interface} a private address on each node, write the VIP as {host}{route}. "
+            : $", and write the VIP as {host} with routes = [\"{subnet} dev {vip.Interface}\"] and drain-timeout = 0s";
+        return $"; adverts need a source address. Give {vip.Interface} a private address on each node{keys}. "
             + $"Or set interface to one that can send them, and add address-interfaces = [\"{address.Address} {vip.Interface}\"]";
     }
 
