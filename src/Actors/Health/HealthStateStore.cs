@@ -45,7 +45,7 @@ public sealed class HealthStateStore
     /// <summary>When each server entered its state.</summary>
     internal PerServerStore<ServerStateTime> Times { get; }
 
-    /// <summary>In backends with <c>hold-failed-servers</c>, the servers that were added while this program ran and were never up.</summary>
+    /// <summary>For <c>hold-failed-servers</c>: the servers that were added while this program ran, and were never up.</summary>
     internal PerServerStore<ServerSettings> NewServers { get; }
 
     /// <summary>The history of each backend, by name.</summary>

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace HaActors.Actors.Intent;
 
 /// <summary>
-/// Stores that <c>hold-failed-servers</c> has taken a server out. A hold is the ordinary state maint, which every release obeys, and a marker
-/// with the same stamp. Any later command for the server's state has another stamp, and so ends the hold. Pure.
+/// Stores that <c>hold-failed-servers</c> has taken a server out. A hold is the ordinary state maint, which every release obeys, and a
+/// marker with the same stamp. Any later command for the server's state has another stamp, and so ends the hold. Pure.
 /// </summary>
 internal static class ServerHolds
 {

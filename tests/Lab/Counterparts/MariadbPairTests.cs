@@ -64,7 +64,8 @@ public sealed class MariadbPairTests : IDisposable
 
     private static string Sql(int server, string sql)
     {
-        var (_, output, error) = Programs.RunIn($"db{server}", Client, "--no-defaults", "-S", PathOf($"{server}.sock"), "-uroot", "-NBe", sql);
+        var socket = PathOf($"{server}.sock");
+        var (_, output, error) = Programs.RunIn($"db{server}", Client, "--no-defaults", "-S", socket, "-uroot", "-NBe", sql);
         return (output + error).Trim();
     }
 

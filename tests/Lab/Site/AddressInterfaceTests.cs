@@ -56,7 +56,7 @@ public sealed class AddressInterfaceTests
         {
             Poll.Until(() => Holders("eth1", Public) == owner && Holders("eth0", Private) == owner, $"only {owner} has the addresses");
             var mac = Programs.RunIn(owner, "cat", "/sys/class/net/eth1/address").Output.Trim();
-            Poll.Until(() => Ip("r", $"neighbour show {Public}").Split("lladdr ").Skip(1).All(entry => entry.Contains(mac)), "the announcement");
+            Poll.Until(() => Ip("r", $"neighbour show {Public}").Split("lladdr").Skip(1).All(known => known.Contains(mac)), "the new MAC");
             string[] request = ["curl", "-sm2", "--noproxy", "*", "--interface", "198.51.100.9", $"{Public}:8080"];
             Poll.Until(() => Programs.RunIn("r", request).Output.StartsWith(owner, StringComparison.Ordinal), "a far client is served");
         }
@@ -65,5 +65,6 @@ public sealed class AddressInterfaceTests
             string.Concat(routers.Where(host => Ip(host, $"-4 address show dev {link}").Contains($" {address}/")));
     }
 
-    private static string Ip(string host, string words) => Shell.Run("ip", ["-n", LabNetwork.NamespaceOf(host), .. words.Split(' ')]).Trim();
+    private static string Ip(string host, string words) =>
+        Shell.Run("ip", ["-n", LabNetwork.NamespaceOf(host), .. words.Split(' ')]).Trim();
 }

@@ -5,9 +5,7 @@ using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Traffic.Backends;
 
-/// <summary>
-/// Decides which servers <c>hold-failed-servers</c> takes out. Owned by the <see cref="BackendActor"/>.
-/// </summary>
+/// <summary>Decides which servers <c>hold-failed-servers</c> takes out. Owned by the <see cref="BackendActor"/>.</summary>
 /// <remarks>
 /// A server is held if it is down, and another server is up and has clients through this node. It has clients if a session has begun or
 /// sent data since the failed server's first failed check. An idle session counts only if the failed server's host has replied: a silent
