@@ -159,10 +159,11 @@ tests:
   - interval: 10s
     input_series:
       - { series: 'haactors_node_late_wakeups_total{instance="a",node="h1"}', values: '0+5x60' }
+      - { series: 'haactors_node_late_wakeups_total{instance="b",node="h1"}', values: '0+5x60' }
     alert_rule_test:
       - eval_time: 9m
         alertname: HaActorsNodeStarved
-        exp_alerts: [{ exp_labels: { instance: "a", node: "h1", severity: "warning" }, exp_annotations: { summary: "The machine of h1 is starved, so that its node may lose addresses" } }]
+        exp_alerts: [{ exp_labels: { node: "h1", severity: "warning" }, exp_annotations: { summary: "The machine of h1 is starved, so that its node may lose addresses" } }]
   - interval: 10s
     input_series:
       - { series: 'haactors_occurrences_total{instance="a",area="adverts",kind="dropped",reason="BadPassword"}', values: '0+1x60' }

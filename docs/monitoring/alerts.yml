@@ -79,7 +79,7 @@ groups:
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.track }} has failed on {{ $labels.instance }}" }
       - alert: HaActorsNodeStarved
-        expr: increase(haactors_node_late_wakeups_total[10m]) > 10
+        expr: max by (node) (increase(haactors_node_late_wakeups_total[10m])) > 10
         labels: { severity: warning }
         annotations: { summary: "The machine of {{ $labels.node }} is starved, so that its node may lose addresses" }
       - alert: HaActorsAdvertsRefused

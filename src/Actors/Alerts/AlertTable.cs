@@ -37,6 +37,7 @@ public sealed class AlertTable(TimeProvider time)
                   Stamp = Math.Max(now, (previous?.Stamp ?? 0) + 1),
                   Sequence = (previous?.Sequence ?? 0) + 1,
                   Accepted = [],
+                  Repeated = [],
                   AcceptedAt = previous?.AcceptedAt ?? 0,
               });
     }
@@ -44,6 +45,9 @@ public sealed class AlertTable(TimeProvider time)
     /// <summary>Records that a target has accepted a message with these entries.</summary>
     public void Accept(IEnumerable<AlertEntry> entries, string target) =>
         Merge(entries.Select(entry => entry with { Accepted = entry.Accepted.Add(target), AcceptedAt = Now }));
+
+    /// <summary>Records that a target has accepted the message of an entry a second time.</summary>
+    public void AcceptAgain(AlertEntry entry, string target) => Merge([entry with { Repeated = entry.Repeated.Add(target) }]);
 
     /// <summary>Records that a target has accepted the end of these entries, which stay open for other sites.</summary>
     public void Release(IEnumerable<AlertEntry> entries, string target) =>
@@ -97,7 +101,7 @@ public sealed class AlertTable(TimeProvider time)
 
     private static bool HasMoreTargets(AlertEntry merged, AlertEntry known) =>
         merged.Accepted.Length != known.Accepted.Length || merged.Targets.Length != known.Targets.Length
-        || merged.Released.Length != known.Released.Length;
+        || merged.Released.Length != known.Released.Length || merged.Repeated.Length != known.Repeated.Length;
 
     private static bool IsLater(AlertEntry entry, AlertEntry other)
     {
@@ -116,6 +120,7 @@ public sealed class AlertTable(TimeProvider time)
             later = later with
             {
                 Released = [.. later.Released.Union(earlier.Released).Order(StringComparer.Ordinal)],
+                Repeated = [.. later.Repeated.Union(earlier.Repeated).Order(StringComparer.Ordinal)],
                 Unpaged = [.. later.Unpaged.Union(earlier.Unpaged).Order(StringComparer.Ordinal)],
             };
         }

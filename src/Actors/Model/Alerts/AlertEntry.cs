@@ -78,6 +78,9 @@ public sealed record AlertEntry(string Key, AlertState State, string Node, bool 
     /// <summary>True if only a successful request proves the end of the cause.</summary>
     public bool NeedsRequest { get; init; }
 
+    /// <summary>True if a service is unavailable. Such a cause leads its message, because sites often fail for it.</summary>
+    public bool FailsService { get; init; }
+
     /// <summary>True if every target gets the entry, whatever its level and sites. Release 0.9 drops it.</summary>
     public bool ConcernsAll { get; init; }
 
@@ -95,6 +98,9 @@ public sealed record AlertEntry(string Key, AlertState State, string Node, bool 
 
     /// <summary>The targets that have accepted the message.</summary>
     public ImmutableArray<string> Accepted { get => field.IsDefault ? [] : field; init; }
+
+    /// <summary>Those of <see cref="Unpaged"/> that have accepted the message a second time. 0.11 drops it.</summary>
+    public ImmutableArray<string> Repeated { get => field.IsDefault ? [] : field; init; }
 
     /// <summary>When a target last accepted this or an earlier entry of the key, in Unix milliseconds.</summary>
     public long AcceptedAt { get; init; }

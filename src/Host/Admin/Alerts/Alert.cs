@@ -74,6 +74,7 @@ internal sealed record Alert(AlertEvent Event, string Node, DateTimeOffset Time,
         .. entries.OrderByDescending(entry => entry.IsBad)
             .ThenBy(entry => entry.Reason == AlertReason.Notice)
             .ThenByDescending(entry => entry.Key.StartsWith(AlertView.KeyOfNode(""), StringComparison.Ordinal))
+            .ThenByDescending(entry => entry.FailsService)
             .ThenByDescending(entry => entry.ListSites().Length)
             .ThenBy(entry => entry.Key, StringComparer.Ordinal),
     ];

@@ -29,11 +29,12 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
 
     /// <summary>Handles the result of the last attempt, and starts the next one if it is due.</summary>
     /// <param name="rank">The position of this node among the senders.</param>
-    public void Poll(AlertTarget target, int rank)
+    /// <param name="outages">The keys of the causes that are bad now.</param>
+    public void Poll(AlertTarget target, int rank, IReadOnlySet<string> outages)
     {
         if (_attempt is { IsCompleted: false })
             return;
-        var owed = table.Read().Values.Where(target.Awaits).OrderBy(entry => entry.Stamp).ToList();
+        var owed = table.Read().Values.Where(entry => target.Awaits(entry) || IsToRepeat(entry)).OrderBy(entry => entry.Stamp).ToList();
         _retries.Retain(owed);
         _escalated.IntersectWith(owed.Select(VersionOf));
         if (_attempt?.Result is { } failed)
@@ -47,6 +48,10 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
         due.RemoveAll(_retries.IsSetAside);
         if (due.Count > 0 && _retries.IsDue)
             _attempt = SendAsync(target, SelectMessage(target, due));
+
+        // A recovery may be about to follow, and must not be overtaken in turn.
+        bool IsToRepeat(AlertEntry entry) =>
+            Escalation.AwaitsRepetition(entry, target.Name, table.Now) && outages.Contains(SiteAlertKey.CauseOf(entry.Key));
     }
 
     private static (string Key, long Stamp) VersionOf(AlertEntry entry) => (entry.Key, entry.Stamp);
@@ -81,7 +86,10 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
             if ((await AttemptAsync(target, alert) ?? unresolved) is { } failure)
                 return new(message[0], failure);
 
-            table.Accept(message, target.Name);
+            if (message[0].Accepted.Contains(target.Name))
+                table.AcceptAgain(message[0], target.Name);
+            else
+                table.Accept(message, target.Name);
             table.Release(ended.OfType<AlertEntry>().Union(message.Where(target.HasMissedRecovery)), target.Name);
             LogSent(logger, target.Name, alert.Title);
         }
@@ -92,8 +100,8 @@ internal sealed partial class AlertOutbox(string node, AlertTable table, NodePro
     // Only once for each outage. A trigger that seemed to fail may have arrived, and another resolution would close its incident.
     private async Task<AlertFailure?> EndWarningAsync(AlertTarget target, AlertEntry entry, Alert alert)
     {
-        var followsWarning = entry is { State: AlertState.Open, IsBad: true } && entry.Unpaged.Contains(target.Name);
-        if (!followsWarning || _escalated.Contains(VersionOf(entry)))
+        var hasResolved = entry.Accepted.Contains(target.Name) || _escalated.Contains(VersionOf(entry));
+        if (hasResolved || !Escalation.ReplacesWarning(entry, target.Name))
             return null;
         var failure = await AttemptAsync(target, alert with { EndsWarning = true });
         if (failure is null)

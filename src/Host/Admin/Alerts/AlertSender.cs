@@ -1,4 +1,5 @@
 using HaActors.Actors.Alerts;
+using HaActors.Actors.Findings;
 using HaActors.Net.Model.Alerts;
 using HaActors.Net.Status;
 using Microsoft.Extensions.Logging;
@@ -29,8 +30,9 @@ internal sealed class AlertSender(string node, AlertTable table, NodeProblems pr
         // The others have probably reported what this node could not deliver.
         if (_tracker.IsRejoining)
             return;
+        var outages = view.Causes.Where(cause => cause.Level == StatusLevel.Bad).Select(cause => cause.Key).ToHashSet();
         foreach (var target in targets)
-            _outboxes[target.Name].Poll(target, view.Senders.IndexOf(node));
+            _outboxes[target.Name].Poll(target, view.Senders.IndexOf(node), outages);
     }
 
     /// <summary>Call instead of <see cref="Poll"/> while no target is configured.</summary>

@@ -14,6 +14,9 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
     /// <summary>The sites, services and frontends that are not known to be served.</summary>
     public HashSet<string> Unserved { get; init; } = [];
 
+    /// <summary>The names of the services.</summary>
+    public HashSet<string> Services { get; init; } = [];
+
     /// <summary>The failed requests or connections of each site, service and frontend so far.</summary>
     public Dictionary<string, long> Errors { get; init; } = [];
 
@@ -52,6 +55,7 @@ internal sealed record AlertView(IReadOnlyList<Finding> Causes, List<string> Sen
         return new AlertView([.. causes], senders, status.OutcomeOf)
         {
             Unserved = [.. status.Entries.Where(entry => !entry.IsServed || entry.IsUnconfirmed).Select(entry => entry.Name)],
+            Services = [.. status.Entries.Where(entry => entry.Kind == EntryKind.Service).Select(entry => entry.Name)],
             Status = status,
             Monitored = status.Entries.Where(each => each.Monitor is not null)
                 .ToDictionary(each => each.Name, each => each.Monitor!.PassedAt),

@@ -243,6 +243,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
         {
             var history = _histories[entry.Key];
             var outcome = _view.OutcomeOf(history.Latest?.Key ?? entry.Key, entry.Nodes, ListAwaited(entry), NeedsRequest(entry));
+            outcome = ServerOutcomes.Verify(outcome, entry, _view.Status);
             if (outcome == Outcome.Unconfirmed)
                 history.LastUnconfirmed = _now;
             if (outcome is Outcome.Recovered or Outcome.Withdrawn or Outcome.Removed)
@@ -296,6 +297,7 @@ internal sealed class IncidentTracker(string node, AlertTable table, TimeProvide
             Command = cause.Command,
             Nodes = cause.Nodes,
             NeedsRequest = cause.NeedsRequest,
+            FailsService = _view.Services.Overlaps(cause.Unavailable),
         };
         return entry.WithSites(isBad ? cause.Unavailable : cause.Affected);
     }

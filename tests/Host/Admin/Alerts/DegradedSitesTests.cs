@@ -1,6 +1,8 @@
 using HaActors.Actors.Findings;
 using HaActors.Actors.Messages;
+using HaActors.Actors.Model;
 using HaActors.Host.Admin.Alerts;
+using HaActors.Net.Health;
 using HaActors.Net.Model.Alerts;
 
 namespace HaActors.Host.Tests.Admin.Alerts;
@@ -94,6 +96,64 @@ public sealed class DegradedSitesTests : AlertScenario
         Run(90, Mixed);
 
         Assert.Equal(messages, LabelsOf("team").Count());
+    }
+
+    [Theory]
+    [InlineData("webhook", true)]
+    [InlineData("both", true)]
+    [InlineData("webhook", false)]
+    public void Death_of_a_server_is_sent_beside_its_open_alert(string target, bool isBad)
+    {
+        Cluster.AddTarget("both", new(AlertLevel.Warning, ["shop", "staging"]));
+        Evidence = Outcome.Lasts;
+        var broken = (isBad ? Failing("staging") : Server with { Effects = [Staging] }) with { Cause = "requests to a fail" };
+        var dead = (isBad ? Mixed : Warning) with { Kind = FindingKinds.ServerDown };
+        Run(60, broken);
+
+        Run(60, dead);
+        Assert.Contains("a is down", Cluster.Delivered.Last(each => each.Target == target).Alert.Title);
+        Run(60, broken with { Kind = isBad ? "failed-requests" : "only-errors" });
+
+        Assert.Equal([isBad ? "CRITICAL" : "WARNING", "WARNING", "RESOLVED"], LabelsOf(target));
+        Assert.Empty(LabelsOf("pager"));
+    }
+
+    [Fact]
+    public void Death_that_the_shared_alert_names_is_not_sent_again()
+    {
+        Run(120, Mixed with { Kind = FindingKinds.ServerDown });
+
+        Assert.Equal(["CRITICAL"], LabelsOf("webhook"));
+    }
+
+    [Theory]
+    [InlineData("a:80", ServerCondition.Usable, "Recovered")]
+    [InlineData("a:80", ServerCondition.Draining, "Taken out of service")]
+    [InlineData("b:80", ServerCondition.Usable, "Removed from the configuration")]
+    public void Warning_ends_as_the_server_has_for_its_own_site(string address, ServerCondition condition, string ending)
+    {
+        Evidence = Outcome.Lasts;
+        Run(60, Mixed);
+        var shop = new BackendView("shop", "shop", [new("s", address, HealthState.Up, condition, default)]) { Entries = ["shop"] };
+        var seen = new Observations(new StatusMessages.ServiceReport([], []) { Backends = [shop] });
+        Adjust = (_, view) => view with { Status = new StatusReport(seen, [.. view.Causes]) };
+
+        Run(60, Failing("staging"));
+
+        Assert.Contains($". {ending} after", Cluster.Delivered.Last(each => each.Target == "team").Alert.Message);
+    }
+
+    [Fact]
+    public void Service_leads_its_alert_and_its_recovery()
+    {
+        Adjust = (_, view) => view with { Services = ["db"] };
+
+        Run(60, Failing("blog", "wiki"), Failing("db") with { Key = "server d:5432", Cause = "d is down" });
+        Run(60);
+
+        Assert.Equal(
+            ["CRITICAL: d is down (and 1 more)", "RESOLVED: d is down (and 1 more)"],
+            Cluster.Delivered.Where(each => each.Target == "webhook").Select(each => each.Alert.Title));
     }
 
     private IEnumerable<string> LabelsOf(string target) =>

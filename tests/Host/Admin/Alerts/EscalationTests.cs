@@ -36,6 +36,39 @@ public sealed class EscalationTests : AlertScenario, IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(null)]
+    [InlineData("h1")]
+    public void Trigger_that_its_resolution_has_overtaken_is_sent_once_more(string? stopped)
+    {
+        RunAcknowledging(60, Server);
+        _pager.Requests.Clear();
+        RunAcknowledging(45, Outage);
+        _pager.Open.Clear();
+        _pager.Acknowledged.Clear();
+        if (stopped is not null)
+            Cluster.Stop(stopped);
+
+        RunAcknowledging(42, Outage);
+        Assert.Empty(_pager.Open);
+        RunAcknowledging(600, Outage);
+
+        Assert.Equal(["resolve", "trigger", "trigger"], _pager.Requests);
+        Assert.Equal("critical", Assert.Single(_pager.Open).Value);
+    }
+
+    [Fact]
+    public void Trigger_is_not_repeated_once_the_outage_has_gone()
+    {
+        RunAcknowledging(60, Server);
+        _pager.Requests.Clear();
+
+        RunAcknowledging(75, Outage);
+        RunAcknowledging(120);
+
+        Assert.Equal(["resolve", "trigger", "resolve"], _pager.Requests);
+    }
+
+    [Theory]
     [InlineData(570, 1)]
     [InlineData(630, 2)]
     public void Outage_that_returns_pages_again_only_after_ten_minutes(int secondsAsWarning, int pages)
