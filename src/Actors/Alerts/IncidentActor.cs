@@ -28,6 +28,7 @@ internal sealed class IncidentActor : ReplicatedTableActor<Incident>
     private long _snapshotAt;
     private SettingsChanged? _pending;      // until the worker has accepted it
     private Incident? _edit;
+    private string? _hashBeforeEdit;
 
     public IncidentActor(ReplicationContext context, IncidentTable table)
         : base("incidents", context)
@@ -87,7 +88,11 @@ internal sealed class IncidentActor : ReplicatedTableActor<Incident>
         var names = ServiceMap.Of(changed.Next).Entries.Concat(ServiceMap.Of(changed.Previous).Entries)
             .Where(entry => entry.Backends.Any(changed.Backends.Names.Contains) || changed.Frontends.Names.Contains(entry.Name))
             .Select(entry => entry.Name).ToList();
-        var text = names.Count == 0 ? "the configuration changed" : $"the configuration of {NameList.Format(names, MaxNames)} changed";
+        var subject = names.Count == 0 ? "the configuration" : $"the configuration of {NameList.Format(names, MaxNames)}";
+        var undoesEdit = _hashBeforeEdit is not null && changed.Next.Fingerprint?.Hash == _hashBeforeEdit
+            && changed.Previous.Fingerprint?.Hash != _hashBeforeEdit;
+        _hashBeforeEdit = undoesEdit ? null : changed.Previous.Fingerprint?.Hash;
+        var text = undoesEdit ? $"{subject} was rolled back" : $"{subject} changed";
         _edit = Incident.At(IncidentKind.Edit, changed.Next.Fingerprint?.Hash ?? "", _context.Node, _table.Now, text, names);
         _table.Write(_edit);
     }

@@ -84,5 +84,8 @@ public sealed record FailedCheck(string Node, string Detail, DateTimeOffset Sinc
 
     public ProbeCode Code { get; init; }
 
-    public bool HasNoResponse => Code is ProbeCode.L4CON or ProbeCode.L4TOUT or ProbeCode.L6TOUT or ProbeCode.L7TOUT;
+    /// <summary>True if the port is closed. A peer reports only the code and the system's text.</summary>
+    public bool IsRefused => Code == ProbeCode.L4CON && Detail.Contains("refused", StringComparison.Ordinal);
+
+    public bool HasNoResponse => !IsRefused && Code is ProbeCode.L4CON or ProbeCode.L4TOUT or ProbeCode.L6TOUT or ProbeCode.L7TOUT;
 }

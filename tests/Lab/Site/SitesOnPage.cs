@@ -74,7 +74,7 @@ internal sealed class SitesOnPage : IDisposable
     public async Task CheckDeadServerAsync(BrowserSession alice)
     {
         _server.Kill();
-        await alice.WaitForTextAsync("#verdict > :first-child", $"blog.example.com is down: {SharedServer} does not respond");
+        await alice.WaitForTextAsync("#verdict > :first-child", $"blog.example.com is down: {SharedServer} refuses connections");
         await alice.OpenAsync("headline", "Findings");
         await alice.WaitForTextAsync("#details li", $"{SharedServer} down (blog.example.com unavailable; wiki.example.com degraded)");
         await alice.Page.Keyboard.PressAsync("Escape");

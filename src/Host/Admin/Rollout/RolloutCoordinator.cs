@@ -445,7 +445,8 @@ internal sealed class RolloutCoordinator(
             options.Progress(FormatList("These nodes have not stored the revision and will catch up", behind));
         var undone = change.UndoneFiles is null ? "" : $"; it {change.UndoneFiles}";
         var published = change.Published.Count == 0 ? "" : $"; it publishes {NameList.Format(change.Published)}";
-        node.RecordEvent($"applied cluster revision {next.Head.Number}, by {options.Issuer}{undone}{published}");
+        var rollback = change.IsRollback ? $"; it is a {options.Comment}" : "";
+        node.RecordEvent($"applied cluster revision {next.Head.Number}, by {options.Issuer}{rollback}{undone}{published}");
         var isSafe = options.AllowsMinority ? run.Saved.Count > 0 : quorum.IsReachedBy(run.Saved);
         var text = isSafe
             ? $"Applied cluster revision {next.Head.Number}."

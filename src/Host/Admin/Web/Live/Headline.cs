@@ -20,7 +20,7 @@ internal sealed class Headline(StatusReport status)
     {
         var level = status.Findings.FirstOrDefault()?.Level ?? StatusLevel.Good;
         var worst = status.Findings.Where(finding => finding.Level == level && ListNames(finding).Any()).ToList();
-        if (worst.Count == 0)
+        if (worst.Count == 0 || level < StatusLevel.Warning)
             return StatusLine.From(status.Findings);
 
         var hosts = worst.Where(IsDeadServer).Select(HostOf).ToHashSet();
@@ -53,6 +53,13 @@ internal sealed class Headline(StatusReport status)
     {
         var text = finding.Cause.Split(". ")[0].TrimEnd('.');
         return text.Length > MaxCauseLength ? $"{text[..MaxCauseLength]}…" : text;
+    }
+
+    private static string? DescribeSymptom(List<FailedCheck> checks)
+    {
+        if (checks.Count > 0 && checks.TrueForAll(check => check.IsRefused))
+            return "refuses connections";
+        return checks.TrueForAll(check => check.HasNoResponse) ? "does not respond" : null;
     }
 
     // Services come first, because sites often fail for them. Each kind gets a name before any gets a second.
@@ -98,11 +105,11 @@ internal sealed class Headline(StatusReport status)
             return $"node {node} does not respond";
         var servers = status.Observations.Service.Backends.SelectMany(backend => backend.Servers)
             .Where(server => HostOf(server.Address) == host).ToList();
-        var isSilent = servers.SelectMany(server => server.FailedChecks).All(check => check.HasNoResponse);
+        var symptom = DescribeSymptom([.. servers.SelectMany(server => server.FailedChecks)]);
         if (dead is [var only])
-            return isSilent ? $"{only.Address} does not respond" : $"{only.Address} fails its check";
-        return isSilent && servers.TrueForAll(server => server.IsDead)
-            ? $"{host} does not respond"
+            return $"{only.Address} {symptom ?? "fails its check"}";
+        return symptom is not null && servers.TrueForAll(server => server.IsDead)
+            ? $"{host} {symptom}"
             : $"{dead.Count} servers on {host} fail their checks";
     }
 

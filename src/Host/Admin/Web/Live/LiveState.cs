@@ -41,9 +41,11 @@ internal sealed record LiveState(
             var sites = console.Settings.Sites;
             var status = StatusReport.Evaluate(Observations.From(overview) with { Certificates = certificates });
             var service = status.Observations.Service;
+            var silences = await console.Ask<IncidentMessages.SilenceList>(new IncidentMessages.GetSilences());
+            var header = SilencedFindings.Demote(status, silences.Entries.Select(entry => entry.Text).ToHashSet());
             ImmutableArray<ILiveTable> tables =
             [
-                new LiveTable<StatusLine>("verdict", new Headline(status).ListLines(), line => line.Text),
+                new LiveTable<StatusLine>("verdict", new Headline(header).ListLines(), line => line.Text),
                 new LiveTable<LiveCause>("causes", LiveCause.From(status), row => row.Name),
                 new LiveTable<SiteRow>("sites", SiteTable.Build(sites, service, traffic, certificates), row => row.Site),
                 new LiveTable<ServiceRow>("services", ServiceTable.Build(console.Settings, service, traffic), row => row.Service),

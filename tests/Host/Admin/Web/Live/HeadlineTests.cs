@@ -34,12 +34,27 @@ public sealed class HeadlineTests
         Assert.Equal(node != NodeStatus.Up, lines[0].Details.StartsWith("lb2 unreachable", StringComparison.Ordinal));
     }
 
-    private static EntryView CreateEntry(int number, bool isDead, ProbeCode code)
+    [Theory]
+    [InlineData("app0", "app1 is down: 10.0.0.24:3001 refuses connections", StatusLevel.Bad)]
+    [InlineData("app0 app1", "10.0.0.24:3000 down", StatusLevel.Wanted)]
+    public void Silenced_site_does_not_lead_the_header(string silenced, string text, StatusLevel level)
+    {
+        var entries = Enumerable.Range(0, 3).Select(i => CreateEntry(i, i < 2, ProbeCode.L4CON, "Connection refused")).ToList();
+        var backends = entries.SelectMany(entry => entry.Backends);
+        var service = new StatusMessages.ServiceReport([], []) { Node = "lb1", Entries = [.. entries], Backends = [.. backends] };
+
+        var status = SilencedFindings.Demote(StatusReport.Evaluate(new(service)), silenced.Split(' ').ToHashSet());
+
+        Assert.StartsWith(text, new Headline(status).ListLines()[0].Text);
+        Assert.Equal(level, status.Findings.Max(finding => finding.Level));
+    }
+
+    private static EntryView CreateEntry(int number, bool isDead, ProbeCode code, string detail = "failed")
     {
         var name = $"app{number}";
         var server = new ServerView("s", $"10.0.0.24:{3000 + number}", HealthState.Up, ServerCondition.Usable, default);
         if (isDead)
-            server = server with { Condition = ServerCondition.Down, FailedChecks = [new("lb1", "failed", default) { Code = code }] };
+            server = server with { Condition = ServerCondition.Down, FailedChecks = [new("lb1", detail, default) { Code = code }] };
         var backend = new BackendView(name, name, [server]) { Entries = [name], ServesClients = !isDead };
         return new(name, isDead ? EntryState.Down : EntryState.Up, [backend], [])
         {
