@@ -30,10 +30,11 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: ./ha test full
       - name: Promises on new seeds
-        run: HA_TEST_SEED=$((GITHUB_RUN_NUMBER * 1000)) ./ha test Host Proxy --filter 'FileSequence|StatusPromise|Starvation|SlowPage|GeneratedList|FolderGuard|SlowFolder|OverloadPromise'
+        run: HA_TEST_SEED=$((GITHUB_RUN_NUMBER * 1000)) ./ha test Host Proxy --filter 'FileSequence|StatusPromise|CrowdedServer|Starvation|SlowPage|GeneratedList|FolderGuard|SlowFolder|OverloadPromise'
         env:
           HA_FILE_SEEDS: 160
           HA_STATUS_SEEDS: 500
+          HA_CROWD_SEEDS: 70
           HA_PRIORITY_SEEDS: 500
           HA_BALANCE_SEEDS: 50
           HA_LIST_SEEDS: 500

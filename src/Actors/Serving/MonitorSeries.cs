@@ -35,6 +35,9 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
     // When a visitor last failed. Null if none has since the latest visit began.
     private long? _visitorFailedAt;
 
+    // True after a pass, unless it has ended a failure. The URLs that failed together with the monitor have probably recovered with it.
+    private bool _excusesKnownFailures;
+
     public MonitorSettings Settings { get; set; } = settings;
 
     public ServerSettings Server { get; set; } = server;
@@ -52,6 +55,12 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
 
     /// <summary>The last result, such as "status 200"; null before the first.</summary>
     public string? Detail { get; private set; }
+
+    /// <summary>Where the last visit that has passed ended, or null.</summary>
+    public VisitEnd? LastPass { get; private set; }
+
+    /// <summary>True while the next request is due, but the server owes another site a response for longer than the timeout.</summary>
+    public bool IsBlocked { get; private set; }
 
     /// <summary>True if the last result is a 5xx, or no complete response.</summary>
     public bool HasServerError { get; private set; }
@@ -106,7 +115,17 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
         Run?.AbandonAfter(Timeout);
     }
 
-    public void OnVisitorFailed(long now) => _visitorFailedAt = now;
+    /// <summary>A URL that was already failing when the monitor passed is broken by itself, and earns no further turn.</summary>
+    /// <param name="isNew">True if a URL has failed that was not failing before.</param>
+    public void OnVisitorFailed(long now, bool isNew)
+    {
+        if (isNew || !_excusesKnownFailures)
+            _visitorFailedAt = now;
+    }
+
+    /// <param name="latest">The latest request to the server, of any site.</param>
+    public void OnQueued(ProbeRun? latest, long now) =>
+        IsBlocked = latest is not null && latest.IsOverdue(now) && !latest.IsAbandoned(now) && now - latest.StartedAt >= Timeout;
 
     /// <summary>
     /// True if visitors have failed since the latest visit. Further failures say nothing new about a site that is down, so it waits until
@@ -122,7 +141,7 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
             BeginVisit(run.StartedAt);
         _visit!.Add(run);
         _failsAt = run.StartedAt + Timeout;
-        _isOverdue = false;
+        _isOverdue = IsBlocked = false;
         Run = run;
     }
 
@@ -184,8 +203,12 @@ internal sealed class MonitorSeries(MonitorSettings settings, ServerSettings ser
     {
         if (FailuresInARow == 0)
             FailingSince = _visit!.StartedAt;
+        _excusesKnownFailures = result.Ok && FailuresInARow == 0;
         if (result.Ok)
+        {
             PassedAt = _visit!.StartedAt;
+            LastPass = _visit.End;
+        }
 
         // Two failures within moments are no outage. With a long interval, nothing would soon end it.
         if (result.Ok || !_isEarly || FailuresInARow == 0)

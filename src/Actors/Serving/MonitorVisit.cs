@@ -3,6 +3,16 @@ using HaActors.Net.Model;
 
 namespace HaActors.Actors.Serving;
 
+/// <summary>Where a visit that passes has ended.</summary>
+internal enum VisitEnd
+{
+    Other,
+
+    /// <summary>At a 2xx response.</summary>
+    Page,
+    LoopWithoutCookie,
+}
+
 /// <summary>A monitor's request for its URL, and those for the targets of its redirects. Times are in seconds.</summary>
 internal sealed class MonitorVisit(MonitorSettings settings, long startedAt)
 {
@@ -12,6 +22,7 @@ internal sealed class MonitorVisit(MonitorSettings settings, long startedAt)
     private readonly List<ProbeRun> _runs = [];
     private string _lastTarget = "";
     private string _unfollowed = "";
+    private bool _isLoop;
 
     public long StartedAt => startedAt;
 
@@ -22,6 +33,13 @@ internal sealed class MonitorVisit(MonitorSettings settings, long startedAt)
 
     /// <inheritdoc cref="ProbeRun.Cost"/>
     public double Cost => _runs.Sum(run => run.Cost);
+
+    public VisitEnd End => _runs[^1].Outcome?.Page switch
+    {
+        { Status: >= 200 and < 300 } => VisitEnd.Page,
+        _ when _isLoop && !_runs.Exists(run => run.Outcome?.Page?.SetsCookie == true) => VisitEnd.LoopWithoutCookie,
+        _ => VisitEnd.Other,
+    };
 
     public void Add(ProbeRun run) => _runs.Add(run);
 
@@ -35,7 +53,8 @@ internal sealed class MonitorVisit(MonitorSettings settings, long startedAt)
         var shown = Shorten($"{url.Scheme}://{url.Authority}{url.AbsolutePath}");
         if (redirects.Follow(url, server) is not { } next)
             return Stop(page, $"{shown}, not followed");
-        if (_hops.Exists(hop => hop.Alias == next.Alias && hop.Route.Url == next.Route.Url))
+        _isLoop = _hops.Exists(hop => hop.Alias == next.Alias && hop.Route.Url == next.Route.Url);
+        if (_isLoop)
             return Stop(page, $"{shown}, which is a loop");
         if (_hops.Count > MaxRedirects)
             return Stop(page, $"{shown}, not followed");

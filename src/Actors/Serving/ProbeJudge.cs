@@ -2,7 +2,12 @@ using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Serving;
 
-/// <summary>Decides when the servers of a backend are probed, and whether a failed probe proves an outage. Times are in seconds.</summary>
+/// <summary>
+/// Decides when the servers of a backend are probed, and whether a failed probe proves an outage. A probe is sent when a visitor has
+/// failed, left or waited, and none has got a page for a while. The first probe does not wait for that, because it shows whether the probe
+/// works: an API may have no home page. A probe that is known to work needs one failed visitor as a witness, and any other needs several.
+/// Times are in seconds.
+/// </summary>
 /// <param name="resemblesVisit">See <see cref="PageChecks.ResemblesVisit"/>.</param>
 internal sealed class ProbeJudge(ExchangeCounters first, bool resemblesVisit)
 {

@@ -93,6 +93,7 @@ internal sealed class ProbeQueue(IProbeFactory probes, TimeProvider time)
     private void StartMonitor(MonitorSeries next, bool jumps, ServiceMap map, long now)
     {
         var server = next.Server;
+        next.OnQueued(RunOf(server), now);
         if (!_reserved.Add(server.Address) || !IsFree(server, isUrgent: false, now))
             return;
         var kind = next switch

@@ -20,6 +20,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
 
     private readonly long _started = time.GetTimestamp();
     private readonly ProbeQueue _probes = new(probes, time);
+    private readonly CheckProblems _checks = new(time);
     private long _origin;
     private Dictionary<string, RequestWindow> _frontends = [];
     private Dictionary<string, VisitHistory> _backends = [];
@@ -56,6 +57,8 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         Monitors.Update(settings, health, IsEmpty, now);
         Monitors.OnCounters(map, counters);
         Monitors.Report(problems, _origin);
+        Monitors.ReportLoops(settings.Sites, problems);
+        _checks.Update(settings, health, problems, now);
         var serving = counters.Backends.Where(read => _backends.GetValueOrDefault(read.Backend)?.HasNewPages(read.Exchanges) == true)
             .Select(read => map.PoolOf(read.Backend)).ToHashSet();
         _backends = (from backend in settings.Backends
@@ -88,7 +91,8 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
         // A missing server or folder is a fault of its own, and its failures must not count once it has ended.
         bool IsEmpty(string backend) => health.GetValueOrDefault(backend)?.Failed == true || unreadable.Contains(backend);
 
-        bool FailsMonitor(string backend) => map.IsMonitored(backend) && Monitors.Find(map.SiteOf(backend)!.Name)!.IsDown;
+        // Beside a shared timeout, only the visitors can stop a rollout.
+        bool FailsMonitor(string backend) => MonitorOf(map, backend) is { IsDown: true, SharesTimeout: false };
     }
 
     /// <summary>Discards the history of backends whose past requests no longer say anything about the next ones.</summary>
@@ -129,6 +133,9 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
             problems.Raise(kind, subject, text, severity, share: share);
         }
     }
+
+    private SiteMonitor? MonitorOf(ServiceMap map, string backend) =>
+        map.IsMonitored(backend) ? Monitors.Find(map.SiteOf(backend)!.Name) : null;
 
     // The times in a report must not change with each reading, but only when the clock is set.
     private void FollowWallClock(long now)
@@ -183,7 +190,7 @@ public sealed class RequestMonitor(IProbeFactory probes, TimeProvider time)
 
     private Dictionary<string, (string Title, FailureShare Share)> ListBackends(RequestVerdict verdict, ServiceMap map) =>
         (from each in _backends
-         where each.Value.Verdict is not null
+         where each.Value.Verdict is not null && MonitorOf(map, each.Key)?.IsDown != true
          let isMonitored = map.IsMonitored(each.Key)
          where verdict == (isMonitored ? RequestVerdict.Doubtful : each.Value.Verdict)
          let own = each.Value.Share

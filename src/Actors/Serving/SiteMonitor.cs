@@ -1,17 +1,24 @@
 using HaActors.Actors.Common;
 using HaActors.Actors.Model;
 using HaActors.Net.Model;
+using HaActors.Net.Traffic.Stats;
 
 namespace HaActors.Actors.Serving;
 
 /// <summary>
 /// A site's monitor on this node. The site is down once the URL has failed twice in a row on all servers in service, from the first
-/// failure until it passes on any. Times are in seconds.
+/// failure until it passes on any. A hung request of another site keeps the URL from being requested. Its timeout then stands in, but only
+/// while this site's visitors are stalled too. Times are in seconds.
 /// </summary>
 /// <param name="downSince">Not null if an earlier process has left the site down.</param>
-internal sealed class SiteMonitor(long? downSince)
+/// <param name="isLooping">True if it has left the warning about a redirect loop open.</param>
+internal sealed class SiteMonitor(long? downSince, bool isLooping)
 {
     private const int FailuresToFall = MonitorSeries.FailuresToFall, MaxNames = 3;
+
+    private readonly VisitorStall _stall = new();
+    private readonly RedirectLoopWatch _loop = new(isLooping);
+    private Dictionary<string, ExchangeCounters> _counters = [];
 
     // An outage cannot have begun while a server that has left since still worked.
     private long _workingServerLeftAt;
@@ -20,8 +27,6 @@ internal sealed class SiteMonitor(long? downSince)
 
     // Until the changed site has a result. Its new servers may appear only after their first check.
     private bool _isChanged;
-
-    private long _failedVisits;
 
     /// <summary>One for each server in service.</summary>
     public List<MonitorSeries> Series { get; private set; } = [];
@@ -34,15 +39,25 @@ internal sealed class SiteMonitor(long? downSince)
 
     public bool IsDown => DownSince is not null && !IsPaused;
 
+    /// <summary>True while the site is down for another site's timeout, which its own requests have not confirmed.</summary>
+    public bool SharesTimeout { get; private set; }
+
+    /// <inheritdoc cref="RedirectLoopWatch"/>
+    public bool HasRedirectLoop => _loop.IsFound;
+
     /// <summary>When the last visit that has passed began, or null.</summary>
     public long? PassedAt { get; private set; }
 
-    public string Failure => Series.Find(series => series.FailuresInARow > 0)?.Detail ?? "no success yet";
+    public string Failure => SharesTimeout
+        ? "no answer to visitors, and no turn"
+        : Series.Find(series => series.FailuresInARow > 0)?.Detail ?? "no success yet";
 
     public string DescribeResult()
     {
         if (IsPaused)
             return "paused: no server or folder";
+        if (SharesTimeout)
+            return "failed: visitors get no answer, and neither does the request of another site on the server";
         var failing = Series.Where(series => series.FailuresInARow > 0).Select(series => series.Server.Address).ToList();
         if (Series.Find(series => series is { FailuresInARow: 0, Detail: not null }) is not { } passed)
             return failing.Count > 0 || IsDown ? $"failed: {Failure}" : "waiting";
@@ -71,12 +86,18 @@ internal sealed class SiteMonitor(long? downSince)
         Series.ForEach(series => series.OnSiteChanged());
     }
 
-    /// <param name="total">The counter of the site's failed visits. A reload may reset it.</param>
-    public void CountFailedVisits(long total, long now)
+    /// <summary>Call it after each <see cref="Update"/>.</summary>
+    /// <param name="backends">Those that the monitor covers. A reload may reset their counters.</param>
+    public void AddVisits(IEnumerable<BackendCounters> backends, long now)
     {
-        if (total > _failedVisits)
-            Series.ForEach(series => series.OnVisitorFailed(now));
-        _failedVisits = total;
+        var before = _counters;
+        _counters = backends.ToDictionary(backend => backend.Backend, backend => backend.Exchanges);
+        var visits = _counters.Select(each => new VisitCounts(before.GetValueOrDefault(each.Key, ExchangeCounters.None), each.Value))
+            .ToList();
+        if (visits.Exists(each => each.Failed + each.Lost > 0))
+            Series.ForEach(series => series.OnVisitorFailed(now, isNew: visits.Exists(each => each.NewFailures > 0)));
+        _stall.Add(visits, now);
+        ShareTimeout();
     }
 
     public void Pause(long now)
@@ -101,12 +122,34 @@ internal sealed class SiteMonitor(long? downSince)
             if (!series.Collect(now, _redirects))
                 continue;
             DownSince = null;
+            SharesTimeout = false;
             PassedAt = series.PassedAt;
+            _stall.OnMonitorPassed(PassedAt!.Value);
         }
 
+        _loop.Update(site.Monitor!.Url, Series);
         _isChanged = _isChanged && Read().Progress < MonitorProgress.Passed;
-        if (Series.Count > 0 && Series.TrueForAll(series => series.FailuresInARow >= FailuresToFall))
-            DownSince ??= Math.Max(_workingServerLeftAt, Series.Max(series => series.FailingSince));
+        if (Series.Count == 0 || !Series.TrueForAll(series => series.FailuresInARow >= FailuresToFall))
+            return;
+        DownSince ??= Math.Max(_workingServerLeftAt, Series.Max(series => series.FailingSince));
+        SharesTimeout = false;
+    }
+
+    // No failure is counted for a series, so that a neighbour's hang rolls back no change.
+    private void ShareTimeout()
+    {
+        if (SharesTimeout && !_stall.IsProven)
+        {
+            DownSince = null;
+            SharesTimeout = false;
+        }
+
+        var isBlocked = Series.Exists(series => series.IsBlocked)
+            && Series.TrueForAll(series => series.IsBlocked || series.FailuresInARow > 0);
+        if (DownSince is not null || !isBlocked || !_stall.IsProven)
+            return;
+        DownSince = Math.Max(_workingServerLeftAt, _stall.Since!.Value);
+        SharesTimeout = true;
     }
 
     private MonitorSeries Continue(MonitorSettings settings, ServerSettings server, long now)

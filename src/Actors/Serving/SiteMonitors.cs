@@ -15,6 +15,7 @@ namespace HaActors.Actors.Serving;
 internal sealed class SiteMonitors(TimeProvider time)
 {
     private readonly HashSet<string> _resumed = [];
+    private readonly HashSet<string> _resumedLoops = [];
     private readonly Dictionary<string, long> _drainedAt = [];
     private Dictionary<string, SiteMonitor> _sites = [];
     private long _now;
@@ -33,17 +34,22 @@ internal sealed class SiteMonitors(TimeProvider time)
     /// <summary>When a node was last seen drained and without a VIP, in Unix milliseconds; 0 for never.</summary>
     public long GetDrainedAt(string node) => _drainedAt.GetValueOrDefault(node);
 
-    /// <summary>A site that an earlier process has left down stays so until its monitor passes.</summary>
-    public void Resume(IEnumerable<Incident> stored) => _resumed.UnionWith(
-        stored.Where(incident => incident.IsOpen).SelectMany(incident => incident.SplitSpans())
+    /// <summary>A site that an earlier process has left down, or in a redirect loop, stays so until its monitor refutes that.</summary>
+    public void Resume(IEnumerable<Incident> stored)
+    {
+        var open = stored.Where(incident => incident.IsOpen).ToList();
+        _resumed.UnionWith(open.SelectMany(incident => incident.SplitSpans())
             .Where(span => span is { End: 0, AwaitsSuccess: true }).Select(span => span.Names));
+        var loops = open.Where(incident => incident.Key.StartsWith(ProblemKind.RedirectLoop.GetName(), StringComparison.Ordinal));
+        _resumedLoops.UnionWith(loops.SelectMany(incident => incident.ListAffected()));
+    }
 
     /// <summary>Gives the monitors of the changed sites the next turns.</summary>
     public void OnReload(NodeConfiguration previous, NodeConfiguration next)
     {
         foreach (var site in ChangedSites.ListMonitored(previous, next))
         {
-            _sites.TryAdd(site.Name, new SiteMonitor(_resumed.Contains(site.Name) ? _now : null));
+            _sites.TryAdd(site.Name, Create(site.Name));
             _sites[site.Name].OnSiteChanged();
         }
     }
@@ -62,10 +68,11 @@ internal sealed class SiteMonitors(TimeProvider time)
         _now = now;
         _sites = settings.Sites.Where(site => site.Monitor is not null).ToDictionary(site => site.Name, Advance);
         _resumed.Clear();
+        _resumedLoops.Clear();
 
         SiteMonitor Advance(SiteSettings site)
         {
-            var monitor = Find(site.Name) ?? new SiteMonitor(_resumed.Contains(site.Name) ? now : null);
+            var monitor = Find(site.Name) ?? Create(site.Name);
             var backend = map.FindBackend(site.Monitor!.Backend)!;
             if (isEmpty(backend.Name))
                 monitor.Pause(now);
@@ -75,11 +82,10 @@ internal sealed class SiteMonitors(TimeProvider time)
         }
     }
 
-    /// <summary>Gives the monitors of the sites whose visitors fail the next turns.</summary>
     public void OnCounters(ServiceMap map, DataPlaneCounters counters)
     {
         foreach (var site in counters.Backends.Where(read => map.IsMonitored(read.Backend)).GroupBy(read => map.SiteOf(read.Backend)!.Name))
-            Find(site.Key)?.CountFailedVisits(site.Sum(read => read.Exchanges.FailedVisits + read.Exchanges.LostVisits), _now);
+            Find(site.Key)?.AddVisits(site, _now);
     }
 
     /// <summary>The problem is a warning, because only <see cref="MonitorSurvey"/> knows whether clients arrive at this node.</summary>
@@ -95,6 +101,18 @@ internal sealed class SiteMonitors(TimeProvider time)
         }
     }
 
+    public void ReportLoops(IEnumerable<SiteSettings> sites, NodeProblems problems)
+    {
+        var looping = sites.Where(site => Find(site.Name)?.HasRedirectLoop == true).ToDictionary(site => site.Monitor!.Backend);
+        problems.Clear(ProblemKind.RedirectLoop, backend => !looping.ContainsKey(backend));
+        foreach (var (backend, site) in looping)
+        {
+            var text = $"{site.Name} redirects its monitor in a loop, so browsers probably get no page. Check which scheme and host name "
+                + "the application expects.";
+            problems.Raise(ProblemKind.RedirectLoop, backend, text);
+        }
+    }
+
     /// <summary>Lets a request that the monitor has just sent stand for the probe of a suspect server.</summary>
     public void ShareRequest(string site, DueProbe probe)
     {
@@ -102,6 +120,8 @@ internal sealed class SiteMonitors(TimeProvider time)
         if (series is { IsAtLastRequest: true, Run: { } run } && run.StartedAt == _now)
             probe.Series.Start([run], _now);
     }
+
+    private SiteMonitor Create(string site) => new(_resumed.Contains(site) ? _now : null, _resumedLoops.Contains(site));
 
     private static List<ServerSettings> ListTargets(BackendSettings backend, HealthMessages.BackendChanged? health, ServiceMap map)
     {

@@ -6,7 +6,21 @@ namespace HaActors.Actors.Serving;
 /// <summary>A backend's verdict, with the details for the node's report.</summary>
 internal sealed record VisitFinding(RequestVerdict Verdict, FailureShare Share);
 
-/// <summary>Derives the verdict and the period of failures from the evidence of one reading. Pure. Times are in seconds.</summary>
+/// <summary>
+/// Derives the verdict and the period of failures from the evidence of one reading. The first row that applies decides, and each class
+/// has its own thresholds. A page is a success other than a redirect or an asset. Pure. Times are in seconds.
+/// <code>
+/// evidence                                                            verdict  it ends when
+/// ProbeJudge: the probe fails, and visitors confirm that              outage   the probe passes, or a page succeeds
+/// VisitorTrouble: visitors leave working paths while the probe waits  outage   the probe has a result, or a response arrives
+/// LossStreak: successive losses on paths that had worked              outage   a request succeeds, if only after its client has left
+/// FailureQuota: a quarter of the requests fail                        outage   three succeed in a row, or the share is below 10%
+/// LossStreak of one path, while others work                           warning  a request for that path succeeds
+/// LastingErrors: errors that a bot could explain                      warning  requests succeed, and none has failed for a while
+/// SlowResponses: responses arrive after their clients have left       warning  a page succeeds, or no client has left for a while
+/// </code>
+/// A streak or a quota that neither a failed probe nor its duration confirms ends soon after its last failure, so a burst sends no alert.
+/// </summary>
 internal static class VisitRules
 {
     // For how long a failure counts as current. Both are well below the delay of an alert.

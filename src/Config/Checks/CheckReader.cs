@@ -76,6 +76,7 @@ internal static class CheckReader
             StartDelay = section.GetDuration("start-delay", TimeSpan.Zero, MaxDuration),
             Runs = section.GetInt("runs", 0, 65535),
             Status = section.GetChoice("status", Statuses),
+            WarnsIfFull = section.GetBool("full-warning"),
             SpreadPercent = section.GetInt("spread-checks", 0, 50),
             ProbedBy = isProbedLocally ? 1 : section.GetInt("probed-by", 0, 100),
             IsProbedLocally = isProbedLocally,

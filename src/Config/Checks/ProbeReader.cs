@@ -89,6 +89,7 @@ internal static partial class ProbeReader
         ["password"] = [.. Mail, CheckType.Redis, CheckType.Postgresql, CheckType.Mysql, CheckType.Ldap],
         ["role"] = Databases,
         ["max-lag"] = Databases,
+        ["full-warning"] = Databases,
         ["on-blocked-writer"] = [CheckType.Mysql],
         ["sentinels"] = [CheckType.Redis],
         ["sentinel-name"] = [CheckType.Redis],

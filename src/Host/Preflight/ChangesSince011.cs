@@ -21,6 +21,12 @@ internal sealed class ChangesSince011(ConfigResult read) : ReleaseChanges("0.11"
         new(
             Settings.Admin.HaproxySocket is null ? [] : ["ha.admin.haproxy-socket"],
             "show info now says Name: HAProxy; a script that recognizes a node by that field must read HaActors_release"),
+        new(Backends(WarningChecks.WarnIfFull),
+            "a database that has too many clients for the delay of alerts now causes a warning. check.full-warning = off turns it off."),
+        new(Backends(WarningChecks.WarnOfExpiry),
+            "status and alerts now warn before a server's certificate expires. check.expiry-warning = 0s turns that off."),
+        new(Sites(site => site.Monitor is { FollowsRedirects: true }),
+            "a monitor that begins to end in a redirect loop now causes a warning. With monitor-expect-status, it follows no redirect."),
     ];
 
     private static bool HoldsThroughProgram(BackendSettings backend)

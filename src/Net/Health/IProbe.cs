@@ -227,6 +227,12 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
     /// <summary>Also set if the probe has passed on the word of a failover manager.</summary>
     public LoginRefusal? Refusal { get; init; }
 
+    /// <summary>Also set if the probe has failed during or after the handshake.</summary>
+    public SeenCertificate? Certificate { get; init; }
+
+    /// <summary>True if the check's account may not read the state of a MySQL server's group.</summary>
+    public bool LacksGroupGrant { get; init; }
+
     /// <summary>True if this node's own link explains the failure.</summary>
     public bool IsOwnLinkDown { get; init; }
 

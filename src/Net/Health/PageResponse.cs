@@ -6,6 +6,9 @@ public sealed record PageResponse(int Status)
     /// <summary>The Location header of a redirect, or null.</summary>
     public string? Location { get; init; }
 
+    /// <summary>True if a redirect has a Set-Cookie header.</summary>
+    public bool SetsCookie { get; init; }
+
     /// <summary>True if the request has failed only for the expected text.</summary>
     public bool LacksText { get; init; }
 

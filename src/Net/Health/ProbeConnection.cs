@@ -38,6 +38,14 @@ internal sealed class ProbeProgress
 
     public LoginRefusal? Refusal { get; set; }
 
+    public SeenCertificate? Certificate { get; set; }
+
+    /// <inheritdoc cref="ProbeResult.LacksGroupGrant"/>
+    public bool LacksGroupGrant { get; set; }
+
+    /// <summary>Describes a reply that the probe has skipped while it waits for another. It replaces the text of a timeout.</summary>
+    public string? Unexpected { get; set; }
+
     public GaleraState? Galera { get; set; }
 
     /// <inheritdoc cref="ProbeResult.IsRateLimited"/>
@@ -126,9 +134,12 @@ internal sealed class ProbeConnection : IDisposable
     public async Task StartTlsAsync(TlsClient tls, CancellationToken cancel)
     {
         _progress.Layer = ProbeLayer.Tls;
-        (_stream, _progress.Warning) = await tls.HandshakeAsync(_stream, cancel).ConfigureAwait(false);
+        _stream = await tls.HandshakeAsync(_stream, _progress, cancel).ConfigureAwait(false);
         _progress.Layer = ProbeLayer.Service;
     }
+
+    /// <inheritdoc cref="ProbeProgress.Unexpected"/>
+    public void NoteUnexpected(string? text) => _progress.Unexpected = text;
 
     public ValueTask SendAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancel) => _stream.WriteAsync(bytes, cancel);
 

@@ -1,4 +1,5 @@
 using System.Text;
+using HaActors.Net.Common;
 
 namespace HaActors.Net.Health;
 
@@ -18,6 +19,9 @@ internal sealed class ReplyReader(ProbeConnection connection)
 
     /// <summary>True if received bytes have not been consumed. Before STARTTLS this indicates an injected reply.</summary>
     public bool HasBufferedData => _end > _start;
+
+    /// <summary>Called with the last line that has arrived, whenever bytes have. It may be incomplete.</summary>
+    public Action<string>? OnReceived { get; set; }
 
     /// <summary>Makes a read end with the result "standby" instead of waiting for more, if the bytes from here on have this text.</summary>
     public void WatchForStandby(string text) => _standby = (text, _start);
@@ -93,5 +97,9 @@ internal sealed class ReplyReader(ProbeConnection connection)
         if (received == 0)
             throw ProbeFailure.Malformed(_end == _start ? "closed without a response" : "closed in the middle of a response");
         _end += received;
+        if (OnReceived is null)
+            return;
+        var text = _bytes.AsSpan(_standby.From.._end).TrimEnd("\r\n"u8);
+        OnReceived(ProbeText.ToPrintable(text[(text.LastIndexOf((byte)'\n') + 1)..]));
     }
 }

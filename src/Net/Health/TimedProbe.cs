@@ -44,6 +44,8 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
             IsOutsideGroup = progress.IsOutsideGroup && check.Status == CheckStatus.Enabled,
             Upstreams = progress.Upstreams,
             Refusal = progress.Refusal,
+            Certificate = progress.Certificate,
+            LacksGroupGrant = progress.LacksGroupGrant,
             Galera = check.Status == CheckStatus.Enabled ? progress.Galera : null,
             IsRateLimited = progress.IsRateLimited,
             IsPortClosed = progress.IsPortClosed,
@@ -73,7 +75,7 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
         }
 
         _lateProbe = RecordLateResponseAsync(attempt, progress);
-        return TimedOut(progress.Layer);
+        return TimedOut(progress);
     }
 
     private async Task RecordLateResponseAsync(Task<(ProbeCode Code, string Detail)> attempt, ProbeProgress progress)
@@ -110,19 +112,19 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
         {
             progress.IsPortClosed = error is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
             // If the timeout has expired, report a timeout, because the cancellation itself may have caused the connection error.
-            return linked.IsCancellationRequested ? TimedOut(progress.Layer) : Failed(progress.Layer, error);
+            return linked.IsCancellationRequested ? TimedOut(progress) : Failed(progress.Layer, error);
         }
     }
 
-    private (ProbeCode Code, string Detail) TimedOut(ProbeLayer layer)
+    private (ProbeCode Code, string Detail) TimedOut(ProbeProgress progress)
     {
-        (var code, var what) = layer switch
+        (var code, var what) = progress.Layer switch
         {
             ProbeLayer.Connection => (ProbeCode.L4TOUT, "connection"),
             ProbeLayer.Tls => (ProbeCode.L6TOUT, "end of the TLS handshake"),
             _ => (ProbeCode.L7TOUT, "answer"),
         };
-        return (code, $"no {what} within {check.EffectiveTimeout.TotalMilliseconds:0} ms");
+        return (code, progress.Unexpected ?? $"no {what} within {check.EffectiveTimeout.TotalMilliseconds:0} ms");
     }
 
     private static (ProbeCode Code, string Detail) Failed(ProbeLayer layer, Exception error) => layer switch

@@ -12,12 +12,17 @@ namespace HaActors.Net.Health;
 /// </summary>
 internal sealed class TlsClient
 {
+    private const string Expired = "the certificate has expired";
+
     private readonly TlsSettings _tls;
     private readonly string _name;
     private readonly TimeProvider _time;
     private readonly List<SslApplicationProtocol>? _protocols;
     private readonly Lazy<X509Certificate2Collection?> _caCertificates;
     private readonly StreamCertificate? _ownCertificate;
+
+    // A resumed session keeps its certificate, and would hide the renewal.
+    private volatile bool _hasWarned;
 
     /// <param name="protocol">The ALPN protocol to offer; null for none.</param>
     public TlsClient(TlsSettings tls, CheckSettings check, ProbeTarget server, TimeProvider time, SslApplicationProtocol? protocol = null)
@@ -29,9 +34,9 @@ internal sealed class TlsClient
     }
 
     /// <summary>Performs the handshake.</summary>
-    /// <returns>The stream, and a warning about the certificate or an empty string.</returns>
+    /// <param name="progress">Gets the certificate, and the warning about it.</param>
     /// <exception cref="ProbeFailure">The certificate or the CA file is invalid.</exception>
-    public async Task<(SslStream Stream, string Warning)> HandshakeAsync(Stream inner, CancellationToken cancel)
+    public async Task<SslStream> HandshakeAsync(Stream inner, ProbeProgress progress, CancellationToken cancel)
     {
         var certificateError = "";
         var stream = new SslStream(inner, leaveInnerStreamOpen: false);
@@ -42,18 +47,21 @@ internal sealed class TlsClient
                 // An IP address is not a valid SNI name (RFC 6066 section 3), so .NET omits the extension for it.
                 TargetHost = _name,
                 ApplicationProtocols = _protocols,
+                AllowTlsResume = !_hasWarned,
                 ClientCertificateContext = _ownCertificate?.GetContext(),
                 CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
                 CertificateChainPolicy = ChainPolicy.Create(_tls.Verify ? _caCertificates.Value : null),
-                RemoteCertificateValidationCallback = (_, _, chain, errors) =>
+                RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
                 {
+                    if (certificate is X509Certificate2 seen)
+                        NoteExpiry(seen, progress);
                     if (_tls.Verify)
-                        certificateError = DescribeCertificateError(chain, errors);
+                        certificateError = DescribeCertificateError(chain, errors, progress.Certificate);
                     return certificateError.Length == 0;
                 },
             };
             await stream.AuthenticateAsClientAsync(options, cancel).ConfigureAwait(false);
-            return (stream, GetExpiryWarning(stream.RemoteCertificate));
+            return stream;
         }
         catch (Exception) when (certificateError.Length > 0)
         {
@@ -67,7 +75,7 @@ internal sealed class TlsClient
         }
     }
 
-    private string DescribeCertificateError(X509Chain? chain, SslPolicyErrors errors)
+    private string DescribeCertificateError(X509Chain? chain, SslPolicyErrors errors, SeenCertificate? certificate)
     {
         if (errors == SslPolicyErrors.None)
             return "";
@@ -75,13 +83,23 @@ internal sealed class TlsClient
             return "no certificate";
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
             return $"the certificate is not valid for {_name}";
+        if (certificate?.NotAfter <= _time.GetUtcNow().UtcDateTime)
+            return Expired;
         var reason = chain is { ChainStatus: [var first, ..] } ? first.Status.ToString() : errors.ToString();
         return $"the certificate is not trusted: {reason}";
     }
 
-    private string GetExpiryWarning(X509Certificate? certificate)
+    private void NoteExpiry(X509Certificate2 seen, ProbeProgress progress)
     {
-        if (_tls.ExpiryWarning == TimeSpan.Zero || certificate is not X509Certificate2 seen)
+        progress.Warning = GetExpiryWarning(seen);
+        progress.Certificate = new(seen.NotAfter.ToUniversalTime(), progress.Warning.Length > 0, _tls.Verify, _tls.Sni is not null);
+        if (progress.Certificate.IsExpiring)
+            _hasWarned = true;
+    }
+
+    private string GetExpiryWarning(X509Certificate2 seen)
+    {
+        if (_tls.ExpiryWarning == TimeSpan.Zero)
             return "";
         var left = seen.NotAfter.ToUniversalTime() - _time.GetUtcNow().UtcDateTime;
         // A period that the operator has chosen applies to every certificate.
@@ -91,7 +109,7 @@ internal sealed class TlsClient
         if (left > period)
             return "";
         if (left <= TimeSpan.Zero)
-            return "the certificate has expired";
+            return Expired;
         return left.Days == 0 ? "the certificate expires in less than 1 d" : $"the certificate expires in {left.Days} d";
     }
 

@@ -16,6 +16,9 @@ public enum ProblemKind
 
     /// <summary>A site's monitor fails on this node, whether or not its clients arrive here. Subject: the site.</summary>
     Monitor,
+
+    /// <summary>A site's monitor passes, but ends in a redirect loop. Subject: the backend of its URL.</summary>
+    RedirectLoop,
     OwnerWithoutServers,
 
     /// <summary>Requests have shown that a server fails. Subject: its address. The node still serves.</summary>
@@ -32,6 +35,9 @@ public enum ProblemKind
     DiscoveryEmpty,
     Discovery,
     CheckLogin,
+    CheckGrant,
+    ServerFull,
+    ServerCertificate,
     FailoverManager,
     SecondPrimary,
     SplitPrimary,

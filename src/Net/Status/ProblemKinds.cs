@@ -34,6 +34,9 @@ public enum AlertTiming
     /// <summary>Even a short appearance is a fault, and its time is added up.</summary>
     Strict,
 
+    /// <summary>It appears only after its cause has lasted for the delay of alerts.</summary>
+    Immediate,
+
     /// <summary>Planned work can cause it for minutes.</summary>
     Slow,
 
@@ -64,6 +67,7 @@ public static class ProblemKinds
         new(ProblemKind.FailedRequests, "errors") { Timing = AlertTiming.Strict },
         new(ProblemKind.OnlyErrors, "errors"),
         new(ProblemKind.Monitor, "site show") { Timing = AlertTiming.Slow },
+        new(ProblemKind.RedirectLoop, "site show", SubjectKind.Backend),
         new(ProblemKind.OwnerWithoutServers, "health show"),
         new(ProblemKind.SuspectServer, "lb show", SubjectKind.Server),
         new(ProblemKind.WaitingRoom, "site show", SubjectKind.Backend) { Timing = AlertTiming.Slow },
@@ -72,6 +76,9 @@ public static class ProblemKinds
         new(ProblemKind.DiscoveryEmpty, "discovery show", SubjectKind.Backend) { BlocksClients = true },
         new(ProblemKind.Discovery, "discovery show", SubjectKind.Backend),
         new(ProblemKind.CheckLogin, "health show", SubjectKind.Backend),
+        new(ProblemKind.CheckGrant, "health show", SubjectKind.Backend),
+        new(ProblemKind.ServerFull, "health show", SubjectKind.Backend) { Timing = AlertTiming.Immediate },
+        new(ProblemKind.ServerCertificate, "health show", SubjectKind.Backend),
         new(ProblemKind.FailoverManager, "health show", SubjectKind.Backend),
         new(ProblemKind.SecondPrimary, "health show", SubjectKind.Backend),
         new(ProblemKind.SplitPrimary, "health show", SubjectKind.Backend),

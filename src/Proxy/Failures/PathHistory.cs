@@ -8,6 +8,7 @@ internal sealed class PathHistory
     private const int MaxPromptMilliseconds = 5000;
 
     // A long poll returns at once whenever two events come close together, so a prompt success soon after a slow one says nothing.
+    // The path counts as slow for as long as that response took, plus this time: for 55 s after a poll of 25 s.
     private const int SlowSeconds = 30;
 
     private readonly int[] _working = new int[1 << 15];

@@ -68,7 +68,7 @@ public sealed class FailingVisitorsTests
             {
                 series.Collect(now, redirects);
                 if (failsVisitors(site, now))
-                    series.OnVisitorFailed(now);
+                    series.OnVisitorFailed(now, isNew: true);
             }
 
             queue.Start([], all.Where(series => series.IsDue(now)), map, now);

@@ -78,6 +78,18 @@ public sealed class ServiceProbeTests
     }
 
     [Fact]
+    [Trait("Tier", "Full")]
+    public async Task Timeout_of_an_expect_step_names_the_reply_that_has_arrived()
+    {
+        using var server = SendingAndStayingOpen("220 mail\r\n452 4.3.1 Insufficient system storage\r\n");
+
+        var result = await server.ProbeAsync(new ScriptProbeSettings([ExpectLine("^250")], null), timeoutMilliseconds: 3000);
+
+        Assert.Equal(ProbeCode.L7TOUT, result.Code);
+        Assert.Equal("step 1, ^250: received only \"452 4.3.1 Insufficient system storage\"", result.Detail);
+    }
+
+    [Fact]
     public async Task Expect_step_does_not_match_input_that_an_earlier_step_consumed()
     {
         await AssertResultAsync(

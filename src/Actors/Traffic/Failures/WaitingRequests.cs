@@ -27,7 +27,7 @@ internal sealed class WaitingRequests(TimeProvider time)
     private Wait Continue(BackendCounters backend)
     {
         var read = backend.Exchanges;
-        var responses = read.Visits - read.AbandonedVisits;
+        var responses = read.Visits - read.AbandonedVisits + read.SlowVisits;
         var known = _waits.GetValueOrDefault(backend.Backend);
         return new(read.WaitingVisits, responses, known?.Responses == responses ? known.SilentSince : time.GetTimestamp());
     }

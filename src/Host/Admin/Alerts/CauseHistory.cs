@@ -57,7 +57,12 @@ internal sealed class CauseHistory(TimeSpan created)
     /// <summary>The period over which the times are added up.</summary>
     public static TimeSpan WindowOf(TimeSpan delay) => 4 * delay > MinWindow ? 4 * delay : MinWindow;
 
-    public static TimeSpan WaitOf(Finding cause, TimeSpan delay) => cause.Timing == AlertTiming.Slow ? SlowDelays * delay : delay;
+    public static TimeSpan WaitOf(Finding cause, TimeSpan delay) => cause.Timing switch
+    {
+        AlertTiming.Slow => SlowDelays * delay,
+        AlertTiming.Immediate => TimeSpan.Zero,
+        _ => delay,
+    };
 
     /// <param name="cause">Null if it is absent.</param>
     /// <param name="open">Its open alert, or null.</param>

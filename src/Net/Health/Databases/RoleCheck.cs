@@ -38,7 +38,8 @@ internal sealed class RoleCheck(string backend, string server, CheckSettings che
     public (ProbeCode Code, string Detail) Evaluate(ReplicationState state, ProbeProgress progress)
     {
         var result = EvaluateRole(state, progress);
-        if (state.LacksGroupGrant && result.Code != ProbeCode.L7STS && progress.Warning.Length == 0)
+        progress.LacksGroupGrant = state.LacksGroupGrant && result.Code != ProbeCode.L7STS;
+        if (progress.LacksGroupGrant && progress.Warning.Length == 0)
             progress.Warning = $"the group's state needs GRANT {GroupGrant}";
         progress.IsLastResort = progress.Galera is { IsDonor: true } && result.Code == ProbeCode.L7OK;
         if (progress is { IsLastResort: true, Galera.IsBlocked: true })

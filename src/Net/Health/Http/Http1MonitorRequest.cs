@@ -53,7 +53,7 @@ internal sealed class Http1MonitorRequest(CheckSettings check, PageProbeSettings
         if (head.Error != HeadError.None)
             throw ProbeFailure.Refused($"invalid response: {head.Error.DescribeResponse()}");
         _hasNoBody = head.Status is 204 or 304;
-        return (new(head.Status) { Location = head.Location }, head.End - head.Start);
+        return (new(head.Status) { Location = head.Location, SetsCookie = head.SetsCookie }, head.End - head.Start);
     }
 
     protected override async Task<bool> ReceiveBodyAsync(ProbeConnection connection, CancellationToken cancel)

@@ -43,7 +43,9 @@ internal sealed class Http2MonitorRequest(CheckSettings check, PageProbeSettings
         _response = await _client!.SendAsync(request, cancel).ConfigureAwait(false);
         var fields = _response.Headers.NonValidated.Concat(_response.Content.Headers.NonValidated);
         var size = fields.Sum(field => field.Value.Sum(value => $"{field.Key}: {value}\r\n".Length));
-        return (new((int)_response.StatusCode) { Location = Http2Request.ReadLocation(_response) }, size);
+        var location = Http2Request.ReadLocation(_response);
+        var setsCookie = location is not null && _response.Headers.NonValidated.Contains("Set-Cookie");
+        return (new((int)_response.StatusCode) { Location = location, SetsCookie = setsCookie }, size);
     }
 
     protected override async Task<bool> ReceiveBodyAsync(ProbeConnection connection, CancellationToken cancel)

@@ -33,6 +33,9 @@ internal readonly record struct HttpHead(HttpHeadState State, int Status, string
     /// <summary>The target of a redirect, or null.</summary>
     public string? Location { get; private init; }
 
+    /// <summary>True if a redirect has a Set-Cookie header.</summary>
+    public bool SetsCookie { get; private init; }
+
     /// <summary>
     /// Finds the final head and parses it with the proxy's parser. Interim heads are skipped. A head with malformed fields still counts as
     /// complete, because a check can be configured to accept it.
@@ -53,8 +56,13 @@ internal readonly record struct HttpHead(HttpHeadState State, int Status, string
                 return new HttpHead(HttpHeadState.Partial, 0, line);
             if (!parser.IsInterim)
             {
-                var location = error == HeadError.None ? ReadLocation(parser, bytes) : null;
-                return new HttpHead(HttpHeadState.Complete, parser.Status, line, start, start + end) { Error = error, Location = location };
+                var isRedirect = error == HeadError.None && parser.Status is >= 300 and < 400;
+                return new HttpHead(HttpHeadState.Complete, parser.Status, line, start, start + end)
+                {
+                    Error = error,
+                    Location = isRedirect ? ReadField(parser, bytes, "location"u8) : null,
+                    SetsCookie = isRedirect && ReadField(parser, bytes, "set-cookie"u8) is not null,
+                };
             }
 
             bytes = bytes[end..];
@@ -62,11 +70,11 @@ internal readonly record struct HttpHead(HttpHeadState State, int Status, string
         }
     }
 
-    private static string? ReadLocation(ResponseHead head, ReadOnlySpan<byte> bytes)
+    private static string? ReadField(ResponseHead head, ReadOnlySpan<byte> bytes, ReadOnlySpan<byte> name)
     {
         foreach (ref var field in head.Fields)
         {
-            if (head.Status is >= 300 and < 400 && MessageHead.IsNamed(bytes, field, "location"u8))
+            if (MessageHead.IsNamed(bytes, field, name))
                 return Encoding.UTF8.GetString(head.GetValue(bytes, field));
         }
 

@@ -18,6 +18,9 @@ internal sealed class ScriptProbe(CheckSettings check, ScriptProbeSettings scrip
         {
             number++;
             reader.WatchForStandby(script.StandbyText);
+            var title = $"step {number}{DescribeExpected(step)}";
+            connection.NoteUnexpected(null);
+            reader.OnReceived = line => connection.NoteUnexpected($"{title}: received only \"{line}\"");
             try
             {
                 await RunAsync(step, connection, reader, cancel).ConfigureAwait(false);
@@ -25,7 +28,7 @@ internal sealed class ScriptProbe(CheckSettings check, ScriptProbeSettings scrip
             catch (ProbeFailure failure)
             {
                 // HAProxy counts a reply without the expected content as a layer 7 response error.
-                throw new ProbeFailure(failure.Code, $"step {number}{DescribeExpected(step)}: {failure.Message}");
+                throw new ProbeFailure(failure.Code, $"{title}: {failure.Message}");
             }
         }
 

@@ -214,7 +214,8 @@ internal abstract class ScheduledCheck(
 
     private static bool Differ(ProbeResult now, ProbeResult before) => now.Code != before.Code || now.Detail != before.Detail
         || now.Late != before.Late || now.Primary?.Seniority != before.Primary?.Seniority
-        || now.Manager != before.Manager || now.Refusal != before.Refusal
+        || now.Manager != before.Manager || now.Refusal != before.Refusal || now.Certificate != before.Certificate
+        || now.LacksGroupGrant != before.LacksGroupGrant
         || now.ReplicationSource != before.ReplicationSource || now.Galera != before.Galera
         || now.IsOutsideGroup != before.IsOutsideGroup || now.Upstreams != before.Upstreams
         || now.AsPrimary?.State != before.AsPrimary?.State

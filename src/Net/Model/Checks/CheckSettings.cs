@@ -84,6 +84,9 @@ public sealed record CheckSettings(
     /// <summary>True if the one probing node is the node on the server's machine. Without such a node, all nodes probe.</summary>
     public bool IsProbedLocally { get; init; }
 
+    /// <summary>False if the status does not warn of a database that has no free connection slot.</summary>
+    public bool WarnsIfFull { get; init; } = true;
+
     /// <summary>Which errors in live traffic count against the server.</summary>
     public ObserveLayer Observe { get; init; }
 

@@ -1,5 +1,6 @@
 using HaActors.Actors.Messages;
 using HaActors.Actors.Model;
+using HaActors.Actors.Model.Alerts;
 using HaActors.Actors.Serving;
 using HaActors.Net.Health;
 using HaActors.Net.Model;
@@ -28,10 +29,16 @@ public sealed class MonitorRequestTests : IProbeFactory
     private readonly ManualClock _clock = new();
     private readonly RequestMonitor _monitor;
     private readonly List<string> _requests = [];
+    private readonly NodeProblems _problems;
+    private bool _setsCookie;
     private NodeConfiguration _settings = null!;
     private Func<string, (int Status, string? Location)> _respond = _ => (200, null);
 
-    public MonitorRequestTests() => _monitor = new RequestMonitor(this, _clock);
+    public MonitorRequestTests()
+    {
+        _monitor = new RequestMonitor(this, _clock);
+        _problems = new NodeProblems(_clock);
+    }
 
     private SiteMonitor Shop => _monitor.Monitors.Find("shop.test")!;
 
@@ -58,6 +65,39 @@ public sealed class MonitorRequestTests : IProbeFactory
         Run(5, Paths);
 
         Assert.Equal((second, result), (_requests.ElementAtOrDefault(1), Shop.DescribeResult()));
+    }
+
+    [Theory]
+    [InlineData(200, false, "", true)]
+    [InlineData(200, true, "", false)]
+    [InlineData(302, false, "", false)]
+    [InlineData(200, false, "monitor-expect-status = \"200-399\"", false)]
+    public void Loop_warns_after_a_page_unless_it_sets_a_cookie(int before, bool setsCookie, string keys, bool warns)
+    {
+        _respond = _ => (before, "/");
+        Run(5, keys);
+        _respond = url => (302, url == "shop.test/" ? "/a" : "/");
+        _setsCookie = setsCookie;
+
+        Run(15, keys);
+
+        Assert.Equal(warns ? [ProblemKind.RedirectLoop] : [], _problems.Current.Select(problem => problem.Kind));
+        Assert.False(Shop.IsDown);
+        _respond = _ => (200, null);
+        Run(12, keys);
+        Assert.Empty(_problems.Current);
+    }
+
+    [Fact]
+    public void Restart_does_not_end_the_warning_about_a_loop()
+    {
+        var warning = new Incident(IncidentKind.Warning, "redirect-loop shop", "h1", 1, "") { IsOpen = true };
+        _monitor.Resume([warning.WithSpans([new("shop.test", 1, 0)])]);
+        _respond = _ => (302, "/");
+
+        Run(15, "");
+
+        Assert.Equal(ProblemKind.RedirectLoop, Assert.Single(_problems.Current).Kind);
     }
 
     [Fact]
@@ -164,7 +204,7 @@ public sealed class MonitorRequestTests : IProbeFactory
         var (status, location) = _respond(_requests[^1]);
         if (status == Hangs)
             return new HangingProbe();
-        var page = new PageResponse(status) { Location = location };
+        var page = new PageResponse(status) { Location = location, SetsCookie = _setsCookie };
         if (!request.Statuses.Any(range => status >= range.Min && status <= range.Max))
             return new FixedProbe(new(ProbeCode.L7STS, $"status {status}", default) { Page = page });
         return (request.Uri == "/" ? "first" : request.Uri).Contains(request.ExpectedText, StringComparison.Ordinal)
@@ -193,7 +233,7 @@ public sealed class MonitorRequestTests : IProbeFactory
         var health = _settings.Backends.ToDictionary(each => each.Name, each => new HealthMessages.BackendChanged(each.Name, false, [
             .. each.Servers.Select(server => new HealthMessages.BackendServer(server.Name, "", 100, HealthState.Up, default, default))]));
         for (; seconds > 0; seconds--, _clock.AdvanceSeconds(1))
-            _monitor.Update(_settings, new([], []), health, new NodeProblems(_clock));
+            _monitor.Update(_settings, new([], []), health, _problems);
     }
 
     private sealed class FixedProbe(ProbeResult result) : IProbe

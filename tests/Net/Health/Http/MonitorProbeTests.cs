@@ -26,6 +26,17 @@ public sealed class MonitorProbeTests : IDisposable
     }
 
     [Theory]
+    [InlineData("Set-Cookie", true)]
+    [InlineData("X-Cookie", false)]
+    public async Task Redirect_reports_whether_it_sets_a_cookie(string name, bool setsCookie)
+    {
+        var head = $"HTTP/1.1 302 X\r\nLocation: /\r\n{name}: a=1\r\nContent-Length: 0\r\n\r\n";
+        using var server = ScriptedServer.SendingAndStayingOpen(head);
+
+        Assert.Equal(setsCookie, (await server.ProbeAsync(Create("/", "", new()))).Page!.SetsCookie);
+    }
+
+    [Theory]
     [InlineData("Content-Length: 4\r\n\r\nshop", true)]
     [InlineData("\r\nshop", true)]
     [InlineData("Content-Length: 5\r\n\r\nshop", false)]

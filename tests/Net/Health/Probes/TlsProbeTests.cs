@@ -52,7 +52,8 @@ public sealed class TlsProbeTests : IDisposable
 
         var result = await server.ProbeAsync(Tls(caFile: expired.PemFile));
 
-        Assert.Equal((ProbeCode.L6RSP, "the certificate is not trusted: NotTimeValid"), (result.Code, result.Detail));
+        Assert.Equal((ProbeCode.L6RSP, "the certificate has expired"), (result.Code, result.Detail));
+        Assert.True(result.Certificate is { IsExpiring: true, IsVerified: true });
     }
 
     [Fact]
@@ -65,6 +66,7 @@ public sealed class TlsProbeTests : IDisposable
 
         Assert.Equal((ProbeCode.L6OK, "warning: the certificate expires in 5 d; Tls13"), (result.Code, result.Detail));
         Assert.Equal("the certificate expires in 5 d", result.Warning);
+        Assert.True(result.Certificate!.IsExpiring);
     }
 
     [Fact]
