@@ -6,6 +6,7 @@ using HaActors.Bench.Growth;
 using HaActors.Bench.Health;
 using HaActors.Bench.Http3;
 using HaActors.Bench.Idle;
+using HaActors.Bench.Mail;
 using HaActors.Bench.Matching;
 using HaActors.Bench.Placement;
 using HaActors.Bench.Pool;
@@ -51,6 +52,9 @@ try
         case ["reconnects"]:
             Console.WriteLine(CrowdFigures.MeasureReconnects(programs).Tables);
             return 0;
+        case ["mail"]:
+            using (var mail = new MailLoginBench())
+                return mail.Run(programs);
         case ["http3"]:
             return Http3Bench.Run(programs);
         case ["visitors"]:
@@ -98,6 +102,8 @@ try
                                                      capacity, vs. HAProxy and nginx
                   reconnects                         the waits of other visitors while 3,000 clients make a TLS handshake, vs. HAProxy
                                                      and nginx
+                  mail                               CPU time per IMAP login and memory per idle session with balance = user, vs.
+                                                     nginx's mail proxy; status 1 if a target is missed
                   capacity                           the takeover of 250 VIPs at once; status 1 if a median misses its target
                   idle [--from COMMIT]               start, status, idle CPU time and memory of a pair, vs. the released version or COMMIT,
                                                      and vs. HAProxy with keepalived

@@ -35,6 +35,8 @@ internal sealed class CrowdProxy : IDisposable
 
     public IPEndPoint Endpoint { get; }
 
+    public ProcessTree Processes => new(_process.Id);
+
     public static CrowdProxy StartNode(string programs, int port, string config) => new(LastProcessor, port, (folder, file) => (
         $"ha.node {{ name = bench, interface = lo, address = {LoopbackNamespace.Address} }}\n"
             + $"ha.admin.pbm.socket = \"{folder}/pbm\"\n{config}",
@@ -46,9 +48,11 @@ internal sealed class CrowdProxy : IDisposable
 
     /// <param name="processors">Null for the <see cref="LastProcessor"/>.</param>
     public static CrowdProxy StartNginx(int port, string http, string? processors = null) =>
+        StartNginxWith(port, "", $"http {{ access_log off; keepalive_requests 100000; {http} }}", processors);
+
+    public static CrowdProxy StartNginxWith(int port, string modules, string blocks, string? processors = null) =>
         new(processors ?? LastProcessor, port, (folder, file) => (
-            "daemon off; master_process off; pid nginx.pid; error_log /dev/null; events { worker_connections 16000; }\n"
-                + $"http {{ access_log off; keepalive_requests 100000; {http} }}",
+            modules + "daemon off; master_process off; pid nginx.pid; error_log /dev/null; events { worker_connections 16000; }\n" + blocks,
             ["nginx", "-p", folder, "-e", "stderr", "-c", file]));
 
     public void Dispose()

@@ -4,5 +4,8 @@ namespace HaActors.Bench.Fuzz;
 internal static class NetworkParsers
 {
     public static IEnumerable<FuzzTarget> All =>
-        [.. WireParsers.All, .. PeerFrameParsers.All, .. HttpParsers.All, .. HeaderParsers.All, ControlStreamParser.Target];
+    [
+        .. WireParsers.All, .. PeerFrameParsers.All, .. HttpParsers.All, .. HeaderParsers.All, .. LoginParsers.All,
+        ControlStreamParser.Target,
+    ];
 }

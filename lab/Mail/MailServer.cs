@@ -56,6 +56,9 @@ internal sealed class MailServer
 
     private void ConfigurePostfix()
     {
+        Shell.Run(
+            "openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=mail.example.com",
+            "-keyout", $"{_folder}/key.pem", "-out", $"{_folder}/certificate.pem");
         File.WriteAllText($"{_folder}/etc/main.cf", $$"""
             compatibility_level = 3.6
             queue_directory = {{_folder}}/queue
@@ -68,6 +71,7 @@ internal sealed class MailServer
             mydestination =
             alias_maps =
             smtpd_peername_lookup = no
+            smtpd_tls_chain_files = {{_folder}}/key.pem, {{_folder}}/certificate.pem
             virtual_mailbox_domains = example.com
             virtual_mailbox_base = {{Mailboxes}}
             virtual_mailbox_maps = inline:{ {{MailSender.User}}@example.com={{MailSender.User}}/, {{IdleSession.User}}@example.com={{IdleSession.User}}/ }
@@ -79,6 +83,8 @@ internal sealed class MailServer
             10025 inet n - n - 1 postscreen -o postscreen_upstream_proxy_protocol=haproxy
             smtpd pass - - n - - smtpd
             10587 inet n - n - - smtpd -o smtpd_upstream_proxy_protocol=haproxy
+            10465 inet n - n - - smtpd -o smtpd_upstream_proxy_protocol=haproxy -o smtpd_tls_wrappermode=yes
+            tlsmgr unix - - n 1000? 1 tlsmgr
             cleanup unix n - n - 0 cleanup
             qmgr unix n - n 300 1 qmgr
             rewrite unix - - n - - trivial-rewrite

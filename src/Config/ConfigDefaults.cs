@@ -52,6 +52,7 @@ internal static class ConfigDefaults
             ["ha", "sites", var site, "paths", var prefix, .. var key] => [.. FindEnclosingLevel(root, site, ParsePath(prefix)), .. key],
             ["ha", "site-defaults", "backend", .. var key] => LocateBackendDefault(key),
             ["ha", "service-defaults", "backend", .. var key] => LocateBackendDefault(key),
+            ["ha", "service-defaults", "login", ..] => ["ha", "frontend-defaults", .. path[2..]],
             ["ha", "service-defaults", "check", ..] => LocateBackendDefault(path[2..]),
             ["ha", "site-defaults", "acme", .. var key] => ["ha", "frontends", SiteSettings.TlsFrontend, "tls", "acme", .. key],
             ["ha", "alerts", "targets", _, "min-level" or "script-user" or "pagerduty-url"] => ["ha", "alerts", path[^1]],

@@ -212,6 +212,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         };
         services = IdentityHeaders.CopyToBackends(new SiteBinder(services, withSites, interfaces, reading).Bind(sites));
         services = MailboxReader.Add(new ServiceBinder(services, interfaces).Bind(tcpServices), ha);
+        services = SubmissionChecks.Mark(services);
         services = services with { Alerts = AlertReader.Read(ha.GetSection("alerts"), services) };
         var log = LogReader.Read(ha.GetSection("log"));
         // Both logs share stdout, and a reader of JSON lines cannot parse text between them.

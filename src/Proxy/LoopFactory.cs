@@ -14,6 +14,7 @@ using HaActors.Proxy.Http3;
 using HaActors.Proxy.Limits;
 using HaActors.Proxy.Listings;
 using HaActors.Proxy.Log;
+using HaActors.Proxy.Login;
 using HaActors.Proxy.Messages;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Relay;
@@ -71,6 +72,7 @@ internal sealed class LoopFactory(ResourceBudget budget, int bufferSize, Session
         loop.Layers.Add(new RequestPipeline(loop, StageList.Create(loop, Certificates, new FileLoader(Files, Broker))));
         loop.Layers.Add(new LoopPool<Http2ClientConnection>(loop, MemoryCost.Multiplexer, () => new Http2ClientConnection(loop)));
         loop.Layers.Add(new BackendLoopState(loop) { Broker = Broker });
+        loop.Layers.Add(new LoopPool<LoginMachines>(loop, LoginMachines.Size, () => new LoginMachines()));
         loop.Layers.Add(new RedirectResponder(loop, new FileLoader(Files, Broker)));
         loop.Layers.Add(new BackgroundRequests(loop));
         loop.Layers.Add(new ScriptFinishers());

@@ -98,7 +98,8 @@ public static partial class AdminMessages
     /// <param name="BytesIn">Bytes received from the client.</param>
     [BriefColumns("id client backend server phase age")]
     public sealed record SessionRow(
-        long Id, string Client, string Frontend, string Backend, string Server, string Phase, double Age, long BytesIn, long BytesOut);
+        long Id, string Client, string Frontend, string Backend, string Server, string Phase, double Age, long BytesIn, long BytesOut,
+        string User = "");
 
     /// <summary>Asks for <see cref="TrafficTable"/>.</summary>
     /// <param name="WithServers">False for frontends and backends only.</param>

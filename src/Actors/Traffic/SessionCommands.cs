@@ -20,7 +20,8 @@ internal sealed class SessionCommands(IDataPlane plane, ILoggingAdapter log)
             session.IsAbandoned ? "abandoned" : DisplayText.Format(session.Phase),
             Math.Round(session.Age.TotalSeconds, 1),
             session.BytesIn,
-            session.BytesOut));
+            session.BytesOut,
+            session.User ?? ""));
         return new AdminMessages.SessionTable([.. rows]) { IsTruncated = sessions.Length > RowLimitedReply.MaxRows };
     }
 

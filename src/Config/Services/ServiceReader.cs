@@ -10,7 +10,7 @@ namespace HaActors.Config.Services;
 /// <param name="defaults">The block <c>service-defaults</c>.</param>
 internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObject block)
 {
-    public static readonly string[] InheritedKeys = ["proxy-protocol", "allow", "deny", "timeout", "check", "backend"];
+    public static readonly string[] InheritedKeys = ["proxy-protocol", "allow", "deny", "timeout", "login", "check", "backend"];
 
     private const string PatroniPort = "8008";
 
@@ -42,7 +42,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         foreach (var key in OwnKeys.Concat(InheritedKeys))
             _section.Find(key);
         _section.RejectUnknownKeys();
-        if (ReadProtocol() is not { } protocol)
+        if (ReadProtocol(name) is not { } protocol)
             return null;
         var listen = ReadListen(protocol);
         if (!HasServers() || listen.Count == 0 || (protocol.UsesUdp && !SuitsKernel(protocol, access)))
@@ -50,7 +50,11 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
 
         var ports = listen.SelectMany(PortsOf).Distinct().ToList();
         if (Certificate is { } certificate && protocol.Inner is { } plain && plain.Port != protocol.Port && ports.Contains(plain.Port))
-            Reading.Fail(certificate, $"clients of port {plain.Port} use STARTTLS with the server; remove this key or that port");
+        {
+            Reading.Fail(certificate, $"clients of port {plain.Port} use STARTTLS with the server; remove this key or that port. "
+                + "acme.export gives the servers an automatic certificate");
+        }
+
         var atServers = Certificate is null ? protocol : protocol.Inner ?? protocol;
         var keepsPort = block.Find("keep-port") is not null && _section.GetBool("keep-port");
         var port = ServerPorts.Choose(atServers, ports, keepsPort);
@@ -65,7 +69,13 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
                 + "trusts that address. Set proxy-protocol = on, or to off if it does not trust it.");
         }
 
-        return new Service(name, ReadBackendName(name), protocol, CreateFrontend(name, protocol, listen), backend)
+        var login = new ServiceLogin(block, Reading, Certificate);
+        var frontend = CreateFrontend(name, protocol, listen);
+        if (ReadsLogin(name, protocol))
+            frontend.Set("login", login.CreateBlock(name, protocol, ports, Inherit("login")));
+        else
+            login.RejectUnusedKeys();
+        return new Service(name, ReadBackendName(name), protocol, frontend.Build(), backend)
         {
             DualStackPorts = [.. listen.Where(item => ToBind(item) != item).SelectMany(PortsOf)],
             Allowed = access.ReadNetworks(_section, "allow"),
@@ -84,6 +94,8 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
     private bool RoutesByUser(string name) =>
         (ha.Find(["backends", ReadBackendName(name), "balance"]) ?? block.Find("balance") ?? Inherit("backend")?.Find("balance"))
             is ConfigScalar { Text: "user" };
+
+    private bool ReadsLogin(string name, ServiceProtocol protocol) => protocol.Check is "imap" or "pop3" && RoutesByUser(name);
 
     private bool HasServerPorts()
     {
@@ -134,7 +146,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
 
     private string ReadBackendName(string name) => TargetReader.ReadName(_section, "backend-name") ?? name;
 
-    private ServiceProtocol? ReadProtocol()
+    private ServiceProtocol? ReadProtocol(string service)
     {
         if ((block.Find("protocol") is null ? Derive(block, "tcp") : _section.GetScalar("protocol")) is not { } name)
             return null;
@@ -145,7 +157,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
             return null;
         }
 
-        if (Certificate is not { } certificate)
+        if (Certificate is not { } certificate || ReadsLogin(service, protocol))
             return protocol;
         if (protocol.UsesUdp)
         {
@@ -185,7 +197,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
         return false;
     }
 
-    private ConfigObject CreateFrontend(string name, ServiceProtocol protocol, List<ConfigScalar> listen)
+    private BlockBuilder CreateFrontend(string name, ServiceProtocol protocol, List<ConfigScalar> listen)
     {
         if (block.Find("acme") is ConfigObject acme && SiteEntries.ItemsOf(acme.Find("names")).Length == 0)
             Reading.Fail(acme, "needs names: the DNS names of the certificate");
@@ -210,7 +222,7 @@ internal sealed class ServiceReader(ConfigObject ha, Section defaults, ConfigObj
             SetDefault(frontend, "frontend-defaults", "tcpka-idle", "1m");
         }
 
-        return frontend.Build();
+        return frontend;
     }
 
     private ConfigObject CreateBackend(string name, ServiceProtocol protocol, int port, bool keepsPort)

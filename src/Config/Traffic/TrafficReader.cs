@@ -146,6 +146,7 @@ internal static class TrafficReader
             Kernel = frontend.Kernel is { } kernel ? kernel with { IsDirect = isDirect, ReplicatesConnections = replicates } : null,
             Http = http,
             Tls = tls,
+            Login = LoginReader.Read(section.GetSection("login")),
             Http3 = section.GetBool("http3"),
             AcceptProxy = section.GetBool("accept-proxy"),
             ServerNames = ReadServerNames(section),

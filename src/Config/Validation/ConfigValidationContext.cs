@@ -66,6 +66,10 @@ internal sealed class ConfigValidationContext(HostSettings settings, ConfigObjec
     /// <summary>The key's effective value as written, or empty if it is not a scalar.</summary>
     public string TextOf(string path) => (reading.EffectiveValue(path) as ConfigScalar)?.Text ?? "";
 
+    /// <summary>Whether a list has an item, valid or not.</summary>
+    public bool HasItems(string path) =>
+        (root.Find(path.Split('.')) ?? reading.EffectiveValue(path)) is ConfigList { Items.IsEmpty: false } or ConfigScalar;
+
     /// <summary>Reports every item that has the same key as an earlier one.</summary>
     /// <param name="rule">Builds the message from the path of the earlier item.</param>
     public void MustBeUnique<T>(IEnumerable<(T Key, string Path, string Value)> items, Func<string, string> rule) where T : notnull

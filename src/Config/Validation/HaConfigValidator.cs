@@ -17,6 +17,7 @@ internal static class HaConfigValidator
         new BackendValidator(context).Validate();
         new MailboxValidator(context).Validate();
         new FrontendValidator(context).Validate();
+        new LoginValidator(context).Validate();
         new KernelModeValidator(context).Validate();
         new AcmeValidator(context).Validate();
         new BindValidator(context).Validate();

@@ -194,6 +194,9 @@ public readonly record struct ProbeResult(ProbeCode Code, string Detail, TimeSpa
     /// <summary>For a result that comes from a peer, the code of the peer's probe.</summary>
     public ProbeCode PeerCode { get; init; }
 
+    /// <summary>True if an SMTP server offers STARTTLS and no AUTH, so that clients can log in only after STARTTLS.</summary>
+    public bool DemandsStartTls { get; init; }
+
     /// <summary>True if the server's host replied that the port is closed.</summary>
     public bool IsPortClosed { get; init; }
 

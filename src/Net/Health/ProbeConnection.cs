@@ -46,6 +46,9 @@ internal sealed class ProbeProgress
     /// <summary>Describes a reply that the probe has skipped while it waits for another. It replaces the text of a timeout.</summary>
     public string? Unexpected { get; set; }
 
+    /// <inheritdoc cref="ProbeResult.DemandsStartTls"/>
+    public bool DemandsStartTls { get; set; }
+
     public GaleraState? Galera { get; set; }
 
     /// <inheritdoc cref="ProbeResult.IsRateLimited"/>

@@ -47,6 +47,7 @@ internal abstract class TimedProbe(CheckSettings check, TimeProvider time) : IPr
             Certificate = progress.Certificate,
             LacksGroupGrant = progress.LacksGroupGrant,
             Galera = check.Status == CheckStatus.Enabled ? progress.Galera : null,
+            DemandsStartTls = progress.DemandsStartTls,
             IsRateLimited = progress.IsRateLimited,
             IsPortClosed = progress.IsPortClosed,
             IsLastResort = progress.IsLastResort && check.Status == CheckStatus.Enabled,

@@ -81,6 +81,9 @@ public sealed record FrontendSettings(
     /// <summary>Null if clients use no TLS, or TLS is passed through to the servers.</summary>
     public TlsBindSettings? Tls { get; init; }
 
+    /// <summary>Null unless the proxy reads the login of IMAP or POP3.</summary>
+    public LoginSettings? Login { get; init; }
+
     /// <summary>Also serves HTTP/3, on the UDP ports of <see cref="Binds"/>. Only in mode http with TLS.</summary>
     public bool Http3 { get; init; }
 
@@ -250,6 +253,9 @@ public sealed record BackendSettings(
 
     /// <summary>The settings of servers that are discovered or added at run time, except for name and address.</summary>
     public ServerSettings ServerDefaults { get; init; } = new("", "", 0, 100, false);
+
+    /// <summary>True if the servers speak SMTP, and get clients whose TLS the node has ended. Those do not send STARTTLS.</summary>
+    public bool GetsDecryptedSmtp { get; init; }
 
     /// <summary>
     /// False if the backend has neither servers nor discovery. The rules of such a backend generate all of its responses.

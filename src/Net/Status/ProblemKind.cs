@@ -38,6 +38,9 @@ public enum ProblemKind
     CheckGrant,
     ServerFull,
     ServerCertificate,
+
+    /// <summary>An SMTP server behind the node's TLS offers no login without STARTTLS. Subject: the backend's name.</summary>
+    StarttlsRequired,
     FailoverManager,
     SecondPrimary,
     SplitPrimary,

@@ -79,6 +79,7 @@ public static class ProblemKinds
         new(ProblemKind.CheckGrant, "health show", SubjectKind.Backend),
         new(ProblemKind.ServerFull, "health show", SubjectKind.Backend) { Timing = AlertTiming.Immediate },
         new(ProblemKind.ServerCertificate, "health show", SubjectKind.Backend),
+        new(ProblemKind.StarttlsRequired, "health show", SubjectKind.Backend),
         new(ProblemKind.FailoverManager, "health show", SubjectKind.Backend),
         new(ProblemKind.SecondPrimary, "health show", SubjectKind.Backend),
         new(ProblemKind.SplitPrimary, "health show", SubjectKind.Backend),

@@ -29,7 +29,9 @@ internal sealed class LoopFrontend
         ServerNames = settings.ServerNames.IsEmpty
             ? null
             : new ServerNameTable([.. settings.ServerNames.Select(rule => (rule.Name, loop.Backends.Get(rule.Backend)))]);
-        Format = LogFormat.FromSetting(settings.LogFormat, isHttp: Http is not null);
+        Format = settings.Login is null
+            ? LogFormat.FromSetting(settings.LogFormat, isHttp: Http is not null)
+            : LogFormat.FromLoginSetting(settings.LogFormat);
         IsTls = tls is not null;
         MaxConnections = settings.HasDefaultMaxConnections && Http?.Sites is not null
             ? Math.Max(settings.MaxConnections, loop.Memory.Budget.SiteClients)
@@ -163,7 +165,11 @@ internal sealed class LoopFrontend
             && loop.Frontends.SampleForLog(succeeded: outcome is SessionOutcome.ClientClosed or SessionOutcome.ServerClosed))
         {
             var record = CreateRecord(session, exchange, outcome, phase, loop.Now);
-            Log(ref record, default, loop);
+            record.IsTls &= !session.OmitsTls;
+            var user = session.AcceptedName;
+            Span<byte> text = stackalloc byte[user.IsEmpty ? 0 : RequestDetails.MaxHeaders + user.Length];
+            record.Http.DetailsLength = user.IsEmpty ? 0 : RequestDetails.WriteUserOnly(user, text);
+            Log(ref record, text, loop);
         }
     }
 

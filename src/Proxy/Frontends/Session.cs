@@ -9,6 +9,7 @@ using HaActors.Net.Wire;
 using HaActors.Proxy.Backends;
 using HaActors.Proxy.Core;
 using HaActors.Proxy.Limits;
+using HaActors.Proxy.Log;
 using HaActors.Proxy.Preface;
 using HaActors.Proxy.Rules;
 using HaActors.Proxy.Tls;
@@ -65,6 +66,12 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
 
     /// <summary>True if the proxy terminates TLS for the client.</summary>
     public bool IsTls => Client.IsSecure;
+
+    /// <summary>True if the frontend offers STARTTLS and the client has not used it.</summary>
+    public virtual bool OmitsTls => false;
+
+    /// <summary>The name of the mail user whose login a server has accepted, as the client has sent it; otherwise empty.</summary>
+    public virtual ReadOnlySpan<byte> AcceptedName => default;
 
     /// <summary>The server name of the client's TLS handshake, or empty.</summary>
     public ReadOnlySpan<byte> TlsServerName => Client.TlsServerName;
@@ -206,7 +213,10 @@ internal abstract class Session : WheelTimer, IResumable, IEventHandler, IExchan
         CurrentPhase ?? SessionPhase.Data,
         TimeSpan.FromMilliseconds(now - Accepted),
         BytesIn,
-        BytesOut);
+        BytesOut)
+    {
+        User = AcceptedName.IsEmpty ? null : LogLineWriter.Escape(AcceptedName),
+    };
 
     /// <summary>Makes as much progress as possible.</summary>
     public abstract void Process();

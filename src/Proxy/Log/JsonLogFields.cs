@@ -42,6 +42,9 @@ internal static class JsonLogFields
         CreateStringField("termination", "%ts"),
     ];
 
+    /// <summary>Also logged by a frontend in mode tcp that reads a login.</summary>
+    public static LogField User { get; } = CreateRawField("user", "%user") with { Write = WithQuotes(WriteUser) };
+
     /// <summary>The additional fields of mode http.</summary>
     public static ImmutableArray<LogField> Request { get; } =
     [
@@ -54,7 +57,7 @@ internal static class JsonLogFields
             WithQuotes((ref line, in record, _, _) => line.Add(record.Http.Cache.Result.GetName()))),
         new("uncached", "Why the cache did not store the response.", "set-cookie",
             WithQuotes((ref line, in record, _, _) => line.Add(record.Http.Cache.NotStored.GetName()))),
-        CreateRawField("user", "%user") with { Write = WithQuotes(WriteUser) },
+        User,
         CreateRawField("method", "%HM") with { Write = RequestLinePartWriter(0) },
         new("host", "The request's host.", "example.com", CreateDetailWriter(RequestDetail.Host)),
         new("uri", "The path and query.", "/a?b=1", WithQuotes(WriteUri)),

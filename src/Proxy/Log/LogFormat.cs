@@ -14,6 +14,8 @@ public sealed partial class LogFormat
 {
     public const string Json = "json", Combined = "combined", CombinedWithHost = "vhost_combined";
 
+    private const string TcpText = "%ci:%cp [%t] %ft %b/%s %Tw/%Tc/%Tt %B %ts %ac/%fc/%bc/%sc/%rc %sq/%bq";
+
     private readonly List<Part> _parts = [];
 
     private LogFormat()
@@ -25,7 +27,7 @@ public sealed partial class LogFormat
         Parse("%ci:%cp [%tr] %ft %site/%server %TR/%Tw/%Tc/%Tr/%Ta %ST %B %CC %CS %tsc %ac/%fc/%bc/%sc/%rc %sq/%bq %hr %hs %{+Q}r");
 
     /// <summary>HAProxy's tcplog format, for connections.</summary>
-    public static LogFormat Tcp { get; } = Parse("%ci:%cp [%t] %ft %b/%s %Tw/%Tc/%Tt %B %ts %ac/%fc/%bc/%sc/%rc %sq/%bq");
+    public static LogFormat Tcp { get; } = Parse(TcpText);
 
     /// <summary>The names of the supported variables.</summary>
     public static IEnumerable<string> Names => Variables.Select(variable => variable.Name[1..]);
@@ -57,6 +59,14 @@ public sealed partial class LogFormat
         "" => isHttp ? Http : Tcp,
         Json => CreateJson(isHttp ? JsonLogFields.Connection.AddRange(JsonLogFields.Request) : JsonLogFields.Connection),
         Combined or CombinedWithHost => isHttp ? CreateCombined(hasHost: text == CombinedWithHost) : Tcp,
+        _ => Parse(text),
+    };
+
+    /// <summary>Like <see cref="FromSetting"/>, for a frontend that reads a login. Its lines end with the user.</summary>
+    internal static LogFormat FromLoginSetting(string text) => text switch
+    {
+        "" or Combined or CombinedWithHost => Parse(TcpText + " %{+Q,+E}user"),
+        Json => CreateJson(JsonLogFields.Connection.Add(JsonLogFields.User)),
         _ => Parse(text),
     };
 

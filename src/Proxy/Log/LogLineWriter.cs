@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Native.Network;
 
@@ -141,6 +142,14 @@ internal ref struct LogLineWriter(Span<byte> buffer)
     }
 
     private static byte HexDigit(int value) => (byte)"0123456789ABCDEF"[value];
+
+    /// <summary>Returns a short text of a client as <see cref="AddQuoted"/> writes it.</summary>
+    public static string Escape(ReadOnlySpan<byte> text)
+    {
+        var line = new LogLineWriter(stackalloc byte[3 * text.Length]);
+        line.AddQuoted(text);
+        return Encoding.ASCII.GetString(line.Written);
+    }
 
     public static SearchValues<byte> PrintableExcept(string special) =>
         SearchValues.Create(

@@ -32,6 +32,14 @@ internal static class RequestDetails
         return details[(details.LastIndexOf(RequestLogText.Separator) + 1)..];
     }
 
+    /// <summary>Writes the text of a record that has no request, only a user. Returns its length.</summary>
+    public static int WriteUserOnly(ReadOnlySpan<byte> user, Span<byte> text)
+    {
+        text[..MaxHeaders].Fill(RequestLogText.Separator);
+        user.CopyTo(text[MaxHeaders..]);
+        return MaxHeaders + user.Length;
+    }
+
     /// <summary>Returns one of several values that are separated by <see cref="RequestLogText.Separator"/>, or empty.</summary>
     public static ReadOnlySpan<byte> ValueAt(ReadOnlySpan<byte> values, int index)
     {

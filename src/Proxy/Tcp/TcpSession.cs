@@ -29,12 +29,13 @@ namespace HaActors.Proxy.Tcp;
 /// <item>Pausing (the greeting delay), on the timer: Connecting; Free if the client sends before the server.</item>
 /// <item>Greeting, after the handshake: Connecting. No server is contacted before the client has completed TLS.</item>
 /// <item>Decrypting follows Greeting if rules test decrypted data. With enough data or on timeout: Connecting; Free if rejected.</item>
+/// <item>LoggingIn replaces Connecting if the frontend reads a login: Greeting and back for STARTTLS; Relaying once accepted.</item>
 /// <item>Connecting: Relaying once connected, and only then is the client's payload read; Free if no server is available.</item>
 /// <item>Relaying, at the end: Free.</item>
 /// <item>Any phase, on client failure or timeout: Free.</item>
 /// </list>
 /// </remarks>
-internal sealed class TcpSession : Session, IExchangeOwner
+internal sealed partial class TcpSession : Session, IExchangeOwner
 {
     private enum Phase : byte
     {
@@ -44,6 +45,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         Pausing,
         Greeting,
         Decrypting,
+        LoggingIn,
         Connecting,
         Relaying,
     }
@@ -51,6 +53,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
     private readonly Exchange _exchange;
     private readonly Tunnel _tunnel;
     private readonly Pump _upstream = new();
+    private readonly Pump _downstream = new();
+    private LoginPhase? _login;     // created for the first frontend that reads a login
     private Phase _phase;
     private ReadAheadBuffer _readAhead;
 
@@ -63,7 +67,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         : base(loop)
     {
         _exchange = new Exchange(this, this, reuse: null);
-        _tunnel = new Tunnel(this, _exchange, _upstream, new Pump());
+        _tunnel = new Tunnel(this, _exchange, _upstream, _downstream);
     }
 
     public override Exchange Exchange => _exchange;
@@ -74,6 +78,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
     {
         Phase.Free => null,
         Phase.Inspecting or Phase.Held or Phase.Pausing or Phase.Greeting or Phase.Decrypting => SessionPhase.Request,
+        Phase.LoggingIn => _login!.Phase,
         Phase.Connecting => _exchange.Phase,
         _ => _tunnel.Phase,
     };
@@ -82,9 +87,13 @@ internal sealed class TcpSession : Session, IExchangeOwner
     {
         Phase.Free => SessionWait.None,
         Phase.Pausing or Phase.Connecting => SessionWait.Server,
+        Phase.LoggingIn when !_login!.AwaitsClient => SessionWait.Server,
         Phase.Relaying => _tunnel.IsStalled ? SessionWait.Transfer : SessionWait.None,
         _ => SessionWait.Head,
     };
+
+    /// <summary>True while the client's socket is not read, because the session waits for a server or is held.</summary>
+    private bool IsWaiting => _phase is Phase.Connecting or Phase.Held || (_phase == Phase.LoggingIn && !_login!.AwaitsClient);
 
     private bool HasExchanged => BytesIn > 0 && BytesOut > 0;
 
@@ -111,8 +120,18 @@ internal sealed class TcpSession : Session, IExchangeOwner
 
     public override void Kill(SessionOutcome outcome)
     {
-        if (_phase != Phase.Free)
-            End(outcome);
+        if (_phase == Phase.Free)
+            return;
+        var owesReply = _phase == Phase.LoggingIn && IsWaiting && outcome != SessionOutcome.InternalError;
+        try
+        {
+            if (owesReply)
+                _login!.Abandon();
+        }
+        finally
+        {
+            End(outcome, hasReplied: owesReply);
+        }
     }
 
     public override void FollowReload(HashSet<LoopFrontend> needed)
@@ -126,7 +145,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
         if (_phase == Phase.Free)
             return;
         Client.OnEvents(events);
-        if (_phase is Phase.Connecting or Phase.Held && ((events & (EpollEvents.Error | EpollEvents.HangUp)) != 0 || _exchange.IsAbandoned))
+        if (IsWaiting && ((events & (EpollEvents.Error | EpollEvents.HangUp)) != 0 || _exchange.IsAbandoned))
             End(SessionOutcome.ClientReset);
         else if (_phase != Phase.Connecting)
             Process();
@@ -145,6 +164,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
             InspectFirstBytes(isLate: true);
         else if (_phase == Phase.Decrypting)
             InspectDecryptedData(isLate: true);
+        else if (_phase == Phase.LoggingIn)
+            ContinueLogin();
         else if (_phase == Phase.Held)
             End(SessionOutcome.BadRequest);
         else if (_phase == Phase.Pausing)
@@ -172,6 +193,9 @@ internal sealed class TcpSession : Session, IExchangeOwner
                 break;
             case Phase.Decrypting:
                 InspectDecryptedData();
+                break;
+            case Phase.LoggingIn:
+                ContinueLogin();
                 break;
             case Phase.Connecting when _exchange.Failure is { } failure:
                 End(failure);
@@ -334,17 +358,21 @@ internal sealed class TcpSession : Session, IExchangeOwner
     /// <summary>Continues after inspection, with the TLS handshake if there is one.</summary>
     private void StartTlsOrConnect()
     {
-        if (Frontend.Tls is not { } terminator)
-        {
+        if (Frontend.Settings.Login is { } login && (login.UsesStartTls || Frontend.Tls is null))
+            StartLogin();
+        else if (Frontend.Tls is null)
             AcquireServer();
-            return;
-        }
+        else
+            StartTls();
+    }
 
+    private void StartTls()
+    {
         _phase = Phase.Greeting;
         Frontend.Pending.Add(this);
         SetTimer(Frontend.ClientTimeout);
         var isWatched = Client.IsRegistered;
-        if (!Client.TryStartTls(terminator) || !(isWatched || Client.TryRegister()))
+        if (!Client.TryStartTls(Frontend.Tls!) || !(isWatched || Client.TryRegister()))
             End(SessionOutcome.NoResources);
         else if (isWatched)
             Handshake();
@@ -356,6 +384,13 @@ internal sealed class TcpSession : Session, IExchangeOwner
         {
             case TlsResult.Done when _routedPolicy?.IsSatisfiedBy(Client.ClientAuth) == false:
                 End(SessionOutcome.HandshakeFailed);
+                break;
+            case TlsResult.Done when Frontend.Settings.Login is { UsesStartTls: true }:
+                _phase = Phase.LoggingIn;
+                ContinueLogin();
+                break;
+            case TlsResult.Done when Frontend.Settings.Login is not null:
+                StartLogin();
                 break;
             case TlsResult.Done when DeferredRules is not null:
                 _phase = Phase.Decrypting;
@@ -388,6 +423,8 @@ internal sealed class TcpSession : Session, IExchangeOwner
     /// <summary>Starts forwarding once the server is connected.</summary>
     public void OnConnected()
     {
+        if (_phase == Phase.LoggingIn)
+            return;
         _phase = Phase.Relaying;
         var server = _exchange.Connection!;
         Client.LastActive = Loop.Now;
@@ -416,11 +453,12 @@ internal sealed class TcpSession : Session, IExchangeOwner
         Loop.Wheel.Set(this, _deadline);
     }
 
-    private void End(SessionOutcome outcome)
+    /// <param name="hasReplied">True if the node has sent a last reply, which a reset could discard.</param>
+    private void End(SessionOutcome outcome, bool hasReplied = false)
     {
         var phase = CurrentPhase ?? SessionPhase.Data;
         var abort = outcome is not (SessionOutcome.ClientClosed or SessionOutcome.ServerClosed);
-        Client.Close(abort);
+        Client.Close(abort && !hasReplied);
         _exchange.Disconnect(abort);
         _tunnel.Release();
         _readAhead.Release();
@@ -444,6 +482,7 @@ internal sealed class TcpSession : Session, IExchangeOwner
             Loop.Contain(error);
         }
 
+        _login?.Release();
         _exchange.Release();
         // The status counts failed connections against the service, and a port scan must not make it bad.
         var isDataPortClosed = outcome is SessionOutcome.ConnectFailed or SessionOutcome.ConnectTimeout && _exchange.UsesDataPort;

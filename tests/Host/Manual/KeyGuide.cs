@@ -106,6 +106,10 @@ internal sealed record KeyGuide(string Page, string Example)
             "servers/services.md#tls", Imap, Hosts, "acme { names = [mail.example.com], dns-program = [/usr/local/bin/dns-hook] }"),
         ["backend-name"] = Service("reference/services.md", Imap, Hosts, "backend-name = dovecot"),
         ["proxy-protocol"] = Service("servers/client-address.md", Imap, Hosts, "proxy-protocol = on"),
+        ["login"] = new(
+            "reference/mail-login.md",
+            "ha.mailboxes.storage = shared\n"
+                + Format("ha.services.imap", [Imap, Hosts, Certificate, "balance = user", "login.trusted-network = on"])),
         ["allow"] = Service("servers/services.md", Imap, Hosts, "allow = [\"10.0.0.0/8\"]"),
         ["deny"] = Service("servers/services.md", Imap, Hosts, "deny = [\"192.0.2.0/24\"]"),
         ["timeout"] = Service("reference/services.md#protocols", Imap, Hosts, "timeout = 2h"),

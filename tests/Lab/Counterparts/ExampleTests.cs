@@ -39,6 +39,7 @@ public sealed class ExampleTests
               for port in 25 587; do
                 $mail smtp://mail.example.com:$port --mail-from a@example.net --mail-rcpt reader@example.com -T message
               done
+              $mail --insecure smtps://mail.example.com --mail-from a@example.net --mail-rcpt reader@example.com -T message
               for scheme in imap imaps; do $mail -u reader:secret $scheme://mail.example.com/ | grep INBOX; done
               for scheme in pop3 pop3s; do $mail -u reader:secret $scheme://mail.example.com/1 | grep 'Subject: hello'; done
               $mail -L http://mail.example.com/ | grep 'h.:8080'

@@ -25,6 +25,10 @@ internal sealed class CheckWarnings(string name, NodeProblems problems, ILogging
             ? $"Backend {name} cannot log in to check {TitleOf(backend, rejected.Server)}: {refusal.Text.TrimEnd('.', ' ')}. "
                 + "Correct the account, or the check's user, password or tls."
             : null);
+        Report(ProblemKind.StarttlsRequired, backend.GetsDecryptedSmtp && Find(last => last.DemandsStartTls) is { } demanding
+            ? $"The clients of backend {name} cannot log in: the node ends their TLS, but {TitleOf(backend, demanding.Server)} offers "
+                + "STARTTLS and no AUTH. Pass TLS through with protocol = submissions and no certificate, or use a listener without TLS."
+            : null);
 
         HealthMessages.ServerChecked? Find(Func<ProbeResult, bool> matches) =>
             results.Where(result => matches(result.Last)).MinBy(result => result.Server, StringComparer.Ordinal);

@@ -14,6 +14,7 @@ internal sealed partial class SmtpProbe(CheckSettings check, MailProbeSettings m
     private const string ClientLimit = "client limit";
 
     private bool _isRateLimited;
+    private bool _demandsStartTls;
 
     protected override string StartTlsCommand => "STARTTLS";
 
@@ -23,6 +24,7 @@ internal sealed partial class SmtpProbe(CheckSettings check, MailProbeSettings m
     protected override async Task<(ProbeCode Code, string Detail)> AttemptAsync(ProbeProgress progress, CancellationToken cancel)
     {
         (ProbeCode, string) result;
+        _demandsStartTls = false;
         try
         {
             result = await base.AttemptAsync(progress, cancel).ConfigureAwait(false);
@@ -33,6 +35,7 @@ internal sealed partial class SmtpProbe(CheckSettings check, MailProbeSettings m
             result = (ProbeCode.L7OK, failure.Message);
         }
 
+        progress.DemandsStartTls = _demandsStartTls;
         progress.IsRateLimited = _isRateLimited;
         if (_isRateLimited && progress.Warning.Length == 0)
             progress.Warning = "checked less often because of the server's rate limit";
@@ -48,12 +51,22 @@ internal sealed partial class SmtpProbe(CheckSettings check, MailProbeSettings m
         }
 
         await reader.SendLineAsync($"EHLO {Mail.Hello}", cancel).ConfigureAwait(false);
-        (var status, var first) = await ReadStatusAsync(reader, cancel).ConfigureAwait(false);
+        var offersStartTls = false;
+        var offersAuth = false;
+        (var status, var first) = await ReadStatusAsync(reader, ReadExtension, cancel).ConfigureAwait(false);
+        // Postfix ignores the TLS in a PROXY header, and then hides AUTH until STARTTLS.
+        _demandsStartTls |= offersStartTls && !offersAuth;
         // RFC 5321 section 3.2: 500 and 502 mean that the server supports only HELO.
         if (status is 500 or 502)
             await SendCommandAsync(reader, $"HELO {Mail.Hello}", cancel).ConfigureAwait(false);
         else
             ExpectStatus(status, first);
+
+        void ReadExtension(string text)
+        {
+            offersStartTls |= text.StartsWith("STARTTLS", StringComparison.OrdinalIgnoreCase);
+            offersAuth |= text.StartsWith("AUTH", StringComparison.OrdinalIgnoreCase);
+        }
     }
 
     protected override Task LogInAsync(ReplyReader reader, Login login, CancellationToken cancel) =>
@@ -61,7 +74,7 @@ internal sealed partial class SmtpProbe(CheckSettings check, MailProbeSettings m
 
     protected override async Task<string> ReadReplyAsync(ReplyReader reader, CancellationToken cancel)
     {
-        (var status, var first) = await ReadStatusAsync(reader, cancel).ConfigureAwait(false);
+        (var status, var first) = await ReadStatusAsync(reader, onText: null, cancel).ConfigureAwait(false);
         ExpectStatus(status, first);
         return first;
     }
@@ -75,7 +88,9 @@ internal sealed partial class SmtpProbe(CheckSettings check, MailProbeSettings m
     }
 
     /// <summary>RFC 5321 section 4.2.1: every line but the last has a hyphen after the status.</summary>
-    private static async Task<(int Status, string First)> ReadStatusAsync(ReplyReader reader, CancellationToken cancel)
+    /// <param name="onText">Receives the text of each line after the first.</param>
+    private static async Task<(int Status, string First)> ReadStatusAsync(
+        ReplyReader reader, Action<string>? onText, CancellationToken cancel)
     {
         var first = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
         var status = ParseStatus(first);
@@ -84,6 +99,7 @@ internal sealed partial class SmtpProbe(CheckSettings check, MailProbeSettings m
             line = await reader.ReadLineAsync(cancel).ConfigureAwait(false);
             if (ParseStatus(line) != status)
                 throw ProbeFailure.Malformed($"two statuses in one reply: {ProbeText.ToPrintable(line)}");
+            onText?.Invoke(line[Math.Min(line.Length, 4)..]);
         }
 
         return (status, first);

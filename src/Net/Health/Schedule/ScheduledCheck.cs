@@ -217,6 +217,7 @@ internal abstract class ScheduledCheck(
         || now.Manager != before.Manager || now.Refusal != before.Refusal || now.Certificate != before.Certificate
         || now.LacksGroupGrant != before.LacksGroupGrant
         || now.ReplicationSource != before.ReplicationSource || now.Galera != before.Galera
+        || now.DemandsStartTls != before.DemandsStartTls
         || now.IsOutsideGroup != before.IsOutsideGroup || now.Upstreams != before.Upstreams
         || now.AsPrimary?.State != before.AsPrimary?.State
         || (now.AsPrimary is { } asPrimary && Differ(asPrimary.Last, before.AsPrimary!.Last));

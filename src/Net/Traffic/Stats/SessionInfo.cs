@@ -28,4 +28,7 @@ public sealed record SessionInfo(
 {
     /// <summary>True for a request that still holds a server's slot after its client has left.</summary>
     public bool IsAbandoned { get; init; }
+
+    /// <summary>The mail user whose login the server has accepted, escaped as in the access log; otherwise null.</summary>
+    public string? User { get; init; }
 }

@@ -62,6 +62,19 @@ public sealed class MailProbeTests
     };
 
     [Theory]
+    [InlineData("250-mx\r\n250-STARTTLS\r\n250 DSN\r\n", true)]
+    [InlineData("250-mx\r\n250-STARTTLS\r\n250 AUTH PLAIN\r\n", false)]
+    [InlineData("250-mx\r\n250 DSN\r\n", false)]
+    public async Task Result_shows_whether_a_login_needs_STARTTLS(string reply, bool expected)
+    {
+        using var server = Dialogue("220 mx\r\n", [("EHLO lb", reply), ("QUIT", "221 bye\r\n")]);
+
+        var result = await server.ProbeAsync(Mail(MailProtocol.Smtp));
+
+        Assert.Equal((ProbeCode.L7OK, expected), (result.Code, result.DemandsStartTls));
+    }
+
+    [Theory]
     [MemberData(nameof(Dialogues))]
     public async Task Server_replies_determine_the_result(
         MailProtocol protocol, string greeting, (string, string)[] turns, ProbeCode code, string detail)
