@@ -234,6 +234,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
             ClosesIdleStreams = root.Find(["ha", "node", "shutdown-timeout"]) is null,
             LogFormat = log.Format,
             SessionLog = log.Sessions,
+            AddressMask = log.Mask,
             InternalRoot = reading.InternalCa.Root,
         };
         // Already read, with the sites and services.
@@ -250,6 +251,7 @@ public sealed class HaConfigReader(Interfaces interfaces, string hostName)
         reading.Warnings.UnionWith(UnguardedNames.FindWarnings(services));
         reading.Warnings.UnionWith(RuleNotes.FindWarnings(services));
         reading.Warnings.UnionWith(AbandonWarnings.Find(asWritten, services));
+        reading.Warnings.UnionWith(LoginLimits.FindWarnings(services));
         reading.Warnings.UnionWith(PatternMemory.FindWarnings(services));
         reading.Warnings.UnionWith(InternalPaths.FindWarnings(services));
         PlainHttpCheck.Run(sites, services, reading);

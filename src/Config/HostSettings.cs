@@ -34,6 +34,9 @@ public sealed record HostSettings(
     /// <summary>The session log, or null if it is off.</summary>
     public SessionLogSettings? SessionLog { get; init; }
 
+    /// <summary><c>mask-addresses</c>, which also applies without a session log. Null if it is off.</summary>
+    public AddressMask? AddressMask { get; init; }
+
     /// <summary>True if the node opens its cluster port, and any remote machine that can reach it can join.</summary>
     public bool AllowsUnauthenticatedPeers =>
         Cluster is { IsUnauthenticated: true, IsStandalone: false } && !IPAddress.IsLoopback(Services.Node.Address);

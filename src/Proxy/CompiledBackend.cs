@@ -25,6 +25,9 @@ internal sealed class CompiledBackend(ServerPool pool, EventLoop[] loops)
 
     public StickTable? Stick { get; set; }
 
+    /// <summary>See <see cref="RouteSettings.SharedTables"/>.</summary>
+    public ImmutableArray<StickTable> SharedTables { get; set; } = [];
+
     /// <summary>Compares everything except the servers.</summary>
     public bool HasPolicyOf(ServerPool other, SettingsComparer comparer) =>
         comparer.AreEqual(new ServerPool(Pool, []), new ServerPool(other, []));
@@ -54,7 +57,8 @@ internal sealed class CompiledBackend(ServerPool pool, EventLoop[] loops)
     public PoolPlan SetServers(ServerPool servers, SharedBackend shared, bool isRetired)
     {
         Pool = WithOwnSettings(servers);
-        return shared.CreatePlan(Pool, Stick, isRetired) with { Tls = _tls, Http = _http, StickRules = _stickRules };
+        var plan = shared.CreatePlan(Pool, Stick, isRetired);
+        return plan with { Tls = _tls, Http = _http, StickRules = _stickRules, SharedTables = SharedTables };
     }
 
     private static LoopBackend[] CreateLoops(string name, EventLoop[] loops) => [.. loops.Select(loop => new LoopBackend(loop, name))];

@@ -67,7 +67,12 @@ internal sealed class PoolRegistry(LoopGroup loops, CacheRegistry caches, StickT
         {
             if (backend.Pool.Balancing.Stick?.TableOf is { } owner)
                 backend.Stick = next.Backends.GetValueOrDefault(owner)?.Stick;
-            if (next.Replaced.Contains(name) || !next.Comparer.AreEqual(backend.Pool, backend.WithOwnSettings(pools[name])))
+            // Another path's table can be replaced while this backend stays.
+            var formerTables = backend.SharedTables;
+            var sharing = backend.Pool.Http.Route?.SharedTables ?? [];
+            backend.SharedTables = [.. sharing.Select(other => next.Backends.GetValueOrDefault(other)?.Stick).OfType<StickTable>()];
+            var hasChanged = next.Replaced.Contains(name) || !backend.SharedTables.SequenceEqual(formerTables);
+            if (hasChanged || !next.Comparer.AreEqual(backend.Pool, backend.WithOwnSettings(pools[name])))
                 SetServers(backend, pools[name], changes);
         }
 

@@ -38,6 +38,12 @@ public sealed class HaproxyKeyTests
     }
 
     [Theory]
+    [InlineData("", "deny 429 if")]
+    [InlineData(",http_err_rate(1m)", "deny 429 as-error if")]
+    public void Refusal_of_a_quota_stays_an_error_where_errors_are_counted(string counter, string rule) => Assert.Contains(
+        rule, ImportWithoutWarnings($"{Table} store http_req_rate(1m){counter}\nhttp-request track-sc0 path{Deny}").Text);
+
+    [Theory]
     [InlineData($"{Rates}http-request track-sc0 path,sha1{Deny}")]
     [InlineData($"{Rates}http-request track-sc0 path if {{ lua.x }}{Deny}")]
     [InlineData($"{Rates}http-request set-header K %[lua.x]\nhttp-request track-sc0 hdr(K){Deny}")]

@@ -35,15 +35,16 @@ internal static partial class LogReader
         .Concat(Enumerable.Range(0, 8).Select(i => ($"local{i}", 16 + i)))
         .ToDictionary(pair => pair.Item1, pair => pair.Item2);
 
-    public static (LogLevel Level, ProcessLogFormat Format, SessionLogSettings? Sessions) Read(Section section)
+    public static (LogLevel Level, ProcessLogFormat Format, SessionLogSettings? Sessions, AddressMask? Mask) Read(Section section)
     {
         var level = section.GetChoice("level", Levels);
         var format = section.GetChoice("format", ProcessFormats);
         var block = section.GetSection("sessions");
-        var sessions = ReadSessionLog(block);
+        var mask = ReadMask(block);
+        var sessions = ReadSessionLog(block, mask);
         block.RejectUnknownKeys();
         section.RejectUnknownKeys();
-        return (level, format, sessions);
+        return (level, format, sessions, mask);
     }
 
     /// <summary>Matches a valid syslog tag. RFC 3164 section 4.1.3 limits its length.</summary>
@@ -61,12 +62,12 @@ internal static partial class LogReader
         return null;
     }
 
-    private static SessionLogSettings? ReadSessionLog(Section section)
+    private static SessionLogSettings? ReadSessionLog(Section section, AddressMask? mask)
     {
         var tag = section.GetMatchingText("tag", TagPattern(), "must be 1 to 32 letters, digits, dots, dashes or underscores");
         var log = new SessionLogSettings("", null, section.GetChoice("facility", Facilities), tag, section.GetInt("sample", 1, 1_000_000))
         {
-            Mask = ReadMask(section),
+            Mask = mask,
         };
         if (section.GetScalar("to") is not { Text: { Length: > 0 } text } to)
             return null;

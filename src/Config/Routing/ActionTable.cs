@@ -41,8 +41,8 @@ internal static class ActionTable
             Requests,
             call => call.Arguments is [] ? new HttpAction.Allow() : null),
         new(
-            "deny [STATUS]",
-            "Responds with an error page, 403 by default.",
+            "deny [STATUS] [as-error]",
+            "Responds with an error page, 403 by default; a 429 by tracked-rate counts for http-err-rate only with as-error.",
             "deny 405 unless { method GET HEAD }",
             Messages,
             ResponseActions.ParseDeny),

@@ -14,7 +14,8 @@ internal static class NetworkListReader
     public const string SyntaxMessage = "must be an address or a network such as 10.0.0.0/8, with no host bits set";
 
     /// <summary>Describes the input that <see cref="TryParseLine"/> accepts.</summary>
-    public const string LineMessage = "must be an address or a network such as 10.0.0.0/8, without leading zeros";
+    public const string LineMessage =
+        "must be an address or a network such as 10.0.0.0/8. Convert a range FIRST-LAST to networks, and remove any leading zeros";
 
     // Limits the errors reported per file, so that specifying the wrong file does not produce one error per line.
     private const int MaxErrorsPerFile = 10;

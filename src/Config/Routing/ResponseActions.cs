@@ -15,6 +15,8 @@ internal static class ResponseActions
     public static HttpAction? ParseDeny(ActionSyntax call) => call.Arguments switch
     {
         [] => new HttpAction.Deny(403),
+        ["429", "as-error"] => new HttpAction.Deny(429, IsAlwaysError: true),
+        [_, "as-error"] => throw new FormatException("as-error: applies only to deny 429; the other statuses of 400-499 always count"),
         [_] or ["deny_status" or "status", _] => new HttpAction.Deny(ParseErrorStatus(call.Arguments[^1])),
         _ => null,
     };

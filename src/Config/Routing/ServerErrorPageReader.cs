@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Text;
 using HaActors.Config.Syntax;
 using HaActors.Net.Files;
@@ -28,8 +27,7 @@ internal static class ServerErrorPageReader
         var pages = new List<ServerErrorPage>();
         foreach (var (key, value) in backend.GetBlock(PagesKey)?.Fields ?? [])
         {
-            if (key.Split('-') is not { Length: <= 2 } ends || ParseStatus(ends[0]) is not { } first
-                || ParseStatus(ends[^1]) is not { } last || last < first)
+            if (ErrorPages.ParseRange(key) is not var (first, last))
             {
                 backend.Reading.Fail(value.Path, key, "the key must be a status of 400-599, or a range such as 500-599", value.Source);
             }
@@ -49,9 +47,6 @@ internal static class ServerErrorPageReader
             ReplacesErrorsForAll = clients == Clients.All,
         };
     }
-
-    private static int? ParseStatus(string text) =>
-        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var status) && status is >= 400 and <= 599 ? status : null;
 
     private static ImmutableArray<byte> Load(ConfigScalar file, ConfigReadContext reading)
     {

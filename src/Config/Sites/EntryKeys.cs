@@ -22,7 +22,7 @@ internal static class EntryKeys
     private static readonly string[] RequestKeys =
     [
         .. AddingKeys, "headers", "request-headers", "allow", "password-file", "forward-auth", "forward-auth-headers",
-        "backend.max-body-size", "log",
+        "backend.max-body-size", "log", "rate-limit-counts",
     ];
 
     // These suit any server. The other keys of a backend, such as health, describe the servers or folder that they are written beside.

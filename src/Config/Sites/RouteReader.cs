@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using System.Text.RegularExpressions;
 using HaActors.Config.Routing;
 using HaActors.Config.Syntax;
 using HaActors.Config.Values;
@@ -15,6 +14,8 @@ internal sealed partial class RouteReader(
 {
     private const string EmptyScriptsRule = "must not be empty in a path, because that lets every script run. "
         + "To run none, give the path only a root; to run all, write [\"/*.php\", \"/*\"]";
+
+    private const string NeedsServersRule = "needs the key \"to\", \"php\" or \"fastcgi\"; write it in the site or paths that have one";
 
     private static readonly Dictionary<string, RouteTarget> Targets = new()
     {
@@ -107,6 +108,8 @@ internal sealed partial class RouteReader(
     /// <summary>A path with <c>php</c> but without <c>root</c> runs the scripts of the enclosing folder.</summary>
     private RouteReader FolderOwner => (RunsPhp ? Levels.FirstOrDefault(level => level.Block.Find("root") is not null) : null) ?? Owner;
 
+    private string StickyCookie => $"ha-{Names.ShortHash(Owner.Name)}";
+
     private bool IsInternal => Owner.Block.Find("internal") is not null && section.GetBool("internal");
 
     private bool IsPlainPath => path is { Text.Length: > 0, Pattern: null };
@@ -183,6 +186,7 @@ internal sealed partial class RouteReader(
             Own = Entries.Any() ? ReadOwnKeys(defaults) : null,
         };
         var rate = ReadRateLimit();
+        var counts = ReadRateLimitCounts(hasLimit: rate is not null);
         var isLogged = section.GetBool("log");
         if (parent is not null)
             section.RejectUnknownKeys();
@@ -207,7 +211,9 @@ internal sealed partial class RouteReader(
             ChangesPool = PoolKeys.Any(key => block.Find(key) is not null)
                 || (block.Find("backend") is ConfigObject own && !own.Fields.All(field => RequestKeys.Contains(field.Key))),
             HasDefaultCodings = section.GetBool("compress") && overrides?.Find(["compression", "algo"]) is null,
+            StickyCookie = Target == "to" && section.GetBool("sticky") ? StickyCookie : null,
             RateLimit = rate,
+            RateLimitCounts = counts,
             PasswordFile = passwordFile,
             WaitingRoomKey = settings.WaitingRoom is null ? null : section.Find("waiting-room"),
             LoginBackend = loginBackend,
@@ -215,21 +221,6 @@ internal sealed partial class RouteReader(
     }
 
     public static bool IsEmpty(ConfigValue? value) => value is ConfigList { Items.IsEmpty: true } or ConfigScalar { Text: "" };
-
-    [GeneratedRegex(@"^(\d+/\d+[a-z]+( +(by|if|unless) .+)?)?\z")]
-    private static partial Regex RatePattern();
-
-    // Each limit counts all requests that its entry matches, so none is inherited.
-    private ConfigScalar? ReadRateLimit()
-    {
-        var rate = section.GetMatchingText("rate-limit", RatePattern(),
-            "must be REQUESTS/PERIOD, such as \"100/10s\", or empty. \"by KEY\" and \"if CONDITION\" may follow");
-        if (parent is not null && block.Find("rate-limit") is null)
-            return null;
-        if (parent is not null && IsEmpty(block.Find("rate-limit")))
-            section.Reading.Fail(block.Find("rate-limit")!, "must not be empty in a path, because the site's limit always applies");
-        return rate.Length > 0 ? section.GetScalar("rate-limit") : null;
-    }
 
     /// <summary>A list adds to the inherited one. Only an empty list lifts that.</summary>
     private ImmutableArray<ImmutableArray<IPNetwork>> ReadDenied(AccessReader access)
@@ -293,7 +284,7 @@ internal sealed partial class RouteReader(
         else if (IsInternal && Role != PathRole.Merged)
             InternalPaths.RejectUnusedKeys(block, section.Reading);
         foreach (var (key, target) in Options.Where(option => IsOwn(option.Key) && IsForOtherTarget(option.Key)))
-            section.Reading.Fail(block.Find(key)!, $"needs the key \"{target}\" as the only target");
+            section.Reading.Fail(block.Find(key)!, target == "to" ? NeedsServersRule : $"needs the key \"{target}\" as the only target");
         if (IsOwn("backup") && (block.Find("to") ?? block.Find("to-nodes") ?? block.Find("php") ?? block.Find("fastcgi")) is null)
             section.Reading.Fail(block.Find("backup")!, "needs the key \"to\" beside it");
         if (IsOwn("strip-prefix") && (parent is null || Owner != this))
@@ -333,7 +324,7 @@ internal sealed partial class RouteReader(
             AddSessionCookie(backend, session, overrides);
         if (!section.GetBool("sticky"))
             return;
-        backend.Set("cookie", new BlockBuilder(block).Set("name", $"ha-{Names.ShortHash(Owner.Name)}")
+        backend.Set("cookie", new BlockBuilder(block).Set("name", StickyCookie)
             .Set("indirect", "on").Set("nocache", "on").Set("httponly", "on").Set("secure", cookies.IsSecure(overrides) ? "on" : "off"));
     }
 
@@ -345,6 +336,7 @@ internal sealed partial class RouteReader(
             section.Reading.Fail(name, $"cannot be combined with {other.Path}; remove one of them");
         else
             backend.Set("stick", Derive(name, $"learn cook({name.Text})"));
+        SharedSessions.WarnOfUnlikelyName(name, section.Reading);
     }
 
     private void AddErrorPages(BlockBuilder backend, Section defaults)

@@ -61,7 +61,13 @@ internal sealed record SiteRoute(SitePath Path, RouteSettings Settings, ConfigOb
     /// <summary>True if <c>compress</c> has chosen the algorithms.</summary>
     public bool HasDefaultCodings { get; init; }
 
+    /// <summary>The name that <c>sticky</c> has generated, or null. The operator may have replaced it.</summary>
+    public string? StickyCookie { get; init; }
+
     public ConfigScalar? RateLimit { get; init; }
+
+    /// <summary>The <c>rate-limit-counts</c> that applies, or null for the default.</summary>
+    public ConfigValue? RateLimitCounts { get; init; }
 
     /// <summary>The keys of the backend of <see cref="RouteSettings.Login"/>.</summary>
     public ConfigObject? LoginBackend { get; init; }

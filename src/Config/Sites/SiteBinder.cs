@@ -66,6 +66,8 @@ internal sealed class SiteBinder(NodeConfiguration services, ConfigObject writte
                 ShareServers(route, _backends[route.Path.Backend], _backends[route.Parent]);
         }
 
+        foreach (var backend in SharedSessions.Bind(site, _backends))
+            _backends[backend.Name] = backend;
         var paths = from route in site.Routes
                     let backend = _backends[route.Path.Backend]
                     let hasNamedRules = written.Find(["ha", "backends", backend.Name, "rules"]) is not null

@@ -157,7 +157,7 @@ internal sealed class SiteEntries(ConfigObject ha, List<Site> sites, ConfigReadC
             {
                 if (route.RateLimit is not { } rate)
                     continue;
-                limits.Set(route.Path.Backend, CreateLimit(rate));
+                limits.Set(route.Path.Backend, CreateLimit(rate).Set("counts", route.RateLimitCounts));
                 reading.SiteLimits.Add($"ha.frontends.{name}.limits.{route.Path.Backend}");
             }
         }

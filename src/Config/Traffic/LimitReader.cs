@@ -20,6 +20,9 @@ internal static class LimitReader
 
     private const string ThenSyntaxMessage = "must be one of: log; reject; deny [STATUS]; tarpit TIME; ban TIME";
 
+    /// <summary>The values of <c>counts</c>, as <see cref="LimitSettings.CountsOnlyAdmitted"/>.</summary>
+    public static readonly Dictionary<string, bool> CountedRequests = new() { ["all"] = false, ["admitted"] = true };
+
     private static readonly Dictionary<string, LimitCount> Counts = new()
     {
         ["conn-cur"] = LimitCount.OpenConnections,
@@ -67,8 +70,12 @@ internal static class LimitReader
         var over = section.GetScalar("over") is { } line ? ReadThreshold(acls.WithoutSkippedFiles(line), acls) : null;
         var then = Parse(section, "then", ParseAction);
         var condition = section.Find("if") is null ? null : section.GetScalar("if");
+        var countsOnlyAdmitted = section.Find("counts") is not null && section.GetChoice("counts", CountedRequests);
         if (over is null || then is null)
             return null;
+        if (countsOnlyAdmitted && over.Count != LimitCount.Requests)
+            section.Reading.Fail(section.Find("counts")!, "needs a limit on http-req-rate");
+        over = over with { CountsOnlyAdmitted = countsOnlyAdmitted };
         var limit = over with { Name = name, Then = then, ThenText = section.GetText("then"), Size = size, Table = table?.Text };
         if (limit.NeedsHttp && !isHttp)
             section.Reading.Fail(section.GetScalar(then is LimitAction.Deny ? "then" : "over")!, "needs mode = http");

@@ -220,6 +220,8 @@ internal static partial class NodeProcess
         }
 
         reloader.Reloaded += SessionLogs.CreateReloadHandler(proxy.ConfigureLog, reloader.Current, logger);
+        proxy.MaskLimitHits(reloader.Current.AddressMask);
+        reloader.Reloaded += next => proxy.MaskLimitHits(next.AddressMask);
         signals.ReopenRequested += () => SessionLogs.Reopen(proxy, logger);
     }
 

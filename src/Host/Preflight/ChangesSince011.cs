@@ -9,6 +9,16 @@ internal sealed class ChangesSince011(ConfigResult read) : ReleaseChanges("0.11"
 {
     protected override Change[] ListChanges() =>
     [
+        .. ListQuotas(),
+        new(
+            Backends(backend => backend.Http.Route is { SharedCookies.IsEmpty: false } or { SharedTables.IsEmpty: false }),
+            "paths with the same servers now share their sessions; existing cookies and entries stay valid"),
+        new(
+            Backends(backend => backend.Http.ServerErrorPages.Any(page => !page.Content.IsEmpty)),
+            "server-error-pages no longer carry the server's Content-Security-Policy; to keep one, set it in headers"),
+        new(
+            Backends(backend => backend.Site is not null && backend.Http.ErrorFiles.ContainsKey(429)),
+            "the page for 429 in backend.error-files now also applies to limits"),
         new(
             Backends(HoldsThroughProgram),
             "replace the notify-down that sets maint with hold-failed-servers = on; a node that loses its link closes the service"),
@@ -33,6 +43,20 @@ internal sealed class ChangesSince011(ConfigResult read) : ReleaseChanges("0.11"
     {
         var command = string.Join(' ', backend.Notify.Down);
         return command.Contains("set-server", StringComparison.Ordinal) && command.Contains("maint", StringComparison.Ordinal);
+    }
+
+    private IEnumerable<Change> ListQuotas()
+    {
+        if (!Services.Frontends.SelectMany(frontend => frontend.Limits).Any(limit => limit.Count == LimitCount.Errors))
+            return [];
+        var rules = Services.Frontends.SelectMany(frontend => frontend.Http?.Rules ?? [])
+            .Concat(Services.Backends.SelectMany(backend => backend.Http.Rules));
+        return rules.Where(rule => rule.Quotas().Any()).Select(rule => rule.Description).Distinct().Select(text => new Change(
+            [.. Frontends(frontend => Has(frontend.Http, text)), .. Backends(backend => Has(backend.Http, text))],
+            $"the rule \"{text}\" no longer counts for http-err-rate; to keep the ban, write \"deny 429 as-error\", "
+            + "or \"return 429\" while nodes of 0.11 remain"));
+
+        static bool Has(HttpRuleSettings? settings, string text) => settings?.Rules.Any(rule => rule.Description == text) == true;
     }
 
     private bool FreesEventStreams(BackendSettings backend) =>

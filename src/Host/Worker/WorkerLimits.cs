@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using HaActors.Host.Worker.Replies;
 using HaActors.Net.Model;
 using HaActors.Net.Traffic.Limits;
+using HaActors.Proxy.Matching;
 using HaActors.Proxy.Protocol;
 
 namespace HaActors.Host.Worker;
@@ -19,6 +20,9 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
     private volatile Dictionary<string, ImmutableArray<LimitSettings>> _settings = [];
     private ImmutableArray<LimitRefusals> _refusals = [];
 
+    /// <summary>See <c>mask-addresses</c>.</summary>
+    public AddressMask? Mask { get; set; }
+
     public bool HasLimits => _settings.Any(frontend => !frontend.Value.IsEmpty);
 
     public void SetSettings(IEnumerable<FrontendSettings> frontends) =>
@@ -29,7 +33,7 @@ internal sealed class WorkerLimits(ControlThread control, Func<WorkerProcess?> c
         .. from hit in (await CallAsync(new WorkerRequest.TakeLimitHits(max))).Take(max)
            let limit = Find(hit.Name)
            where limit is not null && IsOneClient(hit.Network, limit.Key)
-           select new LimitHit(hit.Name.Frontend, limit, hit.Network, hit.Source),
+           select MaskedHits.Apply(new LimitHit(hit.Name.Frontend, limit, hit.Network, hit.Source, hit.Client), Mask),
     ];
 
     public async Task<ImmutableArray<LimitCountBatch>> TakeChangedCountsAsync() =>

@@ -9,6 +9,7 @@ using HaActors.Net.Steering.Flows;
 using HaActors.Net.Traffic;
 using HaActors.Net.Traffic.Limits;
 using HaActors.Net.Traffic.Stats;
+using HaActors.Proxy.Matching;
 using HaActors.Proxy.Protocol;
 using Microsoft.Extensions.Logging;
 
@@ -164,6 +165,9 @@ public sealed class WorkerProxy : IDataPlane, IListAccess
             Task.WhenAny(sent, Silence).Unwrap().GetAwaiter().GetResult();
         }
     }
+
+    /// <summary>Masks the addresses in the reports of keys that are over their limits. Null shows them whole.</summary>
+    public void MaskLimitHits(AddressMask? mask) => _limits.Mask = mask;
 
     /// <summary>Opens the log file again, after it was rotated.</summary>
     /// <inheritdoc cref="ConfigureLog" path="/exception"/>

@@ -32,6 +32,10 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
         _ => [],
     }).Where(name => name.ToLowerInvariant() is not ("authorization" or "cookie" or "host"));
 
+    /// <summary>The tests by which a <c>deny 429</c> enforces quotas. A request that exceeds one is refused as by a limit.</summary>
+    public IEnumerable<HttpCondition.TrackedRate> Quotas() =>
+        Action is HttpAction.Deny { Status: 429, IsAlwaysError: false } ? When?.Leaves.OfType<HttpCondition.TrackedRate>() ?? [] : [];
+
     /// <summary>True if a template contains the authenticated user.</summary>
     public static bool ContainsUser(string template) => template.Replace('-', '_').Contains("%[auth_user", StringComparison.Ordinal);
 }
@@ -308,7 +312,8 @@ public abstract record HttpAction
     }
 
     /// <summary>Responds with an error page.</summary>
-    public sealed record Deny(int Status) : HttpAction;
+    /// <param name="IsAlwaysError">True if it counts for <c>http-err-rate</c> even as the refusal of a quota, as in HAProxy.</param>
+    public sealed record Deny(int Status, bool IsAlwaysError = false) : HttpAction;
 
     /// <summary>Responds with the given body.</summary>
     public sealed record Return(int Status, string ContentType, string Body) : HttpAction

@@ -27,6 +27,9 @@ public sealed record LimitSettings(string Name, LimitKey Key, LimitCount Count, 
     /// <summary>The connections or requests that the limit applies to; null for all.</summary>
     public HttpCondition? When { get; init; }
 
+    /// <summary>True if a request that any limit refuses is not counted, as in nginx. Only for limits on requests.</summary>
+    public bool CountsOnlyAdmitted { get; init; }
+
     /// <summary>True if the limit counts only the requests of the site whose <see cref="SiteSettings.Id"/> is its name.</summary>
     public bool IsOfSite { get; init; }
 
@@ -64,7 +67,7 @@ public enum LimitCount
     /// <summary><c>http_req_rate</c>.</summary>
     Requests,
 
-    /// <summary><c>http_err_rate</c>: responses with status 400 to 499, except those caused by limits.</summary>
+    /// <summary><c>http_err_rate</c>: responses with status 400 to 499, except those caused by limits and quotas.</summary>
     Errors,
 
     /// <summary><c>bytes_out_rate</c>: bytes to the client.</summary>

@@ -250,6 +250,12 @@ public sealed record RouteSettings(RouteTarget Target)
     /// </summary>
     public string? SlotsOf { get; init; }
 
+    /// <summary>The sticky cookies of the site's other routes that have the same servers. They bind a client that lacks its own.</summary>
+    public ImmutableArray<CookieSettings> SharedCookies { get; init; } = [];
+
+    /// <summary>Likewise, the backends whose stick tables have the keys that its own table lacks.</summary>
+    public ImmutableArray<string> SharedTables { get; init; } = [];
+
     /// <summary>Null if it has no waiting room.</summary>
     public WaitingRoomSettings? WaitingRoom { get; init; }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using HaActors.Net.Model;
 using HaActors.Net.Wire.Http1;
@@ -6,14 +7,15 @@ using HaActors.Proxy.Log;
 namespace HaActors.Proxy.Backends;
 
 /// <summary>Binds clients to servers with a cookie that the proxy adds to responses, or prefixes (HAProxy <c>cookie</c>).</summary>
-internal sealed class CookiePersistence(CookieSettings settings)
+/// <param name="shared">
+/// See <see cref="RouteSettings.SharedCookies"/>. They are set together with the own cookie, so that simultaneous first requests to several
+/// paths end with one server. A cookie that names another working server stays, because it may lead to another session.
+/// </param>
+internal sealed class CookiePersistence(CookieSettings settings, ImmutableArray<CookieSettings> shared)
 {
-    private readonly byte[] _name = Encoding.ASCII.GetBytes(settings.Name);
+    private readonly InsertedCookie _own = new(settings);
+    private readonly InsertedCookie[] _shared = [.. shared.Select(other => new InsertedCookie(other))];
     private readonly ApplicationCookie _application = new(Encoding.ASCII.GetBytes(settings.Name));
-    private readonly byte[] _attributes = Encoding.ASCII.GetBytes(
-        "; path=/" + (settings.Domain.Length > 0 ? $"; domain={settings.Domain}" : "") + (settings.HttpOnly ? "; HttpOnly" : "")
-        + (settings.Secure ? "; Secure" : "") + (settings.SameSite == CookieSameSite.Unset ? "" : $"; SameSite={settings.SameSite}")
-        + "\r\n" + (settings.NoCache ? "Cache-Control: private\r\n" : ""));
 
     /// <summary>Reads the persistence cookie and removes it from the request if the server must not see it.</summary>
     /// <param name="writer">Receives the remaining cookies if the persistence cookie is removed.</param>
@@ -26,11 +28,17 @@ internal sealed class CookiePersistence(CookieSettings settings)
         if (settings.Prefix)
             return null;
         LoopServer? bound = null;
+        LoopServer? ofOtherPath = null;
         foreach (ref var field in head.Fields)
         {
-            if (field.Name != FieldName.Cookie || field.Dropped || !TryRead(head.GetValue(bytes, field), backend, ref bound))
+            if (field.Name != FieldName.Cookie || field.Dropped)
                 continue;
-            record.ClientCookie = bound is null ? RequestCookieState.Invalid : RequestCookieState.Valid;
+            var isPresent = _own.TryRead(head.GetValue(bytes, field), backend, ref bound);
+            foreach (var other in _shared)
+                isPresent |= other.TryRead(head.GetValue(bytes, field), backend, ref ofOtherPath);
+            if (!isPresent)
+                continue;
+            record.ClientCookie = (bound ?? ofOtherPath) is null ? RequestCookieState.Invalid : RequestCookieState.Valid;
             if (settings.Indirect)
             {
                 field.Dropped = true;
@@ -38,7 +46,7 @@ internal sealed class CookiePersistence(CookieSettings settings)
             }
         }
 
-        return bound;
+        return bound ?? ofOtherPath;
     }
 
     /// <summary>With <c>prefix</c>: restores the application's cookie in a complete request head.</summary>
@@ -51,24 +59,6 @@ internal sealed class CookiePersistence(CookieSettings settings)
     {
         var state = RequestCookieState.None;
         RemovePrefixes(ref writer, backend, ref state);
-    }
-
-    /// <summary>
-    /// Returns true if the list has the persistence cookie. A browser sends it several times if it was also set for another path or a
-    /// parent domain. As in HAProxy, the first value that names a server applies.
-    /// </summary>
-    private bool TryRead(ReadOnlySpan<byte> cookies, LoopBackend backend, ref LoopServer? bound)
-    {
-        var isPresent = false;
-        while (Cookies.TryReadNext(ref cookies, out var pair))
-        {
-            if (!IsPersistenceCookie(pair))
-                continue;
-            isPresent = true;
-            bound ??= backend.FindByCookie(pair[(_name.Length + 1)..]);
-        }
-
-        return isPresent;
     }
 
     /// <summary>Writes a Cookie header without the persistence cookie, or nothing if there are no other cookies.</summary>
@@ -95,35 +85,57 @@ internal sealed class CookiePersistence(CookieSettings settings)
             return;
         foreach (ref var field in head.Fields)
         {
-            if (field.Name == FieldName.SetCookie && IsPersistenceCookie(head.GetValue(bytes, field)))
+            if (field.Name == FieldName.SetCookie && _own.IsNameOf(head.GetValue(bytes, field)))
                 field.Dropped = true;
         }
     }
 
     /// <summary>Sets the cookie that binds the client to the server, unless the client already has it.</summary>
     /// <param name="bound">The server that the request's cookie named, or null.</param>
-    public void WriteSetCookie(scoped ref HeadWriter writer, LoopServer? bound, LoopServer server, ref HttpRecord record)
+    /// <param name="request">The request's head, whose fields lie in <paramref name="bytes"/>.</param>
+    public void WriteSetCookie(
+        scoped ref HeadWriter writer,
+        LoopServer? bound,
+        LoopServer server,
+        ref HttpRecord record,
+        RequestHead request,
+        scoped ReadOnlySpan<byte> bytes)
     {
         // The client's cookie named a server that was unavailable, so the session used another one.
         if (bound is not null && bound != server)
             record.ClientCookie = RequestCookieState.Down;
         if (settings.Prefix)
+        {
             record.ServerCookie = _application.AddPrefixes(ref writer, server) ? ResponseCookieState.Prefixed : ResponseCookieState.None;
+        }
         else if (settings.Preserve && _application.IsSetBy(writer.Written))
+        {
             record.ServerCookie = ResponseCookieState.Preserved;
-        else if (bound != server)
-            Insert(ref writer, server, ref record);
+        }
+        else if (bound != server || (_shared.Length > 0 && _own.FindServer(request, bytes, server.Backend) != server))
+        {
+            record.ServerCookie = ResponseCookieState.Inserted;
+            _own.Write(ref writer, server);
+            foreach (var other in _shared)
+            {
+                var named = other.FindServer(request, bytes, server.Backend);
+                if (named != server && (named is null || named == bound))
+                    other.Write(ref writer, server);
+            }
+
+            if (settings.NoCache)
+                writer.Add("Cache-Control: private\r\n"u8);
+        }
     }
 
-    private void Insert(scoped ref HeadWriter writer, LoopServer server, ref HttpRecord record)
+    private bool IsPersistenceCookie(ReadOnlySpan<byte> pair)
     {
-        record.ServerCookie = ResponseCookieState.Inserted;
-        writer.Add("Set-Cookie: "u8);
-        writer.Add(_name);
-        writer.Add((byte)'=');
-        writer.Add(server.Cookie);
-        writer.Add(_attributes);
-    }
+        foreach (var other in _shared)
+        {
+            if (other.IsNameOf(pair))
+                return true;
+        }
 
-    private bool IsPersistenceCookie(ReadOnlySpan<byte> pair) => Cookies.IsNamed(pair, _name);
+        return _own.IsNameOf(pair);
+    }
 }

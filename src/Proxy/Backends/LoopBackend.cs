@@ -25,6 +25,7 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     private LoopServer[] _pool = [];
     private LoopServer[] _spares = [];
     private byte[] _hashParameter = [];
+    private SharedStickTables _sharedTables;
     private Balancer? _balancer;
     private Balancer? _overflow;
     private SharedQueueState? _queueState;
@@ -123,6 +124,7 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
             (server.InPool, server.AcceptsNewSessions, server.StickId) = (false, false, -1);
         var pool = plan.Pool;
         (Settings, Stick, Http) = (pool, plan.Stick, plan.Http[loop.Index]);
+        _sharedTables = new SharedStickTables(plan.SharedTables);
         StickRule = plan.StickRules.IsEmpty ? null : plan.StickRules[loop.Index];
         LoopServer[] first =
             [.. plan.Servers.Where(each => !each.Settings.Overflow && !each.OnlyBound).Select(each => GetOrCreateServer(each, plan.Tls))];
@@ -139,7 +141,7 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
             server.InPool = false;
         HashHeader = Encoding.ASCII.GetBytes(pool.Http.HashHeader.ToLowerInvariant());
         _hashParameter = Encoding.ASCII.GetBytes($"{pool.Http.HashParameter}=");
-        Cookie = pool.Http.Cookie is null ? null : new CookiePersistence(pool.Http.Cookie);
+        Cookie = pool.Http.Cookie is null ? null : new CookiePersistence(pool.Http.Cookie, pool.Http.Route?.SharedCookies ?? []);
         // Stagger the loops, so they do not all start with the same server.
         if (former.Length == 0)
         {
@@ -173,6 +175,7 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
         IsReleased = true;
         Http = null;
         Stick = null;
+        _sharedTables = default;
         StickRule = null;
         var route = Settings.Http.Route is { } full ? new RouteSettings(full.Target) : null;
         var http = Settings.Http with { Rules = [], ResponseRules = [], ErrorFiles = [], ServerErrorPages = [], Route = route };
@@ -192,22 +195,23 @@ internal sealed class LoopBackend(EventLoop loop, string name) : IRuleBackend
     {
         var number = Stick!.Find(key, StickTable.UnixNow, out needsRefresh);
         hasEntry = number >= 0;
-        if (!hasEntry)
-            return null;
-        foreach (var server in _pool)
+        foreach (var server in hasEntry ? _pool : [])
         {
             if (server.StickId == number)
                 return server;
         }
 
-        return null;
+        needsRefresh = true;
+        return _sharedTables.Find(key, this, ref hasEntry);
     }
 
     /// <summary>Stores a key's server in the stick table, if the backend still has one.</summary>
     public void StoreStickEntry(ReadOnlySpan<byte> key, LoopServer server)
     {
-        if (Stick is { } table && server.StickId >= 0 && key.Length == table.KeyLength)
-            table.Put(key, server.StickId, StickTable.UnixNow);
+        if (Stick is not { } table || server.StickId < 0 || key.Length != table.KeyLength)
+            return;
+        _sharedTables.Move(key, table, server.Name);
+        table.Put(key, server.StickId, StickTable.UnixNow);
     }
 
     /// <summary>Like <see cref="FindByName"/>, but matches the server's cookie value.</summary>

@@ -36,6 +36,9 @@ internal sealed record PoolPlan(
     /// <summary>By loop; empty without a stick table.</summary>
     public ImmutableArray<StickRule> StickRules { get; init; } = [];
 
+    /// <summary>See <see cref="RouteSettings.SharedTables"/>.</summary>
+    public ImmutableArray<StickTable> SharedTables { get; init; } = [];
+
     /// <summary>The names of servers that were removed from the backend and whose state the loops must now discard.</summary>
     public ImmutableArray<string> Discarded { get; init; } = [];
 

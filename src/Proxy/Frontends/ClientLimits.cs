@@ -63,7 +63,7 @@ internal sealed class ClientLimits
             else if (limit.Settings.Count == LimitCount.OpenConnections && limit.Table.TryAddConnection(source))
                 entered |= 1u << i;
             if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !Guard.IsAllowed(client.AddressBytes))
-                decision = limit.Refuse(source, now, session.Trace);
+                decision = limit.Refuse(source, now, session);
         }
 
         return decision;
@@ -152,15 +152,27 @@ internal sealed class ClientLimits
     {
         var session = request.Client;
         var now = session.Connection.Loop.Now;
-        if (limit.Settings.Count == LimitCount.Requests && session.Trace is null)
+        var isCounted = limit.Settings.Count == LimitCount.Requests && session.Trace is null;
+        // A refund would come too late for the peers, and would leave the time of the request in the count.
+        if (isCounted && limit.Settings.CountsOnlyAdmitted && (decision.Blocks || WouldRefuse(limit, source, session)))
+        {
+            if (!decision.Blocks)
+                decision = limit.Refuse(source, now, session);
+            return;
+        }
+
+        if (isCounted)
         {
             limit.Table.Count(source, now, 1);
             request.State?.OnCounted(limit.Table, source);
         }
 
         if (!decision.Blocks && limit.IsExceeded(source, now, session.Trace) && !IsAllowed(session.Source))
-            decision = limit.Refuse(source, now, session.Trace);
+            decision = limit.Refuse(source, now, session);
     }
+
+    private bool WouldRefuse(Limit limit, in LimitSource source, IRuleClient session) => limit.Settings.Then is not LimitAction.Log
+        && limit.Table.IsExceeded(source, session.Connection.Loop.Now, uncounted: 1) && !IsAllowed(session.Source);
 
     private bool IsAllowed(in SocketName client) => Guard.IsAllowed(client.AddressBytes);
 
@@ -205,10 +217,11 @@ internal sealed class ClientLimits
         public bool IsExceeded(in LimitSource source, long now, RouteTrace? trace) =>
             Table.IsExceeded(source, now, trace?.CountIn(this) ?? 0);
 
-        public LimitDecision Refuse(in LimitSource source, long now, RouteTrace? trace)
+        public LimitDecision Refuse(in LimitSource source, long now, IRuleClient client)
         {
+            var trace = client.Trace;
             trace?.Add("limit", $"{Settings.Name}: over {Settings.Text}, then {Settings.ThenText}");
-            return new(Settings.Then, ShouldLog: trace is null && Table.RecordRefusal(source, now), Settings.RetryAfter);
+            return new(Settings.Then, ShouldLog: trace is null && Table.RecordRefusal(source, now, client.Source), Settings.RetryAfter);
         }
     }
 }
@@ -222,6 +235,9 @@ internal readonly record struct LimitDecision(LimitAction? Then, bool ShouldLog,
     public static readonly LimitDecision Banned = new(new LimitAction.Reject(), ShouldLog: false, RetryAfter: 0);
 
     public static readonly LimitDecision Uncountable = new(new LimitAction.Deny(400), ShouldLog: true, RetryAfter: 0);
+
+    /// <summary>True if a rule has refused the request for its <c>tracked-rate</c>. That is no client error.</summary>
+    public bool IsOverQuota { get; init; }
 
     public bool Blocks => Then is not (null or LimitAction.Log);
 

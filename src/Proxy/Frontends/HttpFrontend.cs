@@ -55,6 +55,9 @@ internal sealed class HttpFrontend : HttpRules
 
     public HeaderCaptures ResponseCaptures { get; }
 
+    /// <param name="backend">The backend selected for the request, or null.</param>
+    public bool HasErrorFile(int status, LoopBackend? backend) => Errors.HasFile(status) || backend?.Http?.Errors.HasFile(status) == true;
+
     /// <summary>
     /// Returns the complete error response, preferring the backend's. Empty means that the connection closes without a response.
     /// </summary>

@@ -229,7 +229,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
         // The search for the application's cookie skips a status line.
         writer.Add((byte)'\n');
         writer.Add(Context.ResponseHeaders.All);
-        cookie.WriteSetCookie(ref writer, request.CookieServer, server, ref accounting.Record);
+        cookie.WriteSetCookie(ref writer, request.CookieServer, server, ref accounting.Record, Context.Head, Context.Bytes);
         if (writer.Overflowed || writer.Length > Loop.Memory.BufferSize)
             return;
         Context.ResponseHeaders.Truncate(0);
@@ -593,7 +593,7 @@ internal sealed class HttpResponse(HttpSession session, HttpRequest request, Exc
             writer.Add(changes.Headers.All);
         if (!head.IsInterim)
             writer.Add(Context.ResponseHeaders.All);
-        cookie?.WriteSetCookie(ref writer, request.CookieServer, server!, ref accounting.Record);
+        cookie?.WriteSetCookie(ref writer, request.CookieServer, server!, ref accounting.Record, Context.Head, Context.Bytes);
         if (Context.Waiting.Room is not null && head.Status >= 200)
             PassIssuer.AddPasses(Context, exchange, head.Status, ref writer);
         if (AdvertisesUpgrade(head))

@@ -109,8 +109,7 @@ internal sealed class HttpTransaction : IExchangeOwner
         {
             if (Context.Interceptor is { CanReplaceFailure: true })
                 return HoldLimit.None;
-            var hasPage = Http.Errors.HasFile(503) || Exchange.Backend!.Http?.Errors.HasFile(503) == true;
-            return hasPage || _session.Frontend.IsHalfFull ? HoldLimit.Brief : HoldLimit.Full;
+            return Http.HasErrorFile(503, Exchange.Backend) || _session.Frontend.IsHalfFull ? HoldLimit.Brief : HoldLimit.Full;
         }
     }
 
@@ -243,7 +242,9 @@ internal sealed class HttpTransaction : IExchangeOwner
         Response.FinishUpload();
         Exchange.Release();
         Outcome = outcome;
-        var page = Http.GetErrorPage(status, Exchange.Backend);
+        // A limit refuses a site's request before its backend is selected.
+        var isOverLimit = Accounting.LimitDecision.Blocks && Request.Context is { Site: not null };
+        var page = Http.GetErrorPage(status, Exchange.Backend ?? (isOverLimit ? Context.Rules.Backend as LoopBackend : null));
         if (page.IsEmpty)
         {
             Abort(outcome, AfterTransaction.Close);

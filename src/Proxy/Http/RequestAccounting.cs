@@ -225,7 +225,7 @@ internal sealed class RequestAccounting(Session session, Exchange exchange)
 
         // A rejection by a limit does not count as a client error. If it did, a client that retries too early would keep exceeding a limit
         // on client errors and never be admitted.
-        if (_record.Status is >= 400 and < 500 && !LimitDecision.Blocks)
+        if (_record.Status is >= 400 and < 500 && LimitDecision is { Blocks: false, IsOverQuota: false })
             session.Frontend.Runtime.Latest?.Limits.OnClientError(session.Source, Loop.Now);
         _record.Status = sentStatus;
         if (session.Frontend.IsLogging && !SkipsLog && LimitDecision is not { Blocks: true, ShouldLog: false })

@@ -12,6 +12,7 @@ internal static class ServerErrorPages
     [
         "content-length", "content-type", "content-encoding", "content-language", "content-location", "content-disposition",
         "transfer-encoding", "trailer", "etag", "last-modified", "content-md5", "digest", "content-digest", "repr-digest",
+        "content-security-policy", "content-security-policy-report-only",
     ];
 
     /// <summary>Makes the page the request's response, which passes the stages like a server's. Returns false if none applies.</summary>

@@ -1,3 +1,5 @@
+using HaActors.Net.Native.Network;
+
 namespace HaActors.Proxy.Limits;
 
 /// <summary>
@@ -19,7 +21,7 @@ internal sealed class LimitHitQueue
     }
 
     /// <summary>Returns false if the queue is full.</summary>
-    public bool TryAdd(LimitTable table, in LimitSource source)
+    public bool TryAdd(LimitTable table, in LimitSource source, in SocketName client)
     {
         while (true)
         {
@@ -30,20 +32,20 @@ internal sealed class LimitHitQueue
                 return false;
             if (sequence > at || Interlocked.CompareExchange(ref _written, at + 1, at) != at)
                 continue;
-            (slot.Table, slot.Source) = (table, source);
+            (slot.Table, slot.Source, slot.Client) = (table, source, client);
             Volatile.Write(ref slot.Sequence, at + 1);
             return true;
         }
     }
 
     /// <summary>Removes the oldest entry; returns false if there is none. Must not be called concurrently.</summary>
-    public bool TryTake(out LimitTable table, out LimitSource source)
+    public bool TryTake(out LimitTable table, out LimitSource source, out SocketName client)
     {
         ref var slot = ref _slots[_read % Capacity];
-        (table, source) = (slot.Table!, slot.Source);
+        (table, source, client) = (slot.Table!, slot.Source, slot.Client);
         if (Volatile.Read(ref slot.Sequence) != _read + 1)
             return false;
-        (table, source) = (slot.Table!, slot.Source);
+        (table, source, client) = (slot.Table!, slot.Source, slot.Client);
         Volatile.Write(ref slot.Sequence, _read + Capacity);
         _read++;
         return true;
@@ -54,5 +56,6 @@ internal sealed class LimitHitQueue
         public long Sequence;       // the position that may be written next, or that position + 1 once it may be read
         public LimitTable? Table;
         public LimitSource Source;
+        public SocketName Client;
     }
 }

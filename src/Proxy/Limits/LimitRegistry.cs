@@ -34,11 +34,11 @@ public sealed class LimitRegistry
         lock (_lock)
         {
             var hits = ImmutableArray.CreateBuilder<LimitHit>();
-            while (hits.Count < max && _hitQueue.TryTake(out var table, out var source))
+            while (hits.Count < max && _hitQueue.TryTake(out var table, out var source, out var client))
             {
-                hits.Add(
-                    new LimitHit(
-                        table.Frontend, table.Settings, NetworkOf(source, table.Settings.Key), FormatSource(source, table.Settings.Key)));
+                var key = table.Settings.Key;
+                var address = key.On == StickKey.Source ? null : client.ToEndPoint().Address;
+                hits.Add(new LimitHit(table.Frontend, table.Settings, NetworkOf(source, key), FormatSource(source, key), address));
             }
 
             return hits.ToImmutable();

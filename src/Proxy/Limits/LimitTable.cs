@@ -1,6 +1,7 @@
 using System.Text;
 using HaActors.Net.Common;
 using HaActors.Net.Model;
+using HaActors.Net.Native.Network;
 using HaActors.Proxy.Matching;
 
 namespace HaActors.Proxy.Limits;
@@ -92,7 +93,7 @@ internal sealed class LimitTable
 
     /// <summary>Counts a refusal.</summary>
     /// <returns>True if this is the client's first refusal in the current report interval, so it should be logged.</returns>
-    public bool RecordRefusal(in LimitSource source, long now)
+    public bool RecordRefusal(in LimitSource source, long now, in SocketName client = default)
     {
         Interlocked.Increment(ref _refused);
         var key = Counters.KeyOf(source.Number ^ _site);
@@ -105,7 +106,7 @@ internal sealed class LimitTable
             return false;
         }
 
-        if (_hitQueue.TryAdd(this, source))
+        if (_hitQueue.TryAdd(this, source, client))
             return true;
         Volatile.Write(ref reported, 0);
         return false;

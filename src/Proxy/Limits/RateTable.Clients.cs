@@ -33,6 +33,19 @@ internal sealed partial class RateTable
         return (CountInWindow(slot, window) > 0 ? 2 * _period : _period) - elapsed;
     }
 
+    /// <summary>Returns the milliseconds until the rate of a client that sends nothing more has fallen to a value.</summary>
+    public long GetTimeUntil(ReadOnlySpan<byte> address, long rate, long now)
+    {
+        var slot = Find(StableHash.Compute(address, _seed));
+        if (slot < 0)
+            return 0;
+        var (window, elapsed) = Math.DivRem(TimeOf(slot, now), _period);
+        var (current, previous) = (CountInWindow(slot, window), CountInWindow(slot, window - 1));
+        // The count of a window decays evenly during the next one.
+        var periods = current > rate ? 2 - ((double)rate / current) : 1 - ((double)(rate - current) / Math.Max(previous, 1));
+        return Math.Max(0, (long)Math.Ceiling(periods * _period) - elapsed);
+    }
+
     public void Clear(ReadOnlySpan<byte> address)
     {
         var slot = Find(StableHash.Compute(address, _seed));

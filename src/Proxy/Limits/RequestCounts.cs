@@ -1,6 +1,6 @@
 namespace HaActors.Proxy.Limits;
 
-/// <summary>The limits that have counted one request, so that a waiting room can take it back. Pooled with the request.</summary>
+/// <summary>The limits that have counted one request, so that the counts can be taken back. Pooled with the request.</summary>
 internal sealed class RequestCounts
 {
     private readonly List<(LimitTable Table, LimitSource Source, long Time)> _counts = [];
@@ -12,6 +12,19 @@ internal sealed class RequestCounts
         foreach (var (table, source, time) in _counts)
             table.Refund(source, time);
         Clear();
+    }
+
+    /// <summary>Takes the request back from the limits that count only admitted ones.</summary>
+    public void OnRefused()
+    {
+        for (var i = _counts.Count - 1; i >= 0; i--)
+        {
+            var (table, source, time) = _counts[i];
+            if (!table.Settings.CountsOnlyAdmitted)
+                continue;
+            table.Refund(source, time);
+            _counts.RemoveAt(i);
+        }
     }
 
     public void Clear() => _counts.Clear();

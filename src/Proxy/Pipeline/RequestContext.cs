@@ -233,6 +233,8 @@ internal sealed class RequestContext(EventLoop loop, RequestHead head, LoopPool<
 
     public void OnCounted(LimitTable limit, in LimitSource source) => (_counts ??= new RequestCounts()).Add(limit, source, loop.Now);
 
+    public void OnRefusedByLimit() => _counts?.OnRefused();
+
     /// <summary>Makes the request count against no limit on requests.</summary>
     public void RefundLimits() => _counts?.Refund();
 

@@ -39,6 +39,7 @@ internal sealed class CompiledRule
         Response = LocalResponses.Serialize(rule.Action);
         GuardsPage = PageRules.MayGuardPage(rule);
         Lists = environment.Lists;
+        Quotas = [.. rule.Quotas()];
     }
 
     public HttpRule Source { get; }
@@ -83,6 +84,9 @@ internal sealed class CompiledRule
 
     /// <summary>See <see cref="PageRules.MayGuardPage"/>.</summary>
     public bool GuardsPage { get; }
+
+    /// <summary>See <see cref="HttpRule.Quotas"/>.</summary>
+    public HttpCondition.TrackedRate[] Quotas { get; }
 
     /// <summary>For tracking rules: counts the client in <see cref="Rates"/>.</summary>
     public void CountRate(scoped in MessageView message)

@@ -14,7 +14,7 @@ namespace HaActors.Proxy.Rules;
 public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>> files)
 {
     private static readonly Dictionary<int, string> Reasons =
-        new[] { 400, 403, 404, 405, 408, 410, 411, 413, 414, 421, 429, 431, 500, 501, 502, 503, 504, 505, 507 }
+        new[] { 400, 401, 403, 404, 405, 408, 410, 411, 413, 414, 421, 429, 431, 500, 501, 502, 503, 504, 505, 507 }
             .ToDictionary(status => status, ReasonPhrases.Get);
 
     private static readonly FrozenDictionary<int, byte[]> BuiltIn =
@@ -107,8 +107,11 @@ public sealed class ErrorResponses(ImmutableDictionary<int, ImmutableArray<byte>
         writer.Add(response[emptyLine..]);
     }
 
-    /// <summary>The statuses that have a built-in page.</summary>
-    public static IEnumerable<int> Statuses => BuiltIn.Keys.Order();
+    /// <summary>The statuses that can have an error file.</summary>
+    public static IEnumerable<int> FileStatuses => BuiltIn.Keys.Order();
+
+    /// <summary>The statuses whose page is a whole response. A 401 also needs the challenge of a login.</summary>
+    public static IEnumerable<int> Statuses => FileStatuses.Where(status => status != 401);
 
     /// <summary>
     /// Builds a response from an error file. A file that starts with <c>HTTP/</c> is a complete response in HAProxy's errorfile format, and

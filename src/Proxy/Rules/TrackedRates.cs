@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using HaActors.Net.Common;
+using HaActors.Net.Model;
 using HaActors.Proxy.Limits;
 
 namespace HaActors.Proxy.Rules;
@@ -40,6 +41,26 @@ internal sealed class TrackedRates
         }
 
         return false;
+    }
+
+    /// <summary>Returns the seconds until one more request would exceed none of the quotas; 0 if this request has exceeded none.</summary>
+    public int GetRetryAfter(ReadOnlySpan<HttpCondition.TrackedRate> quotas, long now)
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        var seconds = 0;
+        foreach (var quota in quotas)
+        {
+            foreach (var entry in _entries)
+            {
+                if (entry.Rate <= quota.Above || entry.Table != quota.Table)
+                    continue;
+                BinaryPrimitives.WriteUInt128BigEndian(bytes, entry.Key.Number);
+                var wait = entry.Rates.GetTimeUntil(bytes, Math.Max(0, quota.Above - 1), now);
+                seconds = Math.Max(seconds, (int)(wait / 1000) + 1);
+            }
+        }
+
+        return seconds;
     }
 
     public void Clear() => _entries.Clear();

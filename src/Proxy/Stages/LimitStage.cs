@@ -37,6 +37,7 @@ internal sealed class LimitStage() : RequestStage("limits")
     {
         if (!decision.Blocks)
             return StageResult.Continue;
+        request.OnRefusedByLimit();
         if (decision.Then is LimitAction.Tarpit tarpit)
             request.SetDeadline(tarpit.Time);
         LocalResponse response = decision.Then switch

@@ -27,7 +27,7 @@ internal sealed class PasswordChecks(EventLoop loop)
         if (request.User is not null)
             return StageResult.Continue;
         if (credentials.IsEmpty)
-            return request.Respond(challenge);
+            return PasswordPrompt.Send(request, challenge);
         var key = new Key(users, users.Fingerprint(credentials));
         if ((_running.GetValueOrDefault(key) ?? TryStart(key, credentials, request.Client)) is not { } verification)
             return request.Fail(503, "too many passwords are being verified", SessionOutcome.NoResources);

@@ -2,6 +2,7 @@ using HaActors.Net.Model;
 using HaActors.Net.Traffic.Stats;
 using HaActors.Net.Wire.Http1;
 using HaActors.Proxy.Backends;
+using HaActors.Proxy.Frontends;
 using HaActors.Proxy.Pipeline;
 using HaActors.Proxy.Rules;
 
@@ -102,7 +103,7 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords, Reque
 
     /// <summary>For a resumed request that still has its pending login, which only a success clears.</summary>
     public static StageResult RejectLogin(RequestContext request) => request.PendingLogin!.Action is HttpAction.BasicAuth
-        ? request.Respond(request.PendingLogin.Response)
+        ? PasswordPrompt.Send(request, request.PendingLogin.Response)
         : request.Fail(502, "the headers of the login service are too large", SessionOutcome.HeadersTooLarge);
 
     private static bool IsLogin(CompiledRule rule) => rule.Action is HttpAction.BasicAuth or HttpAction.ForwardAuth;
@@ -174,7 +175,7 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords, Reque
 
     private static StageResult Respond(CompiledRule rule, RequestContext request, scoped in MessageView view) => rule.Action switch
     {
-        HttpAction.Deny deny => request.Fail(deny.Status, reason: null),
+        HttpAction.Deny deny => Deny(request, view, deny.Status, rule),
         HttpAction.TrackKey => request.Fail(400, TextKey.Excess),
         HttpAction.Return { Template: not null } reply => Return(request, view, reply.Status, rule),
         HttpAction.Return => request.Respond(rule.Response),
@@ -183,6 +184,13 @@ internal sealed class RuleStage(RuleOwner owner, PasswordChecks passwords, Reque
         HttpAction.RedirectToHttps https => RedirectToHttps(request, view, https.Port, rule.Text),
         _ => request.Fail(500, "the action does not apply to requests"),
     };
+
+    private static StageResult Deny(RequestContext request, scoped in MessageView view, int status, CompiledRule rule)
+    {
+        var retryAfter = rule.Quotas.Length == 0 ? 0 : view.State!.Tracked.GetRetryAfter(rule.Quotas, view.Now);
+        var limit = new LimitDecision(Then: null, ShouldLog: false, retryAfter) { IsOverQuota = retryAfter > 0 };
+        return request.Respond(new LocalResponse(LocalResponseKind.ErrorPage, status) { Limit = limit });
+    }
 
     private static StageResult Return(RequestContext request, scoped in MessageView view, int status, CompiledRule rule)
     {

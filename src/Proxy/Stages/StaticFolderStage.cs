@@ -42,9 +42,12 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, FileG
             return StageResult.Continue;
         if (!isRead)
             return FileResponder.RejectMethod(request);
-        return request.Client.Trace is null
-            ? Serve(request, folder, request.View(request.ChangesIfAny).RawPath)
-            : request.Respond("HTTP/1.1 200 OK\r\n\r\n"u8, reason: $"the backend serves {folder.Root}; the file was not looked up");
+        if (request.Client.Trace is not { } trace)
+            return Serve(request, folder, request.View(request.ChangesIfAny).RawPath);
+        if (!request.BackendRules.FallsBackToServers)
+            return request.Respond("HTTP/1.1 200 OK\r\n\r\n"u8, reason: $"the backend serves {folder.Root}; the file was not looked up");
+        trace.Add(Name, $"the servers get the request unless it names a file in {folder.Root}; the file was not looked up");
+        return StageResult.Continue;
     }
 
     public override bool OnSubresponse(RequestContext request, ResponseHead head, ReadOnlySpan<byte> bytes) =>

@@ -149,6 +149,13 @@ internal sealed partial class StickTable
         return -1;
     }
 
+    /// <summary>Returns the name of the key's server, or null.</summary>
+    public string? FindName(ReadOnlySpan<byte> key, long now)
+    {
+        var number = Find(key, now, out _);
+        return number < 0 ? null : _servers[number];
+    }
+
     /// <summary>Stores a key's server.</summary>
     public void Put(ReadOnlySpan<byte> key, int server, long now)
     {

@@ -86,8 +86,9 @@ public sealed class HttpReaderTests
 
     [Theory]
     [InlineData("use-backend app", "UseBackend { Backend = app }")]
-    [InlineData("deny", "Deny { Status = 403 }")]
-    [InlineData("deny 429", "Deny { Status = 429 }")]
+    [InlineData("deny", "Deny { Status = 403, IsAlwaysError = False }")]
+    [InlineData("deny 429", "Deny { Status = 429, IsAlwaysError = False }")]
+    [InlineData("deny 429 as-error", "Deny { Status = 429, IsAlwaysError = True }")]
     [InlineData("return 200 text/plain 'a b'", "Return { Status = 200, ContentType = text/plain, Body = a b, Fields = , Template =  }")]
     [InlineData(
         "return 200 text/plain '%[src] 100%' hdr X %[x]",

@@ -55,6 +55,14 @@ public sealed class ReleaseChangesTests
 
     [Theory]
     [InlineData(Proxied + "maxconn = 8, ", "log = on", "abandoned-requests = keep-open", "x: a closed event stream")]
+    [InlineData(Proxied + "sticky = on, paths./a.to = ", "\"a:80\"", "\"b:80\"", "x: paths with the same servers")]
+    [InlineData(Proxied + "backend.error-files.", "429 = /dev/null", "403 = /dev/null", "x: the page for 429")]
+    [InlineData(
+        "ha.frontend-defaults.limits.a { over = \"src http-err-rate 9/1m\", then = \"ban 1h\" }\n" + Proxied
+            + "rules = [\"track k 1m %[path]\", \"deny 429",
+        " if { tracked-rate(k) gt 1 }\"]",
+        " as-error if { tracked-rate(k) gt 1 }\"]",
+        "x: the rule \"deny 429 .*as-error")]
     public void Change_of_a_site_since_011_is_named_only_for_what_it_affects(string entry, string affected, string other, string change)
     {
         Assert.Matches($"since 0.11: {change}", Check($"{entry}{affected} }}", "--since", "0.11"));

@@ -79,6 +79,8 @@ internal sealed record KeyGuide(string Page, string Example)
         ["request-headers"] = Site("web/route-requests.md#set-headers", To, "request-headers { X-Tenant = shop }"),
         ["password-file"] = Site("web/logins.md#passwords", To, "password-file = \"/etc/haactors/users\""),
         ["rate-limit"] = Site("web/rate-limits.md", To, "rate-limit = \"100/10s\""),
+        ["rate-limit-counts"] = Site(
+            "web/rate-limits.md#slow-a-client-down", To, "rate-limit = \"10/5s\"", "rate-limit-counts = admitted"),
         ["headers"] = Site("web/route-requests.md#set-headers", To, "headers { X-Frame-Options = DENY }"),
         ["log"] = Site("operations/logs.md#turn-the-log-off-for-a-site-or-path", To, "paths.\"/health\".log = off"),
         ["rules"] = Site("web/route-requests.md", To, "rules = [\"deny 405 if { method TRACE }\"]"),

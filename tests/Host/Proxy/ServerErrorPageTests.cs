@@ -15,6 +15,7 @@ public sealed class ServerErrorPageTests : SiteProxyTest, IDisposable
         context.Response.ContentType = "application/json";
         context.Response.Headers.ETag = "\"1\"";
         context.Response.Headers.RetryAfter = "7";
+        context.Response.Headers.ContentSecurityPolicy = "default-src 'none'";
         context.Response.Headers.CacheControl = "max-age=60";
         var length = int.Parse(context.Request.Query["n"].FirstOrDefault() ?? "3");
         context.Response.ContentLength = length < 0 ? null : length;
@@ -103,6 +104,17 @@ public sealed class ServerErrorPageTests : SiteProxyTest, IDisposable
         Assert.StartsWith(body, reply.Body);
         Assert.Equal("1", (await GetAsync("a.test/200"))["X-Later"]);
         Assert.Equal(1, Plane.ReadCounters().Backends.Sum(backend => backend.Exchanges.FailedVisits));
+    }
+
+    [Theory]
+    [InlineData("/404", "", "")]
+    [InlineData("/404", "headers.Content-Security-Policy = own", "own")]
+    [InlineData("/403", "", "default-src 'none'")]
+    public async Task Servers_policy_goes_with_its_body_and_the_sites_stays(string target, string keys, string policy)
+    {
+        Serve($"{Pages}\n{keys}");
+
+        Assert.Equal(policy, (await GetAsync($"a.test{target}", Browser))["Content-Security-Policy"]);
     }
 
     [Fact]

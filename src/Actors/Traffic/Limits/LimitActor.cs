@@ -149,9 +149,10 @@ internal sealed class LimitActor : ReplicatedTableActor<LimitCountBatch>
 
             if (_loggedClients++ < MaxLoggedClients)
             {
+                var client = hit.Client is null ? hit.Source : $"{hit.Source} from {hit.Client}";
                 Log.Warning(
                     "Frontend {0}: {1} is over the limit {2}, {3}: {4}",
-                    hit.Frontend, hit.Source, hit.Limit.Name, hit.Limit.Text, hit.Limit.ThenText);
+                    hit.Frontend, client, hit.Limit.Name, hit.Limit.Text, hit.Limit.ThenText);
             }
 
             var count =

@@ -34,6 +34,9 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     /// <summary>The lines with another key than the address that are imported exactly. Tests of the others fail closed.</summary>
     public HashSet<Statement> KeyedLines { get; } = new(ReferenceEqualityComparer.Instance);
 
+    public bool CountsErrors =>
+        _tables.Values.Any(table => table.Words.Any(word => word.Contains("http_err_rate(", StringComparison.Ordinal)));
+
     public GeneralPurposeCounters GeneralCounters { get; } = new(sections);
 
     /// <summary>Converts a tracking action to a request rule; null if it tracks no supported request counter.</summary>

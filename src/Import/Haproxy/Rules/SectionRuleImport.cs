@@ -302,6 +302,11 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     private void AddDenyRule(Statement line, ImportedAction imported, Formula condition)
     {
         var bound = condition.Approximate(widen: true);
+        // HAProxy counts the refusal of a quota as an error too.
+        var isQuota = bound.Acls.SelectMany(acl => acl.Lines)
+            .Any(test => test.Criterion.StartsWith("tracked-rate(", StringComparison.Ordinal));
+        if (isQuota && imported.Text == "deny 429" && facts.Rates.CountsErrors)
+            imported = imported with { Text = "deny 429 as-error" };
         // If the imported rule would deny all clients of a frontend, close the frontend instead. In a backend, keep the rule, which then
         // denies all requests.
         if (condition.IsExact || bound != Formula.True || backend.Length > 0)

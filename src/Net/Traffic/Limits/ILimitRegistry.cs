@@ -40,7 +40,8 @@ public interface ILimitRegistry
 /// <summary>A client (source) that exceeded a limit.</summary>
 /// <param name="Network">Null if the source is identified by a header or cookie.</param>
 /// <param name="Source">For display: an address, a network, or the start of a header or cookie value.</param>
-public sealed record LimitHit(string Frontend, LimitSettings Limit, IPNetwork? Network, string Source);
+/// <param name="Client">If <paramref name="Network"/> is null, the address that has sent the value.</param>
+public sealed record LimitHit(string Frontend, LimitSettings Limit, IPNetwork? Network, string Source, IPAddress? Client = null);
 
 /// <summary>An active limit.</summary>
 /// <param name="Refused">Connections and requests that exceeded it since startup.</param>
