@@ -95,6 +95,11 @@ internal static class ConditionTable
             "fhdr-cnt(User-Agent) 0",
             call => ParseHeaderCount(call, splitsAtCommas: false)),
         new(
+            "hdr-val(NAME) RANGE...",
+            "Compares the number at the start of each comma-separated value of this header; other text counts as 0.",
+            "hdr-val(Content-Length) gt 1048576",
+            ParseHeaderNumber),
+        new(
             "var[-MATCH](NAME) [VALUE...]",
             "Compares a value that set-var has stored, or tests that it exists.",
             "var(txn.site) shop",
@@ -315,6 +320,15 @@ internal static class ConditionTable
         call.Argument is { } name && HttpNames.IsToken(name)
             ? call.ParseRanges(0, 1_000_000, (first, last) => new HttpCondition.HeaderCount(name, splitsAtCommas, first, last))
             : null;
+
+    private static HttpCondition? ParseHeaderNumber(ConditionSyntax call)
+    {
+        if (call.Argument is not { } name || !HttpNames.IsToken(name))
+            return null;
+        var includesNegative = call.Values is ["le" or "lt", _];
+        return call.ParseRanges(
+            0, LeadingNumber.Max, (first, last) => new HttpCondition.HeaderNumber(name, includesNegative ? int.MinValue : first, last));
+    }
 
     private static HttpCondition.Percent? ParsePercent(ConditionSyntax call)
     {

@@ -23,7 +23,7 @@ internal static class RuleReader
         var needsMessage = condition
             is HttpCondition.Text { Subject: not (HttpSubject.ServerName or HttpSubject.Alpn or HttpSubject.Constant) }
             or HttpCondition.Tls or HttpCondition.HeaderCount or HttpCondition.Percent { Key: not ("" or "%[src]") }
-            or HttpCondition.TrackedRate;
+            or HttpCondition.TrackedRate or HttpCondition.HeaderNumber;
         var needsRequest = condition is HttpCondition.Percent { Key: not "%[src]" }
             or HttpCondition.Text { Subject: HttpSubject.Path or HttpSubject.Url or HttpSubject.Method or HttpSubject.Host }
             or HttpCondition.Text { Subject: HttpSubject.Cookie or HttpSubject.Query or HttpSubject.QueryParameter }

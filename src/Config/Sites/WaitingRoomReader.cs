@@ -64,7 +64,7 @@ internal static class WaitingRoomReader
         foreach (var leaf in condition.Leaves)
         {
             RuleReader.ValidateConditionScope(leaf, RuleKind.Request);
-            if (leaf is not (HttpCondition.Text or HttpCondition.HeaderCount or HttpCondition.Source))
+            if (leaf is not (HttpCondition.Text or HttpCondition.HeaderCount or HttpCondition.HeaderNumber or HttpCondition.Source))
                 throw new FormatException("must test the request or its client's address, such as \"cookie(sessionid)\"");
         }
 

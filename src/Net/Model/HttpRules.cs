@@ -46,6 +46,7 @@ public sealed record HttpRule(HttpCondition? When, HttpAction Action)
 [JsonDerivedType(typeof(Not), nameof(Not))]
 [JsonDerivedType(typeof(Text), nameof(Text))]
 [JsonDerivedType(typeof(HeaderCount), nameof(HeaderCount))]
+[JsonDerivedType(typeof(HeaderNumber), nameof(HeaderNumber))]
 [JsonDerivedType(typeof(Percent), nameof(Percent))]
 [JsonDerivedType(typeof(Source), nameof(Source))]
 [JsonDerivedType(typeof(ServersBelow), nameof(ServersBelow))]
@@ -108,6 +109,9 @@ public abstract record HttpCondition
     /// <summary>The number of values of a header is in the range (HAProxy <c>hdr_cnt</c>).</summary>
     /// <param name="SplitsAtCommas">False to count header lines (HAProxy <c>fhdr_cnt</c>).</param>
     public sealed record HeaderCount(string Name, bool SplitsAtCommas, int First, int Last) : HttpCondition;
+
+    /// <summary>One of a header's comma-separated values starts with a number in the range (HAProxy <c>hdr_val</c>).</summary>
+    public sealed record HeaderNumber(string Name, int First, int Last) : HttpCondition;
 
     /// <summary>
     /// Matches a percentage of the requests. Each request is assigned a number from 0 to 100, and matches if that number is at least

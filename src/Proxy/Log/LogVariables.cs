@@ -138,6 +138,8 @@ internal static class LogVariables
             (ref line, in record, text, _) => WriteRequestLinePart(ref line, record, RequestLinePart(record, text, 1))),
         new("%HP", "The target without the query.", "/a",
             (ref line, in record, text, _) => WriteRequestLinePart(ref line, record, PathOf(RequestLinePart(record, text, 1)))),
+        new("%HPO", "The path, without the scheme and host that the target of HTTP/2 has.", "/a",
+            (ref line, in record, text, _) => WriteRequestLinePart(ref line, record, PathOf(PathAndQuery(record, text)))),
         new("%HQ", "The query.", "?b=1",
             (ref line, in record, text, _) => WriteRequestLinePart(ref line, record, QueryOf(RequestLinePart(record, text, 1)))),
         new("%HV", "The HTTP version.", "HTTP/1.1",

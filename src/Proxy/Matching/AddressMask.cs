@@ -12,6 +12,8 @@ namespace HaActors.Proxy.Matching;
 /// <param name="Length6">The prefix length for IPv6, 0-128. If null, an IPv6 address has no result, as in HAProxy.</param>
 public sealed record AddressMask(int Length4, int? Length6)
 {
+    public AddressForm Form { get; init; }
+
     /// <summary>Parses one or two prefix lengths or netmasks. Returns null if they are invalid.</summary>
     public static AddressMask? TryParse(params string[] masks)
     {
@@ -35,15 +37,11 @@ public sealed record AddressMask(int Length4, int? Length6)
     /// <summary>Replaces the text from an offset on by its masked form. Removes it and returns false if it is not an address.</summary>
     internal bool TryApply(scoped ref HeadWriter writer, int start)
     {
-        var text = writer.Written[start..];
-        // As in HAProxy, an IPv4 address may have a port. Azure's gateways send it in X-Forwarded-For.
-        if (text.Count((byte)':') == 1)
-            text = text[..text.IndexOf((byte)':')];
-        Span<byte> address = stackalloc byte[text.Contains((byte)':') ? 16 : 4];
-        var isAddress = AddressText.TryRead(text, address);
+        Span<byte> address = stackalloc byte[16];
+        var length = AddressReader.Read(writer.Written[start..], Form, address);
         writer.KeepRange(start, 0, 0);
-        var name = new SocketName(address, 0);
-        if (!isAddress || (Length6 is null && name.AddressBytes.Length > 4))
+        var name = new SocketName(address[..length], 0);
+        if (length == 0 || (Length6 is null && name.AddressBytes.Length > 4))
             return false;
         var network = Apply(name);
         Span<byte> masked = stackalloc byte[AddressText.MaxLength];

@@ -23,6 +23,7 @@ internal abstract class CompiledCondition
         HttpCondition.Not not => new Negation(Compile(not.Part, environment)),
         HttpCondition.Text text => new TextCondition(text, environment.ConditionBuffer),
         HttpCondition.HeaderCount count => new HeaderCountCondition(count),
+        HttpCondition.HeaderNumber number => new HeaderNumberCondition(number),
         HttpCondition.Percent percent => new PercentCondition(percent, environment.ConditionBuffer),
         HttpCondition.Source source => new SourceAddressCondition(source),
         HttpCondition.ServersBelow below => new ServerCountCondition(environment.GetBackend(below.Backend), below.Count),
@@ -107,6 +108,26 @@ internal abstract class CompiledCondition
             }
 
             return count >= test.First && count <= test.Last;
+        }
+    }
+
+    private sealed class HeaderNumberCondition(HttpCondition.HeaderNumber test) : CompiledCondition
+    {
+        private readonly byte[] _name = Encoding.ASCII.GetBytes(test.Name.ToLowerInvariant());
+
+        public override bool Evaluate(in MessageView message)
+        {
+            for (var position = 0; message.TryGetNextHeader(_name, ref position, out var value);)
+            {
+                for (var at = 0; at <= value.Length;)
+                {
+                    var number = LeadingNumber.Read(HeaderItems.ReadNextItem(value, ref at));
+                    if (number >= test.First && number <= test.Last)
+                        return true;
+                }
+            }
+
+            return false;
         }
     }
 

@@ -38,9 +38,12 @@ internal sealed class TextConverter
         name = name.Replace('-', '_');
         return (name, arguments) switch
         {
-            ("lower" or "upper" or "if_found", []) => new TextConverter(name, 0, "", ""),
+            ("lower" or "upper" or "if_found" or "host_only" or "bool", []) => new TextConverter(name, 0, "", ""),
             ("url_dec", [] or ["0" or "1"]) => new TextConverter(name, arguments is ["1"] ? 1 : 0, "", ""),
             ("ipmask", _) when AddressMask.TryParse(arguments) is { } mask => new TextConverter(name, 0, "", "") { Mask = mask },
+            ("ip", []) => CreateAddressReader(AddressForm.Single),
+            ("ipv4", []) => CreateAddressReader(AddressForm.IPv4),
+            ("ipv6", []) => CreateAddressReader(AddressForm.IPv6),
             ("iif", [var yes, var no]) => new TextConverter(name, 0, yes, no),
             ("map" or "map_str" or "map_beg" or "map_end", [var file, .. var fallback]) when fallback.Length < 2 =>
                 new TextConverter(new MapUse(file, MatchOfMap(name)), fallback is [var text] ? text : ""),
@@ -95,12 +98,17 @@ internal sealed class TextConverter
 
     /// <summary>Transforms the writer's content from offset <c>start</c> to the end.</summary>
     /// <param name="isOnlyCompared">True if the result is never sent, so it may contain control characters.</param>
-    /// <returns>False if this is a map without an entry for the text, or a mask without an address.</returns>
+    /// <returns>False if a map has no entry for the text, or the text is not the required address or number.</returns>
     public bool Apply(scoped ref HeadWriter writer, int start, bool isOnlyCompared = false)
     {
         var text = writer.WrittenFrom(start);
         switch (_name)
         {
+            case "host_only":
+                var colon = text.LastIndexOfAny(":]"u8);
+                if (colon >= 0 && text[colon] == ':')
+                    writer.KeepRange(start, 0, colon);
+                goto case "lower";
             case "lower":
                 // The conversion stops at each byte outside ASCII.
                 while (Ascii.ToLowerInPlace(text, out var done) == OperationStatus.InvalidData)
@@ -125,6 +133,13 @@ internal sealed class TextConverter
                 return found is not null;
             case "ipmask":
                 return Mask!.TryApply(ref writer, start);
+            case "bool":
+                if (text.IsEmpty)
+                    return false;
+                var digit = LeadingNumber.Read(text) == 0 ? (byte)'0' : (byte)'1';
+                writer.KeepRange(start, 0, 0);
+                writer.Add(digit);
+                break;
             case "iif":
                 var holds = !text.IsEmpty && !text.SequenceEqual("0"u8);
                 writer.KeepRange(start, 0, 0);
@@ -138,6 +153,9 @@ internal sealed class TextConverter
 
         return true;
     }
+
+    private static TextConverter CreateAddressReader(AddressForm form) =>
+        new("ipmask", 0, "", "") { Mask = new AddressMask(32, 128) { Form = form } };
 
     private static HttpMatch MatchOfMap(string name) => name switch
     {
