@@ -18,6 +18,7 @@ internal enum BlockerCause
     DroppedDelay,
     RelativePath,
     ComputedSni,
+    BoundInterface,
 
     /// <summary>The line reads a variable that a script or filter on another line may set.</summary>
     VariableOfScript,

@@ -3,7 +3,7 @@ namespace HaActors.Import.Tests;
 /// <summary>Guards whose result depends on other proxies, other requests or the time at which data arrives.</summary>
 public sealed class HaproxyGuardTests
 {
-    private const string Dropped = "http-request add-header X-Mark 1 if { hdr_val(x-size) gt 5 }";
+    private const string Dropped = "http-request add-header X-Mark 1 if { hdr_val(x-size),add(0) gt 5 }";
 
     [Theory]
     [InlineData(":81", "localhost:81", Dropped, "", true)]

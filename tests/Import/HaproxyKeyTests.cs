@@ -127,7 +127,7 @@ public sealed class HaproxyKeyTests
     {
         var import = ImportRun.Of(haproxy: Web + lines);
         import.AssertValid();
-        Assert.Empty(import.Warnings);
+        Assert.All(import.Warnings, warning => Assert.Contains("[needs action] stick-table … len 64", warning));
         return import;
     }
 

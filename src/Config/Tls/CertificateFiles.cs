@@ -54,8 +54,8 @@ internal static class CertificateFiles
         if (key is null)
         {
             return Fail(file,
-                $"has no private key, and there is no {file.Text}.key or {CertbotKey} next to it; set key to the path "
-                + $"of the private key file");
+                $"has no private key, and there is no {file.Text}.key or {CertbotKey} next to it; create the first "
+                + "as a link to the key file or, with a single certificate, set key to its path");
         }
         if (PemFile.ReadText(reading, key) is not { } keyText)
             return null;

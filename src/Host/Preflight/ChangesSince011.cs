@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using HaActors.Config;
 using HaActors.Net.Model;
 using HaActors.Net.Model.Checks;
@@ -19,6 +20,10 @@ internal sealed class ChangesSince011(ConfigResult read) : ReleaseChanges("0.11"
         new(
             Backends(backend => backend.Site is not null && backend.Http.ErrorFiles.ContainsKey(429)),
             "the page for 429 in backend.error-files now also applies to limits"),
+        new(
+            Frontends(frontend => TracksAddressAsText(frontend.Http))
+                .Concat(Backends(backend => TracksAddressAsText(backend.Http) || ReadsAddressAsText(backend.Balancing.Stick?.Name))),
+            "an imported key counts a header's whole text; if HAProxy's table had the type ip or ipv6, add ,ipv4 or ,ipv6 before the ]"),
         new(
             Backends(HoldsThroughProgram),
             "replace the notify-down that sets maint with hold-failed-servers = on; a node that loses its link closes the service"),
@@ -62,4 +67,11 @@ internal sealed class ChangesSince011(ConfigResult read) : ReleaseChanges("0.11"
     private bool FreesEventStreams(BackendSettings backend) =>
         backend.Http is { Php: null, OnAbandoned: AbandonAction.HalfClose } && IsHttp(backend)
         && backend.Servers.Append(backend.ServerDefaults).Any(server => server.MaxConnections > 0);
+
+    private static bool TracksAddressAsText(HttpRuleSettings? http) =>
+        http is not null && http.Rules.Any(rule => ReadsAddressAsText((rule.Action as HttpAction.TrackKey)?.Key));
+
+    // The import did not keep the table's type, so the header's name has to tell.
+    private static bool ReadsAddressAsText(string? key) =>
+        Regex.IsMatch(key ?? "", @"^raw %\[f?hdr\([^)]*(forwarded|ip\b|addr)(?!.*,ip)", RegexOptions.IgnoreCase);
 }

@@ -9,7 +9,7 @@ internal static class CheckDifferences
     {
         var words = section.Lines.Where(line => line.Keyword is "server" or "server-template" or "default-server")
             .SelectMany(line => line.Words).ToHashSet();
-        if (!section.HasServers || !words.Contains("check"))
+        if (section.Head.Keyword != "healthcheck" && !(section.HasServers && words.Contains("check")))
             return;
         ReportRules([.. section.Lines.Where(line => line.Keyword is "tcp-check" or "http-check" && line.IsConsumed(0))], warnings);
 

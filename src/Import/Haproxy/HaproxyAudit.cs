@@ -62,7 +62,7 @@ internal static class HaproxyAudit
                     continue;
 
                 if (line.IsConsumed(0) || !IsIgnored(line, section))
-                    audit.ReportUnconsumed(line, section.Head.Keyword, line.Keyword);
+                    audit.ReportUnconsumed(line, section.Head.Keyword == "healthcheck" ? "backend" : section.Head.Keyword, line.Keyword);
                 else if (line.Keyword is "http-request" or "redirect" or "stats" && section.OwnLines.Contains(line))
                     warnings.AddCosmetic(line, "not imported: HAProxy also ignores this line, because the section is not in mode http.");
             }

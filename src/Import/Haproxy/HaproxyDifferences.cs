@@ -16,6 +16,8 @@ internal static partial class HaproxyDifferences
         var routes = new ProxyRoutes(sections);
         var readsRate = sections.SelectMany(section => section.Lines).SelectMany(line => line.Words).Any(RateSamplePattern().IsMatch);
         var http = new HttpDifferences(routes, warnings);
+        foreach (var check in sections.Where(section => section.Head.Keyword == "healthcheck"))
+            CheckDifferences.Report(check, warnings);
         foreach (var section in sections.Where(section => section.GeneratedFrom is null && (section.IsFrontend || section.IsBackend)))
         {
             foreach (var line in section.Lines.Prepend(section.Head))
@@ -67,9 +69,24 @@ internal static partial class HaproxyDifferences
                     line, "dots and colons in names become dashes. Update scripts and dashboards that use them.", WarningGrade.Cosmetic);
                 break;
             case "stick-table" when readsRate && line.Words.Any(word => word.Contains("_rate(", StringComparison.Ordinal)):
-                warnings.AddDifference(line, "rules count rates on each node, for IPv4 and IPv6 clients. The table's type, size, expire "
+                warnings.AddDifference(line, "rules count rates on each node, and src for IPv4 and IPv6 clients. The table's size, expire "
                     + "and peers do not apply to them. Use limits to count across nodes.");
+                ReportEarlyExpiry(line, warnings);
                 break;
+        }
+    }
+
+    /// <summary>A quota of many hours refuses far more clients if a pause no longer resets it.</summary>
+    private static void ReportEarlyExpiry(Statement table, ImportWarnings warnings)
+    {
+        var expire = table.Words.SkipWhile(word => word != "expire").ElementAtOrDefault(1) ?? "";
+        var longest = PeriodPattern().Matches($"{table}").Max(period => ImportDurations.TryParse(period.Groups[1].Value, 1));
+        if (longest > TimeSpan.FromHours(1) && ImportDurations.TryParse(expire, 1) is { Ticks: > 0 } pause && pause < longest)
+        {
+            warnings.AddLoss(table, $"stick-table … expire {expire}",
+                "HAProxy forgets a client's count after this pause, but a node keeps it for the whole period.");
+            warnings.AddCorrection(
+                table, "If the quota is meant to last, raise expire to the period in a copy of the file, and import that.");
         }
     }
 
@@ -86,6 +103,9 @@ internal static partial class HaproxyDifferences
 
     [GeneratedRegex(@"\b(?:src|sc\d?|table)_\w+_rate\b")]
     private static partial Regex RateSamplePattern();
+
+    [GeneratedRegex(@"_rate\((\w+)\)")]
+    private static partial Regex PeriodPattern();
 
     [GeneratedRegex("^req[._](?:ssl_|len$)")]
     private static partial Regex PayloadKeywordPattern();

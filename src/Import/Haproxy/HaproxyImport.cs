@@ -15,6 +15,7 @@ internal static class HaproxyImport
         var statements = HaproxyParser.Read(files, warnings);
         var paths = new RelativePaths(statements, options?.OriginalFolder, warnings);
         var parsed = HaproxySection.Split([.. statements.Select(paths.ResolveInRule)], warnings);
+        parsed = HealthcheckSections.Merge(AcmeAdvice.RemoveChallengeRules(parsed, warnings), warnings);
         var routes = new ProxyRoutes(parsed);
         ImmutableArray<HaproxySection> sections = [.. parsed.Select(section => ResolveMode(section, routes, warnings))];
         var global = new HaproxyGlobals(ha, paths, warnings);
@@ -45,6 +46,7 @@ internal static class HaproxyImport
 
         file.AllowUnclosedPlaceholder();
         scripts.WriteNames(ha, file.Lists);
+        AcmeAdvice.Report(sections, ha, global.Stores, warnings);
         EmailAlertImport.Write(sections, ha, warnings);
         HaproxyDifferences.Report(served, warnings);
         file.NamePlaceholders.Report(file);

@@ -62,6 +62,7 @@ internal static class HaproxyKeywords
         Changed("resolvers", "timeout resolve *", "resolve-interval takes whole seconds up to 30. For SRV, set discovery.interval."),
         Changed("resolvers", "hold * *", "a server keeps its last address while lookups fail."),
         Cosmetic("resolvers", "accepted_payload_size|resolve_retries *, timeout retry *", "lookups have their own timeouts and retries."),
+        Cosmetic(Server, "check-reuse-pool|no-check-reuse-pool, check-pool-conn-name *", "each check opens its own connection."),
         Cosmetic(Proxy, "hash-type ...", "hashing is always consistent."),
         Cosmetic(Tls, "no-tls-tickets|no-ssl-reuse", "session resumption with servers cannot be configured."),
         Cosmetic(TopLevel, "cache *", "no imported backend uses this cache."),
@@ -81,7 +82,8 @@ internal static class HaproxyKeywords
         NoEffect("mailers", "timeout mail *", "An attempt may take 15 s, and is repeated."),
         NeedsAction(Proxy, "unique-id-format ...", "request IDs are random UUIDs. Update the programs that parse them."),
         NeedsAction(TopLevel, "program *", "run the program in its own systemd unit."),
-        NeedsAction(TopLevel, "acme *", "set up certificate renewal again."),
+        NeedsAction(TopLevel, "acme *", "set tls.acme in the frontends, or tls.acme-certificates for several certificates."),
+        NoEffect("global", "acme.scheduler *", "Applies only to acme sections, which are reported."),
 
         NoEffect("global", "harden.reject-privileged-ports.tcp off", "The default."),
         Changed("global", "harden.reject-privileged-ports.* *", "clients may use source ports below 1024. A firewall can refuse them."),

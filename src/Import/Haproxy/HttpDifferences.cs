@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
+using HaActors.Import.Haproxy.Acls;
 using HaActors.Import.Haproxy.Rules;
 using HaActors.Import.Haproxy.Syntax;
 
@@ -8,6 +9,8 @@ namespace HaActors.Import.Haproxy;
 /// <summary>Reports the HTTP rules and settings whose result differs from HAProxy's.</summary>
 internal sealed partial class HttpDifferences(ProxyRoutes routes, ImportWarnings warnings)
 {
+    private const string PositionLoss = "only the last value of a header can be read, not the value at another position.";
+
     // The lines of each frontend that affect the rules of its backends.
     private readonly ConcurrentDictionary<HaproxySection, Statement[]> _earlier = [];
 
@@ -60,6 +63,12 @@ internal sealed partial class HttpDifferences(ProxyRoutes routes, ImportWarnings
                     line, "a rewritten path that does not start with a slash gets status 500. HAProxy sends it to the server, "
                         + "and may send an empty path as /.");
                 break;
+            // Other positions of a list header are not imported at all.
+            case ["http-request", var action, var value, ..] when action.StartsWith("set-var(", StringComparison.Ordinal)
+                && Sample.Parse(value) is { ReadsPosition: true, Fetch: var fetch }
+                && (fetch.Name == "fhdr" || !SampleLocation.IsListHeader(fetch[0])):
+                warnings.AddLoss(line, $"{line}", PositionLoss);
+                break;
             case ["unique-id-header", ..]:
                 warnings.AddDifference(line, "the request ID replaces a header of that name from the client. HAProxy sends both.");
                 break;
@@ -82,7 +91,7 @@ internal sealed partial class HttpDifferences(ProxyRoutes routes, ImportWarnings
         if (words.Any(word => word.Contains(",url_dec", StringComparison.Ordinal)))
             warnings.AddDifference(line, "url_dec keeps invalid escapes such as %zz. In HAProxy, a value with one matches no condition.");
         if (words.Any(HeaderPositionPattern().IsMatch))
-            warnings.AddLoss(line, $"{line}", "only the last value of a header can be read, not the value at another position.");
+            warnings.AddLoss(line, $"{line}", PositionLoss);
         if (HeaderCommaPattern().IsMatch(string.Join(' ', words)))
             warnings.AddDifference(line, "hdr patterns can match across commas. HAProxy compares only the values between commas.");
         if (words.Any(WholeHeaderPattern().IsMatch))

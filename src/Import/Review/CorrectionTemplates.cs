@@ -5,10 +5,17 @@ namespace HaActors.Import.Review;
 /// <summary>Gives each blocker a way on: lines to paste, or what would be lost without an equivalent.</summary>
 internal static class CorrectionTemplates
 {
+    private static readonly Correction VirtualList = new("A list with virt@ exists only in HAProxy's memory. Create an empty file, write "
+        + "its path in place of that name in a copy of the file and in your scripts, and import the copy.");
+
     public static Blocker Complete(Blocker blocker, Translation translation)
     {
         if (blocker.At is not { } at)
             return blocker;
+        if (blocker.Cause == BlockerCause.BoundInterface && blocker.Text.StartsWith("bind … interface", StringComparison.Ordinal))
+            return blocker with { Corrections = InterfaceAdvice.Describe(at, translation.Interfaces) };
+        if (blocker.Cause == BlockerCause.UnreadableFile && blocker.Text.Contains("virt@", StringComparison.Ordinal))
+            return blocker with { Corrections = [VirtualList] };
         // A Lua call that reads a variable must not be told to stay.
         var isScript = blocker.Cause == BlockerCause.VariableOfScript && at.Words.Any(ImportedVariables.CallsLua);
         var input = isScript ? null : FindInputCorrection(blocker.Cause, translation);

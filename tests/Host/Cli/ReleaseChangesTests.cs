@@ -70,6 +70,22 @@ public sealed class ReleaseChangesTests
     }
 
     [Theory]
+    [InlineData("%[hdr(X-Forwarded-For)]", true)]
+    [InlineData("%[fhdr(X-Real-IP),lower]", true)]
+    [InlineData("%[hdr(X-Forwarded-For),ipv4]", false)]
+    [InlineData("%[hdr(X-Forwarded-For),ipmask(32,128)]", false)]
+    [InlineData("%[hdr(X-Api-Key)]", false)]
+    public void Imported_key_that_may_be_an_address_is_named(string key, bool isNamed)
+    {
+        var output = Check($$"""
+            ha.frontends.www { bind = "*:80", mode = http, backend = app, rules = ["track keys 1m raw {{key}}"] }
+            ha.backends.app { servers.s1.address = "10.9.0.5:80", stick = "on raw {{key}}" }
+            """, "--since", "0.11");
+
+        Assert.Equal(isNamed, output.Contains("frontend www, backend app: an imported key"));
+    }
+
+    [Theory]
     [InlineData("0.10", true)]
     [InlineData("0.11", false)]
     public void Steps_of_every_later_release_are_listed_without_a_warning(string since, bool skipsRelease)

@@ -67,7 +67,7 @@ internal sealed class AdvisedOperator : IDisposable
         if (Regex.IsMatch(point, "Remove this restriction"))
             yield return Change(line => string.Join(' ', line.Split(' ')[..2]));
         if (Regex.IsMatch(point, "(?i)replace this line"))
-            yield return Change(_ => shown);
+            yield return Change(_ => shown.Replace("ADDRESS", "192.0.2.1"));
         if (Regex.IsMatch(point, "replace this backend's stick lines"))
             yield return Regex.Replace(Change(_ => shown), "(?m)^stick.*", "");
         if (Regex.IsMatch(point, "set this in the section and its backends"))

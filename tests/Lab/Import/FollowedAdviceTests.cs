@@ -6,7 +6,7 @@ namespace HaActors.Lab.Tests.Import;
 /// </summary>
 public sealed class FollowedAdviceTests
 {
-    private const string Abuser = "{ hdr_val(x-level) gt 5 }", Office = "{ src 127.0.0.2 }";
+    private const string Abuser = "{ hdr_val(x-level),add(0) gt 5 }", Office = "{ src 127.0.0.2 }";
 
     // Each combination gets its own names and port in place of this number.
     private const string Number = "7777";

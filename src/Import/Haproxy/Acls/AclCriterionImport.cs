@@ -31,7 +31,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
     private static readonly string[] IntegerFetches =
     [
         "dst_port", "int", "ssl_c_verify", "status", "nbsrv", "hdr_cnt", "cook_cnt", "src_port",
-        "fhdr_cnt", "req.len", "req.ssl_hello_type",
+        "fhdr_cnt", "hdr_val", "req.len", "req.ssl_hello_type",
     ];
 
     /// <summary>
@@ -72,7 +72,7 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             return TryTranslateFirstRequest(name, words, fetch, at) ?? ApproximateHttpTest(sourceText, at);
         var match = patterns.Match
             ?? kind
-                ?? (fetch.Name is "src" or "dst" or "hdr_ip"
+                ?? (sample.IsAddress
                     ? "ip"
                     : IntegerFetches.Contains(fetch.Name) ? "int" : patterns.IsEmpty ? "bool" : "str");
         var unknown = new Formula.Unknown(sourceText, IdentifiesClient(fetch) || sample.Converters.Any(VerifiesSignature));
@@ -168,6 +168,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
             }
 
             var translated = TryTranslate(sample, match, all, lines => Formula.AclTest.Create(name, lines, at));
+            if (translated is null && facts.Rates.ExplainUnsupported(fetch, backend.Length > 0 ? backend : facts.Name) is { } why)
+                return unknown with { Reason = why };
             if (translated is null)
                 return match == "reg" ? ListImport.BlameExpressions(patterns, unknown) : unknown;
             facts.Lists.ReportCopies(patterns, at, whyCopied);
@@ -305,6 +307,8 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                 return TranslateServerCount(fetch, values, test);
             case "hdr_cnt" or "fhdr_cnt" when isNumber && fetch.Arguments.Length == 1:
                 return TranslateNumber($"{fetch.Name.Replace('_', '-')}({fetch[0]})", 0, ushort.MaxValue, values, test);
+            case "hdr_val" when isNumber && fetch.Arguments.Length == 1:
+                return HeaderNumberImport.TryTranslate(fetch[0], values) is { } numbers ? test(numbers) : null;
 
             // In mode tcp, SNI and ALPN come from the ClientHello. A large ClientHello cannot be inspected, so access-control conditions
             // must not rely on these values.
@@ -347,6 +351,10 @@ internal sealed class AclCriterionImport(FrontendFacts facts, string backend, bo
                             new AclLine(
                                 match == "beg" ? "path-beg" : "path", pattern.IgnoresCase, [pattern.Text[pattern.Text.IndexOf('/')..]]),
                         ]))));
+            // These need a converter that reads the address.
+            case var _ when match == "ip" || fetch.Name == "hdr_ip":
+                var inline = new AclPatterns(match, patterns, []);
+                return facts.Lists.TryKeepFiles(sample, match, inline, facts.IsHttp, out _) is { } converted ? test(converted) : null;
             default:
                 return TextSample.TryLocate(sample, facts.IsHttp, ref patterns) is { } shape
                     ? TranslateText(shape, match, patterns, test)

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using HaActors.Config.Routing;
 using HaActors.Config.Values;
+using HaActors.Import.Haproxy.Rules;
 using HaActors.Net.Files;
 using HaActors.Proxy.Matching;
 
@@ -11,6 +12,8 @@ namespace HaActors.Import.Haproxy.Acls;
 internal sealed class ListImport(ImportWarnings warnings)
 {
     private const int MaxShownEntries = 5;
+
+    private static readonly string[] Methods = ["str", "beg", "end", "sub", "reg", "dir", "dom", "ip", "found"];
 
     private readonly HashSet<string> _inspected = [];
 
@@ -40,8 +43,8 @@ internal sealed class ListImport(ImportWarnings warnings)
         var lines = patterns.Files.Select(file => new AclLine(
             criterion, file.IgnoresCase && isText, file.IsMap ? ["-M", "-f", file.Name] : ["-f", file.Name])).ToList();
         var values = patterns.All.Select(pattern => (match == "ip" ? ImportNetworks.TryNormalize(pattern.Text) : null) ?? pattern.Text);
-        if (!patterns.All.IsEmpty)
-            lines.Add(new AclLine(criterion, patterns.All[0].IgnoresCase && isText, [.. values]));
+        if (!patterns.All.IsEmpty || match == "found")
+            lines.Add(new AclLine(criterion, patterns.All is [{ IgnoresCase: true }, ..] && isText, [.. values]));
         reason = lines.Select(line => _errors.GetOrAdd($"{line}", FindError)).FirstOrDefault(error => error is not null);
         return reason is null && lines.Count > 0 ? [.. lines] : null;
     }
@@ -104,7 +107,7 @@ internal sealed class ListImport(ImportWarnings warnings)
         if (sample is { Fetch: { Name: "hdr" or "hdr_ip", Arguments: [var header, var position and ("1" or "-1")] }, Converters: [] }
             && match == "ip")
         {
-            return $"fhdr-ip({header}),field({position},,)";
+            return $"fhdr-ip({header}),field({position},,),ip";
         }
 
         ImmutableArray<AclPattern> none = [];
@@ -114,10 +117,17 @@ internal sealed class ListImport(ImportWarnings warnings)
             "str" => new SampleLocation($"{sample.Fetch}"),
             _ => TextSample.TryLocate(sample with { Converters = [] }, isHttp, ref none),
         };
-        if (location is not { IsWhole: true } || match is not ("str" or "beg" or "end" or "sub" or "reg" or "dir" or "dom" or "ip"))
+        if (location is not { IsWhole: true } || !Methods.Contains(match))
             return null;
-        var converters = sample.Converters.Select(call => call.Name == "host_only" ? ",field(1,:),lower" : $",{call}");
-        return location.CriterionFor(match == "str" ? "" : $"-{match}") + string.Concat(converters);
+        var converters = FormatImport.ConvertersOf(sample).Select(call => $"{call}").ToList();
+        if (sample.Converters.Any(call => call.Name == "field" && FormatImport.MayFindNothing(call)))
+            converters.Insert(0, "if_found");
+        if (sample.Fetch.Name == "hdr_ip")
+            converters.Insert(0, "ip");
+        // HAProxy compares the address that a text starts with.
+        if (match == "ip" && !sample.IsAddress)
+            converters.Add("ipmask(32,128)");
+        return string.Join(',', converters.Prepend(location.CriterionFor(match == "str" ? "" : $"-{match}")));
     }
 
     private static bool IsSupported(string expression)

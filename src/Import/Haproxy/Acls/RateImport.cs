@@ -21,13 +21,14 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         .DistinctBy(table => table.Name)
         .ToDictionary(table => table.Name, table => table.Line!);
 
-    private readonly (string Section, string Counter, string Table, bool IsSource, Statement Line, bool IsPerRequest)[] _tracks =
+    private readonly Track[] _tracks =
     [
         .. from section in sections
            from line in section.Lines
            let at = line.Words.ToList().FindIndex(word => word.StartsWith("track-sc", StringComparison.Ordinal))
            where at > 0
-           select (section.Name, CounterOf(line[at]), TableOf(line.Words, at, section.Name), line[at + 1] == "src",
+           select new Track(section.Name, CounterOf(line[at]), TableOf(line.Words, at, section.Name),
+               line[at + 1] == "src" && !IsFallback(line, section),
                line, section.IsHttp && line[1] is not ("connection" or "session")),
     ];
 
@@ -38,6 +39,17 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         _tables.Values.Any(table => table.Words.Any(word => word.Contains("http_err_rate(", StringComparison.Ordinal)));
 
     public GeneralPurposeCounters GeneralCounters { get; } = new(sections);
+
+    /// <summary>Returns the <c>stick-table</c> line of a tracking action; null if there is none.</summary>
+    public Statement? FindTableLine(ImmutableArray<string> action, string section) =>
+        _tables.GetValueOrDefault(TableOf(action, 0, section));
+
+    /// <summary>True if the line tracks another key than the address, or the address in place of such a key.</summary>
+    public bool IsKeyed(Statement line) => _tracks.Any(track => ReferenceEquals(track.Line, line) && !track.IsSource);
+
+    /// <summary>Returns the criterion for the rate of the key that a tracking action counts.</summary>
+    public string TrackedRateOf(ImmutableArray<string> action, string section) =>
+        $"tracked-rate({KeyTableName(TableOf(action, 0, section), CounterOf(action[0]))})";
 
     /// <summary>Converts a tracking action to a request rule; null if it tracks no supported request counter.</summary>
     public string? ToRequestRule(ImmutableArray<string> action, string section) =>
@@ -50,11 +62,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     public string? ToKeyedRule(ImmutableArray<string> action, string section, string key)
     {
         var table = TableOf(action, 0, section);
-        // Such a table treats 1 and 01 as one key.
-        if (StoresCounter(table, "integer") || PeriodOf(table, "http_req_rate") is not { } period)
-            return null;
-        _tables[table].ConsumeOption("len");
-        return $"track {KeyTableName(table, CounterOf(action[0]))} {period} {key}";
+        return PeriodOf(table, "http_req_rate") is { } period ? $"track {KeyTableName(table, CounterOf(action[0]))} {period} {key}" : null;
     }
 
     /// <summary>Converts a tracking action to a connection rule; null if it tracks no supported connection counter.</summary>
@@ -113,6 +121,20 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
         _ => null,
     };
 
+    /// <summary>Names the line that keeps a sample from being imported; null if the sample itself is the cause.</summary>
+    public string? ExplainUnsupported(SampleCall fetch, string section)
+    {
+        var (counterType, tracks) = FindTracks(fetch, section);
+        if (tracks is not [var first, ..] || !counterType.EndsWith("_rate", StringComparison.Ordinal))
+            return null;
+        if (Array.Find(tracks, track => (track.Table, track.IsSource) != (first.Table, first.IsSource)).Line is { } other)
+            return $"\"{first.Line}\" and \"{other}\" differ in their table or kind of key. Give each its own counter, such as track-sc1";
+        if (FindStoredPeriod(first.Table, counterType) is { } period && PeriodOf(first.Table, counterType) is null)
+            return $"the table {first.Table} counts over {ImportDurations.Format(period)}, and a node's periods are 1s-24h";
+        var dropped = Array.Find(tracks, track => !track.IsSource && !KeyedLines.Contains(track.Line)).Line;
+        return dropped is null ? null : $"it reads \"{dropped}\", whose key, table type or condition is not supported";
+    }
+
     public string? FindTable(SampleCall fetch, string section) => Find(fetch, section)?.Table;
 
     /// <summary>True if the sample's table is tracked for each request, so that its connection counters count requests.</summary>
@@ -125,6 +147,17 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
     /// <param name="isSource">True for a table that is keyed by client address, false for any other.</param>
     private (string Table, string What, Statement[] Tracks)? Find(SampleCall fetch, string section, bool isSource = true)
     {
+        var (counterType, tracks) = FindTracks(fetch, section);
+        if (!isSource && fetch.Name.StartsWith("src_", StringComparison.Ordinal))
+            return null;
+        return tracks.Select(track => (track.Table, track.IsSource)).Distinct().ToArray() is [var (table, kind)] && kind == isSource
+            ? (table, counterType, [.. tracks.Select(track => track.Line)])
+            : null;
+    }
+
+    /// <summary>Returns the counter that a sample reads, and the lines that may have counted the request.</summary>
+    private (string What, Track[] Tracks) FindTracks(SampleCall fetch, string section)
+    {
         // The sample has one of these forms: sc_http_req_rate(0[,TABLE]), sc0_http_req_rate[(TABLE)] or src_http_req_rate[(TABLE)].
         var (prefix, counterType) = fetch.Name.Split('_', 2) is [var before, var after] ? (before, after) : ("", "");
         var (counter, named) = prefix switch
@@ -134,17 +167,19 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
             "src" => ("", fetch[0].Length > 0 ? fetch[0] : section),
             _ => (null, ""),
         };
-        if (counter is null || (counter.Length == 0 && !isSource))
-            return null;
+        if (counter is null)
+            return (counterType, []);
         var tracks = Array.FindAll(
             _tracks, track => (counter.Length == 0 || track.Counter == counter) && (named.Length == 0 || track.Table == named));
         // Prefer the section's own tracking rules. A backend without any reads the counters that its frontend tracks.
         var own = Array.FindAll(tracks, track => track.Section == section);
-        var counting = own.Length > 0 ? own : tracks;
-        return counting.Select(track => (track.Table, track.IsSource)).Distinct().ToArray() is [var (table, kind)] && kind == isSource
-            ? (table, counterType, [.. counting.Select(track => track.Line)])
-            : null;
+        return (counterType, own.Length > 0 ? own : tracks);
     }
+
+    /// <summary>True if another request rule tracks the same counter and table by another key than the address.</summary>
+    private static bool IsFallback(Statement line, HaproxySection section) => line.Keyword == "http-request"
+        && section.LinesOf("http-request").Any(other =>
+            other[1] == line[1] && other[2] != "src" && TableOf(other.Words, 1, section.Name) == TableOf(line.Words, 1, section.Name));
 
     private string? FindTrackedTable(ImmutableArray<string> action, string section) =>
         action is [var name, "src", ..] && name.StartsWith("track-sc", StringComparison.Ordinal) ? TableOf(action, 0, section) : null;
@@ -171,13 +206,15 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
 
     private bool StoresCounter(string table, string counterType) => StoredCounters(table).Contains(counterType);
 
-    private string? PeriodOf(string table, string rate) =>
+    private TimeSpan? FindStoredPeriod(string table, string rate) =>
         StoredCounters(table).FirstOrDefault(word => word.StartsWith(rate + "(", StringComparison.Ordinal)) is { } stored
-            && ImportDurations.TryParse(stored[(rate.Length + 1)..].TrimEnd(')'), 1) is { } period
-            && period >= TimeSpan.FromSeconds(1)
-            && period <= LimitSettings.MaxPeriod
-                ? ImportDurations.Format(period)
-                : null;
+            ? ImportDurations.TryParse(stored[(rate.Length + 1)..].TrimEnd(')'), 1)
+            : null;
+
+    private string? PeriodOf(string table, string rate) =>
+        FindStoredPeriod(table, rate) is { TotalSeconds: >= 1 } period && period <= LimitSettings.MaxPeriod
+            ? ImportDurations.Format(period)
+            : null;
 
     private string CounterOf(Statement line) => _tracks.First(track => ReferenceEquals(track.Line, line)).Counter;
 
@@ -185,4 +222,7 @@ internal sealed class RateImport(ImmutableArray<HaproxySection> sections)
 
     private static string TableOf(ImmutableArray<string> words, int at, string own) =>
         words.IndexOf("table", at) is > 0 and var table && table + 1 < words.Length ? words[table + 1] : own;
+
+    /// <summary>A line with a <c>track-sc</c> action.</summary>
+    private readonly record struct Track(string Section, string Counter, string Table, bool IsSource, Statement Line, bool IsPerRequest);
 }

@@ -38,10 +38,18 @@ internal sealed record Sample(SampleCall Fetch, ImmutableArray<SampleCall> Conve
         ["res.hdr"] = "hdr",
         ["res.fhdr"] = "fhdr",
         ["res.hdr_cnt"] = "hdr_cnt",
+        ["res.hdr_val"] = "hdr_val",
         ["shdr"] = "hdr",
         ["capture.req.uri"] = "url",
         ["capture.req.method"] = "method",
     };
+
+    /// <summary>True if the result has HAProxy's type for addresses.</summary>
+    public bool IsAddress => Converters.IsEmpty ? Fetch.Name is "src" or "dst" or "hdr_ip" : Converters[^1].Name == "ipmask";
+
+    /// <summary>True if the fetch selects another value of a header than the last. A request has only one Host.</summary>
+    public bool ReadsPosition =>
+        Fetch.Name is "hdr" or "fhdr" && Fetch[1] is not ("" or "-1") && !Fetch[0].Equals("host", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Parses <c>FETCH(ARGUMENTS),CONVERTER(ARGUMENTS)…</c>; null if the text is invalid.</summary>
     public static Sample? Parse(string text)

@@ -100,9 +100,6 @@ internal sealed record SampleLocation(string Subject, string Begin = "^", string
         "dir" => DelimitedRegex(value, "/?"),
         "dom" => DelimitedRegex(value, "/?.:"),
         "len" => ToQuantifier(value) is { } length ? $"{Begin}{CharacterClass}{length}{End}" : null,
-        "ip" => AddressPattern.TryCreate(value) is { } address
-            ? Begin + address + (End == "$" ? "(?::[0-9]+)?$" : "(?::[0-9]+)?" + End)
-            : null,
         _ => null,
     };
 

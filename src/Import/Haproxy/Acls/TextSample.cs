@@ -39,9 +39,13 @@ internal static class TextSample
         {
             switch (converter.Name)
             {
-                case "lower" or "upper":
+                case "host_only" when shape?.Subject == "hdr(host)":
+                    shape = HostWithoutPort;
+                    goto case "lower";
+                case "lower":
+                case "upper":
                     var (count, hasEscapes) = (patterns.Length, patterns.Any(pattern => pattern.Text.AsSpan().ContainsAny(@"\[|")));
-                    var isLower = converter.Name == "lower";
+                    var isLower = converter.Name != "upper";
                     patterns =
                     [
                         .. from pattern in patterns
@@ -57,8 +61,7 @@ internal static class TextSample
                 case "url_dec" when shape is not null:
                     shape = shape with { IsEncoded = true };
                     break;
-                case "host_only" or "field" or "word"
-                    when shape?.Subject == "hdr(host)" && converter.ToString() is "host_only" or "field(1,:)" or "word(1,:)":
+                case "field" or "word" when shape?.Subject == "hdr(host)" && converter.Arguments is ["1", ":"]:
                     shape = HostWithoutPort;
                     break;
                 default:

@@ -111,25 +111,20 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
         return null;
     }
 
-    /// <summary>Converts the key of a table to a raw text with variables; null if there is no equivalent.</summary>
-    public string? TranslateKey(string expression)
-    {
-        var text = Sample.Parse(expression) switch
-        {
-            // HAProxy stores a hash of the host and the target.
-            { Fetch.Name: "base32", Converters: [] } => "%[host]%[path]",
-            { Fetch.Name: "base32+src", Converters: [] } => "%[src]|%[host]%[path]",
-            { Fetch.Name: "url32", Converters: [] } => "%[host]%[uri]",
-            { Fetch.Name: "url32+src", Converters: [] } => "%[src]|%[host]%[uri]",
-            { Fetch: { Name: "hdr_ip", Arguments: [_] or [_, "-1"] } fetch } sample =>
-                TryTranslateSample(string.Join(',', [$"hdr({fetch[0]}),ipmask(32,128)", .. sample.Converters.Select(each => $"{each}")])),
-            _ => TryTranslateSample(expression),
-        };
-        return text is not null && text.Contains("%[", StringComparison.Ordinal) ? TextKey.RawPrefix + RuleText.Quote(text) : null;
-    }
-
     /// <summary>True if a request may lack the value. HAProxy then skips the converters, and with them the default of a map.</summary>
-    public static bool MayBeMissing(SampleCall fetch) => fetch.Name is "hdr" or "fhdr" or "cook" or "url_param" or "var" or "ssl_fc_sni";
+    public static bool MayBeMissing(SampleCall fetch) =>
+        fetch.Name is "hdr" or "fhdr" or "hdr_ip" or "cook" or "url_param" or "var" or "ssl_fc_sni";
+
+    /// <summary>True if the converter has no result for some values. HAProxy then skips the later ones.</summary>
+    public static bool MayFindNothing(SampleCall converter) => converter.Name is "ip" or "ipmask" or "bool"
+        || (converter.Name == "field" && converter[0] is not ("1" or "-1")) || (ListImport.IsMap(converter) && converter[1].Length == 0);
+
+    /// <summary>HAProxy reads the input of <c>iif</c> as a number, whereas a node's <c>iif</c> is true for most texts.</summary>
+    public static IEnumerable<SampleCall> ConvertersOf(Sample sample) => sample.Converters.SelectMany((converter, i) =>
+    {
+        var readsText = converter.Name == "iif" && (i > 0 || sample.Fetch.Name != "ssl_fc");
+        return readsText ? [new SampleCall("bool", []), converter] : new[] { converter };
+    });
 
     private Formula.Unknown Explain(string expression)
     {
@@ -147,10 +142,8 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
     private static bool FillsEmptyValue(SampleCall converter) =>
         converter.Name == "iif" || (ListImport.IsMap(converter) && converter[1].Length > 0);
 
-    private static bool MayFindNothing(SampleCall converter) =>
-        (converter.Name == "field" && converter[0] is not ("1" or "-1")) || (ListImport.IsMap(converter) && converter[1].Length == 0);
-
-    private string? TryTranslateSample(string expression)
+    /// <summary>Like <see cref="TranslateSample"/>, but does not set <see cref="Fault"/>.</summary>
+    public string? TryTranslateSample(string expression)
     {
         if (expression == "query-with-mark")
             return "%[query]";
@@ -191,13 +184,8 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
             ("url" or "pathq", 0) => "uri",
             _ => null,
         };
-        var converters = sample.Converters.Select(converter => converter.Name switch
-        {
-            "host_only" => "field(1,:)",
-            "regsub" => TranslateSubstitution(converter),
-            _ => converter.ToString(),
-        }).ToList();
-        if (sample.Converters.SkipWhile(converter => !MayBeMissing(fetch) && !MayFindNothing(converter)).Any(FillsEmptyValue))
+        var converters = ConvertersOf(sample).Select(each => each.Name == "regsub" ? TranslateSubstitution(each) : $"{each}").ToList();
+        if (ConvertersOf(sample).SkipWhile(converter => !MayBeMissing(fetch) && !MayFindNothing(converter)).Any(FillsEmptyValue))
             converters.Insert(0, "if_found");
         var text = $"%[{string.Join(',', [placeholder, .. converters])}]";
         try

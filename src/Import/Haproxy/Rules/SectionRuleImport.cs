@@ -127,15 +127,17 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     private bool IsExactKeyedLine(Statement line)
     {
         var (action, condition) = SplitCondition(line.WordsFrom(line.Keyword == "tcp-request" ? 2 : 1));
-        return line.Keyword is "tcp-request" or "http-request" && ToKeyedRule(action) is not null
+        return line.Keyword is "tcp-request" or "http-request" && ToKeyedRule(line, action) is not null
             && _guardAcls.ParseIfOrUnless(condition, line).IsExact;
     }
 
-    private string? ToKeyedRule(ImmutableArray<string> action) =>
-        facts.IsHttp && action is [_, not "src"] or [_, not "src", "table", _] && action[0].StartsWith("track-sc", StringComparison.Ordinal)
-        && _format.TranslateKey(action[1]) is { } key
+    private string? ToKeyedRule(Statement line, ImmutableArray<string> action) =>
+        facts.IsHttp && action is [_, _] or [_, _, "table", _] && facts.Rates.IsKeyed(line)
+        && TableKeyOf(action).Translate(action[1], _format) is { } key
             ? facts.Rates.ToKeyedRule(action, section.Name, key)
             : null;
+
+    private TableKeyImport TableKeyOf(ImmutableArray<string> action) => new(facts.Rates.FindTableLine(action, section.Name));
 
     /// <param name="rule">An action and its optional condition.</param>
     private ActionKind ClassifyAction(ImmutableArray<string> rule, bool isResponse) =>
@@ -158,7 +160,9 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
     {
         var (action, condition) = SplitCondition(words);
         line.Consume();
-        var keyed = ToKeyedRule(action);
+        var keyed = ToKeyedRule(line, action);
+        if (keyed is not null)
+            TableKeyOf(action).ReportLength(action[1], warnings);
         var imported = facts.IsHttp && (keyed ?? facts.Rates.ToRequestRule(action, section.Name)) is { } counts
             ? new ImportedAction(ActionKind.Change, counts)
             : ActionImport.Read(action, _format, isResponse: false);
@@ -171,7 +175,7 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         warnings.SetCause(line, full.UnknownCause);
         warnings.SetCause(line, imported.Cause);
         if (action is [var name, ..] && name.StartsWith("track-sc", StringComparison.Ordinal))
-            full = ExcludeTracked(name, full, keyed is null ? Formula.True : FindKeyCondition(action[1], line));
+            full = ExcludeTracked(name, full, keyed is null ? Formula.True : FindKeyCondition(action, line));
         // An earlier rule that sets a part of the key may have been dropped.
         if (keyed is null || !full.IsExact || facts.StaleSamples.Overlaps(StaleSample.PartsCopiedBy(["set-var(key)", action[1]])))
             facts.Rates.KeyedLines.Remove(line);
@@ -273,12 +277,11 @@ internal sealed class SectionRuleImport(HaproxySection section, FrontendFacts fa
         return Formula.And(when, Formula.Not(earlier));
     }
 
-    private Formula FindKeyCondition(string key, Statement line) => Sample.Parse(key)!.Fetch switch
-    {
-        { Name: "hdr_ip" } fetch => _acls.ParseIfOrUnless(["if", "{", $"hdr({fetch[0]})", "-m", "found", "}"], line),
-        var fetch when FormatImport.MayBeMissing(fetch) => _acls.ParseIfOrUnless(["if", "{", $"{fetch}", "-m", "found", "}"], line),
-        _ => Formula.True,
-    };
+    /// <summary>A request has had a key if its rule has counted it.</summary>
+    private Formula FindKeyCondition(ImmutableArray<string> action, Statement line) =>
+        TableKeyOf(action).MayBeMissing(Sample.Parse(action[1])!)
+            ? Formula.AclTest.Create("tracked", [new AclLine(facts.Rates.TrackedRateOf(action, section.Name), false, ["gt", "0"])], line)
+            : Formula.True;
 
     private void AddUseBackendRule(Statement line, string name, Formula when)
     {

@@ -120,9 +120,10 @@ internal sealed partial class UseBackendImport(
     {
         var fallback = map[1].Length > 0 && backends.ContainsKey(name(map[1])) ? [new BackendChoice(line, name(map[1]), when)] : rest;
         // A client without the certificate or header has no value to look up, and must not get the map's default.
-        if ((sample.Fetch.Name == "ssl_c_s_dn" || FormatImport.MayBeMissing(sample.Fetch)) && fallback != rest)
+        var mayFail = sample.Converters.Any(FormatImport.MayFindNothing);
+        if ((mayFail || sample.Fetch.Name == "ssl_c_s_dn" || FormatImport.MayBeMissing(sample.Fetch)) && fallback != rest)
         {
-            var exists = criteria.Read("", [$"{sample.Fetch}", "-m", "found"], line);
+            var exists = criteria.Read("", [mayFail ? $"{sample}" : $"{sample.Fetch}", "-m", "found"], line);
             fallback = [fallback[0] with { When = Formula.And(when, exists) }, .. rest];
         }
 

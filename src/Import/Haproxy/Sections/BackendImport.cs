@@ -40,8 +40,8 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file, So
         if (servers.All(server => server.PeekOption("proto") == "h2") && servers.All(server => server.GetOption("proto") is not null))
             block.Set("proto", "h2");
         WriteTls(block, servers);
-        var check = new CheckImport(section, _warnings);
-        check.Write(block, servers);
+        var shared = new CheckImport(section, _warnings);
+        shared.Write(block, servers);
         var written = new List<HoconBlock>();
         foreach (var server in servers)
         {
@@ -65,6 +65,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file, So
             ServerTlsImport.WriteExemption(block, one, server, _warnings);
             if (block.GetValue("balance") == "first" && one.GetValue("maxconn") is "" or "0")
                 one.Set("maxconn", UnlimitedConnections);
+            var check = FindOwnCheck(server, servers) ?? shared;
             check.WriteServerOverrides(server.SrvName is null ? one : block, server, servers);
             var original = OriginalServer.Of(server, section, one.GetValue("address").Trim('"'), file);
             file.OriginalServers.Add(original with
@@ -75,6 +76,22 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file, So
         }
 
         scripts.WriteDefaultWeight(section, block, written);
+    }
+
+    /// <summary>Returns the check of a server whose <c>healthcheck</c> section differs from that of the others; otherwise null.</summary>
+    private CheckImport? FindOwnCheck(ServerImport server, ImmutableArray<ServerImport> servers)
+    {
+        if (!server.IsChecked || server.GetOption("healthcheck") is not { } name)
+            return null;
+        if (HealthcheckSections.Find(file.Healthchecks, name) is not { } check)
+        {
+            _warnings.AddLoss(server.Line, $"healthcheck {name}", "this section is not defined. Import all files together.");
+            _warnings.SetCause(server.Line, BlockerCause.MissingSection);
+            return null;
+        }
+
+        var isCommon = servers.All(other => !other.IsChecked || other.PeekOption("healthcheck") == name);
+        return isCommon ? null : new CheckImport(HealthcheckSections.Apply(check, section), _warnings);
     }
 
     private ImportedRule[] ReadRedirect(ImmutableArray<ServerImport> servers)

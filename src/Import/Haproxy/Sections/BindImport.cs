@@ -44,7 +44,9 @@ internal sealed record BindImport(
                 case "ssl":
                     isTls = true;
                     break;
-                case "crt":
+                case "crt" or "default-crt":
+                    if (line[i] == "default-crt" && !bind.Certificates.IsEmpty)
+                        warnings.AddChanged(line, $"bind … default-crt {value}", "only the first certificate of the bind is a default.");
                     bind = bind.WithCertificate(global.CertificatePath(value, line));
                     i++;
                     break;
@@ -89,7 +91,13 @@ internal sealed record BindImport(
                 case "defer-accept":
                     bind = bind with { DeferAccept = true };
                     break;
-                case "interface" or "namespace" or "sigalgs" or "client-sigalgs" or "accept-netscaler-cip" or "tcp-md5sig":
+                case "interface":
+                    warnings.AddBlocker(line, $"bind … {line[i++]}",
+                        $"this restriction is not supported, so bind the interface's addresses instead. {ClosedFrontend.Notice}");
+                    warnings.SetCause(line, BlockerCause.BoundInterface);
+                    bind = bind with { ClosedBy = line };
+                    break;
+                case "namespace" or "sigalgs" or "client-sigalgs" or "accept-netscaler-cip" or "tcp-md5sig":
                     warnings.AddBlocker(line, $"bind … {line[i++]}", $"this restriction is not supported. {ClosedFrontend.Notice}");
                     bind = bind with { ClosedBy = line };
                     break;

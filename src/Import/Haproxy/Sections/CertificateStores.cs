@@ -9,6 +9,9 @@ internal sealed class CertificateStores(RelativePaths paths, ImportWarnings warn
     private readonly Dictionary<string, string> _filesByReference = [];
     private readonly Dictionary<string, (string File, Statement Line)> _keysByCertificate = [];
 
+    /// <summary>Each <c>load</c> line, with the path of its certificate.</summary>
+    public List<(Statement Line, string File)> Loads { get; } = [];
+
     public void Read(ImmutableArray<HaproxySection> sections)
     {
         Statement[] global = [.. sections.Where(section => section.Head.Keyword == "global").SelectMany(section => section.Lines)];
@@ -16,7 +19,8 @@ internal sealed class CertificateStores(RelativePaths paths, ImportWarnings warn
             ReadStore(store, global);
         foreach (var line in sections.SelectMany(section => section.Lines))
         {
-            foreach (var name in line.Arguments.Where((word, i) => line[i] == "crt" && word.StartsWith('@') && Find(word) is null))
+            var files = line.Arguments.Where((_, i) => line[i] is "crt" or "default-crt");
+            foreach (var name in files.Where(word => word.StartsWith('@') && Find(word) is null))
             {
                 warnings.AddBlocker(line, $"crt {name}", "no crt-store defines this certificate. Import all files together.");
                 warnings.SetCause(line, BlockerCause.MissingSection);
@@ -60,6 +64,7 @@ internal sealed class CertificateStores(RelativePaths paths, ImportWarnings warn
             if (line.Keyword != "load" || line.ConsumeOption("crt") is not { } name)
                 continue;
             var file = paths.Resolve(Path.Combine(bases["crt-base"], name), line);
+            Loads.Add((line, file));
             _filesByReference[$"@{store.Name}/{line.Consume(1).ConsumeOption("alias") ?? name}"] = file;
 
             // A certificate in an unnamed store can also be referred to by its file name alone.

@@ -54,7 +54,7 @@ internal sealed class CheckImport(HaproxySection section, ImportWarnings warning
 
     private bool CanShareCheck(ImmutableArray<ServerImport> servers) => _isShared ??=
         servers.All(server => server.IsChecked || server.PeekOption("track") is not null)
-        && servers.Where(server => server.IsChecked).DistinctBy(TlsOf).Count() == 1;
+        && servers.Where(server => server.IsChecked).DistinctBy(server => (TlsOf(server), server.PeekOption("healthcheck"))).Count() == 1;
 
     private static string TlsOf(ServerImport server) => !server.Has("ssl") && !server.Has("check-ssl") ? "" : string.Join(
         ' ', server.Has("check-ssl"), server.Has("no-check-ssl"), (server.PeekOption("port") ?? server.PeekOption("addr")) is null,

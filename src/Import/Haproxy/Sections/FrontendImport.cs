@@ -130,7 +130,7 @@ internal sealed class FrontendImport(HaproxySection section, HaproxyFile file)
             block.Set("defer-accept", "true");
         if (section.FindLast("log") is null && ha.Has("log"))
             block.Set("log", "false");
-        LogFormatImport.Write(block, section, _warnings);
+        LogFormatImport.Write(block, section, file);
         if (section.FindEffectiveOption("clitcpka", "tcpka")?.Consume(2) is { } keepAlive)
             block.Set("tcpka", "true", keepAlive);
         var (closedBy, backend) = section.IsHttp ? HttpFrontendImport.Write(block, section, facts, file) : WriteTcp(block, facts);

@@ -41,6 +41,8 @@ internal sealed class HaproxyFile
         _byStatsBackend = _frontends.ToLookup(frontend => frontend.Stats?.Backend);
         Routes = new ProxyRoutes(sections);
         Lists = new ListImport(warnings);
+        HiddenLogValues = new HiddenLogValues(sections, warnings);
+        Healthchecks = [.. sections.Where(section => section.Head.Keyword == "healthcheck")];
         _sharedBackends =
         [
             .. from section in sections
@@ -65,6 +67,10 @@ internal sealed class HaproxyFile
     public ProxyRoutes Routes { get; }
 
     public ListImport Lists { get; }
+
+    public HiddenLogValues HiddenLogValues { get; }
+
+    public ImmutableArray<HaproxySection> Healthchecks { get; }
 
     public LocalSockets Sockets { get; }
 

@@ -11,7 +11,7 @@ internal static partial class LogFormatImport
     // The headers that one log format may have.
     private const int MaxHeaders = 10;
 
-    public static void Write(HoconBlock frontend, HaproxySection section, ImportWarnings warnings)
+    public static void Write(HoconBlock frontend, HaproxySection section, HaproxyFile file)
     {
         section.ConsumeOption("httplog");
         section.ConsumeOption("tcplog");
@@ -22,12 +22,29 @@ internal static partial class LogFormatImport
             line.Keyword == "log-format" || line is { Words: ["option", "httplog" or "tcplog" or "httpslog", ..] })
                 is not { Keyword: "log-format" } line)
         {
+            file.HiddenLogValues.Report(section, dropped: null, imported: null);
             return;
         }
 
+        var text = Translate(line, section, file.Warnings);
+        frontend.SetQuoted("log-format", text, line);
+        // ImportSanitizer removes an invalid format, and says why.
+        if (IsValid(text))
+            file.HiddenLogValues.Report(section, dropped: null, text);
+        else
+            file.HiddenLogValues.Report(section, line, imported: null);
+    }
+
+    private static string Translate(Statement line, HaproxySection section, ImportWarnings warnings)
+    {
         var unknown = new List<string>();
         var headers = FindCapturedHeaders(section);
-        var text = VariablePattern().Replace(line[1], variable =>
+        var text = JsonLogImport.Translate(line, item => VariablePattern().Replace(item, TranslateVariable), warnings);
+        if (unknown.Count > 0)
+            warnings.AddCosmetic(line, $"log-format {string.Join(' ', unknown.Distinct())}", "not supported, logged as a dash.");
+        return text;
+
+        string TranslateVariable(Match variable)
         {
             var name = variable.Groups[1].Value;
             var isKnown = name is "%" or "o" || LogFormat.Names.Contains(name) || (name is ['[', ..] && IsAddress(name));
@@ -54,10 +71,20 @@ internal static partial class LogFormatImport
 
             unknown.Add(variable.Value);
             return "-";
-        });
-        frontend.SetQuoted("log-format", text, line);
-        if (unknown.Count > 0)
-            warnings.AddCosmetic(line, $"log-format {string.Join(' ', unknown.Distinct())}", "not supported, logged as a dash.");
+        }
+    }
+
+    private static bool IsValid(string format)
+    {
+        try
+        {
+            LogFormat.Parse(format);
+            return true;
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
     }
 
     /// <summary>True for the client's address, whole or masked.</summary>

@@ -11,6 +11,7 @@ internal sealed class ServerImport
     private static readonly string[] CheckOptions =
     [
         "inter", "fastinter", "downinter", "rise", "fall", "error-limit", "on-error", "observe", "addr", "port", "check-sni", "check-alpn",
+        "healthcheck",
     ];
 
     private static readonly string[] AgentOptions = ["agent-port", "agent-addr", "agent-inter", "agent-send"];

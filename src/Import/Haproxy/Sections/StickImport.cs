@@ -29,8 +29,10 @@ internal static class StickImport
 
         var learned = FindLearnedKey(section);
         stick = learned?.Match ?? stick;
+        var table = file.Backends.GetValueOrDefault(TableOf(stick, section))?.FindLast("stick-table");
+        var keys = new TableKeyImport(table);
         if (stick.Words is not ["stick", "on" or "match" or "store-request", var expression, ..]
-            || (learned?.Key ?? TranslateKey(expression, section.IsHttp) ?? TranslateText(expression, section, file)) is not { } key)
+            || TranslateKey(expression, learned?.Key, keys, section, file) is not { } key)
         {
             const string text = "this key has no equivalent. Imported as stick = \"on src\".";
             foreach (var line in section.LinesOf("stick").Where(line => line == stick || IsTlsSessionId(line[2])))
@@ -56,8 +58,13 @@ internal static class StickImport
                 isHarmless: !file.Backends.Values.Any(other => other.Name != section.Name && SticksIn(other, owner)));
         }
 
-        if (file.Backends.GetValueOrDefault(owner)?.FindLast("stick-table") is { } table)
-            WriteTable(table.Consume(1), backend.GetOrAddBlock("stick-table"), hasHashes: learned is not null || key.Contains("%["));
+        if (table is null)
+            return;
+        // Only a header or cookie that is not learned has a length.
+        var hasLength = learned is null && key != "src" && !key.Contains("%[");
+        if (!hasLength)
+            keys.ReportLength(expression, file.Warnings);
+        WriteTable(table.Consume(1), backend.GetOrAddBlock("stick-table"), key == "src" ? "ip" : "string", hasLength);
     }
 
     /// <summary>Finds a cookie or header that one line stores from every response, and that another line matches in requests.</summary>
@@ -83,12 +90,6 @@ internal static class StickImport
             _ => null,
         };
     }
-
-    private static string? TranslateText(string expression, HaproxySection section, HaproxyFile file) =>
-        new FormatImport(section, file.FactsOf(section), section.Name, isResponse: false).TranslateKey(expression) is { } text
-        && (section.IsHttp || Sample.Parse(expression)!.Fetch.Name is "src" or "dst_port" or "ssl_fc_sni")
-            ? text
-            : null;
 
     /// <summary>Returns the text to append. A condition that is not translated stays unconsumed, so that it is reported.</summary>
     private static string TranslateCondition(Statement[] lines, HaproxySection section, HoconBlock backend, HaproxyFile file)
@@ -122,21 +123,25 @@ internal static class StickImport
             stick, "imported as balance = first. All clients use one server, but return to the first server when it recovers.");
     }
 
-    private static string? TranslateKey(string expression, bool isHttp) =>
-        Sample.Parse(expression) is not { Converters.IsEmpty: true, Fetch: var fetch } ? null : (fetch.Name, fetch.Arguments.Length) switch
+    private static string? TranslateKey(string expression, string? learned, TableKeyImport keys, HaproxySection section, HaproxyFile file)
+    {
+        if (learned is not null)
+            return keys.HoldsTexts ? learned : null;
+        return Sample.Parse(expression) switch
         {
-            ("src", 0) => "src",
-            ("hdr", 1) when isHttp => $"hdr({fetch[0]})",
-            ("cook", 1) when isHttp => $"cook({fetch[0]})",
+            { Converters: [], Fetch: { Name: "src", Arguments: [] } } => "src",
+            { Converters: [], Fetch: { Name: "hdr" or "cook", Arguments: [_] } fetch } when section.IsHttp && keys.HoldsTexts => $"{fetch}",
+            { } sample when section.IsHttp || sample.Fetch.Name is "src" or "dst_port" or "ssl_fc_sni" =>
+                keys.Translate(expression, new FormatImport(section, file.FactsOf(section), section.Name, isResponse: false)),
             _ => null,
         };
+    }
 
-    private static void WriteTable(Statement line, HoconBlock table, bool hasHashes)
+    private static void WriteTable(Statement line, HoconBlock table, string type, bool hasLength)
     {
-        table.Set("type", line.ConsumeOption("type") is "string" || hasHashes ? "string" : "ip");
-        if (hasHashes)
-            line.ConsumeOption("len");
-        else if (line.Words.IndexOf("len") is > 0 and var at && ParseSize(line[at + 1]) is { } length)
+        line.ConsumeOption("type");
+        table.Set("type", type);
+        if (hasLength && line.Words.IndexOf("len") is > 0 and var at && ParseSize(line[at + 1]) is { } length)
             table.Set("len", $"{Math.Clamp(length, 1, 64)}", line.Consume(at, length <= 64 ? 2 : 0));
         if (ParseSize(line.ConsumeOption("size") ?? "") is { } size)
             table.Set("size", Math.Clamp(size, 8, 10_000_000).ToString(CultureInfo.InvariantCulture));
