@@ -40,6 +40,7 @@ jobs:
           HA_LIST_SEEDS: 500
           HA_GUARD_SEEDS: 200
           HA_DISK_SEEDS: 20
+          HA_MAIL_SEEDS: 100
           HA_OVERLOAD_SEEDS: 50
       - name: Imported samples on new seeds
         run: HA_TEST_SEED=$((GITHUB_RUN_NUMBER * 1000)) HA_SAMPLE_SEEDS=15 ./ha test Lab --filter GeneratedSample

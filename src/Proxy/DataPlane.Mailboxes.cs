@@ -6,6 +6,7 @@ using HaActors.Proxy.Frontends;
 
 namespace HaActors.Proxy;
 
+/// <content>The placement of mail users.</content>
 public sealed partial class DataPlane
 {
     private UserDirectory _users = UserDirectory.Empty;

@@ -202,6 +202,7 @@ internal sealed class MailboxActor : ReceiveActor, IWithTimers
         if (Agent is not { } agent)
             return new(IsComplete: true, []);
         var isComplete = agent.Order is { IsSettled: true } order
+            && order.Placement.Rules.Stamp >= agent.Report.Offer!.Stamp
             && agent.Report.Hosts.All(view => order.Placement.FindHost(view.Host)?.IsDrained != !view.IsDrained);
         var closed = agent.Peers.Present.ToImmutableDictionary(peer => peer.Key, peer => peer.Value.Closed);
         return new(isComplete, closed.SetItem(_settings.Current.Node.Name, agent.Report.Closed));

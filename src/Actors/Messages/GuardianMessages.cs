@@ -36,6 +36,9 @@ public static class GuardianMessages
         /// <summary>True if it was refused only because the node was too busy.</summary>
         public bool IsWorthRetrying { get; init; }
 
+        /// <summary>Set by the host: lines about the mail users who have moved, each after a line break.</summary>
+        public string Moves { get; init; } = "";
+
         public static Reconfigured Refused(string reason) => new(reason) { IsRefused = true };
     }
 

@@ -10,6 +10,7 @@ public static class MailboxMessages
     /// <summary>Asks a peer for a part of the encoded rules with this digest. A peer that lacks them does not reply.</summary>
     public sealed record GetRules(string Digest, int Offset) : IClusterMessage;
 
+    /// <summary>The reply to <see cref="GetRules"/>.</summary>
     /// <param name="Length">That of the whole encoded rules.</param>
     public sealed record RulesPage(string Digest, int Offset, int Length, ReadOnlyMemory<byte> Bytes) : IClusterMessage;
 
@@ -17,6 +18,7 @@ public static class MailboxMessages
     /// <param name="Name">A login name or an address.</param>
     public sealed record LocateUser(string Name) : IMailboxQuery;
 
+    /// <summary>Where this node sends a user.</summary>
     /// <param name="Row">Null while the node has no placement.</param>
     public sealed record UserLocation(UserRow? Row) : INodeMessage;
 
@@ -29,12 +31,14 @@ public static class MailboxMessages
     /// <summary>The reply is a <see cref="Progress"/>.</summary>
     public sealed record GetProgress : IMailboxQuery;
 
-    /// <param name="IsComplete">True if all reachable nodes enforce a placement with the drains that this node knows.</param>
+    /// <summary>How far the nodes are with the latest change.</summary>
+    /// <param name="IsComplete">True if all reachable nodes enforce a placement with this node's drains and settings.</param>
     /// <param name="Closed">See <see cref="MailboxReport.Closed"/>; by node.</param>
     public sealed record Progress(bool IsComplete, ImmutableDictionary<string, long> Closed) : INodeMessage;
 
     /// <summary>Counts the sessions that this node would close under other settings. The reply is a <see cref="SessionCount"/>.</summary>
     public sealed record CountClosures(MailboxSettings Next) : IMailboxQuery;
 
+    /// <summary>The sessions in all workers of this node.</summary>
     public sealed record SessionCount(int Sessions) : INodeMessage;
 }

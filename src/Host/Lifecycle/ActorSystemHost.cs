@@ -30,6 +30,8 @@ internal sealed class ActorSystemHost
     /// </summary>
     private static readonly TimeSpan ReconfigureTimeout = TimeSpan.FromSeconds(20);
 
+    private static readonly TimeSpan ProgressTimeout = TimeSpan.FromSeconds(3);
+
     private static readonly TimeSpan QueryResendInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly ActorSystem _system;
@@ -112,12 +114,13 @@ internal sealed class ActorSystemHost
     /// <exception cref="RejoiningException">The actor system ended before the guardian had accepted them.</exception>
     public async Task<GuardianMessages.Reconfigured> ReconfigureAsync(NodeConfiguration next, ProgressWait progress)
     {
+        var moves = await MoveWatch.StartAsync(next, query => _guardian.Ask<MailboxMessages.Progress>(query, ProgressTimeout));
         using var abandon = new CancellationTokenSource();
         var reply = _guardian.Ask<GuardianMessages.Reconfigured>(
             new GuardianMessages.Reconfigure(next), Timeout.InfiniteTimeSpan, abandon.Token);
         await progress.WaitAsync(Task.WhenAny(reply, Terminated), ReconfigureTimeout);
         if (reply.IsCompletedSuccessfully)
-            return await reply;
+            return moves is null ? await reply : await reply with { Moves = await moves.FinishAsync() };
 
         _guardian.Tell(new GuardianMessages.ReloadAbandoned());
         await abandon.CancelAsync();

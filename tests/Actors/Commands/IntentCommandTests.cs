@@ -1,6 +1,7 @@
 using HaActors.Actors.Commands;
 using HaActors.Actors.Intent;
 using HaActors.Actors.Monitoring;
+using HaActors.Net.Discovery;
 using HaActors.Net.Model;
 using HaActors.Tests.Fakes;
 
@@ -39,6 +40,19 @@ public sealed class IntentCommandTests
 
         Assert.Equal(KeyValuePair.Create("v1", "h1"), Assert.Single(_intent.Pins));
         Assert.Empty(_intent.DrillMarkers);
+    }
+
+    [Fact]
+    public void Servers_of_mail_users_can_be_drained_but_not_changed()
+    {
+        var backend = new BackendSettings("imap", BalanceAlgorithm.User, false, null, [new("s1", "10.0.0.21", 143, 100, false)]);
+        var other = ServerEntry.Create("s2", "10.0.0.22:143");
+        _settings = _settings with { Backends = [backend] };
+
+        Assert.Null(Commands.SetServer(new("imap", "s1", AdminState.Drain, null)).Refusal);
+        Assert.Contains("balance = user", Commands.SetServer(new("10.0.0.21", "", null, 5)).Refusal);
+        Assert.Contains("balance = user", Servers.Add(new("imap", other)).Refusal);
+        Assert.Contains("balance = user", Servers.SetAddress(new("imap", "s1", other)).Refusal);
     }
 
     [Fact]

@@ -52,6 +52,17 @@ public sealed class ClusterMessageSerializerTests : IAsyncLifetime
                 Catalog = ServiceCatalog.From(Samples.Settings("h1", Samples.Vips(2)), _ => true) with { Recent = ["c"] },
             }
         },
+        {
+            "NR1", new ClusterMessages.NodeReport("h1", 7, 8, 1, 2, "", 100, true, [], [])
+            {
+                Mailboxes = new(new("ab", 5, "h1"), new(3, "h2", new("cd", 6, "h2"), [new("s1", 9)]), [new("s1", HostHealth.Up, true)])
+                {
+                    Followers = ["h3"],
+                },
+            }
+        },
+        { "GM1", new MailboxMessages.GetRules("ab", 64) },
+        { "MR1", new MailboxMessages.RulesPage("ab", 64, 66, "xy"u8.ToArray()) },
         { "PING1", new StatusMessages.Ping() },
         { "PONG1", new StatusMessages.Pong(7) },
         { "GK1", new StatusMessages.GetConfigKeys("a", 64) },

@@ -20,7 +20,7 @@ public sealed class KeyAdviceTests
     [InlineData(Site, "proxy_read_timeout = 90s", "timeout = 90s")]
     [InlineData(Site, "client_max_body_size = 20M", "backend.max-body-size = 20M")]
     [InlineData(Folder, "precompressed = on", "backend.precompressed = on")]
-    [InlineData(Service, "balance = source", "backend.balance = source")]
+    [InlineData(Service, "retries = 2", "backend.retries = 2")]
     [InlineData(Vip, "use_vmac = off", "virtual-mac = off")]
     [InlineData("ha { # }", "nbthread = 3", "node.threads = 3")]
     public void Known_equivalent_is_advised_with_the_written_value(string place, string line, string advice)

@@ -106,6 +106,9 @@ internal sealed record KeyGuide(string Page, string Example)
         ["key"] = Service("servers/services.md#tls", Imap, Hosts, Certificate, Key),
         ["acme"] = Service(
             "servers/services.md#tls", Imap, Hosts, "acme { names = [mail.example.com], dns-program = [/usr/local/bin/dns-hook] }"),
+        ["balance"] = new(
+            "servers/mail-users.md",
+            "ha.mailboxes.storage = shared\n" + Format("ha.services.imap", [Imap, Hosts, Certificate, "balance = user"])),
         ["backend-name"] = Service("reference/services.md", Imap, Hosts, "backend-name = dovecot"),
         ["proxy-protocol"] = Service("servers/client-address.md", Imap, Hosts, "proxy-protocol = on"),
         ["login"] = new(

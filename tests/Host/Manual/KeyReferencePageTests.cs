@@ -13,6 +13,7 @@ public sealed partial class KeyReferencePageTests
     [
         new("sites", "Site", "web/sites.md", ["sites", "site-defaults"]),
         new("services", "Service", "servers/services.md", ["services", "service-defaults"]),
+        new("mailboxes", "Mailbox", "servers/mail-users.md", ["mailboxes"]),
         new("vips", "VIP", "cluster/vips.md", ["vips", "vip-defaults"]),
         new("frontends", "Frontend", "start/concepts.md", ["frontends", "frontend-defaults"]),
         new("backends", "Backend", "servers/balancing.md", ["backends", "backend-defaults"]),

@@ -1,6 +1,8 @@
 using HaActors.Actors.Health;
 using HaActors.Actors.Model;
 using HaActors.Host.State;
+using HaActors.Net.Mailboxes;
+using HaActors.Net.Model;
 using HaActors.Net.Names;
 using HaActors.Net.Status;
 using HaActors.Tests.Fakes;
@@ -55,6 +57,25 @@ public sealed class StateFileTests : IDisposable
     }
 
     [Fact]
+    public void Placement_of_mail_users_is_read_back_only_with_its_own_rules()
+    {
+        var format = new MailboxFormat();
+        var (rules, placement, _) = PlacementOrder.Settled(MailboxRules.Shared("a", "b"));
+        placement = placement with
+        {
+            Rules = placement.Rules with { Stamp = 5, Node = "h1" },
+            Hosts = placement.Hosts.SetItem(0, new("a", 100) { IsFailed = true, IsOut = true }),
+        };
+        var stored = new StoredMailboxes(placement.Rules, placement, rules);
+
+        var read = format.Decode(format.Encode(stored));
+
+        Assert.Equal(stored, read with { Rules = rules });
+        Assert.Equal(placement.Rules.Digest, RulesCodec.Digest(read.Rules!));
+        Assert.Throws<InvalidDataException>(() => format.Decode(format.Encode(stored with { Rules = MailboxRules.Shared("c") })));
+    }
+
+    [Fact]
     public async Task Failed_write_is_reported_until_a_retry_succeeds()
     {
         var obstacle = _files.Write("folder", "");
@@ -76,6 +97,7 @@ public sealed class StateFileTests : IDisposable
     [InlineData("discovery.json")]
     [InlineData("templates")]
     [InlineData("primaries.json")]
+    [InlineData("mailboxes.json")]
     [InlineData("root-fingerprint")]
     public void Unreadable_file_is_reported_and_kept_beside_an_earlier_one(string name)
     {
@@ -87,6 +109,7 @@ public sealed class StateFileTests : IDisposable
         state.OpenRootFingerprint()!.Load();
         state.OpenIntent("ha");
         state.OpenDiscoveredServers();
+        state.OpenMailboxes();
         state.Attach(new HealthStateStore());
         state.Attach(new TemplateRegistry(TimeProvider.System));
 

@@ -46,7 +46,7 @@ internal sealed class DraftReload(Reloader reloader, ConfigDraft draft, Action<s
             return CommandResult.NoChange;
         progress(string.Join("\n  ", differences.Prepend($"Changes on {reloader.Current.Services.Node.Name}:")));
         if (next.Settings?.Services.Mailboxes is { } mailboxes && await CountClosures(mailboxes) is { } count)
-            progress($"The change closes {MailboxConsole.FormatSessions(count)} on this node.");
+            progress($"The change closes {MoveWatch.FormatSessions(count)} on this node.");
         foreach (var warning in next.VariableWarnings)
             progress($"note: {warning}");
         return new CommandResult(true, "The draft is valid.")

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Akka.Actor;
 using HaActors.Actors.Messages;
@@ -10,11 +9,6 @@ namespace HaActors.Host.Admin.Commands;
 /// <summary>Executes <c>lb user</c>, and reports what a drain does to the sessions of mail users.</summary>
 internal sealed class MailboxConsole(NodeConsole console)
 {
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
-
-    public static string FormatSessions(long count) => count == 1 ? "1 mail session" : $"{count} mail sessions";
-
     /// <summary>Returns the sessions that this node would close under other settings; null while a worker is silent.</summary>
     public static async Task<int?> CountClosuresAsync(Func<INodeQuery, Task<MailboxMessages.SessionCount>> ask, MailboxSettings next)
     {
@@ -41,31 +35,12 @@ internal sealed class MailboxConsole(NodeConsole console)
             : new CommandResult(false, "This node does not have the cluster's placement yet; try again shortly.") { IsTransient = true };
     });
 
-    /// <summary>Runs a command. If it can move users, waits until all nodes have closed their sessions, and adds the count.</summary>
+    /// <summary>Runs a command. If it can move users, the reply waits for that and has the count of closed sessions.</summary>
     public async Task<AdminMessages.ChangeResult> ApplyAsync(INodeQuery command)
     {
         var mayMove = command is AdminMessages.SetServer or AdminMessages.DrainNode or ServerMessages.DrainAddress;
-        if (!mayMove || console.Settings.Mailboxes is null)
-            return await console.Ask<AdminMessages.ChangeResult>(command);
-
-        var before = await GetProgressAsync();
+        var watch = mayMove ? await MoveWatch.StartAsync(console.Settings, console.Ask<MailboxMessages.Progress>) : null;
         var result = await console.Ask<AdminMessages.ChangeResult>(command);
-        if (!result.Accepted)
-            return result;
-
-        var elapsed = Stopwatch.StartNew();
-        var after = await GetProgressAsync();
-        while (!after.IsComplete && elapsed.Elapsed < MaxWait)
-        {
-            await Task.Delay(PollInterval);
-            after = await GetProgressAsync();
-        }
-
-        // The count of a node that has restarted meanwhile begins at 0.
-        var closed = after.Closed.Sum(node => Math.Max(node.Value - before.Closed.GetValueOrDefault(node.Key, node.Value), 0));
-        var text = closed == 0 ? result.Text : $"{result.Text}\nClosed {FormatSessions(closed)} of users who have moved.";
-        return result with { Text = after.IsComplete ? text : $"{text}\nNot all nodes have moved the mail users yet; see status." };
+        return watch is not null && result.Accepted ? result with { Text = result.Text + await watch.FinishAsync() } : result;
     }
-
-    private Task<MailboxMessages.Progress> GetProgressAsync() => console.Ask<MailboxMessages.Progress>(new MailboxMessages.GetProgress());
 }

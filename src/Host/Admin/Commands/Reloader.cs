@@ -258,7 +258,7 @@ internal sealed partial class Reloader
         Members.OnReloaded(next);
         Reloaded?.Invoke(_current);
         var changed = $"generation {revision} is active; changed: {string.Join(", ", changes.Paths.DefaultIfEmpty("files"))}";
-        var notes = FormatNotes(read.Warnings);
+        var notes = outcome.Moves + FormatNotes(read.Warnings);
         return outcome.Failure is not { } failure
             ? new CommandResult(true, changed + notes)
             : new CommandResult(false, $"{changed}; but {failure}{notes}");

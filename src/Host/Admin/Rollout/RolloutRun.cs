@@ -52,8 +52,8 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
         Changes = [.. changed.SelectMany(each => each.Response.Text.Split('\n')).Distinct()];
         foreach (var same in changed.GroupBy(each => each.Response.Text, each => each.Node))
             progress($"Changes on {string.Join(", ", same)}:\n  {same.Key.ReplaceLineEndings("\n  ")}");
-        if (changed.Count > 0 && results.Any(each => each.Response.MailClosures is not null))
-            progress(DescribeClosures(results));
+        if (changed.FindAll(each => each.Response.MailClosures is not null) is [_, ..] counted)
+            progress(DescribeClosures(counted));
         return changed.Count > 0;
     }
 
@@ -145,10 +145,11 @@ internal sealed class RolloutRun(IRolloutNetwork network, IReadOnlyList<ClusterN
         }
     }
 
-    private static string DescribeClosures((string Node, RolloutResponse Response)[] results)
+    // All nodes follow the new rules of one, but only those that have read them can count.
+    private string DescribeClosures(List<(string Node, RolloutResponse Response)> counted)
     {
-        var uncounted = results.Where(each => each.Response.MailClosures is null).Select(each => each.Node).ToList();
-        var sessions = MailboxConsole.FormatSessions(results.Sum(each => (long)(each.Response.MailClosures ?? 0)));
+        var uncounted = network.Members.Select(member => member.Name).Except(counted.Select(each => each.Node)).ToList();
+        var sessions = MoveWatch.FormatSessions(counted.Sum(each => (long)(each.Response.MailClosures ?? 0)));
         return $"The change closes {sessions}{(uncounted.Count == 0 ? "" : $", not counting {string.Join(", ", uncounted)}")}.";
     }
 

@@ -36,7 +36,7 @@ public sealed class PalettesTests : IDisposable
         Palettes.All.Where(command => command.Level < PbmLevel.Admin),
         command => Assert.Contains(
             command.Name,
-            "show history explain plan tail sessions table errors route frontends paths clients".Split(' ')));
+            "show history explain plan tail sessions table errors route frontends paths clients user".Split(' ')));
 
     [Fact]
     public void No_command_defines_the_same_switch_twice() =>

@@ -58,6 +58,21 @@ public sealed class RolloutTests : IDisposable
     }
 
     [Fact]
+    public async Task Dry_run_adds_up_the_mail_sessions_that_the_nodes_would_close()
+    {
+        const string mail = """
+            ha.services.imap { protocol = imap, listen = 10143, balance = user, to = "10.77.0.21", login.allow-plaintext = on }
+            ha.mailboxes.storage = shared
+            """;
+        _cluster.Nodes[0].MailClosures = 2;
+        _cluster.Nodes[1].MailClosures = 3;
+
+        Assert.True((await _cluster.ApplyAsync(2, mail, _cluster.Options with { IsDryRun = true })).Ok);
+
+        Assert.Contains("The change closes 5 mail sessions, not counting h3.", _cluster.Progress);
+    }
+
+    [Fact]
     public async Task Apply_command_changes_no_node_if_the_command_is_disabled_on_one_node()
     {
         H3.WriteOwnFile("ha.admin.apply.enabled = off");
