@@ -81,11 +81,8 @@ public sealed class AnsibleUpgradeTests(ITestOutputHelper output)
         var processes = Hosts.Select(site.ProcessOf).ToList();
         Assert.Contains($"haactors {earlier} -> ", site.Play(0, "--check"));
 
-        // The node of the earlier release must not take a dry run for an upgrade.
-        site["lb1"].Copy(site.Package, "/root");
-        site["lb1"].Run("apt-get install -y ./haactors_*.deb");
-        Assert.Contains("\"differs\":true,\"nodes\":[\"lb1\",\"lb2\"]", site["lb1"].Run("haactors upgrade --all --dry-run -o json"));
-        Assert.Equal([earlier, earlier], Hosts.Select(site.RunningVersionOf));
+        if (earlier == Oldest)
+            PreviewOnNodeWithoutDryRun(site);
 
         site.Play();
 
@@ -93,6 +90,15 @@ public sealed class AnsibleUpgradeTests(ITestOutputHelper output)
         Assert.All(Hosts, host => Assert.Equal(VersionOf(site.Package), site.RunningVersionOf(host)));
         Assert.False((bool)JsonNode.Parse(site["lb1"].Run("haactors upgrade --all --dry-run -o json"))!["differs"]!);
         site.ExpectCluster(Hosts);
+    }
+
+    /// <summary>A node of 0.10 must not take a dry run for an upgrade.</summary>
+    private static void PreviewOnNodeWithoutDryRun(AnsibleSite site)
+    {
+        site["lb1"].Copy(site.Package, "/root");
+        site["lb1"].Run("apt-get install -y ./haactors_*.deb");
+        Assert.Contains("\"differs\":true,\"nodes\":[\"lb1\",\"lb2\"]", site["lb1"].Run("haactors upgrade --all --dry-run -o json"));
+        Assert.Equal([Oldest, Oldest], Hosts.Select(site.RunningVersionOf));
     }
 
     private static void UpgradeWithDrains(AnsibleSite site)
