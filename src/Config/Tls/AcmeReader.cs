@@ -50,6 +50,7 @@ internal static partial class AcmeReader
             EabKeyId = section.GetText("eab-key-id"),
             EabSecret = section.GetText("eab-secret") is { Length: > 0 } secret ? new Password(secret) : null,
             DnsProgram = dnsProgram,
+            FollowsCname = section.GetBool("dns-follow-cname"),
             DnsWait = section.GetDuration("dns-wait", TimeSpan.Zero, TimeSpan.FromHours(1)),
             ExportFolder = Path.TrimEndingDirectorySeparator(section.GetText("export")),
             Notify = [.. NotifyReader.ReadProgram(section, "notify")],

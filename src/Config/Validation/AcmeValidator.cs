@@ -62,7 +62,7 @@ internal sealed class AcmeValidator(ConfigValidationContext context)
                 $"is also used by {otherPath}, which has a different certificate or notify program");
         }
 
-        static (string, string, string, TimeSpan) HowToOrder(AcmeSettings each) =>
-            (each.AccountId, each.TrustedRoots, each.Challenge, each.DnsWait);
+        static (string, string, string, TimeSpan, bool) HowToOrder(AcmeSettings each) =>
+            (each.AccountId, each.TrustedRoots, each.Challenge, each.DnsWait, each.FollowsCname);
     }
 }

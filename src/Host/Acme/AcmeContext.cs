@@ -2,6 +2,7 @@ using System.Net;
 using HaActors.Actors.Acme;
 using HaActors.Actors.Model;
 using HaActors.Net.Certificates;
+using HaActors.Net.Discovery;
 using HaActors.Net.Health;
 using HaActors.Net.Health.Programs;
 using HaActors.Net.Model.Tls;
@@ -34,6 +35,9 @@ internal sealed record AcmeContext(
     /// <summary>Each lookup has its own thread, so that a silent name server does not block the thread pool of the actors.</summary>
     public Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; init; } = (name, cancel) =>
         Task.Factory.StartNew(() => Dns.GetHostAddresses(name), cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    /// <inheritdoc cref="CnameChain.FindTargetAsync"/>
+    public Func<string, CancellationToken, Task<string?>> FindCname { get; init; } = CnameChain.FindTargetAsync;
 
     /// <summary>Lets one DNS program run at a time, because many of them rewrite a whole zone.</summary>
     public SemaphoreSlim DnsProgramLock { get; } = new(1);

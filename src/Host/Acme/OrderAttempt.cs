@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using System.Collections.Immutable;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
@@ -127,7 +126,9 @@ internal sealed partial class OrderAttempt(
 
         // Replicates the challenges first, because the CA's validation request may reach any node.
         await CommitAsync(_renewal with { Challenges = [.. open.Select(each => each.Challenge)] });
-        var records = _renewal.Challenges.Where(challenge => challenge.Type == AcmeSettings.Dns01).ToList();
+        List<DnsRecord> records = [];
+        foreach (var challenge in _renewal.Challenges.Where(each => each.Type == AcmeSettings.Dns01))
+            records.Add(await DnsRecord.FindAsync(context, settings, challenge, cancel));
         try
         {
             foreach (var record in records)
@@ -188,11 +189,9 @@ internal sealed partial class OrderAttempt(
         }
     }
 
-    // Runs the configured program that creates or removes the TXT record of a DNS-01 challenge (RFC 8555 section 8.4).
-    private async Task<string?> RunDnsProgramAsync(string action, Challenge challenge)
+    private async Task<string?> RunDnsProgramAsync(string action, DnsRecord record)
     {
-        var value = Base64Url.EncodeToString(SHA256.HashData(Encoding.ASCII.GetBytes(challenge.KeyAuthorization())));
-        string[] command = [.. settings.DnsProgram, action, $"_acme-challenge.{challenge.Name}.", value];
+        string[] command = [.. settings.DnsProgram, action, record.Name, record.Value];
         await context.DnsProgramLock.WaitAsync(stop);
         try
         {

@@ -5,7 +5,7 @@ namespace HaActors.Host.Preflight;
 /// <summary>Warns if the key file of one of the packaged DNS programs is missing. The cluster does not copy that file.</summary>
 internal static class MissingDnsKeys
 {
-    private static readonly string[] Programs = ["/haactors/dns/nsupdate", "/haactors/dns/cloudflare"];
+    private static readonly string[] Programs = ["/haactors/dns/nsupdate", "/haactors/dns/cloudflare", "/haactors/dns/lexicon"];
 
     public static IEnumerable<string> FindWarnings(NodeConfiguration settings) =>
         settings.Frontends.SelectMany(frontend => frontend.Tls?.Acme ?? []).Select(acme => acme.DnsProgram)

@@ -12,6 +12,7 @@ need_debian "the counterpart tests" ip=iproute2 '/usr/lib/*/libpcap.so.0.8=libpc
     /usr/sbin/fcgiwrap=fcgiwrap /usr/lib/cgit/cgit.cgi=cgit /etc/gitweb.conf=gitweb /usr/share/perl5/CGI.pm=libcgi-pm-perl \
     /usr/sbin/smokeping=smokeping /usr/share/doc/ruby-railties=ruby-railties puma=puma \
     named=bind9 nsupdate=bind9-dnsutils jq=jq certutil=libnss3-tools /usr/sbin/pgbouncer=pgbouncer \
+    lexicon=lexicon /usr/lib/python3/dist-packages/dns=python3-dnspython \
     || die "the counterpart tests need these packages"
 conda_packages=(mysql-server=8.4 mysql-client=8.4 consul oauth2-proxy)
 for program in mysqld mysql consul oauth2-proxy; do

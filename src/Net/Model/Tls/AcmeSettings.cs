@@ -41,6 +41,9 @@ public sealed record AcmeSettings(ImmutableArray<string> Names, string Directory
     /// <summary>The program that creates and deletes TXT records, with its arguments; empty for none.</summary>
     public ImmutableArray<string> DnsProgram { get; init; } = [];
 
+    /// <summary>True if the program gets the name to which a CNAME at <c>_acme-challenge</c> leads.</summary>
+    public bool FollowsCname { get; init; }
+
     /// <summary>The time for new TXT records to reach all name servers.</summary>
     public TimeSpan DnsWait { get; init; }
 
