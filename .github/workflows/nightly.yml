@@ -30,7 +30,7 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: ./ha test full
       - name: Promises on new seeds
-        run: HA_TEST_SEED=$((GITHUB_RUN_NUMBER * 1000)) ./ha test Host Proxy --filter 'FileSequence|StatusPromise|CrowdedServer|Starvation|SlowPage|GeneratedList|FolderGuard|SlowFolder|OverloadPromise'
+        run: HA_TEST_SEED=$((GITHUB_RUN_NUMBER * 1000)) ./ha test Host Proxy --filter 'FileSequence|StatusPromise|CrowdedServer|Starvation|SlowPage|GeneratedList|FolderGuard|ChangingFolder|SlowFolder|OverloadPromise'
         env:
           HA_FILE_SEEDS: 160
           HA_STATUS_SEEDS: 500
@@ -40,6 +40,7 @@ jobs:
           HA_LIST_SEEDS: 500
           HA_GUARD_SEEDS: 200
           HA_DISK_SEEDS: 20
+          HA_FOLDER_SEEDS: 20
           HA_MAIL_SEEDS: 100
           HA_OVERLOAD_SEEDS: 50
       - name: Imported samples on new seeds

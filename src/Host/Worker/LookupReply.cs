@@ -39,8 +39,8 @@ internal sealed class LookupReply : IDisposable
         {
             var found = visit.Open(lookup);
             if (found.File is not null)
-                AddFile(found.Code, found.File, knownStamp);
-            else if (!TryAddText(found.Code, found.ToText()))
+                AddFile(found, found.File, knownStamp);
+            else if (!TryAddText(found))
                 return;
             if (time.GetElapsedTime(startedAt) > MaxDuration)
                 return;
@@ -66,32 +66,33 @@ internal sealed class LookupReply : IDisposable
     private static bool TryReadQuickly(SafeFileHandle file, Span<byte> content) => PathCalls.ReadCached(file, content, 0) == content.Length
         || (PathCalls.HasStatusInMemory(file) && PathCalls.ReadStart(file, content) == content.Length);
 
-    private bool TryAddText(byte code, ReadOnlySpan<byte> text)
+    private bool TryAddText(in FoundFile found)
     {
+        ReadOnlySpan<byte> text = found.MissingDepth > 0 ? null : found.ToText();
         if (text.Length > Room)
             return false;
-        LookupMessages.WriteResult(_writer, code, LookupPayload.Text, default, text.Length);
+        LookupMessages.WriteResult(_writer, found, LookupPayload.Text, default, text.Length);
         _stream.Write(text);
         return true;
     }
 
-    private void AddFile(byte code, SafeFileHandle file, long knownStamp)
+    private void AddFile(in FoundFile found, SafeFileHandle file, long knownStamp)
     {
-        if (PathCalls.ReadStatus(file) is { IsSettled: true } status && TryAddContent(code, file, status, knownStamp))
+        if (PathCalls.ReadStatus(file) is { IsSettled: true } status && TryAddContent(found, file, status, knownStamp))
         {
             file.Dispose();
             return;
         }
 
-        LookupMessages.WriteResult(_writer, code, LookupPayload.Descriptor, default, 0);
+        LookupMessages.WriteResult(_writer, found, LookupPayload.Descriptor, default, 0);
         _files.Add(file);
     }
 
-    private bool TryAddContent(byte code, SafeFileHandle file, in FileStatus status, long knownStamp)
+    private bool TryAddContent(in FoundFile found, SafeFileHandle file, in FileStatus status, long knownStamp)
     {
         if (status.Stamp == knownStamp)
         {
-            LookupMessages.WriteResult(_writer, code, LookupPayload.Unchanged, status, 0);
+            LookupMessages.WriteResult(_writer, found, LookupPayload.Unchanged, status, 0);
             return true;
         }
 
@@ -99,7 +100,7 @@ internal sealed class LookupReply : IDisposable
             return false;
         var start = _stream.Position;
         var length = (int)status.Length;
-        LookupMessages.WriteResult(_writer, code, LookupPayload.Content, status, length);
+        LookupMessages.WriteResult(_writer, found, LookupPayload.Content, status, length);
         var isRead = TryReadQuickly(file, _buffer.AsSpan((int)_stream.Position, length));
         _stream.Position = isRead ? _stream.Position + length : start;
         return isRead;

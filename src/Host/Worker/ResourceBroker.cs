@@ -3,7 +3,6 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Unicode;
 using HaActors.Net.Folders;
-using HaActors.Net.Model;
 using HaActors.Net.Native;
 using HaActors.Net.Native.Network;
 using HaActors.Proxy.Broker;
@@ -194,11 +193,12 @@ internal sealed class ResourceBroker : IDisposable
         {
             if (_recent.Count == MaxRecentFolders)
                 _recent.Clear();
-            _recent[text] = folder = new RecentFolder(parsed.Folder, new RecentRoot(_time));
+            _recent[text] = folder = new RecentFolder(parsed, new RecentRoot(_time));
         }
 
-        return folder is not null && Grants.Allows(folder.Settings) && LookupMessages.ReadLookups(folder.Settings, rest) is { } lookups
-            && TryQueueOnDisk(folder.Settings.Root, () => OpenFiles(lookups, folder.Root, reply));
+        return folder is not null && Grants.Allows(folder.Description.Folder)
+            && LookupMessages.ReadLookups(folder.Description, rest) is { } lookups
+            && TryQueueOnDisk(folder.Description.Folder.Root, () => OpenFiles(lookups, folder.Root, reply));
     }
 
     private void QueueOnDisk(string folder, int reply, Action operation)
@@ -246,5 +246,5 @@ internal sealed class ResourceBroker : IDisposable
         Interlocked.Decrement(ref _openFiles);
     }
 
-    private sealed record RecentFolder(StaticFolder Settings, RecentRoot Root);
+    private sealed record RecentFolder(FileLookup Description, RecentRoot Root);
 }

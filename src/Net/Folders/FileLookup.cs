@@ -16,11 +16,27 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     /// <summary>Stands for a <see cref="Relative"/> of null in a request.</summary>
     public const string Hidden = ".";
 
+    /// <summary>The deepest folder that <see cref="FoundFile.MissingDepth"/> reports.</summary>
+    public const int MaxMissingDepth = 16;
+
     // Precedes the coding in a request. A worker that omits it is too old to read the reply.
     private const char CodingMark = '+';
 
+    // Stands in a request's field for PHP, where a node of 0.11 or earlier reads it as "off".
+    private const string MissingFolderMark = "missing";
+
+    /// <summary>True to get <see cref="FoundFile.MissingDepth"/>. Has no effect in a folder that runs PHP.</summary>
+    public bool ReportsMissingFolder { get; init; }
+
     /// <summary>See <see cref="ThreadRights"/>.</summary>
     public bool MaySwitch { get; init; } = true;
+
+    private string ModeField => (Folder.RunsPhp, ReportsMissingFolder) switch
+    {
+        (true, _) => "on",
+        (_, true) => MissingFolderMark,
+        _ => "",
+    };
 
     /// <summary>The length of the path up to the first name of a script that a slash follows; 0 if there is none.</summary>
     private int ScriptLength =>
@@ -70,7 +86,10 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
             isInternal == "on", internalRoots);
         if (coding is not [CodingMark, ..] || !byte.TryParse(coding, out var wanted) || !IsValid(folder, relative))
             return null;
-        return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted);
+        return new FileLookup(folder, relative == Hidden ? null : relative, IsFolder: end == "/", (FileCodings)wanted)
+        {
+            ReportsMissingFolder = php == MissingFolderMark,
+        };
     }
 
     /// <summary>True for a path that a request to the broker may have.</summary>
@@ -81,7 +100,7 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         '\0',
         [
             Folder.Root, Folder.Index, Folder.Fallback, Relative ?? Hidden, IsFolder ? "/" : "", Folder.User,
-            Folder.Precompressed ? "on" : "", $"{CodingMark}{(int)Coding}", Folder.RunsPhp ? "on" : "", Folder.LinkTargets,
+            Folder.Precompressed ? "on" : "", $"{CodingMark}{(int)Coding}", ModeField, Folder.LinkTargets,
             .. ListLaterFields(),
         ]));
 
@@ -108,6 +127,9 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
     {
         if (root is null)
             return walk.Error == Errno.AccessDenied ? DescribeFailure(walk) : new FoundFile(FileMatch.Unreadable);
+        var missingDepth = ReportsMissingFolder && !Folder.RunsPhp && Relative is not null ? walk.FindMissingFolder(root, Relative) : 0;
+        if (missingDepth > 0)
+            return OpenBelowMissingFolder(walk, root, missingDepth);
         var namesScript = Folder.RunsPhp && ScriptLength > 0 && IsScript(NameOf(FileMatch.ScriptWithPath));
         var found = namesScript ? Open(walk, root, FileMatch.ScriptWithPath) : default;
         if (found.Match == FileMatch.None && MayBePage && walk.FindBelow(root, Relative!) is not { Status.IsRegular: true })
@@ -187,6 +209,13 @@ internal sealed record FileLookup(StaticFolder Folder, string? Relative, bool Is
         IsOutside = true,
         Reason = $"The link {link.Path} leads out of the root. To follow it, write {OutsideLink.ToSetting(Folder, [link])}.",
     };
+
+    private FoundFile OpenBelowMissingFolder(PathWalk walk, PathEntry root, int depth)
+    {
+        var found = Open(walk, root, FileMatch.Fallback);
+        var isShared = found.Match is FileMatch.None or FileMatch.Fallback && depth <= MaxMissingDepth;
+        return isShared ? found with { MissingDepth = (byte)depth } : found;
+    }
 
     private FoundFile OpenPath(PathWalk walk, PathEntry root, PathEntry? entry) => entry switch
     {

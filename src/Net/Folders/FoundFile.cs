@@ -40,6 +40,15 @@ internal enum FileCodings : byte
 /// <param name="Siblings">The codings in which the file also exists.</param>
 internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File = null, FileCodings Siblings = FileCodings.None)
 {
+    // In a code, announces the depth as the next byte.
+    private const int HasMissingDepth = 0x40;
+
+    /// <summary>
+    /// The position in the path of a folder that does not exist, counted from 1; 0 if none is reported. Every path below that folder has
+    /// this result. See <see cref="FileLookup.ReportsMissingFolder"/>.
+    /// </summary>
+    public byte MissingDepth { get; init; }
+
     /// <summary>The real path of the root if the match is a script, which is never opened. Otherwise null.</summary>
     public byte[]? ScriptRoot { get; init; }
 
@@ -50,17 +59,28 @@ internal readonly record struct FoundFile(FileMatch Match, SafeFileHandle? File 
     public bool IsOutside { get; init; }
 
     /// <summary>The first byte of the broker's reply.</summary>
-    public byte Code => (byte)((int)Match | (int)Siblings);
+    public byte Code => (byte)((int)Match | (int)Siblings | (MissingDepth > 0 ? HasMissingDepth : 0));
+
+    /// <summary>True if the next byte of a reply is the <see cref="MissingDepth"/>.</summary>
+    public static bool AnnouncesDepth(byte code) => (code & HasMissingDepth) != 0;
 
     /// <summary>Reads a reply of the broker, without its file.</summary>
     public static FoundFile FromReply(byte code, ReadOnlySpan<byte> text)
     {
-        var found = new FoundFile((FileMatch)(code & ~(int)FileCodings.All), Siblings: (FileCodings)code & FileCodings.All);
+        var match = (FileMatch)(code & ~((int)FileCodings.All | HasMissingDepth));
+        var found = new FoundFile(match, Siblings: (FileCodings)code & FileCodings.All);
+        if (AnnouncesDepth(code) && text is [var depth])
+            return found with { MissingDepth = depth };
         if (found.Match == FileMatch.Forbidden && text is [var isOutside, .. var reason])
             return found with { Reason = Encoding.UTF8.GetString(reason), IsOutside = isOutside != 0 };
         return text.IsEmpty ? found : found with { ScriptRoot = text.ToArray() };
     }
 
     /// <summary>Returns the rest of the broker's reply, or null.</summary>
-    public byte[]? ToText() => Reason is null ? ScriptRoot : [Convert.ToByte(IsOutside), .. Encoding.UTF8.GetBytes(Reason)];
+    public byte[]? ToText()
+    {
+        if (MissingDepth > 0)
+            return [MissingDepth];
+        return Reason is null ? ScriptRoot : [Convert.ToByte(IsOutside), .. Encoding.UTF8.GetBytes(Reason)];
+    }
 }

@@ -98,6 +98,29 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         return _lastFolder is null ? null : Find(_lastFolder, path[(slash + 1)..]);
     }
 
+    /// <summary>
+    /// Walks to the folder of a relative path, for <see cref="FindBelow"/>. Returns the position of the name that does not exist, counted
+    /// from 1. Returns 0 if the folder exists, or the walk has failed for another reason.
+    /// </summary>
+    public int FindMissingFolder(PathEntry root, string path)
+    {
+        var slash = path.LastIndexOf('/');
+        if (slash <= 0)
+            return 0;
+        _lastFolderPath = path[..slash];
+        _lastFolder = root;
+        var depth = 0;
+        foreach (var name in _lastFolderPath.Split('/'))
+        {
+            depth++;
+            _lastFolder = StepAndFollow(_lastFolder, name);
+            if (_lastFolder is null)
+                return Error == Errno.NoEntry ? depth : 0;
+        }
+
+        return 0;
+    }
+
     /// <summary>Follows a path, with all its links.</summary>
     /// <param name="start">Null only for an absolute path.</param>
     public PathEntry? Find(PathEntry? start, string path)
@@ -106,9 +129,7 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         foreach (var name in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
             if (at is not null)
-                at = Step(at, name);
-            if (at is { Status.IsLink: true })
-                at = Follow(at);
+                at = StepAndFollow(at, name);
         }
 
         return at;
@@ -198,6 +219,12 @@ internal sealed class PathWalk(FileAccount account, bool maySwitch) : IDisposabl
         for (var i = first; i < _handles.Count; i++)
             PathCalls.Close(_handles[i]);
         _handles.RemoveRange(first, _handles.Count - first);
+    }
+
+    private PathEntry? StepAndFollow(PathEntry folder, string name)
+    {
+        var entry = Step(folder, name);
+        return entry is { Status.IsLink: true } ? Follow(entry) : entry;
     }
 
     private PathEntry? Follow(PathEntry link)

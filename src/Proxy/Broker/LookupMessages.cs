@@ -25,8 +25,8 @@ internal sealed record StampedLookup(FileLookup Lookup, long KnownStamp);
 
 /// <summary>
 /// The format of <see cref="BrokerRequest.StaticFiles"/>, which later releases must accept from old workers. A request has the folder and
-/// then the lookups. Its reply has the results of the first few or of all: each a code, a <see cref="LookupPayload"/>, perhaps a status,
-/// and bytes with their length.
+/// then the lookups. Its reply has the results of the first few or of all: each a code, perhaps the depth of a missing folder, a
+/// <see cref="LookupPayload"/>, perhaps a status, and bytes with their length.
 /// </summary>
 internal static class LookupMessages
 {
@@ -36,7 +36,7 @@ internal static class LookupMessages
     /// <summary>Returns the start of each request for a folder.</summary>
     public static byte[] DescribeFolder(StaticFolder folder)
     {
-        var fields = new FileLookup(folder, "", IsFolder: false).ToRequest();
+        var fields = new FileLookup(folder, "", IsFolder: false) { ReportsMissingFolder = true }.ToRequest();
         return [.. BitConverter.GetBytes(fields.Length), .. fields];
     }
 
@@ -60,7 +60,8 @@ internal static class LookupMessages
     }
 
     /// <summary>Returns null if the bytes, which are untrusted, are not valid.</summary>
-    public static List<StampedLookup>? ReadLookups(StaticFolder folder, ReadOnlySpan<byte> bytes)
+    /// <param name="description">The lookup that the start of the request describes.</param>
+    public static List<StampedLookup>? ReadLookups(FileLookup description, ReadOnlySpan<byte> bytes)
     {
         using var reader = new BinaryReader(new MemoryStream(bytes.ToArray()));
         List<StampedLookup> lookups = [];
@@ -69,10 +70,10 @@ internal static class LookupMessages
             do
             {
                 var path = reader.ReadString();
-                if (!FileLookup.IsValid(folder, path) || lookups.Count == BrokerBatch.MaxCount)
+                if (!FileLookup.IsValid(description.Folder, path) || lookups.Count == BrokerBatch.MaxCount)
                     return null;
                 var relative = path == FileLookup.Hidden ? null : path;
-                var lookup = new FileLookup(folder, relative, reader.ReadBoolean(), (FileCodings)reader.ReadByte());
+                var lookup = description with { Relative = relative, IsFolder = reader.ReadBoolean(), Coding = (FileCodings)reader.ReadByte() };
                 lookups.Add(new StampedLookup(lookup, reader.ReadInt64()));
             }
             while (reader.BaseStream.Position < bytes.Length);
@@ -85,9 +86,11 @@ internal static class LookupMessages
     }
 
     /// <summary>Writes a result up to its bytes.</summary>
-    public static void WriteResult(BinaryWriter writer, byte code, LookupPayload payload, in FileStatus status, int length)
+    public static void WriteResult(BinaryWriter writer, in FoundFile found, LookupPayload payload, in FileStatus status, int length)
     {
-        writer.Write(code);
+        writer.Write(found.Code);
+        if (found.MissingDepth > 0)
+            writer.Write(found.MissingDepth);
         writer.Write((byte)payload);
         if (payload >= LookupPayload.Content)
         {
@@ -105,11 +108,12 @@ internal static class LookupMessages
     }
 
     /// <summary>Reads a result up to its bytes.</summary>
-    public static (byte Code, LookupPayload Payload, FileStatus Status, int Length) ReadResult(BinaryReader reader)
+    public static (byte Code, byte MissingDepth, LookupPayload Payload, FileStatus Status, int Length) ReadResult(BinaryReader reader)
     {
         var code = reader.ReadByte();
+        var depth = FoundFile.AnnouncesDepth(code) ? reader.ReadByte() : default;
         var payload = (LookupPayload)reader.ReadByte();
-        return (code, payload, payload >= LookupPayload.Content ? ReadStatus(reader) : default, reader.ReadInt32());
+        return (code, depth, payload, payload >= LookupPayload.Content ? ReadStatus(reader) : default, reader.ReadInt32());
     }
 
     private static FileStatus ReadStatus(BinaryReader reader) => new(

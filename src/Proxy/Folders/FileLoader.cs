@@ -102,18 +102,14 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
     /// <summary>Stores a file that the broker has read. Returns null if the content is missing, or the budget has no room.</summary>
     public StaticFile? TryComplete(PendingLookup pending, in FoundFile found, in FileStatus status, ReadOnlySpan<byte> content)
     {
-        var known = RetainKnownBody(pending, status);
-        var body = known ?? new StoredBody(cache.Room, content.Length);
-        StaticFile? file = null;
-        if (known is not null || (content.Length == status.Length && body.TryAppend(content)))
-        {
-            file = Create(pending, found, status, body);
-            if (known is not null || (cache.HasRoom(status.Length) && (pending.Known is not null || cache.NewFiles.TryTake(pending.Time))))
-                cache.Store(pending.Key, file);
-            else if (pending.Known is not null)
-                cache.RemoveOlder(pending.Key, pending.Time);
-        }
-
+        var body = RetainKnownBody(pending, status) ?? TryCopy(content, status.Length);
+        if (body is null)
+            return null;
+        var file = Create(pending, found, status, body);
+        if (TryAdmit(pending, body))
+            Store(pending, found, file);
+        else
+            cache.RemoveOlder(pending.Key, pending.Time);
         body.Release();
         return file;
     }
@@ -129,7 +125,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         var found = FoundFile.FromReply(reply, text);
         if (descriptor >= 0)
             return found with { File = new SafeFileHandle(descriptor, ownsHandle: true) };
-        var needsNoFile = text.Length > 0 || found.Match is FileMatch.None or FileMatch.Forbidden or FileMatch.Listing;
+        var needsNoFile = found.ScriptRoot is not null || found.Match is FileMatch.None or FileMatch.Forbidden or FileMatch.Listing;
         return needsNoFile ? found : new FoundFile(FileMatch.Unreadable);
     }
 
@@ -140,6 +136,36 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         var body = pending.Known?.Status == status ? pending.Known.Body : null;
         body?.Retain();
         return body;
+    }
+
+    /// <summary>Returns null if the content is incomplete, or the budget has no room. The caller releases the body.</summary>
+    private StoredBody? TryCopy(ReadOnlySpan<byte> content, long length)
+    {
+        if (content.Length != length)
+            return null;
+        var body = new StoredBody(cache.Room, content.Length);
+        if (body.TryAppend(content))
+            return body;
+        body.Release();
+        return null;
+    }
+
+    /// <summary>Unchanged content always stays. Changed content needs room, and a new file also a turn of the quota.</summary>
+    private bool TryAdmit(PendingLookup pending, StoredBody body)
+    {
+        if (body == pending.Known?.Body)
+            return true;
+        return cache.HasRoom(body.Length) && (pending.Known is not null || cache.NewFiles.TryTake(pending.Time));
+    }
+
+    /// <summary>Replaces the previous result, also if a folder on the path has appeared or disappeared, which changes the key.</summary>
+    private void Store(PendingLookup pending, in FoundFile found, StaticFile file)
+    {
+        var key = MissingFolderKeys.Select(pending.Key, pending.Lookup.ReportsMissingFolder ? found.MissingDepth : 0);
+        if (key != pending.Key)
+            cache.RemoveOlder(pending.Key, pending.Time);
+        if (key is not null)
+            cache.Store(key, file);
     }
 
     private StaticFile Create(PendingLookup pending, in FoundFile found, in FileStatus status, StoredBody? body)
@@ -171,13 +197,12 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         };
         cache.OnLookedUp?.Invoke(file);
         if (pending.Known is not null || cache.NewMisses.TryTake(pending.Time))
-            cache.Store(pending.Key, file);
+            Store(pending, found, file);
         return file;
     }
 
     private StaticFile Prepare(PendingLookup pending, in FoundFile found)
     {
-        var key = pending.Key;
         var handle = found.File!;
         var status = PathCalls.ReadStatus(handle) ?? throw new IOException("the file has no status");
         var isSettled = status.IsSettled;
@@ -187,17 +212,17 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
         var file = Create(pending, found, status, body);
         if (body is not null)
         {
-            cache.Store(key, file);
+            Store(pending, found, file);
             body.Release();
             handle.Dispose();
         }
         else if (isSettled && cache.CanKeepOpen && PathCalls.HasStatusInMemory(handle))
         {
-            cache.Store(key, file);
+            Store(pending, found, file);
         }
         else
         {
-            cache.RemoveOlder(key, pending.Time);
+            cache.RemoveOlder(pending.Key, pending.Time);
         }
 
         return file;

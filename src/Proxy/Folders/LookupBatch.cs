@@ -74,10 +74,10 @@ internal sealed class LookupBatch(EventLoop loop, BrokerClient broker, FileLoade
 
     private bool TryDeliver(FileFetch fetch, PendingLookup pending, ref ReadOnlySpan<int> descriptors)
     {
-        var (code, payload, status, length) = LookupMessages.ReadResult(Reader);
+        var (code, missingDepth, payload, status, length) = LookupMessages.ReadResult(Reader);
         var bytes = buffer.AsSpan((int)Reader.BaseStream.Position, length);
         Reader.BaseStream.Position += length;
-        var found = FoundFile.FromReply(code, payload == LookupPayload.Text ? bytes : default);
+        var found = FoundFile.FromReply(code, payload == LookupPayload.Text ? bytes : default) with { MissingDepth = missingDepth };
         if (payload == LookupPayload.Descriptor && !descriptors.IsEmpty)
         {
             fetch.Read(pending, found with { File = new SafeFileHandle(descriptors[0], ownsHandle: true) });

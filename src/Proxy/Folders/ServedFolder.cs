@@ -50,5 +50,5 @@ internal sealed class ServedFolder(StaticFolder settings)
     public void AddBatches(int change) => Interlocked.Add(ref _batches, change);
 
     /// <summary>Changes a key to that of a precompressed sibling.</summary>
-    public static void SetCoding(Span<byte> key, FileCodings coding) => key[0] = (byte)coding;
+    public static void SetCoding(Span<byte> key, FileCodings coding) => key[0] = (byte)((key[0] & ~(int)FileCodings.All) | (int)coding);
 }

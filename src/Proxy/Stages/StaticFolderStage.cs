@@ -90,6 +90,8 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, FileG
             return request.BackendRules!.FallsBackToServers ? StageResult.Continue : _responder.SendErrorPage(request, 404);
         var mustBeFresh = settings.RunsPhp || request.Site is { Scripts.HasPhp: true };
         var file = loader.Cache.Find(key);
+        if (file is null && !mustBeFresh)
+            file = MissingFolderKeys.Find(loader.Cache, ref key);
         var isUsable = file is not null && TryUse(folder, key, file, mustBeFresh);
         var coding = file is { Siblings: not FileCodings.None } ? file.SelectCoding(ReadAcceptedCodings(request)) : FileCodings.None;
         if (coding != FileCodings.None)
@@ -114,7 +116,8 @@ internal sealed class StaticFolderStage(EventLoop loop, FileLoader loader, FileG
         }
 
         var fetch = new FileFetch(loop, request, loader, _batches, folder, mustBeFresh);
-        if (!fetch.TryStart(key.ToArray(), FileLookup.ForPath(settings, Encoding.UTF8.GetString(path)), ReadAcceptedCodings(request), file))
+        var lookup = FileLookup.ForPath(settings, Encoding.UTF8.GetString(path)) with { ReportsMissingFolder = !mustBeFresh };
+        if (!fetch.TryStart(key.ToArray(), lookup, ReadAcceptedCodings(request), file))
             return Respond(request, file);
         request.ContentSource = fetch;
         return request.Suspend(fetch, Timeout);

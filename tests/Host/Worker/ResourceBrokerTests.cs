@@ -62,6 +62,34 @@ public sealed class ResourceBrokerTests : IDisposable
         _ = FileDescriptor.Close(file);
     }
 
+    [Theory]
+    [InlineData("none/a/b", true, 1)]
+    [InlineData("docs/none/a", true, 2)]
+    [InlineData("docs/none", true, 0)]
+    [InlineData("index.html/a", true, 0)]
+    [InlineData("none/a/b", false, 0)]
+    public void Missing_folder_is_reported_only_to_a_worker_that_asks_for_it(string path, bool asks, int depth)
+    {
+        _files.Write("site/docs/a", "");
+
+        var found = FileLoader.OpenThrough(_client, new FileLookup(_site, path, IsFolder: false) { ReportsMissingFolder = asks });
+
+        Assert.Equal((FileMatch.None, depth), (found.Match, (int)found.MissingDepth));
+    }
+
+    [Fact]
+    public void Batch_reports_a_missing_folder_unless_its_worker_is_of_release_0_11()
+    {
+        var request = Batch(_site, "none/a");
+        var fields = new FileLookup(_site, "", IsFolder: false).ToRequest();
+        byte[] earlier = [.. BitConverter.GetBytes(fields.Length), .. fields, .. request[LookupMessages.DescribeFolder(_site).Length..]];
+
+        var reply = _client.CallForBytes(BrokerRequest.StaticFiles, request, out _);
+
+        Assert.Equal(1, LookupMessages.ReadResult(new BinaryReader(new MemoryStream(reply!))).MissingDepth);
+        Assert.Equal(new byte[6], _client.CallForBytes(BrokerRequest.StaticFiles, earlier, out _));
+    }
+
     [Fact]
     public void Refusal_has_its_reason()
     {
