@@ -161,7 +161,7 @@ internal sealed class FileLoader(FileCache cache, BrokerClient? broker)
     /// <summary>Replaces the previous result, also if a folder on the path has appeared or disappeared, which changes the key.</summary>
     private void Store(PendingLookup pending, in FoundFile found, StaticFile file)
     {
-        var key = MissingFolderKeys.Select(pending.Key, pending.Lookup.ReportsMissingFolder ? found.MissingDepth : 0);
+        var key = pending.Lookup.ReportsMissingFolder ? MissingFolderKeys.Select(pending.Key, found.MissingDepth) : pending.Key;
         if (key != pending.Key)
             cache.RemoveOlder(pending.Key, pending.Time);
         if (key is not null)

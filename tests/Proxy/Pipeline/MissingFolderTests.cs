@@ -9,7 +9,9 @@ public sealed class MissingFolderTests : IDisposable
 {
     private readonly TempFiles _files = new();
 
-    public MissingFolderTests() => _files.Write("docs/index.html", "docs");
+    public MissingFolderTests() => _files.Write("www/docs/index.html", "docs");
+
+    private string Root => $"{_files.Folder}/www";
 
     public void Dispose() => _files.Dispose();
 
@@ -23,7 +25,7 @@ public sealed class MissingFolderTests : IDisposable
         using var proxy = Start(out var clock);
         Assert.StartsWith("HTTP/1.1 404 ", Get(proxy, first));
 
-        _files.Write(created, "new");
+        _files.Write($"www/{created}", "new");
 
         Assert.StartsWith("HTTP/1.1 404 ", Get(proxy, second));
         clock.Advance(TimeSpan.FromMinutes(1));
@@ -45,7 +47,7 @@ public sealed class MissingFolderTests : IDisposable
         using var proxy = Start(out _);
         Assert.StartsWith("HTTP/1.1 404 ", Get(proxy, first));
 
-        _files.Write(created, "new");
+        _files.Write($"www/{created}", "new");
 
         Assert.EndsWith("\nnew", Get(proxy, second), StringComparison.Ordinal);
     }
@@ -53,12 +55,12 @@ public sealed class MissingFolderTests : IDisposable
     [Fact]
     public void Link_that_loops_is_not_a_missing_folder()
     {
-        File.CreateSymbolicLink($"{_files.Folder}/users", "users");
+        File.CreateSymbolicLink($"{Root}/users", "users");
         using var proxy = Start(out _);
         Assert.StartsWith("HTTP/1.1 404 ", Get(proxy, "/users/1"));
 
-        File.Delete($"{_files.Folder}/users");
-        _files.Write("users/2", "new");
+        File.Delete($"{Root}/users");
+        _files.Write("www/users/2", "new");
 
         Assert.EndsWith("\nnew", Get(proxy, "/users/2"), StringComparison.Ordinal);
     }
@@ -72,7 +74,7 @@ public sealed class MissingFolderTests : IDisposable
 
     private HttpProxyFixture Start(out LoopClock clock)
     {
-        var proxy = new HttpProxyFixture(pool: new() { Folder = new StaticFolder(_files.Folder, "index.html", "") });
+        var proxy = new HttpProxyFixture(pool: new() { Folder = new StaticFolder(Root, "index.html", "") });
         clock = new LoopClock(proxy.Plane);
         return proxy;
     }
