@@ -39,8 +39,7 @@ internal static class KeyAdvice
     private static string Search(string key, ConfigValue value, List<string> validKeys)
     {
         var matches = KeySearch.FindInBlock(key, validKeys);
-        var known = validKeys.Order(StringComparer.Ordinal);
-        var nearest = Names.FindMostSimilar(key, known);
+        var nearest = Names.FindMostSimilar(key, validKeys.Order(StringComparer.Ordinal));
         if (matches is [var best, ..] && best.Key != nearest)
         {
             if (KeySearch.IsSpellingOf(key, best.Key))
@@ -54,6 +53,21 @@ internal static class KeyAdvice
             return $"did you mean {nearest}?";
 
         var block = KeySearch.FindBlock(validKeys);
+        var keys = ListKeys(block, matches, nearest, validKeys);
+        return ManualSearch.Describe(key, FindArea(block)) is { } task ? $"{keys}. {task}" : keys;
+    }
+
+    private static string? FindArea(string block) => block.Split('.') switch
+    {
+        [_, "site-defaults", ..] => "docs/web/",
+        [_, "service-defaults" or "server-defaults" or "check-defaults", ..] => "docs/servers/",
+        [_, "vip-defaults" or "cluster" or "placement", ..] => "docs/cluster/",
+        [_, "admin" or "alerts" or "log", ..] => "docs/operations/",
+        _ => null,
+    };
+
+    private static string ListKeys(string block, List<KeyMatch> matches, string? nearest, List<string> validKeys)
+    {
         var similar = matches.ConvertAll(match => Describe(match.Key, match.Entry));
         if (similar.Count == 0 && nearest is not null)
             similar.Add(Describe(nearest, KeySearch.FindEntry(block, nearest)));
@@ -61,7 +75,7 @@ internal static class KeyAdvice
             return $"similar keys, which may mean something else: {string.Join("; ", similar)}. See haactors explain KEY";
         if (validKeys.Count > MaxListedKeys)
             return $"haactors explain {block} lists the valid keys";
-        return $"valid keys: {string.Join(", ", known)}";
+        return $"valid keys: {string.Join(", ", validKeys.Order(StringComparer.Ordinal))}";
     }
 
     // A key that merely begins with a valid one is not a typo. Neither is one that has another first word, as connect-timeout has beside

@@ -39,17 +39,19 @@ internal static partial class KeySearch
         ["cache"] = "ha.backend-defaults.cache",
     };
 
-    /// <summary>Returns the best matches among a block's keys, those below them, and keys elsewhere that have just this name.</summary>
+    /// <summary>Returns the best matches among a block's keys, those below them, and keys of related blocks with just this name.</summary>
     /// <param name="validKeys">The keys of the block, which identify it.</param>
     public static List<KeyMatch> FindInBlock(string word, IReadOnlyCollection<string> validKeys)
     {
-        var inside = EntriesOf(FindBlock(validKeys)).Where(entry => validKeys.Contains(entry.Name))
+        var block = FindBlock(validKeys);
+        var inside = EntriesOf(block).Where(entry => validKeys.Contains(entry.Name))
             .SelectMany(entry => Search(word, entry, entry.Name, depth: 0));
         var outside = KeyReference.All.Where(entry => !entry.Path.Contains("NAME", StringComparison.Ordinal) && !entry.IsBlock)
+            .Where(entry => block is "" or "ha" || SubjectOf(entry.Path) == SubjectOf(block))
             .Select(entry => new KeyMatch(entry.Path, entry, Score(word, entry)))
             .Where(match => match.IsCertain)
             .Select(match => match with { Score = match.Score - OutsidePenalty });
-        return Best(inside.Concat(outside), match => match.Entry.Name);
+        return Best(inside.Concat(outside), match => match.Entry.Path);
     }
 
     public static List<KeyMatch> FindAnywhere(string word) =>
@@ -131,6 +133,15 @@ internal static partial class KeySearch
             && (first.StartsWith(second, StringComparison.Ordinal) || second.StartsWith(first, StringComparison.Ordinal)));
 
     private static List<string> Split(string text) => [.. WordPattern().Matches(text).Select(word => word.Value.ToLowerInvariant())];
+
+    /// <summary>Blocks are related if they configure the same subject.</summary>
+    private static string SubjectOf(string path) => BlockOf(path).Split('.').ElementAtOrDefault(1) switch
+    {
+        "site-defaults" or "service-defaults" or "frontend-defaults" or "backend-defaults" or "server-defaults" or "check-defaults"
+            or "clients" => "traffic",
+        "vip-defaults" or "track-defaults" or "placement" => "addresses",
+        _ => "node",
+    };
 
     private static string ParentOf(string path) => path[..Math.Max(0, path.LastIndexOf('.'))];
 

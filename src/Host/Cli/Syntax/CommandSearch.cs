@@ -16,9 +16,7 @@ internal static partial class CommandSearch
     /// <summary>Returns the best commands, with <c>edit</c> among them if the words name a setting.</summary>
     public static List<Command> Find(Command root, IEnumerable<string> typed)
     {
-        // Options, addresses and file names do not say what is wanted.
-        var phrases = typed.TakeWhile(word => !word.StartsWith('-')).Where(word => !word.AsSpan().ContainsAny("./:"))
-            .Take(MaxWords).ToList();
+        var phrases = ListPhrases(typed);
         var words = phrases.SelectMany(Split).Distinct().Take(MaxWords).ToList();
         var commands = root.GetLeaves().Where(each => each.Description is { Length: > 0 }).DistinctBy(each => each.Description).ToList();
         var subjects = words.FindAll(word => root.FindSubcommand(word) is { Subcommands.Count: > 0 });
@@ -42,6 +40,10 @@ internal static partial class CommandSearch
 
         bool AllowsSimilarKey(string phrase) => best.Count < MaxMatches && ForeignCommands.FindHint([phrase]) is null;
     }
+
+    /// <summary>Leaves out options, addresses and file names, which do not say what is wanted.</summary>
+    public static List<string> ListPhrases(IEnumerable<string> typed) =>
+        [.. typed.TakeWhile(word => !word.StartsWith('-')).Where(word => !word.AsSpan().ContainsAny("./:")).Take(MaxWords)];
 
     private static bool IsAdvanced(Command command) => command.Hidden || command.Parents.Any(group => group.Hidden);
 

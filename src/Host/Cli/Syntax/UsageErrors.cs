@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Completions;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
+using HaActors.Config.Reference;
 using HaActors.Config.Values;
 using HaActors.Net.Common;
 
@@ -23,7 +24,8 @@ internal static class UsageErrors
         {
             var scope = unknown[0] == parsed.Tokens[0].Value ? parsed.RootCommandResult.Command : command;
             var isCommand = scope.Subcommands.Count > 0 && !unknown[0].StartsWith('-');
-            return DescribeUnknown(scope, unknown).TrimEnd() + (isCommand ? ListMatches(createRoot(), parsed) : "");
+            var message = DescribeUnknown(scope, unknown).TrimEnd();
+            return isCommand ? message + ListMatches(createRoot(), parsed) + NameTask(scope, unknown[0], parsed) : message;
         }
 
         return parsed.Errors.Count == 0 ? null : string.Join('\n', parsed.Errors.Select(error => error.Message).Distinct());
@@ -65,6 +67,15 @@ internal static class UsageErrors
         var matches = CommandSearch.Find(root, parsed.Tokens.Select(token => token.Value));
         var lines = matches.Select(match => $"\n  {match.GetFullName()}: {match.Description!.Split(". ")[0].TrimEnd('.')}.");
         return matches.Count == 0 ? "" : $"\nClosest commands:{string.Concat(lines)}";
+    }
+
+    /// <summary>A close spelling needs no page of the manual.</summary>
+    private static string NameTask(Command scope, string word, ParseResult parsed)
+    {
+        if (Spelling.Correct(word, scope.Subcommands.Where(command => !command.Hidden).Select(command => command.Name)) is not null)
+            return "";
+        var phrases = CommandSearch.ListPhrases(parsed.Tokens.Select(token => token.Value));
+        return ManualSearch.Describe(string.Join(' ', phrases), "docs/operations/") is { } task ? $"\n{task}" : "";
     }
 
     private static string? SuggestOption(Command command, string word)
