@@ -15,7 +15,7 @@ PASSAGES = ("p", "li", "tr", "pre")
 TASKS = "docs/start/tasks.html"
 # These describe earlier releases, only link to other pages, or are for contributors.
 UNSEARCHED = ("CHANGELOG.html", "docs/README.html", TASKS, "ARCHITECTURE.html", "CONTRIBUTING.html",
-              "docs/contributing/", "docs/decisions.html", "docs/early-releases.html", "docs/simulator.html")
+              "docs/contributing/", "docs/decisions.html", "docs/simulator.html")
 # A guide has the weight 1. These pages mention many subjects in passing, or explain none.
 WEIGHTS = {"docs/reference/": 0.85, "docs/migrate/haproxy": 0.75, "docs/migrate/keepalived": 0.85, "docs/operations/problems": 0.8,
            "docs/figures": 0.8, "README": 0.85, "SECURITY": 0.85}

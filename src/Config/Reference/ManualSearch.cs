@@ -15,7 +15,7 @@ internal static class ManualSearch
     private const double TypicalLength = 100, HalfMentions = 1.5;
 
     // A topic must mention this share of the words, weighed by their rarity.
-    private const double MinCoverage = 0.5;
+    private const double MinCoverage = 0.6;
 
     // These mention many subjects in passing.
     private static readonly string[] SidePages = ["docs/migrate/", "docs/reference/", "docs/operations/problems.md"];

@@ -94,6 +94,23 @@ public sealed class KeyAdviceTests
         Assert.All(advised, error => Assert.Matches(@"write [\w.-]+ = off\b", error.Rule));
     }
 
+    [Theory]
+    [InlineData(Site, "canary", "docs/servers/balancing.md#canaries")]
+    [InlineData(Site, "request-id", "docs/operations/logs.md#log-json-with-a-request-id")]
+    [InlineData(Site, "keepalive", "docs/reference/keys/backends.md#habackend-defaultshttp-reuse")]
+    [InlineData(Site, "oidc", "docs/web/logins.md")]
+    [InlineData(Service, "consul", "docs/servers/changing-servers.md#discovery")]
+    [InlineData("ha { # }", "data-dir", "docs/cluster/partitions.md#the-state-folder")]
+    public void Unknown_key_names_the_closest_task_with_its_page(string place, string word, string link) =>
+        Assert.Matches($"Closest task in the manual: \".+\", {Regex.Escape(link)}", Read(place, $"{word} = x"));
+
+    [Theory]
+    [InlineData(Site, "ca", "ha.cluster.")]
+    [InlineData(Site, "port", "ha.admin.")]
+    [InlineData("ha.admin { # }", "password", "ha.vip-defaults.")]
+    public void Key_of_an_unrelated_block_is_not_offered(string place, string word, string unrelated) =>
+        Assert.DoesNotContain(unrelated, Read(place, $"{word} = x"));
+
     [Fact]
     public void Secret_is_not_repeated_in_the_advice() =>
         Assert.DoesNotContain("hunter2", Read(Backend, "check-password = hunter2"));

@@ -106,6 +106,13 @@ public sealed class CommandCatalogTests : CommandTest
     }
 
     [Fact]
+    public void Unknown_command_names_the_closest_task_unless_it_is_a_typo()
+    {
+        Assert.EndsWith("\"Uninstall the package\", docs/start/install.md#remove", Parse("uninstall").FindMistake());
+        Assert.DoesNotContain("manual", Parse("upgrad").FindMistake());
+    }
+
+    [Fact]
     public void Word_that_no_description_has_shows_no_command() => Assert.Equal("Unknown command 'xyzzy'.", Parse("xyzzy").FindMistake());
 
     [Theory]
