@@ -91,6 +91,8 @@ internal sealed class RolloutProcess : IRolloutNetwork, IRolloutNode
 
     public Task<IEnumerable<string>> PredictMovesAsync(NodeConfiguration next) => Task.FromResult(Enumerable.Empty<string>());
 
+    public Task<int?> PredictClosuresAsync(MailboxSettings next) => Task.FromResult<int?>(null);
+
     public IEnumerable<string> PredictOrphanedCommands(NodeConfiguration current, NodeConfiguration next) => [];
 
     public Task<IEnumerable<string>> FindVipConflictsAsync() => Task.FromResult<IEnumerable<string>>([]);

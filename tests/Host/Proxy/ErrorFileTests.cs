@@ -11,7 +11,11 @@ public sealed class ErrorFileTests : SiteProxyTest
     public async Task One_page_covers_all_sites_and_unknown_names_except_for_503()
     {
         var page = Files.Write("sorry.html", Page);
-        await using var app = new TestServer(context => Task.FromResult(context.Response.StatusCode = 500));
+        await using var app = new TestServer(context =>
+        {
+            context.Response.StatusCode = 500;
+            return Task.CompletedTask;
+        });
         Configure(
             $$"""
             "app.test".to = "{{app.Endpoint}}"
