@@ -15,7 +15,7 @@ namespace HaActors.Bench.Mail;
 /// </summary>
 internal sealed class MailLoginBench : IDisposable
 {
-    private const int Logins = 1000, WarmUpRounds = 3, Rounds = 5, IdleSessions = 2000;
+    private const int Clients = 20, Logins = 500, WarmUpRounds = 2, Rounds = 3, IdleSessions = 1000;
     private const int ServerPort = 10143, LookupPort = 8080;
     private const double MaxIdleKilobytes = 15;
     private const string Host = "mail.test", MailModule = "/usr/lib/nginx/modules/ngx_mail_module.so";
@@ -83,16 +83,21 @@ internal sealed class MailLoginBench : IDisposable
             throw new BenchException($"the reply to \"{command.Trim()}\" is {text}");
     }
 
+    // On new threads, which belong to the namespace of their creator.
+    private static void RunClients(int users, Action<int> serve) => Task.WhenAll(
+        Enumerable.Range(0, users).Chunk(users / Clients)
+            .Select(share => Task.Factory.StartNew(() => Array.ForEach(share, serve), TaskCreationOptions.LongRunning)))
+        .GetAwaiter().GetResult();
+
     /// <summary>In microseconds.</summary>
     private double MeasureLogin(CrowdProxy proxy)
     {
         var clock = proxy.Processes.StartCpuClock();
-        for (var i = 0; i < Logins; i++)
+        RunClients(Logins, user =>
         {
-            using var connection = LogIn(proxy.Endpoint, i);
+            using var connection = LogIn(proxy.Endpoint, user);
             Exchange(connection, "b LOGOUT\r\n", "b OK");
-        }
-
+        });
         var (all, compiler) = clock();
         return (all - compiler).TotalMicroseconds / Logins;
     }
@@ -101,9 +106,10 @@ internal sealed class MailLoginBench : IDisposable
     private double MeasureIdleSession(CrowdProxy proxy)
     {
         var before = proxy.Processes.ReadOwnBytes();
-        var sessions = Enumerable.Range(0, IdleSessions).Select(i => LogIn(proxy.Endpoint, i)).ToList();
+        var sessions = new SslStream[IdleSessions];
+        RunClients(IdleSessions, user => sessions[user] = LogIn(proxy.Endpoint, user));
         var growth = proxy.Processes.ReadOwnBytes() - before;
-        sessions.ForEach(session => session.Dispose());
+        Array.ForEach(sessions, session => session.Dispose());
         return growth / 1000.0 / IdleSessions;
     }
 
