@@ -40,7 +40,8 @@ internal static class ManualSearch
         double Score(int topic)
         {
             var hasPair = pairs.Exists(each => each.ByTopic[topic] > 0);
-            var coverage = hasPair && words.Count == 2 ? 1 : singles.Where(each => each.ByTopic[topic] > 0).Sum(each => each.Rarity) / rarity;
+            var mentioned = singles.Where(each => each.ByTopic[topic] > 0).Sum(each => each.Rarity);
+            var coverage = hasPair && words.Count == 2 ? 1 : mentioned / rarity;
             if (coverage < MinCoverage)
                 return 0;
             var sum = singles.Sum(each => each.Of(topic)) + (PairWeight * pairs.Sum(each => each.Of(topic)));

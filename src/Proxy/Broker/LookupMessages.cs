@@ -73,7 +73,8 @@ internal static class LookupMessages
                 if (!FileLookup.IsValid(description.Folder, path) || lookups.Count == BrokerBatch.MaxCount)
                     return null;
                 var relative = path == FileLookup.Hidden ? null : path;
-                var lookup = description with { Relative = relative, IsFolder = reader.ReadBoolean(), Coding = (FileCodings)reader.ReadByte() };
+                var isFolder = reader.ReadBoolean();
+                var lookup = description with { Relative = relative, IsFolder = isFolder, Coding = (FileCodings)reader.ReadByte() };
                 lookups.Add(new StampedLookup(lookup, reader.ReadInt64()));
             }
             while (reader.BaseStream.Position < bytes.Length);

@@ -4,7 +4,7 @@ using HaActors.Tests.Shared;
 
 namespace HaActors.Proxy.Tests.Pipeline;
 
-/// <summary>The loop's clock stands still, so a stored result never expires. A new file that is not served shows that one was used.</summary>
+/// <summary>The loop's clock stands still, so no stored result expires. A new file that is not served shows that one was used.</summary>
 public sealed class MissingFolderTests : IDisposable
 {
     private readonly TempFiles _files = new();
