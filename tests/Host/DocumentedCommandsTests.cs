@@ -14,9 +14,7 @@ public sealed class DocumentedCommandsTests : IDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("haactors-test-");
 
-    public static TheoryData<string> MailCommands => [.. Commands.Where(command => !IsOwn(command))];
-
-    public static TheoryData<string> OwnCommands => [.. Commands.Where(IsOwn)];
+    public static TheoryData<string> MailCommands => [.. Commands];
 
     // AlertServicesTests gives untrusted text to the real Apprise.
     private static IEnumerable<string> Commands =>
@@ -36,18 +34,6 @@ public sealed class DocumentedCommandsTests : IDisposable
         Assert.Equal(["-s", "root"], File.ReadAllLines(Path.Combine(_folder.FullName, "words")).Where((_, index) => index != 1));
         Assert.Equal(["body", "mail", "words"], _folder.GetFiles().Select(file => file.Name).Order());
     }
-
-    [Theory]
-    [MemberData(nameof(OwnCommands))]
-    public void Documented_haactors_command_passes_the_server_as_one_argument(string command)
-    {
-        Run(command, program: "haactors", server: Hostile);
-
-        Assert.Contains(Hostile, File.ReadAllLines(Path.Combine(_folder.FullName, "words")));
-        Assert.Equal(["body", "haactors", "words"], _folder.GetFiles().Select(file => file.Name).Order());
-    }
-
-    private static bool IsOwn(string command) => command.StartsWith("haactors ", StringComparison.Ordinal);
 
     /// <summary>The arguments of /bin/sh -c in the configuration examples of a page.</summary>
     private static IEnumerable<string> CommandsOf(string page)

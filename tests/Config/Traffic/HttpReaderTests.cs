@@ -101,8 +101,12 @@ public sealed class HttpReaderTests
     [InlineData("del-header X-A", "DeleteHeader { Name = X-A }")]
     [InlineData("replace-header X ^a(.) b\\\\1", "ReplaceHeader { Name = X, Regex = ^a(.), With = b\\1 }")]
     [InlineData("set-path %[path,regsub(^/a/?,/)]", "SetPath { Path = %[path,regsub(^/a/?,/)] }")]
-    [InlineData("track-src all 10s", "Track { Table = all, Period = 00:00:10, CountsAsConnection = False }")]
-    [InlineData("track-src all 10s active", "Track { Table = all, Period = 00:00:10, CountsAsConnection = True }")]
+    [InlineData(
+        "track-src all 10s",
+        "Track { Table = all, Period = 00:00:10, CountsAsConnection = False, StickTable = , IsConnectionRate = False }")]
+    [InlineData(
+        "track-src all 10s active",
+        "Track { Table = all, Period = 00:00:10, CountsAsConnection = True, StickTable = , IsConnectionRate = False }")]
     [InlineData("allow", "Allow { }")]
     [InlineData("set-header X %[hdr(host),field(1,:),lower]", "SetHeader { Name = X, Value = %[hdr(host),field(1,:),lower] }")]
     [InlineData("set-path /x%[path]", "SetPath { Path = /x%[path] }")]

@@ -118,7 +118,8 @@ internal sealed class CacheFixture : IDisposable
 
     /// <summary>Waits until this many requests wait for a response head, at a server or for each other.</summary>
     public void AwaitPending(int count) => ProxyFixture.WaitUntil(
-        () => Plane.ListSessions(new SessionFilter(), int.MaxValue).Count(session => session.Phase == SessionPhase.Response) == count,
+        () => Plane.ListSessions(new SessionFilter(), int.MaxValue)
+            .Count(session => session is { Phase: SessionPhase.Response, IsAbandoned: false }) == count,
         $"{count} pending requests");
 
     public void AssertNoRequest() => Assert.False(Listener.Poll(0, SelectMode.SelectRead), "a request has reached the server");

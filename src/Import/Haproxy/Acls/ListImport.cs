@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using HaActors.Config.Routing;
 using HaActors.Config.Values;
-using HaActors.Import.Haproxy.Rules;
 using HaActors.Net.Files;
 using HaActors.Proxy.Matching;
 
@@ -119,8 +118,8 @@ internal sealed class ListImport(ImportWarnings warnings)
         };
         if (location is not { IsWhole: true } || !Methods.Contains(match))
             return null;
-        var converters = FormatImport.ConvertersOf(sample).Select(call => $"{call}").ToList();
-        if (sample.Converters.Any(call => call.Name == "field" && FormatImport.MayFindNothing(call)))
+        var converters = ConverterImport.ListFor(sample).Select(call => $"{call}").ToList();
+        if (sample.Converters.Any(call => call.Name == "field" && ConverterImport.MayFindNothing(call)))
             converters.Insert(0, "if_found");
         if (sample.Fetch.Name == "hdr_ip")
             converters.Insert(0, "ip");

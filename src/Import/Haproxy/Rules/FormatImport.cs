@@ -115,17 +115,6 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
     public static bool MayBeMissing(SampleCall fetch) =>
         fetch.Name is "hdr" or "fhdr" or "hdr_ip" or "cook" or "url_param" or "var" or "ssl_fc_sni";
 
-    /// <summary>True if the converter has no result for some values. HAProxy then skips the later ones.</summary>
-    public static bool MayFindNothing(SampleCall converter) => converter.Name is "ip" or "ipmask" or "bool"
-        || (converter.Name == "field" && converter[0] is not ("1" or "-1")) || (ListImport.IsMap(converter) && converter[1].Length == 0);
-
-    /// <summary>HAProxy reads the input of <c>iif</c> as a number, whereas a node's <c>iif</c> is true for most texts.</summary>
-    public static IEnumerable<SampleCall> ConvertersOf(Sample sample) => sample.Converters.SelectMany((converter, i) =>
-    {
-        var readsText = converter.Name == "iif" && (i > 0 || sample.Fetch.Name != "ssl_fc");
-        return readsText ? [new SampleCall("bool", []), converter] : new[] { converter };
-    });
-
     private Formula.Unknown Explain(string expression)
     {
         var fault = new Formula.Unknown(expression, IdentifiesClient: false) { Reason = $"{expression} has no equivalent" };
@@ -184,8 +173,9 @@ internal sealed partial class FormatImport(HaproxySection section, FrontendFacts
             ("url" or "pathq", 0) => "uri",
             _ => null,
         };
-        var converters = ConvertersOf(sample).Select(each => each.Name == "regsub" ? TranslateSubstitution(each) : $"{each}").ToList();
-        if (ConvertersOf(sample).SkipWhile(converter => !MayBeMissing(fetch) && !MayFindNothing(converter)).Any(FillsEmptyValue))
+        var calls = ConverterImport.ListFor(sample).ToList();
+        var converters = calls.Select(each => each.Name == "regsub" ? TranslateSubstitution(each) : $"{each}").ToList();
+        if (calls.SkipWhile(converter => !MayBeMissing(fetch) && !ConverterImport.MayFindNothing(converter)).Any(FillsEmptyValue))
             converters.Insert(0, "if_found");
         var text = $"%[{string.Join(',', [placeholder, .. converters])}]";
         try

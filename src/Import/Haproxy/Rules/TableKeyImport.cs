@@ -43,7 +43,8 @@ internal sealed class TableKeyImport(Statement? table)
     {
         if (sample is { Fetch.Name: "src", IsAddress: true } || IsNumber(sample))
             return false;
-        return !HoldsTexts || FormatImport.MayBeMissing(sample.Fetch) || FormatImport.ConvertersOf(sample).Any(FormatImport.MayFindNothing);
+        return !HoldsTexts || FormatImport.MayBeMissing(sample.Fetch)
+            || ConverterImport.ListFor(sample).Any(ConverterImport.MayFindNothing);
     }
 
     /// <summary>Reports that HAProxy truncates a key of which a node uses all.</summary>

@@ -120,7 +120,7 @@ internal sealed partial class UseBackendImport(
     {
         var fallback = map[1].Length > 0 && backends.ContainsKey(name(map[1])) ? [new BackendChoice(line, name(map[1]), when)] : rest;
         // A client without the certificate or header has no value to look up, and must not get the map's default.
-        var mayFail = sample.Converters.Any(FormatImport.MayFindNothing);
+        var mayFail = sample.Converters.Any(ConverterImport.MayFindNothing);
         if ((mayFail || sample.Fetch.Name == "ssl_c_s_dn" || FormatImport.MayBeMissing(sample.Fetch)) && fallback != rest)
         {
             var exists = criteria.Read("", [mayFail ? $"{sample}" : $"{sample.Fetch}", "-m", "found"], line);
