@@ -32,7 +32,7 @@ internal static class LoginWarnings
         if (!frontend.Login!.TrustsNetwork && servers.Any(server => !IsProtected(server)))
         {
             yield return "passwords cross the network to the servers without verified TLS. Set tls.enabled = on in the backend, with "
-                + "verify = required, or login.trusted-network = on if no stranger can read that network.";
+                + "verify = required, or login.trusted-network = on if only trusted hosts can read that network.";
         }
 
         bool UsesTls(ServerSettings server) => backend.Tls is not null && !server.SkipsTls;
