@@ -412,6 +412,7 @@ public sealed class HaproxyImportTests
     [InlineData(
         "listen l\n mode http\n bind *:80\n http-request deny if { path\n acl x path_beg /a\n redirect location /x if !\n"
         + " server s 10.0.0.1:1\n")]
+    [InlineData("listen l\n mode http\n bind *:80\n cookie\n server s 10.0.0.1:1\n")]
     [InlineData("frontend f\n bind 'open\n")]
     public void Broken_files_are_read_without_a_crash(string text) =>
         Assert.Equal(0, ImportRun.Of(haproxy: text).Status);

@@ -9,7 +9,7 @@ internal static class InterfaceAdvice
 {
     public static Correction[] Describe(Statement bind, Interfaces interfaces)
     {
-        var at = bind.Words.IndexOf("interface");
+        var at = bind.Words.IndexOf("interface", 2);
         var name = bind[at + 1];
         IPAddress[] addresses =
             [.. interfaces.ByName.GetValueOrDefault(name, []).Select(prefix => prefix.Address).Where(each => !each.IsIPv6LinkLocal)];

@@ -179,7 +179,7 @@ internal sealed class BackendImport(HaproxySection section, HaproxyFile file, So
             block.Set("pool-max-conn", "0", reuse.Consume());
         if (section.FindLast("source") is { Words: [_, _, "usesrc", "clientip" or "client", ..] } source)
             block.Set("source-client", "true", source.Consume(4));
-        if (section.IsHttp && section.FindEffective(line => line.Keyword == "cookie") is { } cookie)
+        if (section.IsHttp && section.FindEffective(line => line.Words is ["cookie", _, ..]) is { } cookie)
             CookieImport.Write(block.GetOrAddBlock("cookie"), cookie.Consume(2), servers, _warnings);
     }
 
