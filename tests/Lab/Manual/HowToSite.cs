@@ -43,6 +43,7 @@ internal sealed partial class HowToSite : IDisposable
         foreach (var name in new[] { "www.example.com", "shop.example.com" })
             Install(_ca.Issue(name), "/etc/haactors/certs", $"{name}.pem", $"{name}.pem.key");
         Install(_ca.Issue("example.com"), "/etc/letsencrypt/live/example.com", "fullchain.pem", "privkey.pem");
+        Install(_ca.Issue("mail.example.com"), "/etc/haactors", "fullchain.pem", "fullchain.pem.key");
         File.WriteAllText(Relocate("/etc/haactors/users"), "alice:" + Shell.Run("openssl", "passwd", "-6", "secret"));
         File.WriteAllText(Relocate("/etc/haactors/maintenance.html"), "<h1>Back soon</h1>\n");
         var redirects = HowToPage.All.Single(page => page.Name == "route-requests").Blocks("text").Single();
