@@ -271,7 +271,10 @@ bench)
         set -- "${arguments[@]}"
     fi
     [ "${1:-}" != capacity ] || lab_needs
-    if [[ ${1:-} =~ ^(failover|figures|first-minute|growth|health|http3|idle|overload|pool|proxy|servers|site|soak|visitors)$ ]]; then lab_needs; build_programs; fi
+    case ${1:-} in
+    crawl | failover | figures | first-minute | growth | health | http3 | idle | mail | overload | pool | proxy | reconnects | servers | site \
+        | soak | visitors) lab_needs; build_programs ;;
+    esac
     exec dotnet run -c Release -p:RunAnalyzers=false --project bench/HaActors.Bench.csproj -- "$@"
     ;;
 package) . "$root/packaging/package.sh" ;;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using HaActors.Bench.Health;
@@ -88,7 +87,7 @@ internal sealed class ReconnectBench : IDisposable
 
     private ReconnectResult RunRound(IPEndPoint proxy)
     {
-        using var held = Connect(proxy);
+        using var held = TlsClient.Connect(proxy, _certificate);
         Request(held);
         using var done = new ManualResetEventSlim();
         var connected = FindLongestWait(() => Request(held), done);
@@ -106,26 +105,7 @@ internal sealed class ReconnectBench : IDisposable
 
     private void VisitOnce(IPEndPoint proxy)
     {
-        using var connection = Connect(proxy);
+        using var connection = TlsClient.Connect(proxy, _certificate);
         Request(connection);
-    }
-
-    private SslStream Connect(IPEndPoint proxy)
-    {
-        var socket = new Socket(proxy.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = 60_000 };
-        socket.Connect(proxy);
-        var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
-        stream.AuthenticateAsClient(new SslClientAuthenticationOptions
-        {
-            TargetHost = Host,
-            AllowTlsResume = false,
-            CertificateChainPolicy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-                CustomTrustStore = { _certificate },
-            },
-        });
-        return stream;
     }
 }

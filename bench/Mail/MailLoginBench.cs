@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using HaActors.Bench.Crowds;
@@ -18,8 +17,9 @@ internal sealed class MailLoginBench : IDisposable
     private const int Clients = 20, Logins = 500, WarmUpRounds = 2, Rounds = 3, IdleSessions = 1000;
     private const int ServerPort = 10143, LookupPort = 8080;
     private const double MaxIdleKilobytes = 15;
-    private const string Host = "mail.test", MailModule = "/usr/lib/nginx/modules/ngx_mail_module.so";
+    private const string Host = "mail.test";
 
+    private readonly TlsDefaults _tls = new();      // before the certificate, which is the first use of OpenSSL
     private readonly string _file = Path.GetTempFileName();
     private readonly X509Certificate2 _certificate = TestCa.SelfSigned(Host, TimeSpan.FromDays(90));
 
@@ -33,7 +33,7 @@ internal sealed class MailLoginBench : IDisposable
     public int Run(string programs)
     {
         Tools.EnsureInstalled("nginx", "nginx-light");
-        Tools.EnsureInstalled(MailModule, "libnginx-mod-mail");
+        var mailModule = NginxModules.Prepare("mail");
         using var network = new LoopbackNamespace("habench-mail");
         using var server = new ImapStandIn(ServerPort);
         using var lookup = CrowdProxy.StartNginx(LookupPort, $$"""
@@ -46,7 +46,7 @@ internal sealed class MailLoginBench : IDisposable
         using var node = CrowdProxy.StartNode(
             programs, 993, $"ha.mailboxes.storage = shared\nha.services.m {{ {service}, balance = user }}");
         using var relay = CrowdProxy.StartNode(programs, 994, $"ha.admin.pbm.port = 9111\nha.services.m {{ {service}, listen = 994 }}");
-        using var nginx = CrowdProxy.StartNginxWith(995, $"load_module {MailModule};", $$"""
+        using var nginx = CrowdProxy.StartNginxWith(995, mailModule, $$"""
             mail {
               auth_http 127.0.0.1:{{LookupPort}}; proxy_protocol on;
               server { listen 995 ssl; protocol imap; ssl_protocols TLSv1.3; ssl_certificate {{_file}}; ssl_certificate_key {{_file}}; }
@@ -69,6 +69,7 @@ internal sealed class MailLoginBench : IDisposable
     {
         _certificate.Dispose();
         File.Delete(_file);
+        _tls.Dispose();
     }
 
     private static void Exchange(SslStream connection, string command, string expected)
@@ -115,20 +116,7 @@ internal sealed class MailLoginBench : IDisposable
 
     private SslStream LogIn(IPEndPoint proxy, int user)
     {
-        var socket = new Socket(proxy.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = 60_000 };
-        socket.Connect(proxy);
-        var connection = new SslStream(new NetworkStream(socket, ownsSocket: true));
-        connection.AuthenticateAsClient(new SslClientAuthenticationOptions
-        {
-            TargetHost = Host,
-            AllowTlsResume = false,
-            CertificateChainPolicy = new X509ChainPolicy
-            {
-                TrustMode = X509ChainTrustMode.CustomRootTrust,
-                RevocationMode = X509RevocationMode.NoCheck,
-                CustomTrustStore = { _certificate },
-            },
-        });
+        var connection = TlsClient.Connect(proxy, _certificate);
         Exchange(connection, "", "* OK");
         Exchange(connection, $"a LOGIN user{user}@example.com secret\r\n", "a OK");
         return connection;

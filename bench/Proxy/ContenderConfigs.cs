@@ -161,7 +161,7 @@ internal sealed class ContenderConfigs(Workspace workspace, IPEndPoint first, in
     /// work differently.
     /// </summary>
     public string Nginx => $$"""
-        load_module {{Workspace.NginxStreamModule}};
+        {{workspace.NginxStreamDirective}}
         daemon off;
         master_process off;
         pcre_jit on;

@@ -9,35 +9,20 @@ namespace HaActors.Bench.Proxy;
 /// </summary>
 internal sealed class Workspace : IDisposable
 {
-    public const string NginxStreamModule = "/usr/lib/nginx/modules/ngx_stream_module.so";
-
-    // A machine's openssl.cnf may prefer P-384, whose cost would hide all other differences between handshakes.
-    private const string OpenSslConfig = """
-        openssl_conf = init
-        [init]
-        ssl_conf = ssl
-        [ssl]
-        system_default = defaults
-        [defaults]
-        MinProtocol = TLSv1.3
-        Groups = X25519
-        Ciphersuites = TLS_AES_128_GCM_SHA256
-
-        """;
-
     public static readonly (string File, string Package)[] Requirements =
     [
-        ("haproxy", "haproxy"), ("nginx", "nginx-light"), (NginxStreamModule, "libnginx-mod-stream"), ("wrk", "wrk"),
+        ("haproxy", "haproxy"), ("nginx", "nginx-light"), ("wrk", "wrk"),
         ("h2load", "nghttp2-client"), ("openssl", "openssl"), ("taskset", "util-linux"), ("ip", "iproute2"), ("cc", "gcc"),
         ("/usr/include/stdio.h", "libc6-dev"), ("/usr/include/openssl/ssl.h", "libssl-dev"), ("perf", "linux-perf"),
     ];
 
-    private readonly string? _previousOpenSslConfig = Environment.GetEnvironmentVariable("OPENSSL_CONF");
+    private readonly TlsDefaults _tls;
 
     private Workspace(string programs, string? earlierCommit)
     {
         foreach (var (file, package) in Requirements)
             Tools.EnsureInstalled(file, package);
+        NginxStreamDirective = NginxModules.Prepare("stream");
         Cluster = LabCluster.Numbered(programs, 2);
         if (earlierCommit is not null)
         {
@@ -53,7 +38,7 @@ internal sealed class Workspace : IDisposable
             File.WriteAllBytes(Path.Combine(Files, name), new byte[size]);
         BotList = WriteFile("bots", EverydayContent.List);
         Node = Path.Combine(programs, "haactors");
-        Environment.SetEnvironmentVariable("OPENSSL_CONF", WriteFile("openssl.cnf", OpenSslConfig));
+        _tls = new TlsDefaults();
         using var authority = new TestCa();
         var issued = authority.Issue("bench.test");
         string[] parts = [issued.Certificate, authority.CaFile, issued.Key];
@@ -68,6 +53,8 @@ internal sealed class Workspace : IDisposable
     public string Files { get; }
 
     public string BotList { get; }
+
+    public string NginxStreamDirective { get; }
 
     public LabCluster Cluster { get; }
 
@@ -114,7 +101,7 @@ internal sealed class Workspace : IDisposable
     {
         Cluster.Dispose();
         EarlierCluster?.Dispose();
-        Environment.SetEnvironmentVariable("OPENSSL_CONF", _previousOpenSslConfig);
+        _tls.Dispose();
         Directory.Delete(Folder, recursive: true);
     }
 
