@@ -84,6 +84,8 @@ internal sealed class EntryFile
             FileKind.AllowList when IsCanonicalNetwork(text) => new(text, "", bytes),
             FileKind.AllowList when NetworkListReader.TryParseLine(text, out var network) => new($"{network}", "", bytes),
             FileKind.KeyMap when text.Split([' ', '\t'], 2) is [var key, var value] => new(key, value.Trim(), bytes),
+            FileKind.UserMap when text.Split([' ', '\t'], 3, StringSplitOptions.RemoveEmptyEntries) is [var user, var host, ..] =>
+                new(user.ToLowerInvariant(), host, bytes),
             _ => new(text, "", bytes),
         };
     }

@@ -18,6 +18,7 @@ internal sealed class EntryReport(EntryFile local, EntryFile cluster)
     /// <summary>What holds because the differences were not applied, for example "not admitted: bob; still admitted: carol".</summary>
     public string DescribeLeftOut(IEnumerable<string> keys, FileLog log) => Format(keys, key => local.Find(key) switch
     {
+        _ when local.Kind == FileKind.UserMap => "not moved:",
         null => "still admitted:",
         _ when !cluster.Has(key) => "not admitted:",
         _ when local.Kind != FileKind.Passwords => "the cluster's value stays:",

@@ -22,6 +22,9 @@ internal enum FileKind
     /// <summary>A map whose keys admit clients.</summary>
     KeyMap,
 
+    /// <summary>The servers of mail users. An entry that returns by mistake sends a user to an outdated mailbox.</summary>
+    UserMap,
+
     Passwords,
 }
 
@@ -58,6 +61,8 @@ internal static partial class FileKinds
             return ClassifyInRule(value.Value, name);
         if (key == "password-file" || value.Path.StartsWith("ha.userlists.", StringComparison.Ordinal))
             return FileKind.Passwords;
+        if (value.Path == "ha.mailboxes.map")
+            return FileKind.UserMap;
         if (key is "allow" or "allowed" or "trusted-proxies")
             return FileKind.AllowList;
         return key is "deny" or "banned" ? FileKind.List : FileKind.Opaque;

@@ -56,7 +56,7 @@ internal sealed record MergeInput(
     /// <summary>See <see cref="EntryFacts.IsSuperseded"/>.</summary>
     private HashSet<string> FindSuperseded(bool sharesEntry)
     {
-        if (File.Kind == FileKind.Passwords || Earlier is null)
+        if (File.Kind is FileKind.Passwords or FileKind.UserMap || Earlier is null)
             return [];
         // Generated lists of addresses gain and lose unrelated entries together, so only one that is overwritten whole counts.
         if (File.Kind == FileKind.AllowList && (sharesEntry || Earlier.Keys.Any(key => Local.Has(key) || Cluster.Has(key))))

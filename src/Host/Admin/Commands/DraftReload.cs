@@ -47,8 +47,8 @@ internal sealed class DraftReload(Reloader reloader, ConfigDraft draft, Action<s
         progress(string.Join("\n  ", differences.Prepend($"Changes on {reloader.Current.Services.Node.Name}:")));
         if (next.Settings?.Services.Mailboxes is { } mailboxes && await CountClosures(mailboxes) is { } count)
             progress($"The change closes {MoveWatch.FormatSessions(count)} on this node.");
-        foreach (var warning in next.VariableWarnings)
-            progress($"note: {warning}");
+        foreach (var note in PreviewNotes.List(reloader.Loaded, next))
+            progress(note);
         return new CommandResult(true, "The draft is valid.")
         {
             Changed = false,

@@ -365,8 +365,8 @@ internal sealed class RolloutCoordinator(
 
         var (read, errors) = reloader.Validate(agent.Follower.SourceOf(bundle));
         RevisionException.ThrowIfAny(errors);
-        foreach (var warning in read.VariableWarnings)
-            options.Progress($"note: {warning}");
+        foreach (var note in PreviewNotes.List(reloader.Loaded, read))
+            options.Progress(note);
         var next = read.Settings!.Services;
         options.Progress(FormatList("Address moves", (await node.PredictMovesAsync(next)).DefaultIfEmpty("none")));
         var vips = new VipChanges(reloader.Current.Services.Vips, next.Vips);

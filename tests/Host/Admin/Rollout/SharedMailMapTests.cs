@@ -1,0 +1,64 @@
+namespace HaActors.Host.Tests.Admin.Rollout;
+
+/// <summary>A moved mail user stays moved. The nodes share one disk, so h3 is down while the map changes through h1.</summary>
+public sealed class SharedMailMapTests : IDisposable
+{
+    private const string First = "10.77.0.21", Second = "10.77.0.22";
+
+    private readonly RolloutCluster _cluster = new() { HaveSameFiles = false };
+
+    private RolloutCluster.Node H3 => _cluster.Nodes[2];
+
+    private string MapFile => Path.Combine(_cluster.Files.Folder, "mail-users");
+
+    private string Settings => $$"""
+        ha.mailboxes { storage = local, default-server = {{First}}, map = "{{MapFile}}" }
+        ha.services.imap { protocol = imap, balance = user, to = [{{First}}, {{Second}}], login.allow-plaintext = on }
+
+        """;
+
+    public void Dispose() => _cluster.Dispose();
+
+    [Theory]
+    [InlineData("alice 1", "alice 1, carol 2", "alice 1, dave 2", "alice 1, carol 2, dave 2")]
+    [InlineData("alice 1, bob 1", "alice 2, bob 1", "alice 1, bob 2", "alice 2, bob 2")]
+    [InlineData("alice 2, bob 2", "bob 2", "alice 2, bob 2, dave 2", "bob 2, dave 2")]
+    [InlineData("alice 2", "carol 2", "dave 2", "carol 2, dave 2")]
+    [InlineData("alice 1", "alice 1, carol 2", "alice 1, Carol 1", "alice 1, Carol 1")]
+    public async Task Reload_of_an_outdated_map_applies_only_its_changed_lines(string start, string onH1, string onH3, string expected)
+    {
+        Write(start);
+        Assert.True((await _cluster.ApplyAsync(2, Settings)).Ok);
+        H3.IsUp = false;
+        Write(onH1);
+        Assert.True((await _cluster.Nodes[0].ReloadAsync()).Ok);
+        Write(onH3);
+        await H3.RestartAsync();
+
+        var result = await H3.ReloadAsync();
+
+        Assert.True(result.Ok, result.Text);
+        Assert.DoesNotContain("admitted", $"{result.Text} {result.Warning}");
+        Assert.All(_cluster.Nodes, node => Assert.Equal(
+            Format(expected).Order(), File.ReadAllLines(Assert.Single(node.Reloader.Loaded.Overlay!.Files).Copy).Order()));
+    }
+
+    [Fact]
+    public async Task Preview_has_the_notes_that_a_change_adds()
+    {
+        const string Bypass = $"ha.services.pop3 {{ protocol = pop3, to = {First} }}\n";
+        Write("alice 1");
+        await _cluster.ApplyAsync(2, Settings);
+        Assert.Contains(_cluster.Progress, line => line.Contains("without verified TLS"));
+        _cluster.Progress.Clear();
+
+        await _cluster.ApplyAsync(2, $"\n{Settings}{Bypass}", _cluster.Options with { IsDryRun = true });
+
+        Assert.Contains(_cluster.Progress, line => line.StartsWith("note: ha.services.pop3: lacks balance", StringComparison.Ordinal));
+        Assert.DoesNotContain(_cluster.Progress, line => line.Contains("without verified TLS"));
+    }
+
+    private static IEnumerable<string> Format(string map) => map.Split(", ").Select(line => line.Replace(" ", " 10.77.0.2"));
+
+    private void Write(string map) => File.WriteAllLines(MapFile, Format(map));
+}
